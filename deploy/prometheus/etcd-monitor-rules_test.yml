@@ -228,3 +228,20 @@ tests:
       - {series: 'etcdmon_cluster_voters{instance="m:8080",cluster="one"}', values: 1x100}
     promql_expr_test:
       - {expr: 'count(ALERTS)', eval_time: 20m, exp_samples: []}
+
+  - name: the change log stalls
+    interval: 1m
+    input_series:
+      - {series: 'etcdmon_cluster_change_log_whole{instance="m:8080",cluster="shop"}', values: 0x20}
+      - {series: 'etcdmon_cluster_has_leader{instance="m:8080",cluster="shop"}', values: 1x20}
+      - {series: 'etcdmon_cluster_change_log_whole{instance="m:8080",cluster="down"}', values: 0x20}
+      - {series: 'etcdmon_cluster_has_leader{instance="m:8080",cluster="down"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: EtcdChangeLogStalled, eval_time: 14m, exp_alerts: []}
+      - alertname: EtcdChangeLogStalled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 'm:8080', cluster: shop}
+            exp_annotations:
+              summary: The change log of shop has stalled, or does not continue any backup.
+              runbook_url: http://m:8080/docs/runbooks/ChangeLogStalled

@@ -36,6 +36,7 @@ constexpr auto kRuleGaps = std::to_array<RuleGap>({
     {alert::kPrefixGrowth, Gap::kTrends},
     {"BackupAge", Gap::kBackups},
     {alert::kBackupFailing, Gap::kBackups},
+    {alert::kChangeLogStalled, Gap::kBackups},
 });
 
 // What every single run lacks for this rule.

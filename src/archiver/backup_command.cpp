@@ -19,13 +19,11 @@ namespace {
 constexpr std::chrono::milliseconds kEndGrace{1'500};
 constexpr std::size_t kMaxOutput = 64U << 20U;  // about 40,000 backups
 
-// "etcd-monitor backup: prod: the disk is full" becomes "the disk is full".
 std::vector<std::string> messages_in(const std::string& text, const std::string& cluster) {
   std::vector<std::string> messages;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    for (const auto& prefix : {std::string("etcd-monitor backup: "), cluster + ": "})
-      if (line.starts_with(prefix)) line.erase(0, prefix.size());
+    line = without_prefixes(std::move(line), cluster);
     if (!line.empty()) messages.push_back(line);
   }
   return messages;
@@ -37,6 +35,12 @@ Task<std::string> read_output(async::Subprocess& child, async::Subprocess::Outpu
 }
 
 }  // namespace
+
+std::string without_prefixes(std::string line, const std::string& cluster) {
+  for (const auto& prefix : {std::string("etcd-monitor backup: "), cluster + ": "})
+    if (line.starts_with(prefix)) line.erase(0, prefix.size());
+  return line;
+}
 
 Result<std::shared_ptr<async::Subprocess>> start_backup_command(
     Executor executor, std::vector<std::string> arguments) {

@@ -18,6 +18,9 @@ namespace etcdmon::archiver {
 Result<std::shared_ptr<async::Subprocess>> start_backup_command(Executor executor,
                                                                 std::vector<std::string> arguments);
 
+/// "etcd-monitor backup: prod: the disk is full" becomes "the disk is full".
+std::string without_prefixes(std::string line, const std::string& cluster);
+
 /// What the child has to know.
 struct BackupInput {
   std::string cluster{};

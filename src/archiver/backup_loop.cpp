@@ -49,8 +49,22 @@ const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRec
   return found == backups.end() ? nullptr : &*found;
 }
 
-std::string location_in(const std::string& page) {
-  return nlohmann::json::parse(page).value("location", std::string());
+// Requires a page that records_in() accepts.
+void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
+  const auto json = nlohmann::json::parse(text);
+  page.location = json.value("location", std::string());
+  page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
+                     .value_or(backup::ChangeLogStatus());
+}
+
+// A sentence about the gap in the change log that this backup ends; empty: there is none.
+std::string gap_before(const backup::BackupRecord& made, const backup::ChangeLogStatus& log) {
+  const auto* gap = log.open_gap ? &*log.open_gap : nullptr;
+  if (gap == nullptr && !log.gaps.empty() && log.gaps.back().until == made.taken_at)
+    gap = &log.gaps.back();
+  if (gap == nullptr) return {};
+  return fmt::format(" The change log has a gap from {} to this backup: {}.", to_rfc3339(gap->from),
+                     gap->why);
 }
 
 }  // namespace
@@ -78,6 +92,12 @@ Result<void> BackupLoop::add_new() {
     cluster.schedule = tracker_.failures(name);
     cluster.schedule.retries_at_once = true;
     report_failures(name, failures_in_a_row(cluster.schedule, {}));
+    cluster.capture = std::make_unique<CaptureProcess>(
+        CaptureProcess::Parts{.executor = executor_,
+                              .host = host_,
+                              .cluster = name,
+                              .on_backup_needed = [&cluster] { cluster.changed.set(); },
+                              .logger = logger_});
     cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
     cluster.scope->spawn("backups of " + name, serve(name));
   }
@@ -89,7 +109,10 @@ Task<> BackupLoop::remove(std::string name) {
   if (found == clusters_.end()) co_return;
   const auto child = found->second.child;
   found->second.scope->cancel();
-  if (child) static_cast<void>(co_await child->stop(kStopGrace));
+  // Both processes end at the same time.
+  if (child) (void)child->signal(os::kSigTerm);
+  co_await found->second.capture->stop();
+  if (child) static_cast<void>(co_await child->stop(kStopGrace, 0));
   co_await found->second.scope->close();
   clusters_.erase(found);
   tracker_.remove(name);
@@ -105,6 +128,13 @@ Task<> BackupLoop::stop() {
   co_await tracker_.stop(steady_clock::now() + 100ms);
 }
 
+void BackupLoop::reload() {
+  for (auto& [name, cluster] : clusters_) {
+    cluster.capture->reload();
+    cluster.changed.set();
+  }
+}
+
 std::span<const backup::BackupRecord> BackupLoop::records(const std::string& cluster) const {
   const auto found = clusters_.find(cluster);
   if (found == clusters_.end()) return {};
@@ -116,6 +146,16 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
   if (found == clusters_.end()) return {};
   auto shown = found->second.page;
   if (found->second.is_requested && shown.activity.empty()) shown.activity = "backup";
+  const auto& capture = *found->second.capture;
+  auto live = capture.tracker().status(now);
+  if (!capture.is_on()) {
+    backup::set_off(shown.changes, host_.settings());
+  } else if (capture.tracker().report().listed_at != WallTime()) {
+    shown.changes = std::move(live);
+  } else {
+    shown.changes.state = live.state;
+    shown.changes.why = live.why;
+  }
   const auto* const access = host_.access(cluster);
   if (access != nullptr && !shown.backups.empty()) {
     const auto loss = host_.loss(cluster);
@@ -164,15 +204,25 @@ bool BackupLoop::save_deletion(const std::string& name, Reason reason) {
   return true;
 }
 
+void BackupLoop::store_changes(const std::string& name) {
+  const auto found = clusters_.find(name);
+  if (found != clusters_.end()) found->second.capture->refresh();
+}
+
 recovery::BackupState BackupLoop::state(const std::string& name) const {
   const auto found = clusters_.find(name);
   if (found == clusters_.end()) return {.settings = host_.settings(), .is_listed = false};
   const auto& cluster = found->second;
+  const auto& capture = cluster.capture->tracker();
+  const auto& report = capture.report();
+  const bool has_report = cluster.capture->is_on() && report.listed_at != WallTime();
   return {.settings = host_.settings(),
           .records = cluster.page.backups,
           .is_saving = cluster.deletion != Reason::kNone,
           .has_failed = !cluster.page.last_error.empty(),
-          .is_listed = cluster.reported.has_value()};
+          .is_listed = cluster.reported.has_value(),
+          .covered = has_report ? report.log.covered : cluster.page.changes.covered,
+          .logged_since = has_report ? capture.logged_since() : std::nullopt};
 }
 
 Task<> BackupLoop::serve(std::string name) {
@@ -198,7 +248,9 @@ Task<WallTime> BackupLoop::step(std::string name) {
     co_return later;
   }
   const Duration interval = host_.settings().interval;
-  if (interval == Duration(0)) forget_failures(name, cluster);
+  co_await cluster.capture->wait_for_start();
+  if (interval == Duration(0) && !cluster.capture->tracker().backup_due())
+    forget_failures(name, cluster);
   const auto deletion = cluster.deletion;
   if (deletion != Reason::kNone) co_await make_backup(name, deletion);
   const bool is_requested = cluster.is_requested;
@@ -214,20 +266,32 @@ Task<WallTime> BackupLoop::step(std::string name) {
     co_return next_backup(cluster.schedule, interval, now);
   }
   if (host_.settings().verify.enabled) co_await verify_new(name);
-  const auto now = SystemClock{}.now().wall;
-  if (cluster.deletion != Reason::kNone) co_return now;
-  cluster.page.next.reset();
-  if (interval == Duration(0)) {
-    co_await repeat_verification(name);
-    co_return later;
+  const auto now = SystemClock{}.now();
+  if (cluster.deletion != Reason::kNone) co_return now.wall;
+  const auto next = cluster.page.next = next_due(cluster, now);
+  if (!next || *next > now.wall) {
+    // It may take long, and the change log is without a backup meanwhile.
+    if (!cluster.capture->tracker().backup_due()) co_await repeat_verification(name);
+    co_return next.value_or(later);
   }
-  cluster.page.next = next_backup(cluster.schedule, interval, now);
-  if (*cluster.page.next > now) {
-    co_await repeat_verification(name);
-    co_return *cluster.page.next;
-  }
-  co_await make_backup(name);
-  co_return now;
+  const bool is_scheduled =
+      interval > Duration(0) && next_backup(cluster.schedule, interval, now.wall) <= now.wall;
+  co_await make_backup(name, Reason::kNone, !is_scheduled);
+  co_return now.wall;
+}
+
+std::optional<WallTime> BackupLoop::next_due(const Cluster& cluster, const Now& now) const {
+  const Duration interval = host_.settings().interval;
+  std::optional<WallTime> next;
+  if (interval > Duration(0)) next = next_backup(cluster.schedule, interval, now.wall);
+  const auto needed = cluster.capture->tracker().backup_due();
+  if (!needed) return next;
+  auto failures = cluster.schedule;
+  failures.newest.reset();
+  const auto due =
+      std::max<WallTime>(next_backup(failures, next ? interval : Duration(1h), now.wall),
+                         now.wall + (*needed - now.steady));
+  return std::min(due, next.value_or(due));
 }
 
 Task<> BackupLoop::verify_new(std::string name) {
@@ -244,6 +308,10 @@ Task<> BackupLoop::verify_new(std::string name) {
                 [&pending](const auto& tried) { return !pending.contains(tried); });
   for (const auto& each : pending) {
     if (cluster.deletion != Reason::kNone || !cluster.verified.insert(each).second) continue;
+    // The verification proves the changes before the backup.
+    const auto& backups = cluster.page.backups;
+    const auto made = std::ranges::find(backups, each, &backup::BackupRecord::name);
+    if (made != backups.end()) co_await cluster.capture->wait_until_stored(made->revision);
     // The result is in the record of the backup.
     (void)co_await run(name, "verify", each);
     if (cluster.deletion == Reason::kNone) (void)co_await read_backups(name);
@@ -275,6 +343,9 @@ Task<> BackupLoop::repeat_verification(std::string name) {
   if (result != backups.end() && result->is_bad()) {
     logger_.error("an older backup is damaged",
                   {{"cluster", name}, {"backup", chosen}, {"why", result->verification.why}});
+  } else if (result != backups.end() && result->verification.changes.has_failed()) {
+    logger_.error("older changes are damaged",
+                  {{"cluster", name}, {"backup", chosen}, {"why", result->verification.failure()}});
   }
 }
 
@@ -287,8 +358,9 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
     publish(name, cluster);
     co_return Error{records.error().code, cluster.page.last_error};
   }
+  if (cluster.reported && *records != cluster.page.backups) cluster.capture->refresh();
   cluster.page.backups = *std::move(records);
-  cluster.page.location = location_in(*output);
+  read_storage_facts(*output, cluster.page);
   cluster.schedule.newest.reset();
   if (const auto* const newest = newest_scheduled(cluster.page.backups))
     cluster.schedule.newest = newest->taken_at;
@@ -332,6 +404,7 @@ void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) co
                             made.follows_deletion() ? " after a deletion" : "",
                             human_bytes(made.bytes), made.revision);
     if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
+    text += gap_before(made, cluster.capture->tracker().report().log);
     publish_event(name, std::move(text));
   }
   cluster.reported = std::max(newest, cluster.reported.value_or(newest));
@@ -352,11 +425,14 @@ Task<Result<void>> BackupLoop::report(std::string cluster, WallTime at) {
   co_return reported;
 }
 
-Task<> BackupLoop::make_backup(std::string name, Reason reason) {
+Task<> BackupLoop::make_backup(std::string name, Reason reason, bool is_extra) {
   auto& cluster = clusters_.at(name);
   auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
+  const auto began = SystemClock{}.now();
   const auto output = co_await run(name, "now", std::move(flag));
+  cluster.capture->tracker().note_backup(began, SystemClock{}.now(), is_extra, output.has_value());
   if (output) {
+    cluster.capture->refresh();
     forget_failures(name, cluster);
     logger_.info("backup created", {{"cluster", name}});
   } else {
@@ -417,7 +493,9 @@ Task<BackupLoop::Output> BackupLoop::run(std::string name, std::string subcomman
   cluster.child = *std::move(child);
   if (subcommand != "list") cluster.page.activity = subcommand == "now" ? "backup" : "verification";
   BackupInput input{.cluster = name, .configuration = *std::move(configuration)};
+  host_.set_backup_running(name, subcommand == "now");
   auto output = co_await finish_backup_command(cluster.child, std::move(input), limit);
+  host_.set_backup_running(name, false);
   cluster.child.reset();
   cluster.page.activity.clear();
   if (!output && output.error().code == ErrorCode::kDeadlineExceeded)

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "api/cluster/backups.hpp"
+#include "archiver/capture_process.hpp"
 #include "archiver/host.hpp"
 #include "async/event.hpp"
 #include "async/semaphore.hpp"
@@ -23,12 +24,14 @@
 #include "base/log.hpp"
 #include "os/signals.hpp"
 #include "recovery/notices/recovery.hpp"
+#include "store/state_store.hpp"
 
 namespace etcdmon::archiver {
 
 /// Runs `etcd-monitor backup list`, `now` and `verify` as child processes, so that neither a large
 /// snapshot nor a faulty disk can disturb the monitor. At most two run at a time, plus one that
-/// saves a deletion. Each receives its configuration, with the secrets, on standard input.
+/// saves a deletion. Each receives its configuration, with the secrets, on standard input. Each
+/// cluster also has a CaptureProcess.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
@@ -44,14 +47,14 @@ class BackupLoop : public api::BackupService {
   /// The same for all clusters.
   Task<> stop();
   /// Applies changed settings soon.
-  void reload() {
-    for (auto& [name, cluster] : clusters_) cluster.changed.set();
-  }
+  void reload();
 
   Task<Result<void>> report(std::string cluster, WallTime at) override;
   Result<void> request_backup(const std::string& name) override;
   /// Takes a backup before any other work on the cluster. False: there is no such cluster.
   bool save_deletion(const std::string& name, backup::Reason reason);
+  /// Has the capture store what it has received, without waiting for its interval.
+  void store_changes(const std::string& name);
   recovery::BackupState state(const std::string& name) const;
   /// No text: the cluster has not lost its data.
   model::Advice restore_step(const std::string& name) const;
@@ -87,6 +90,7 @@ class BackupLoop : public api::BackupService {
     backup::Reason deletion = backup::Reason::kNone;  ///< the same for save_deletion()
     async::Event changed{};                           ///< another step is due
     std::unique_ptr<async::TaskScope> scope{};
+    std::unique_ptr<CaptureProcess> capture{};
   };
   /// The output of a child process, or why it failed.
   using Output = Result<std::string>;
@@ -95,7 +99,11 @@ class BackupLoop : public api::BackupService {
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
-  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
+  /// nullopt: neither the schedule nor the change log needs a backup.
+  std::optional<WallTime> next_due(const Cluster& cluster, const Now& now) const;
+  /// `is_extra`: only the change log needs it.
+  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone,
+                     bool is_extra = false);
   /// The newest backup, and all that follow a deletion.
   Task<> verify_new(std::string name);
   /// Verifies an older backup again, if that is due.

@@ -35,6 +35,10 @@ class Host {
   virtual std::optional<NoticedLoss> loss(const std::string& cluster) const = 0;
 
   virtual void set_backup(const std::string& cluster, const model::BackupFacts& facts) = 0;
+  /// Whether a snapshot is being downloaded, which may explain a slow cluster.
+  virtual void set_backup_running(const std::string& cluster, bool is_running) = 0;
+  virtual void set_changes(const std::string& cluster,
+                           const std::optional<model::ChangeLogFacts>& facts) = 0;
   virtual void set_findings(const std::string& cluster, std::string_view rule,
                             std::vector<alert::Finding> findings) = 0;
   virtual void publish(const model::Event& event) = 0;

@@ -144,4 +144,24 @@ Task<Result<net::HttpReply>> BucketClient::send(Request request) {
   }
 }
 
+Task<Result<std::map<std::string, std::uint64_t>>> BucketClient::list(std::string prefix) {
+  std::map<std::string, std::uint64_t> sizes;
+  std::string token;
+  do {
+    Request request{.method = "GET"};
+    if (!token.empty()) request.query = "continuation-token=" + net::percent_encoded(token) + "&";
+    request.query += "delimiter=%2F&list-type=2&prefix=" + net::percent_encoded(prefix);
+    const auto page = co_await send(std::move(request));
+    if (!page) co_return page.error();
+    auto objects = detail::parse_object_list(page->body);
+    if (!objects) co_return std::move(objects).error();
+    if (!token.empty() && objects->next_token == token)
+      co_return Error{ErrorCode::kUnavailable,
+                      "the service returned the same page of its object list twice"};
+    sizes.merge(objects->sizes);
+    token = std::move(objects->next_token);
+  } while (!token.empty());
+  co_return sizes;
+}
+
 }  // namespace etcdmon::backup

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -35,6 +37,10 @@ class BucketClient {
   /// Errors: kNotFound; kPermissionDenied: also without credentials; kUnavailable: after all
   /// attempts. The message names the reason of the service.
   Task<Result<net::HttpReply>> send(Request request);
+
+  /// The sizes of the objects with this prefix, by key, without those in deeper folders.
+  /// Errors: those of send().
+  Task<Result<std::map<std::string, std::uint64_t>>> list(std::string prefix);
 
   /// Why the last attempt failed; empty: it succeeded. Explains a time-out.
   const std::string& trouble() const { return trouble_; }

@@ -82,23 +82,9 @@ Task<Result<net::HttpReply>> BucketStorage::send(Request request) {
 }
 
 Task<Result<std::map<std::string, std::uint64_t>>> BucketStorage::list_objects(std::string prefix) {
-  std::map<std::string, std::uint64_t> sizes;
-  std::string token;
-  do {
-    Request request{.method = "GET"};
-    if (!token.empty()) request.query = "continuation-token=" + percent_encoded(token) + "&";
-    request.query += "list-type=2&prefix=" + percent_encoded(prefix);
-    const auto page = co_await send(std::move(request));
-    if (!page) co_return page.error();
-    auto objects = detail::parse_object_list(page->body);
-    if (!objects) co_return with_context(std::move(objects).error(), location());
-    if (!token.empty() && objects->next_token == token)
-      co_return Error{ErrorCode::kUnavailable,
-                      location() + " returned the same page of its object list twice"};
-    sizes.merge(objects->sizes);
-    token = std::move(objects->next_token);
-  } while (!token.empty());
-  co_return sizes;
+  auto sizes = co_await client_.list(std::move(prefix));
+  if (sizes) co_return sizes;
+  co_return with_context(std::move(sizes).error(), location());
 }
 
 Task<Result<BackupRecord>> BucketStorage::read_record(std::string key) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -27,20 +28,22 @@ std::string reason_of(std::string_view text) {
   return std::string(text);
 }
 
-Task<Result<void>> run_age(std::vector<std::string> recipients, std::vector<std::string> files) {
+// Without `files`, it encrypts `input` and returns the result.
+Task<Result<std::string>> run_age(std::vector<std::string> recipients,
+                                  std::vector<std::string> files, std::string input = {}) {
   async::Subprocess::Options options{.argv = {"age", "--encrypt"}};
   for (auto& recipient : recipients) {
     options.argv.emplace_back("--recipient");
     options.argv.push_back(std::move(recipient));
   }
   options.argv.insert(options.argv.end(), files.begin(), files.end());
-  const auto done = co_await async::capture(std::move(options), {}, Deadline::max());
+  auto done = co_await async::capture(std::move(options), std::move(input), Deadline::max());
   if (!done) {
     if (done.error().code != ErrorCode::kNotFound) co_return done.error();
     co_return Error{ErrorCode::kNotFound,
                     "the program age, which encrypts backups, is not installed", Cause::kLocal};
   }
-  if (done->status.ok()) co_return Result<void>{};
+  if (done->status.ok()) co_return std::move(done->out);
   const auto reason = reason_of(done->err);
   const bool is_full = reason.find(std::strerror(ENOSPC)) != std::string::npos ||
                        reason.find("no space left") != std::string::npos;
@@ -49,6 +52,34 @@ Task<Result<void>> run_age(std::vector<std::string> recipients, std::vector<std:
                                     : ErrorCode::kInternal;
   co_return Error{code, "age: " + (reason.empty() ? to_string(done->status) : reason),
                   Cause::kLocal};
+}
+
+// Without `files`, it decrypts `bytes` and returns the result.
+Task<Result<std::string>> run_age_decrypt(std::string key_file, std::vector<std::string> files,
+                                          std::string bytes) {
+  async::Subprocess::Options options{
+      .argv = {"age", "--decrypt", "--identity", std::move(key_file)}};
+  options.argv.insert(options.argv.end(), files.begin(), files.end());
+  auto done = co_await async::capture(std::move(options), std::move(bytes), Deadline::max());
+  if (!done) {
+    if (done.error().code != ErrorCode::kNotFound) co_return done.error();
+    co_return Error{ErrorCode::kNotFound,
+                    "the program age, which decrypts backups, is not installed", Cause::kLocal};
+  }
+  if (done->status.ok()) co_return std::move(done->out);
+  const auto reason = reason_of(done->err);
+  if (reason.find("no space left") != std::string::npos)
+    co_return Error{ErrorCode::kResourceExhausted, "age: " + reason, Cause::kLocal};
+  const bool is_about_key =
+      reason.find("identit") != std::string::npos || reason.starts_with("reading \"");
+  co_return Error{is_about_key ? ErrorCode::kPermissionDenied : ErrorCode::kDataLoss,
+                  "age: " + (reason.empty() ? to_string(done->status) : reason), Cause::kLocal};
+}
+
+std::string names_of_keys(const Encryption& encryption) {
+  std::vector<std::string> keys;
+  for (const auto& recipient : encryption.recipients) keys.push_back(short_name_of(recipient));
+  return fmt::format("{}", fmt::join(keys, " or "));
 }
 
 }  // namespace
@@ -76,18 +107,45 @@ Result<void> check_encrypted_file(const BackupRecord& record, const std::string&
 }
 
 Task<Result<void>> check_recipients(std::vector<std::string> recipients) {
-  return run_age(std::move(recipients), {});
+  const auto encrypted = co_await encrypt_bytes(std::move(recipients), std::string());
+  if (!encrypted) co_return encrypted.error();
+  co_return Result<void>{};
+}
+
+Task<Result<std::string>> encrypt_bytes(std::vector<std::string> recipients, std::string bytes) {
+  return run_age(std::move(recipients), {}, std::move(bytes));
+}
+
+Task<Result<std::string>> decrypt_bytes(std::string key_file, std::string bytes) {
+  return run_age_decrypt(std::move(key_file), {}, std::move(bytes));
+}
+
+std::string age_key_file() {
+  const char* const file = std::getenv("AGE_KEY_FILE");
+  return file == nullptr ? std::string() : file;
+}
+
+Task<Result<void>> decrypt_backup(BackupRecord record, std::string from, std::string to) {
+  auto key_file = age_key_file();
+  if (key_file.empty()) {
+    co_return Error{ErrorCode::kFailedPrecondition,
+                    "it is encrypted: set AGE_KEY_FILE to the file with the secret key for " +
+                        names_of_keys(*record.encryption),
+                    Cause::kLocal};
+  }
+  std::vector<std::string> files{"--output", std::move(to), "--", std::move(from)};
+  const auto done = co_await run_age_decrypt(std::move(key_file), std::move(files), std::string());
+  if (!done) co_return done.error();
+  co_return Result<void>{};
 }
 
 std::string decrypt_command(const Encryption& encryption, const std::string& from,
                             const std::string& to) {
-  std::vector<std::string> keys;
-  for (const auto& recipient : encryption.recipients) keys.push_back(short_name_of(recipient));
   return fmt::format(
       "age --decrypt --identity \"${{AGE_KEY_FILE:?set it to the file with the secret key for "
       "{}}}\""
       " --output {} {}",
-      fmt::join(keys, " or "), shell_word(to), shell_word(from));
+      names_of_keys(encryption), shell_word(to), shell_word(from));
 }
 
 std::string short_name_of(std::string_view recipient) {

@@ -17,6 +17,18 @@ namespace etcdmon::backup {
 Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::string from,
                                       std::string to);
 
+/// For at most 64 MiB, which do not touch a disk. Errors: those of encrypt_file().
+Task<Result<std::string>> encrypt_bytes(std::vector<std::string> recipients, std::string bytes);
+/// The same limit. Errors: kNotFound: age is not installed; kPermissionDenied: `key_file` cannot be
+/// read, or has no matching key; kDataLoss: the bytes are damaged.
+Task<Result<std::string>> decrypt_bytes(std::string key_file, std::string bytes);
+
+/// The user's file with the secret key, from the variable AGE_KEY_FILE; empty: it is not set.
+std::string age_key_file();
+/// Decrypts the stored file of a backup with age_key_file(). The result may be compressed.
+/// Errors: kFailedPrecondition: the variable is not set; those of decrypt_bytes().
+Task<Result<void>> decrypt_backup(BackupRecord record, std::string from, std::string to);
+
 /// Compares a stored file with the hash in its record, without decrypting or decompressing it.
 /// Errors: kDataLoss: it has changed; kNotFound, kPermissionDenied.
 Result<void> check_encrypted_file(const BackupRecord& record, const std::string& path);

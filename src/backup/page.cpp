@@ -19,12 +19,28 @@ nlohmann::json seconds_of(const std::optional<Duration>& time) {
   return time ? nlohmann::json(std::chrono::duration<double>(*time).count()) : nlohmann::json();
 }
 
+nlohmann::json commands_or_null(const std::optional<PointInTimeCommands>& commands) {
+  if (!commands) return nullptr;
+  return {{"get", commands->get}, {"revert", commands->revert}, {"restore", commands->restore}};
+}
+
 }  // namespace
 
 std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups, WallTime now) {
   const auto last = summarize(backups, {}).last;
   if (!last || is_from_future(*last, now)) return std::nullopt;
   return std::max(Duration(0), now - *last);
+}
+
+std::optional<Duration> recovery_point(const BackupsPage& page, WallTime now) {
+  const auto point = recovery_point(page.backups, now);
+  const auto& log = page.changes;
+  if (!point || log.covered.empty() || log.covered.back().proof == "failed") return point;
+  const auto until = log.covered.back().until;
+  if (is_from_future(until, now)) return point;
+  // Only a running capture knows that nothing was written since its last segment.
+  const auto lag = log.lag && !log.open_gap ? *log.lag : std::max(Duration(0), now - until);
+  return std::min(*point, lag);
 }
 
 std::string to_json_text(const BackupsPage& page, WallTime now) {
@@ -38,12 +54,14 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
   const nlohmann::json value = {
       {"cluster", page.cluster},
       {"location", text_or_null(page.location)},
-      {"rpo_seconds", seconds_of(recovery_point(page.backups, now))},
+      {"rpo_seconds", seconds_of(recovery_point(page, now))},
       {"rto_seconds", seconds_of(summarize(page.backups, {}).restore_time)},
       {"next", page.next ? nlohmann::json(to_rfc3339(*page.next)) : nlohmann::json()},
       {"activity", text_or_null(page.activity)},
       {"last_error", text_or_null(page.last_error)},
       {"restore_command", text_or_null(page.restore_command)},
+      {"point_in_time_commands", commands_or_null(page.point_in_time_commands)},
+      {"changes", nlohmann::json::parse(to_json_text(page.changes))},
       {"backups", backups}};
   return value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }

@@ -5,25 +5,38 @@
 #include <string>
 #include <vector>
 
+#include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 
 namespace etcdmon::backup {
+
+/// With the monitor's settings. The user replaces TIME, KEY and PREFIX.
+struct PointInTimeCommands {
+  std::string get{};
+  std::string revert{};
+  std::string restore{};
+};
 
 struct BackupsPage {
   std::string cluster{};
   std::string location{};               ///< empty: no place for backups is configured
   std::vector<BackupRecord> backups{};  ///< the newest first
+  ChangeLogStatus changes{};
 
   // Of a running monitor.
   std::optional<WallTime> next{};  ///< when the next backup is due
   std::string activity{};          ///< "backup", "verification"; empty: none
   std::string last_error{};        ///< of the last backup; empty: it succeeded
   std::string restore_command{};   ///< with the monitor's settings; empty: there is no backup
+  std::optional<PointInTimeCommands> point_in_time_commands{};
 };
 
 /// Data that was written since the newest backup that can be relied on would be lost: the recovery
 /// point (RPO). nullopt: there is no such backup, or its time is unknown.
 std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups, WallTime now);
+
+/// The same, less what the change log adds to the backups.
+std::optional<Duration> recovery_point(const BackupsPage& page, WallTime now);
 
 std::string to_json_text(const BackupsPage& page, WallTime now);
 

@@ -90,7 +90,7 @@ void add_first_of_periods(const std::vector<const BackupRecord*>& newest_first, 
   }
 }
 
-BackupSet daily_and_weekly(const std::vector<BackupRecord>& backups, const std::vector<Age>& ages,
+BackupSet reserved_backups(const std::vector<BackupRecord>& backups, const std::vector<Age>& ages,
                            const Retention& retention) {
   std::vector<const BackupRecord*> candidates;
   for (std::size_t i = 0; i < backups.size(); ++i) {
@@ -101,6 +101,12 @@ BackupSet daily_and_weekly(const std::vector<BackupRecord>& backups, const std::
   BackupSet chosen;
   add_first_of_periods(candidates, std::chrono::days(1), retention.keep_daily, chosen);
   add_first_of_periods(candidates, std::chrono::weeks(1), retention.keep_weekly, chosen);
+  if (retention.keep_daily == 0) return chosen;
+  const auto limit = (retention.keep_count + retention.keep_daily + retention.keep_weekly) / 2;
+  for (const auto& name : retention.bases) {
+    const auto base = std::ranges::find(candidates, name, &BackupRecord::name);
+    if (base != candidates.end() && chosen.size() < limit) chosen.insert(*base);
+  }
   return chosen;
 }
 
@@ -131,7 +137,7 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
   auto expired = expired_after_deletions(backups, ages_of(backups, now, uptime), retention);
   std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
   const auto ages = ages_of(backups, now, uptime);
-  auto reserved = daily_and_weekly(backups, ages, retention);
+  auto reserved = reserved_backups(backups, ages, retention);
   std::size_t kept = 0;
   std::size_t bad = 0;
   bool good_kept = false;

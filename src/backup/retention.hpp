@@ -18,6 +18,9 @@ struct Retention {
   std::size_t keep_weekly = 0;
   /// Of the backups that follow a deletion, for each Reason. They are not part of `keep_count`.
   std::size_t keep_deletions = 0;
+  /// Names of the backups with which the change log begins, or begins again after a gap; the newest
+  /// first. If daily backups are kept, these get up to half of the remaining `keep_count`.
+  std::vector<std::string> bases{};
 };
 
 /// The backups to delete, of those of one cluster. Keeps the newest one that was restored, and the

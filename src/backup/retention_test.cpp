@@ -66,6 +66,19 @@ TEST(BackupsOfDeletions, DisplaceOnlyThoseWithTheSameReason) {
   EXPECT_EQ(summarize(backups, "").last, backups[5].taken_at) << "they must not hide BackupAge";
 }
 
+TEST(BackupsThatBeginTheChangeLog, AreKeptLikeDailyOnes) {
+  const auto backups = regular(12);
+  Retention retention{.keep_count = 5, .keep_daily = 1};
+  ASSERT_THAT(expired_backups(backups, retention, kNow, {}), testing::Contains(backups[9]));
+  retention.bases = {backups[9].name, backups[10].name, backups[11].name};
+  EXPECT_THAT(expired_backups(backups, retention, kNow, {}),
+              testing::ElementsAre(backups[3], backups[4], backups[5], backups[6], backups[7],
+                                   backups[8], backups[11]));
+  retention.keep_daily = 0;
+  EXPECT_THAT(expired_backups(backups, retention, kNow, {}), testing::Contains(backups[9]))
+      << "a small `keep_count` asks for the newest backups";
+}
+
 struct RetentionCase {
   const char* name;
   std::vector<BackupRecord> backups;  // newest first

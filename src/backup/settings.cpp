@@ -131,7 +131,8 @@ const Schema& OnDeletionSettings::schema() {
       "Backup",
       {field("enabled", &T::enabled,
              "Take a backup when many keys, a Kubernetes namespace or a custom resource definition "
-             "are deleted, so that the values survive the next compaction."),
+             "are deleted, so that the values survive the next compaction. Not set: only if the "
+             "change log does not have the deletion."),
        field("max_per_hour", &T::max_per_hour,
              "Maximum number of such backups per cluster and hour. Mass deletions are counted "
              "separately.")
@@ -142,6 +143,29 @@ const Schema& OnDeletionSettings::schema() {
              "deletions are counted separately.")
            .min(1)
            .max(1'000)});
+  return kSchema;
+}
+
+const Schema& ChangeLogSettings::schema() {
+  using T = ChangeLogSettings;
+  static const auto kSchema = Schema::of<T>(
+      "Backup",
+      {field("enabled", &T::enabled,
+             "Store every change beside the backups, so that keys and clusters can be restored to "
+             "any time. Not set: true, unless `backup.on_deletion.enabled` is false. If it is set "
+             "to true, the monitor takes the backups that the log needs even if `backup.interval` "
+             "is 0."),
+       field("interval", &T::interval,
+             "A change is stored within this time. Each interval with changes adds a file.")
+           .min(1s)
+           .max(1h),
+       field("keep_for", &T::keep_for,
+             "How long changes are kept, if `max_size` allows it and an earlier backup remains.")
+           .min(1h)
+           .max(365 * 24h),
+       field("max_size", &T::max_size,
+             "Room for the changes of each cluster; the oldest are deleted first. 0: twelve times "
+             "the largest backup, but at least 256 MB.")});
   return kSchema;
 }
 
@@ -191,7 +215,8 @@ const Schema& BackupSettings::schema() {
            .max(24h),
        field("verify", &T::verify, "Verification of backups by restoring them."),
        field("encryption", &T::encryption, "Encryption of backups."),
-       field("on_deletion", &T::on_deletion, "Backups that save deleted values.")});
+       field("on_deletion", &T::on_deletion, "Backups that save deleted values."),
+       field("changes", &T::changes, "The change log: all changes between the backups.")});
   return kSchema;
 }
 

@@ -12,6 +12,7 @@
 
 #include "backup/retention.hpp"
 #include "base/secret.hpp"
+#include "base/units.hpp"
 #include "config/schema.hpp"
 
 namespace etcdmon::backup {
@@ -56,9 +57,18 @@ struct EncryptionSettings {
 };
 
 struct OnDeletionSettings {
-  bool enabled = true;
+  std::optional<bool> enabled;  ///< nullopt: only if the change log does not have the deletion
   std::uint32_t max_per_hour = 4;
   std::uint32_t keep_count = 6;
+
+  static const config::Schema& schema();
+};
+
+struct ChangeLogSettings {
+  std::optional<bool> enabled;  ///< see BackupSettings::logs_changes()
+  std::chrono::milliseconds interval{std::chrono::minutes(1)};
+  std::chrono::milliseconds keep_for{std::chrono::hours(7 * 24)};
+  Bytes max_size{};  ///< 0: see room_for_changes()
 
   static const config::Schema& schema();
 };
@@ -79,9 +89,14 @@ struct BackupSettings {
   VerifySettings verify;
   EncryptionSettings encryption;
   OnDeletionSettings on_deletion;
+  ChangeLogSettings changes;
 
   /// Whether there is a place for backups.
   bool is_configured() const { return !directory.empty() || !s3.bucket.empty(); }
+  /// Whoever has turned off backups on deletion has not planned room for the change log.
+  bool logs_changes() const {
+    return is_configured() && changes.enabled.value_or(on_deletion.enabled.value_or(true));
+  }
   Retention retention() const;
 
   static const config::Schema& schema();

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/changes/segment_name.hpp"
 #include "backup/database_file.hpp"
 
 namespace etcdmon::backup {
@@ -79,7 +80,8 @@ DirectoryListing list_backup_directory(const fs::path& root) {
     std::error_code failure;
     for (fs::directory_iterator entry(directory, failure), end; !failure && entry != end;
          entry.increment(failure)) {
-      if (is_unfinished(entry->path().filename().string())) continue;
+      const auto name = entry->path().filename().string();
+      if (is_unfinished(name) || parse_segment_name(name)) continue;
       std::error_code deleted;
       // Not through symbolic links, which may form a circle.
       if (fs::is_directory(entry->symlink_status(deleted))) {

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "backup/changes/room.hpp"
+#include "backup/changes/segment_store.hpp"
 #include "backup/compression.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/encryption.hpp"
@@ -49,15 +51,24 @@ std::string unpack_command(const BackupRecord& record, const std::string& file,
                      shell_word(compressed));
 }
 
-Task<Result<Deletion>> delete_expired(BackupStorage& storage, Retention retention, WallTime now,
-                                      Uptime uptime) {
+Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& changes,
+                                      BackupSettings settings, WallTime now, Uptime uptime) {
   auto backups = co_await storage.list();
   if (!backups) co_return backups.error();
   // First, since the backup that shows a loss may be deleted now.
   const auto recorded = co_await record_losses(storage, *backups);
   if (!recorded) co_return recorded.error();
-  Deletion deletion;
+  // A change log that cannot be read must not let the backups fill the disk.
+  const auto segments = co_await changes.list();
   std::optional<Error> failure;
+  if (!segments) failure = segments.error();
+  const auto known = segments.value_or(std::vector<StoredSegment>());
+  auto retention = settings.retention();
+  for (const auto& stretch : coverage_of(known, *backups).stretches) {
+    if (stretch.is_restorable() && stretch.last > stretch.backups.front().revision)
+      retention.bases.insert(retention.bases.begin(), stretch.backups.front().name);
+  }
+  Deletion deletion;
   for (const auto& backup : expired_backups(*backups, retention, now, uptime)) {
     const auto removed = co_await storage.remove(backup);
     if (removed) {
@@ -66,6 +77,12 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, Retention retentio
     } else if (!failure) {
       failure = removed.error();
     }
+  }
+  const auto expired =
+      expired_segments(coverage_of(known, *backups), *backups, settings.changes, now);
+  for (const auto& segment : expired) {
+    const auto removed = co_await changes.remove(segment.name);
+    if (!removed) co_return failure.value_or(removed.error());
   }
   if (failure) co_return *std::move(failure);
   deletion.notice = clock_notice(*backups, now);

@@ -8,8 +8,11 @@
 #include "async/task.hpp"
 #include "backup/record.hpp"
 #include "backup/retention.hpp"
+#include "backup/settings.hpp"
 
 namespace etcdmon::backup {
+
+class SegmentStore;
 
 /// Only lists, changes and deletes backups that this program has written: those with a record.
 ///
@@ -69,8 +72,9 @@ struct Deletion {
   std::vector<std::string> names{};  ///< of the deleted backups
   std::string notice{};              ///< see clock_notice()
 };
-/// Errors: of the first backup that could not be deleted.
-Task<Result<Deletion>> delete_expired(BackupStorage& storage, Retention retention, WallTime now,
-                                      Uptime uptime);
+/// Also deletes expired segments, which no capture may be left to do.
+/// Errors: of the first file that could not be deleted.
+Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& changes,
+                                      BackupSettings settings, WallTime now, Uptime uptime);
 
 }  // namespace etcdmon::backup

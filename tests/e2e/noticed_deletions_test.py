@@ -103,7 +103,8 @@ class Secured(DeletionCase):
         self.etcdctl.append("--user=root:secret")
         access = {"tls": {"ca_file": str(authority.certificate)}, "user": "monitor", "password": "word",
                   "privileged": {"user": "root", "password": "secret"}}
-        backup = {"directory": str(self.folder / "backups"), "keep_count": 1, "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}}
+        backup = {"directory": str(self.folder / "backups"), "keep_count": 1, "on_deletion": {"enabled": True},
+                  "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}}
         self.start_monitor(access, **backup)
         self.wait("the scheduled backup", lambda: self.api("backups")["backups"])
         self.ctl("put", "/shop/orders/late", "newer than the backup")
@@ -146,7 +147,8 @@ class Flags(DeletionCase):
         before = self.ctl("get", "--prefix", "/shop/")
 
         self.ctl("del", "--prefix", "/shop/")
-        self.wait("the backup of the deletion", lambda: any(each["backup"] for each in self.deletions()))
+        self.wait("the deletion in the change log", lambda: any("are saved in the change log" in each["recovery"] for each in self.deletions()))
+        self.assertEqual(len(self.api("backups")["backups"]), 1)
         self.compact()
         listed = self.type(self.deletions()[0]["command"])
         self.assertNotIn("hunter2", listed + json.dumps([self.deletions(), self.api("backups"), self.alert()]))
@@ -243,7 +245,8 @@ class Objects(DeletionCase):
         api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
         self.addCleanup(api_server.kill)
         api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
-        self.start_monitor({}, directory=str(self.folder / "backups"), interval=0, verify={"enabled": False}, on_deletion={"max_per_hour": 1})
+        self.start_monitor({}, directory=str(self.folder / "backups"), interval=0, verify={"enabled": False}, on_deletion={"max_per_hour": 1},
+                           changes={"enabled": False})
         self.wait("two watches", lambda: sum(map(self.watchers, followers)) == 2)
 
         begun = self.put_object("/registry/namespaces/shop", deletionTimestamp="2026-01-01T00:00:00Z")

@@ -165,6 +165,8 @@ class _Handler(BaseHTTPRequestHandler):
         elif "list-type" in query:
             # Two objects a page, so that each list has several pages.
             rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "").removeprefix(TOKEN)]
+            if "delimiter" in query:
+                rest = [name for name in rest if query["delimiter"] not in name[len(query["prefix"]):]]
             text = "".join(f"<Contents><Key>{escape(name)}</Key><Size>{len(service.objects[name])}</Size></Contents>" for name in rest[:2])
             if len(rest) > 2:
                 text += f"<NextContinuationToken>{escape(TOKEN + rest[1])}</NextContinuationToken>"

@@ -38,29 +38,41 @@ void say_backup_age(const RuleInput& input, const Reading& reading, double /*lim
 }  // namespace
 
 std::vector<Rule> backup_rules() {
-  return {{.name = "BackupAge",
-           .help = "The newest verified backup is old.",
-           .tuning = beyond({kOff, 36.0 * 3600, 72.0 * 3600}, 60s),
-           .measure = &backup_age,
-           .say = &say_backup_age,
-           .unit = Unit::kSeconds,
-           .values = {.missing_because = "backups unknown"},
-           .scope = Scope::kCluster,
-           .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
-           .ended = {Condition::kNone,
-                     "The cluster {cluster} has a new backup. It was overdue for {duration}."},
-           .next = {&make_backup},
-           .relations = {.cause = kNoCause}},
-          {.name = kBackupFailing,
-           .help = "Two backups or verifications in a row have failed.",
-           .tuning = after(0s, 10s),
-           .scope = Scope::kCluster,
-           .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
-           .ended = {Condition::kNone,
-                     "Backups of {cluster} are no longer failing. They failed for {duration}."},
-           .next = without_command("Fix the cause named in the alert. The monitor retries "
-                                   "automatically; `etcd-monitor backup now` retries immediately."),
-           .relations = {.cause = kNoCause}}};
+  return {
+      {.name = "BackupAge",
+       .help = "The newest verified backup is old.",
+       .tuning = beyond({kOff, 36.0 * 3600, 72.0 * 3600}, 60s),
+       .measure = &backup_age,
+       .say = &say_backup_age,
+       .unit = Unit::kSeconds,
+       .values = {.missing_because = "backups unknown"},
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
+       .ended = {Condition::kNone,
+                 "The cluster {cluster} has a new backup. It was overdue for {duration}."},
+       .next = {&make_backup},
+       .relations = {.cause = kNoCause}},
+      {.name = kBackupFailing,
+       .help = "Two backups or verifications in a row have failed.",
+       .tuning = after(0s, 10s),
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
+       .ended = {Condition::kNone,
+                 "Backups of {cluster} are no longer failing. They failed for {duration}."},
+       .next = without_command("Fix the cause named in the alert. The monitor retries "
+                               "automatically; `etcd-monitor backup now` retries immediately."),
+       .relations = {.cause = kNoCause}},
+      {.name = kChangeLogStalled,
+       .help = "Changes are not being stored in the change log.",
+       .tuning = after(2min, 30s),
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The change log has stalled.",
+                   .past = {"The change log had stalled."}},
+       .ended = {Condition::kNone,
+                 "The change log of {cluster} is no longer stalled. It stalled for {duration}."},
+       .next = without_command("Fix the cause named in the alert before etcd compacts its "
+                               "history. The capture then catches up automatically."),
+       .relations = {.cause = kNoCause}}};
 }
 
 }  // namespace etcdmon::alert

@@ -55,6 +55,21 @@ std::optional<double> number(const std::optional<T>& value) {
   if (!value) return std::nullopt;
   return static_cast<double>(*value);
 }
+std::optional<double> number(Duration time) {
+  return rest::seconds(time);
+}
+std::optional<double> number(WallTime time) {
+  return rest::seconds(time.time_since_epoch());
+}
+template <class T>
+std::optional<double> of_change_log(const ClusterView& view, T model::ChangeLogFacts::* field) {
+  return view.changes ? number((*view.changes).*field) : std::nullopt;
+}
+template <class T>
+std::optional<double> of_change_log(const ClusterView& view,
+                                    std::optional<T> model::ChangeLogFacts::* field) {
+  return view.changes && (*view.changes).*field ? number(*((*view.changes).*field)) : std::nullopt;
+}
 std::optional<double> if_known(const ClusterView& view, int QuorumAssessment::* field) {
   const auto& quorum = view.assessment.quorum;
   return number(quorum.if_known(quorum.*field));
@@ -144,6 +159,32 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
        return v.backup.last ? std::optional(rest::seconds(v.backup.last->time_since_epoch()))
                             : std::nullopt;
      }},
+    {"etcdmon_cluster_change_log_whole",
+     "1 if changes are being stored and continue a backup; absent if the change log is off.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::is_whole); }},
+    {"etcdmon_cluster_change_log_lag_seconds",
+     "Changes of this many seconds may not be stored yet.", Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::lag); }},
+    {"etcdmon_cluster_change_log_lag_revisions", "Revisions that the capture has not received yet.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::lag_revisions); }},
+    {"etcdmon_cluster_change_log_start_timestamp_seconds",
+     "Start of the newest time without a gap that can be restored, as a Unix timestamp.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::covered_from); }},
+    {"etcdmon_cluster_change_log_end_timestamp_seconds",
+     "Latest time that can be restored, as a Unix timestamp; does not advance while nothing is "
+     "written.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::covered_until); }},
+    {"etcdmon_cluster_change_log_gaps", "Gaps between the times that the change log covers.",
+     Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::gaps); }},
+    {"etcdmon_cluster_change_log_size_bytes", "Size of the stored changes.", Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::bytes); }},
+    {"etcdmon_cluster_change_log_max_size_bytes", "Room for the stored changes.", Kind::kGauge,
+     [](const ClusterView& v) { return of_change_log(v, &model::ChangeLogFacts::max_bytes); }},
     {"etcdmon_cluster_pulse_rounds_total", "Rounds of Status calls to all members.", Kind::kCounter,
      [](const ClusterView& v) { return number(v.observation.pulse_rounds); }},
     {"etcdmon_cluster_pulse_rounds_voided_total",

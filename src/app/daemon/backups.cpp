@@ -48,6 +48,16 @@ void BackupHost::set_backup(const std::string& cluster, const model::BackupFacts
   if (auto* const monitor = parts_.clusters.find(cluster)) monitor->set_backup(facts);
 }
 
+void BackupHost::set_backup_running(const std::string& cluster, bool is_running) {
+  if (auto* const monitor = parts_.clusters.find(cluster))
+    monitor->set_own_work(alert::OwnWork::kBackup, is_running);
+}
+
+void BackupHost::set_changes(const std::string& cluster,
+                             const std::optional<model::ChangeLogFacts>& facts) {
+  if (auto* const monitor = parts_.clusters.find(cluster)) monitor->set_changes(facts);
+}
+
 void BackupHost::set_findings(const std::string& cluster, std::string_view rule,
                               std::vector<alert::Finding> findings) {
   if (auto* const monitor = parts_.clusters.find(cluster))

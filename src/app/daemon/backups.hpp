@@ -35,6 +35,9 @@ class BackupHost : public archiver::Host {
   const alert::EtcdAccess* access(const std::string& cluster) const override;
   std::optional<archiver::NoticedLoss> loss(const std::string& cluster) const override;
   void set_backup(const std::string& cluster, const model::BackupFacts& facts) override;
+  void set_backup_running(const std::string& cluster, bool is_running) override;
+  void set_changes(const std::string& cluster,
+                   const std::optional<model::ChangeLogFacts>& facts) override;
   void set_findings(const std::string& cluster, std::string_view rule,
                     std::vector<alert::Finding> findings) override;
   void publish(const model::Event& event) override;

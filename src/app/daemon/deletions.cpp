@@ -44,6 +44,10 @@ recovery::BackupState Deletions::backups(const std::string& cluster) const {
   return parts_.backups.state(cluster);
 }
 
+void Deletions::store_changes(const std::string& cluster) {
+  parts_.backups.store_changes(cluster);
+}
+
 bool Deletions::start_backup(const std::string& cluster, backup::Reason reason) {
   // A snapshot would block a defragmentation, and a repair takes its own before it compacts.
   if (!parts_.access.repair_in_progress(cluster).empty()) return false;

@@ -38,6 +38,7 @@ class Deletions final : private recovery::DeletionHost {
   bool is_benchmarked(const std::string& cluster) const override;
   std::string benchmark_prefix() const override;
   recovery::BackupState backups(const std::string& cluster) const override;
+  void store_changes(const std::string& cluster) override;
   bool start_backup(const std::string& cluster, backup::Reason reason) override;
   model::Advice ctl(const std::string& cluster, const std::string& arguments) const override;
   void publish(const model::Event& event) override;

@@ -162,6 +162,7 @@ Task<> DeletionTracker::inspect(Cluster& cluster, Fall fall, double limit) {
 void DeletionTracker::record(Cluster& cluster, const NoticedDeletion& deletion) {
   cluster.is_changed = true;
   if (!cluster.log.add(deletion)) return;
+  parts_.host.store_changes(cluster.name);
   back_up(cluster);
   update_alert(cluster);
   // Everyone who may see the cluster can read its events, so only the log has the names.
@@ -210,7 +211,7 @@ void DeletionTracker::follow_recovery(Cluster& cluster) {
   if (std::erase_if(cluster.log.deletions, is_obsolete) > 0) cluster.is_changed = true;
   if (backups.is_saving) return;
   for (auto& deletion : cluster.log.deletions) {
-    if (!deletion.was_saved && is_saved(deletion, backups.records))
+    if (!deletion.was_saved && is_saved(deletion, backups))
       cluster.is_changed = deletion.was_saved = true;
     if (deletion.is_compacted || cluster.counts.compact_revision() <= deletion.intact_revision)
       continue;
@@ -218,7 +219,8 @@ void DeletionTracker::follow_recovery(Cluster& cluster) {
     // Corrects the first event, which announced a backup.
     const bool was_tried = std::ranges::any_of(
         cluster.log.attempts, [&](const auto& attempt) { return attempt.at >= deletion.until; });
-    if (was_tried && !deletion.was_saved && backup_of(deletion, backups.records) == nullptr)
+    if (was_tried && !deletion.was_saved && backup_of(deletion, backups.records) == nullptr &&
+        !is_logged(deletion, backups))
       publish(cluster, deletion,
               fmt::format("The deletion at {} was not saved in time.", to_rfc3339(deletion.until)));
   }
@@ -269,6 +271,7 @@ std::vector<api::ListedDeletion> DeletionTracker::deletions(const std::string& n
                       .prefixes = deletion.prefixes,
                       .summary = summary_of(deletion, name, Names::kShown),
                       .backup = std::move(state.backup),
+                      .in_change_log = is_logged(deletion, parts_.host.backups(name)),
                       .recovery = std::move(state.text),
                       .command = parts_.host.ctl(name, ctl_arguments(deletion)).command});
   }

@@ -27,6 +27,8 @@ class DeletionHost {
   virtual bool is_benchmarked(const std::string& cluster) const = 0;
   virtual std::string benchmark_prefix() const = 0;
   virtual BackupState backups(const std::string& cluster) const = 0;
+  /// Closes the open segment of the change log, if there is one.
+  virtual void store_changes(const std::string& cluster) = 0;
   /// False: not now.
   virtual bool start_backup(const std::string& cluster, backup::Reason reason) = 0;
   /// The host and the command to run `ctl` with these arguments.

@@ -20,6 +20,8 @@ using backup::Reason;
 constexpr auto kRetryBackupAfter = 1min;
 // By then, a scheduled backup has whatever history is left.
 constexpr auto kSavedWithin = 24h;
+// Beyond `backup.changes.interval`.
+constexpr auto kLoggedWithin = 30s;
 
 bool was_within(WallTime time, Duration span, WallTime now) {
   return time <= now && now - time < span;
@@ -49,6 +51,11 @@ bool lacks_backup(const NoticedDeletion& deletion, std::span<const BackupRecord>
   });
 }
 
+bool is_being_logged(const NoticedDeletion& deletion, const BackupState& backups, WallTime now) {
+  return backups.logged_since && *backups.logged_since <= deletion.intact_revision &&
+         now - deletion.until < backups.settings.changes.interval + kLoggedWithin;
+}
+
 std::string what_is_left(const NoticedDeletion& deletion, std::span<const BackupRecord> records) {
   const auto earlier = std::ranges::find_if(records, [&](const BackupRecord& record) {
     return !record.is_bad() && record.revision <= deletion.intact_revision &&
@@ -63,7 +70,7 @@ std::string why_not_saved(const NoticedDeletion& deletion, const DeletionLog& lo
                           const BackupState& backups, WallTime now) {
   const auto& settings = backups.settings;
   if (!settings.is_configured()) return "Backups are off.";
-  if (deletion.was_saved) return "The backup of this deletion has expired or is damaged.";
+  if (deletion.was_saved) return "The saved copy of the deleted values has expired or is damaged.";
   if (settings.on_deletion.enabled == false) return "`backup.on_deletion.enabled` is false.";
   if (backups.is_saving && (deletion.is_compacted || !is_limited(deletion, log, backups, now) ||
                             log.attempts.back().at >= deletion.until))
@@ -89,8 +96,18 @@ const BackupRecord* backup_of(const NoticedDeletion& deletion,
   return oldest;
 }
 
-bool is_saved(const NoticedDeletion& deletion, std::span<const BackupRecord> records) {
-  return std::ranges::any_of(records, [&](const BackupRecord& record) {
+bool is_logged(const NoticedDeletion& deletion, const BackupState& backups) {
+  return std::ranges::any_of(backups.covered, [&](const backup::CoveredTime& covered) {
+    // The times exclude another history with the same revisions.
+    return covered.first_revision <= deletion.intact_revision &&
+           covered.last_revision >= deletion.revision && covered.from <= deletion.until &&
+           covered.until + 1s >= deletion.from;
+  });
+}
+
+bool is_saved(const NoticedDeletion& deletion, const BackupState& backups) {
+  if (backups.settings.on_deletion.enabled != true && is_logged(deletion, backups)) return true;
+  return std::ranges::any_of(backups.records, [&](const BackupRecord& record) {
     return suffices(record, deletion) && record.is_usable() &&
            record.compact_revision <= deletion.intact_revision;
   });
@@ -103,6 +120,9 @@ Reason due_backup(const DeletionLog& log, const BackupState& backups, std::int64
     return Reason::kNone;
   auto due = Reason::kNone;
   for (const auto& deletion : log.deletions) {
+    const bool is_fallback = !settings.on_deletion.enabled.has_value();
+    if (is_fallback && (is_logged(deletion, backups) || is_being_logged(deletion, backups, now)))
+      continue;
     const bool was_just_tried = std::ranges::any_of(log.attempts, [&](const auto& attempt) {
       return attempt.is_mass == deletion.is_mass() && attempt.at >= deletion.until &&
              was_within(attempt.at, kRetryBackupAfter, now);
@@ -122,6 +142,10 @@ Recovery recovery_of(const NoticedDeletion& deletion, const DeletionLog& log,
                      const BackupState& backups, WallTime now) {
   if (const auto* const record = backup_of(deletion, backups.records))
     return {record->name, fmt::format("The deleted values are saved in backup {}.", record->name)};
+  if (is_logged(deletion, backups))
+    return {.text = "The deleted values are saved in the change log."};
+  if (is_being_logged(deletion, backups, now) && !backups.is_saving)
+    return {.text = "The deleted values are being saved in the change log."};
   if (backups.settings.is_configured() && !backups.is_listed)
     return {.text = "The backups have not been read, so it is unknown whether one has the values."};
   auto why = why_not_saved(deletion, log, backups, now);

@@ -2,11 +2,13 @@
 // Pure.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "alert/rule_input.hpp"
+#include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 #include "backup/settings.hpp"
 #include "recovery/notices/deletion.hpp"
@@ -19,6 +21,10 @@ struct BackupState {
   bool is_saving = false;                           ///< a deletion backup is requested or running
   bool has_failed = false;                          ///< the last backup
   bool is_listed = true;                            ///< false: `records` have not been read yet
+  std::span<const backup::CoveredTime> covered{};   ///< by the change log
+  /// From this revision on, the change log has or is getting every change; nullopt: it is not
+  /// whole.
+  std::optional<std::int64_t> logged_since{};
 };
 
 struct Recovery {
@@ -29,8 +35,11 @@ struct Recovery {
 /// The backup that has the deleted values; null: there is none.
 const backup::BackupRecord* backup_of(const NoticedDeletion& deletion,
                                       std::span<const backup::BackupRecord> records);
-/// Whether a backup has the deleted values, has been tested, and is kept long enough.
-bool is_saved(const NoticedDeletion& deletion, std::span<const backup::BackupRecord> records);
+/// Whether the stored change log has the deletion, and a backup from before it.
+bool is_logged(const NoticedDeletion& deletion, const BackupState& backups);
+/// Whether a backup has the deleted values, has been tested, and is kept long enough; or whether
+/// the change log has them and replaces that backup.
+bool is_saved(const NoticedDeletion& deletion, const BackupState& backups);
 /// The backup to start now; kNone: none. `compact_revision`: that of the cluster.
 backup::Reason due_backup(const DeletionLog& log, const BackupState& backups,
                           std::int64_t compact_revision, WallTime now);

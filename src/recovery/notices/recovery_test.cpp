@@ -22,6 +22,16 @@ struct Accident {
   bool is_saving = false;
   bool has_failed = false;
   std::int64_t compacted = 0;
+  std::vector<backup::CoveredTime> covered{};
+  std::optional<std::int64_t> logged_since{};
+
+  backup::CoveredTime& log_changes() {
+    return covered.emplace_back(backup::CoveredTime{kNow - 3h, kNow, 50, 120});
+  }
+  void capture(std::int64_t since) {
+    logged_since = since;
+    log.deletions[0].until = kNow;
+  }
 
   backup::BackupRecord& save(backup::Reason reason) {
     return *records.insert(records.begin(),
@@ -62,12 +72,26 @@ TEST(Recovery, SavesOnceAndSaysWhatIsLeft) {
       {[](Accident& a) { a.fail(30s); }, kNone, "backup failed"},
       {[](Accident& a) { a.fail(90s); }, kMassDeletion, "backup failed"},
       {[](Accident& a) { a.log.deletions[0].was_saved = true; }, kNone, "has expired"},
+      {[](Accident& a) { a.log_changes(); }, kNone, "are saved in the change log"},
+      {[](Accident& a) { a.compact(a.log_changes().last_revision); }, kNone, "are saved in the"},
+      {[](Accident& a) { a.log_changes().last_revision = 109; }, kMassDeletion, "not in a backup"},
+      {[](Accident& a) { a.log_changes().first_revision = 101; }, kMassDeletion, "not in a backup"},
+      {[](Accident& a) { a.log_changes().until = kNow - 1h; }, kMassDeletion, "not in a backup"},
+      {[](Accident& a) { a.capture(50); }, kNone, "being saved in the change log"},
+      {[](Accident& a) { a.capture(101); }, kMassDeletion, "not in a backup"},
+      {[](Accident& a) { a.logged_since = 50; }, kMassDeletion, "not in a backup"},
+      {[](Accident& a) {
+         a.settings.on_deletion.enabled = true;
+         a.log_changes();
+       },
+       kMassDeletion, "are saved in the change log"},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(&row - table);
     Accident a;
     row.change(a);
-    const BackupState backups{a.settings, a.records, a.is_saving, a.has_failed};
+    const BackupState backups{a.settings, a.records, a.is_saving,   a.has_failed,
+                              true,       a.covered, a.logged_since};
     EXPECT_EQ(due_backup(a.log, backups, a.compacted, kNow), row.due);
     EXPECT_THAT(recovery_of(a.log.deletions[0], a.log, backups, kNow).text,
                 testing::HasSubstr(row.text));

@@ -137,3 +137,11 @@ groups:
         annotations:
           summary: 'The last backup of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old.'
           runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/BackupAge'
+
+      - alert: EtcdChangeLogStalled
+        expr: etcdmon_cluster_change_log_whole == 0 and on (instance, cluster) etcdmon_cluster_has_leader == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The change log of {{ $labels.cluster }} has stalled, or does not continue any backup.'
+          runbook_url: 'http://{{ $labels.instance }}/docs/runbooks/ChangeLogStalled'

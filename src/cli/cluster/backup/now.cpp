@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "async/run_on.hpp"
+#include "backup/changes/segment_store.hpp"
 #include "backup/compression.hpp"
 #include "backup/encryption.hpp"
 #include "backup/take_backup.hpp"
@@ -72,8 +73,10 @@ Task<bool> close_both(async::BlockingPool& pool, etcd::ClusterConnection& connec
 
 Result<backup::Deletion> delete_expired(Loop& loop, backup::BackupStorage& storage,
                                         const backup::BackupSettings& settings,
-                                        const std::atomic<bool>& stop, Deadline deadline) {
-  auto deletion = backup::delete_expired(storage, settings.retention(), SystemClock{}.now().wall,
+                                        const std::string& cluster, const std::atomic<bool>& stop,
+                                        Deadline deadline) {
+  const auto changes = backup::open_segment_store(loop.get_executor(), settings, cluster);
+  auto deletion = backup::delete_expired(storage, *changes, settings, SystemClock{}.now().wall,
                                          backup::read_uptime());
   auto deleted = run_interruptible(loop, std::move(deletion), stop, deadline);
   if (deleted) return *std::move(deleted);
@@ -268,7 +271,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   if (auto usable = check_storage(loop, *storage, stop, deadline); !usable)
     return std::move(usable).error();
   // Also before the backup, so that a full disk does not keep expired ones.
-  auto deleted = delete_expired(loop, *storage, settings.backup, stop, deadline);
+  auto deleted = delete_expired(loop, *storage, settings.backup, cluster.name, stop, deadline);
   BackupResult result{.location = storage->location()};
   if (deleted) result.deleted = std::move(deleted->names);
   ETCDMON_TRY(auto record, receive_from_any(request, cluster, work, sources, stop, deadline));
@@ -277,7 +280,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
                                      stop, deadline));
   ETCDMON_TRY(result.record,
               store_backup(request, *storage, std::move(record), std::move(file), stop, deadline));
-  deleted = delete_expired(loop, *storage, settings.backup, stop, deadline);
+  deleted = delete_expired(loop, *storage, settings.backup, cluster.name, stop, deadline);
   result.storage_keeps_deleted = storage->keeps_deleted();
   if (deleted) {
     result.deleted.insert(result.deleted.end(), deleted->names.begin(), deleted->names.end());
@@ -299,6 +302,8 @@ void print_backup(const BackupResult& result) {
   if (record.encryption)
     fmt::print("; encrypted for {}", fmt::join(record.encryption->recipients, ", "));
   fmt::print("\n");
+  if (const auto proof = to_string(record.verification.changes); !proof.empty())
+    fmt::print("  {}\n", proof);
   for (const auto& name : result.deleted) fmt::print("  deleted expired backup {}\n", name);
   if (!result.notice.empty()) fmt::print("  {}\n", result.notice);
 }
@@ -330,6 +335,9 @@ Result<Exit> make_backups(const BackupRequest& request) {
           backup_failed(cluster->name, {ErrorCode::kDataLoss, "the backup cannot be restored: " +
                                                                   result->record.verification.why});
     }
+    if (const auto& verification = result->record.verification;
+        verification.changes.has_failed() && request.verifies)
+      code = backup_failed(cluster->name, {ErrorCode::kDataLoss, verification.failure()});
     if (request.json) {
       if (!result->notice.empty()) print_warning("{}: {}", cluster->name, result->notice);
       all.push_back(nlohmann::json::parse(to_json_text(result->record)));

@@ -1,0 +1,218 @@
+#include "archiver/capture_process.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "alert/rules/reported.hpp"
+#include "archiver/backup_command.hpp"
+#include "os/platform.hpp"
+#include "os/signals.hpp"
+
+namespace etcdmon::archiver {
+
+namespace {
+
+using namespace std::chrono_literals;
+using backup::CaptureState;
+using std::chrono::steady_clock;
+
+// A step of the monitor's shutdown has one second.
+constexpr Duration kCaptureGrace = 800ms;
+constexpr Duration kLongestStart = 6s;
+constexpr Duration kLongestFlush = 5s;
+constexpr Duration kFirstRestart = 1s;
+constexpr Duration kLongestRestart = 1min;
+
+std::optional<std::int64_t> leader_revision(const model::ClusterViewPtr& view) {
+  if (!view) return std::nullopt;
+  for (const auto& member : view->observation.members) {
+    if (member.entry.id == view->assessment.leader.leader && member.missed == 0 && member.status)
+      return member.status->revision;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+CaptureProcess::CaptureProcess(Parts parts)
+    : parts_(std::move(parts)),
+      readers_(parts_.executor, parts_.logger),
+      scope_(parts_.executor, parts_.logger) {
+  scope_.spawn("change log of " + parts_.cluster, supervise());
+}
+
+Task<> CaptureProcess::stop() {
+  co_await scope_.close();
+  if (const auto child = child_) static_cast<void>(co_await child->stop(kCaptureGrace));
+  co_await readers_.close();
+}
+
+void CaptureProcess::refresh() {
+  if (child_ && has_reported_ && os::supports(os::kReloadBySignal))
+    (void)child_->signal(os::kSigHup);
+}
+
+Task<> CaptureProcess::wait_for_start() {
+  const auto deadline = steady_clock::now() + kLongestStart;
+  while (is_on() && tracker_.status({}).state == CaptureState::kStarting) {
+    reported_.reset();
+    const bool has_news = co_await reported_.wait_until(deadline);
+    if (!has_news) break;
+  }
+}
+
+Task<> CaptureProcess::wait_until_stored(std::int64_t revision) {
+  const auto deadline = steady_clock::now() + kLongestFlush;
+  const auto& report = tracker_.report();
+  while (is_on() && report.log.state != CaptureState::kStalled && report.has_unsaved &&
+         report.log.stored_revision < revision) {
+    reported_.reset();
+    const bool has_news = co_await reported_.wait_until(deadline);
+    if (!has_news) break;
+  }
+}
+
+Task<> CaptureProcess::supervise() {
+  auto wait = kFirstRestart;
+  while (true) {
+    reload_.reset();
+    if (!is_on()) {
+      tracker_ = {};
+      publish();
+      co_await reload_.wait();
+      continue;
+    }
+    const auto began = steady_clock::now();
+    auto configuration = parts_.host.configuration_of(parts_.cluster);
+    auto why = configuration ? std::string() : configuration.error().message;
+    if (configuration) why = co_await run(*std::move(configuration));
+    if (why.empty()) continue;
+    const auto before = tracker_.status({});
+    tracker_.fail(why);
+    log_changes(before);
+    publish();
+    reported_.set();
+    const auto now = steady_clock::now();
+    if (now - began > kLongestRestart) wait = kFirstRestart;
+    reload_.reset();
+    co_await reload_.wait_until(now + wait);
+    wait = std::min(2 * wait, kLongestRestart);
+  }
+}
+
+Task<std::string> CaptureProcess::run(std::string configuration) {
+  auto started = start_backup_command(parts_.executor, {"capture"});
+  if (!started) co_return "its process cannot be started: " + started.error().message;
+  const auto child = child_ = *std::move(started);
+  has_reported_ = has_ended_ = false;
+  last_message_.clear();
+  heard_at_ = steady_clock::now();
+  readers_.spawn("reports", read_reports(child));
+  readers_.spawn("messages", read_messages(child));
+  // If the child does not read its input, its exit code and its messages say why.
+  (void)co_await child->write(configuration);
+  child->close_input();
+  std::string why;
+  while (!has_ended_ && why.empty()) {
+    const bool is_woken = co_await reload_.wait_until(heard_at_ + CaptureTracker::kLongestSilence);
+    reload_.reset();
+    const auto now = steady_clock::now();
+    if (tracker_.is_stuck(now)) {
+      why = fmt::format("{} does not send the latest changes", tracker_.report().log.member);
+    } else if (now - heard_at_ >= CaptureTracker::kLongestSilence) {
+      why = "its process hangs";
+    } else if (is_woken && !has_ended_ &&
+               parts_.host.configuration_of(parts_.cluster).value_or("") != configuration) {
+      break;
+    }
+  }
+  const bool was_stopped = !has_ended_;
+  has_reported_ = false;
+  const auto status = co_await child->stop(kCaptureGrace);
+  co_await child->stop_reading(steady_clock::now() + 100ms);
+  while (readers_.size() > 0) co_await async::sleep_for(10ms);
+  child_.reset();
+  if (was_stopped) co_return why;
+  co_return fmt::format("its process has ended ({}){}{}", to_string(status),
+                        last_message_.empty() ? "" : ": ", last_message_);
+}
+
+Task<> CaptureProcess::read_reports(std::shared_ptr<async::Subprocess> child) {
+  while (true) {
+    const auto line = co_await child->read_line(async::Subprocess::Output::kOut);
+    if (!line || !*line) break;
+    auto report = backup::parse_capture_report(**line);
+    if (!report) {
+      last_message_ = report.error().message;
+      break;
+    }
+    has_reported_ = true;
+    if (!scope_.stopping()) accept(*std::move(report));
+  }
+  has_ended_ = true;
+  reload_.set();
+}
+
+Task<> CaptureProcess::read_messages(std::shared_ptr<async::Subprocess> child) {
+  while (true) {
+    const auto line = co_await child->read_line(async::Subprocess::Output::kErr);
+    if (!line || !*line) co_return;
+    const auto message = without_prefixes(**line, parts_.cluster);
+    if (message.empty() || message == std::exchange(last_message_, message)) continue;
+    parts_.logger.warn("the change log has a problem",
+                       {{"cluster", parts_.cluster}, {"why", message}});
+  }
+}
+
+void CaptureProcess::accept(backup::CaptureReport report) {
+  const auto now = SystemClock{}.now();
+  heard_at_ = now.steady;
+  // A new process has not read the storage yet, and what is stored has not changed.
+  if (report.listed_at == WallTime() && report.log.state == CaptureState::kStarting) return;
+  const auto before = tracker_.status({});
+  const bool needed_backup = tracker_.backup_due().has_value();
+  tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
+  log_changes(before);
+  publish();
+  reported_.set();
+  if (tracker_.is_stuck(now.steady)) reload_.set();
+  if (!needed_backup && tracker_.backup_due()) parts_.on_backup_needed();
+}
+
+void CaptureProcess::log_changes(const backup::ChangeLogStatus& before) {
+  const auto& logger = parts_.logger;
+  const auto& cluster = parts_.cluster;
+  const auto log = tracker_.status({});
+  const bool was_stalled = before.state == CaptureState::kStalled;
+  if (log.state == CaptureState::kStalled && !was_stalled)
+    logger.warn("the change log has stalled", {{"cluster", cluster}, {"why", log.why}});
+  if (log.state != CaptureState::kStalled && was_stalled)
+    logger.info("the change log continues", {{"cluster", cluster}});
+  if (!log.member.empty() && log.member != before.member)
+    logger.info("capturing changes", {{"cluster", cluster}, {"member", log.member}});
+  if (!log.open_gap || std::exchange(logged_gap_, log.open_gap->from) == log.open_gap->from) return;
+  logger.warn("the change log has a gap", {{"cluster", cluster},
+                                           {"since", to_rfc3339(log.open_gap->from)},
+                                           {"why", log.open_gap->why}});
+}
+
+void CaptureProcess::publish() {
+  auto& host = parts_.host;
+  const auto now = SystemClock{}.now();
+  std::vector<alert::Finding> findings;
+  std::optional<model::ChangeLogFacts> facts;
+  if (is_on()) {
+    facts = tracker_.facts(now.wall);
+    const bool has_leader = leader_revision(host.view(parts_.cluster)).has_value();
+    if (auto finding = tracker_.finding(parts_.cluster, has_leader, now.steady))
+      findings.push_back(*std::move(finding));
+  }
+  host.set_changes(parts_.cluster, facts);
+  if (std::exchange(has_finding_, !findings.empty()) || has_finding_)
+    host.set_findings(parts_.cluster, alert::kChangeLogStalled, std::move(findings));
+}
+
+}  // namespace etcdmon::archiver

@@ -1,0 +1,146 @@
+#include "archiver/capture_tracker.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/printable_text.hpp"
+
+namespace etcdmon::archiver {
+
+namespace {
+
+using namespace std::chrono_literals;
+using backup::CaptureState;
+
+constexpr Duration kLongestBehind = 30s;
+constexpr Duration kFirstBackupWait = 10s;
+constexpr std::size_t kMaxWaitDoublings = 8;
+// A member spends at most a tenth of its time on extra snapshots.
+constexpr int kRestPerBackup = 10;
+
+bool is_watching(const backup::ChangeLogStatus& log) {
+  return log.state == CaptureState::kCapturing || log.state == CaptureState::kCatchingUp ||
+         log.state == CaptureState::kAwaitingBackup;
+}
+
+}  // namespace
+
+void CaptureTracker::add(backup::CaptureReport report, std::optional<std::int64_t> leader_revision,
+                         const Now& now) {
+  report_ = std::move(report);
+  // The clock was set back.
+  if (backup_ended_ > now.wall) backup_ended_ = {};
+  auto& log = report_.log;
+  const auto received = log.revision.value_or(0);
+  if (log.revision && leader_revision)
+    log.lag_revisions = std::max<std::int64_t>(0, *leader_revision - received);
+  const bool is_behind = is_watching(log) && log.lag_revisions > 0;
+  if (!is_behind || (behind_ && received >= behind_->revision)) behind_.reset();
+  if (is_behind && !behind_) behind_ = {.revision = *leader_revision, .since = now.steady};
+  // A new process that fails in the same way must not end the alert.
+  if (log.state != CaptureState::kStarting && log.state != CaptureState::kCatchingUp && !is_behind)
+    failure_.clear();
+  if (!failure_.empty() && is_watching(log) && report_.stored_until > complete_until_)
+    failure_.clear();
+  is_complete_ = is_watching(log) && log.state != CaptureState::kCatchingUp &&
+                 !report_.has_unsaved && log.lag_revisions == 0;
+  complete_until_ =
+      is_complete_ ? std::optional(now.wall) : std::max(complete_until_, report_.stored_until);
+}
+
+void CaptureTracker::fail(const std::string& why) {
+  failure_ = why;
+  report_.log.member.clear();
+  report_.log.lag_revisions.reset();
+  report_.need = backup::BackupNeed::kNone;
+  report_.lacks_cluster = false;
+  is_complete_ = false;
+  behind_.reset();
+}
+
+bool CaptureTracker::is_stuck(SteadyTime now) const {
+  return behind_ && now - behind_->since >= kLongestBehind;
+}
+
+void CaptureTracker::note_backup(const Now& began, const Now& ended, bool was_extra,
+                                 bool has_succeeded) {
+  if (has_succeeded) backup_ended_ = std::chrono::floor<std::chrono::milliseconds>(ended.wall);
+  if (!was_extra) return;
+  std::erase_if(extra_backups_, [&ended](SteadyTime at) { return ended.steady - at > 1h; });
+  const auto wait = kFirstBackupWait * (1U << std::min(extra_backups_.size(), kMaxWaitDoublings));
+  const Duration rest = std::min<Duration>(kRestPerBackup * (ended.steady - began.steady), 1h);
+  next_extra_backup_ = ended.steady + (has_succeeded ? std::max(wait, rest) : wait);
+  extra_backups_.push_back(ended.steady);
+}
+
+std::optional<SteadyTime> CaptureTracker::backup_due() const {
+  if (report_.need == backup::BackupNeed::kNone || report_.listed_at < backup_ended_)
+    return std::nullopt;
+  return next_extra_backup_;
+}
+
+bool CaptureTracker::is_whole() const {
+  return failure_.empty() && is_watching(report_.log) && report_.base_revision.has_value();
+}
+
+std::optional<std::int64_t> CaptureTracker::logged_since() const {
+  const bool works = failure_.empty() && report_.log.state != CaptureState::kStalled;
+  return works ? report_.base_revision : std::nullopt;
+}
+
+std::optional<Duration> CaptureTracker::lag(WallTime now) const {
+  if (is_complete_) return Duration(0);
+  if (!complete_until_) return std::nullopt;
+  return std::max(Duration(0), now - *complete_until_);
+}
+
+backup::ChangeLogStatus CaptureTracker::status(WallTime now) const {
+  auto status = report_.log;
+  status.lag = lag(now);
+  if (!failure_.empty()) {
+    status.state = CaptureState::kStalled;
+    status.why = failure_;
+  }
+  return status;
+}
+
+model::ChangeLogFacts CaptureTracker::facts(WallTime now) const {
+  const auto& log = report_.log;
+  model::ChangeLogFacts facts{.is_whole = is_whole(),
+                              .lag = lag(now),
+                              .lag_revisions = log.lag_revisions,
+                              .gaps = log.gaps.size() + (log.open_gap ? 1 : 0),
+                              .bytes = log.bytes,
+                              .max_bytes = log.max_bytes};
+  if (!log.covered.empty()) {
+    facts.covered_from = log.covered.back().from;
+    facts.covered_until = log.covered.back().until;
+  }
+  return facts;
+}
+
+std::optional<alert::Finding> CaptureTracker::finding(const std::string& cluster, bool has_leader,
+                                                      SteadyTime now) const {
+  const auto& log = report_.log;
+  auto why = failure_;
+  if (why.empty() && log.state == CaptureState::kStalled && (has_leader || !report_.lacks_cluster))
+    why = log.why;
+  // Otherwise the backup is running, or BackupFailing reports it.
+  if (why.empty() && report_.need == backup::BackupNeed::kBase && now < next_extra_backup_) {
+    why = fmt::format("it waits for a backup to continue, and has needed {} in the last hour",
+                      extra_backups_.size());
+  }
+  if (why.empty()) return std::nullopt;
+  alert::Finding finding{.summary = printable_line(
+                             fmt::format("The change log of {} has stalled: {}.", cluster, why))};
+  if (!log.covered.empty()) {
+    finding.detail =
+        fmt::format("It can restore the cluster up to {}.", to_rfc3339(log.covered.back().until));
+  }
+  return finding;
+}
+
+}  // namespace etcdmon::archiver

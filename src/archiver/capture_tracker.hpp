@@ -1,0 +1,67 @@
+// archiver/capture_tracker.hpp: what the reports of a cluster's capture mean: its state and lag,
+// when it gets a backup, and when it is restarted. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "alert/rule_input.hpp"
+#include "backup/changes/status.hpp"
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::archiver {
+
+class CaptureTracker {
+ public:
+  /// Of a capture that works.
+  static constexpr std::chrono::seconds kLongestSilence{60};
+
+  CaptureTracker() { report_.log.state = backup::CaptureState::kStarting; }
+
+  /// `leader_revision`: at the last pulse; nullopt: no leader answers.
+  void add(backup::CaptureReport report, std::optional<std::int64_t> leader_revision,
+           const Now& now);
+  /// The process has ended or was restarted. It is stalled until a new one works.
+  void fail(const std::string& why);
+  /// The watched member has fallen behind the leader, which the capture cannot see by itself.
+  bool is_stuck(SteadyTime now) const;
+
+  /// After each attempt to take a backup. `was_extra`: it was taken only for the change log.
+  void note_backup(const Now& began, const Now& ended, bool was_extra, bool has_succeeded);
+  /// When to take the backup that the log needs; nullopt: it needs none. The wait doubles with each
+  /// extra backup of the last hour, since a snapshot loads its member.
+  std::optional<SteadyTime> backup_due() const;
+
+  const backup::CaptureReport& report() const { return report_; }
+  /// Changes are being stored, and they continue a backup.
+  bool is_whole() const;
+  /// The revision from which on the log has or is getting every change, also while the capture
+  /// moves to another member; nullopt: it is not whole.
+  std::optional<std::int64_t> logged_since() const;
+  backup::ChangeLogStatus status(WallTime now) const;
+  model::ChangeLogFacts facts(WallTime now) const;
+  /// For the rule ChangeLogStalled. A cluster without a leader has no changes to lose.
+  std::optional<alert::Finding> finding(const std::string& cluster, bool has_leader,
+                                        SteadyTime now) const;
+
+ private:
+  struct Target {
+    std::int64_t revision = 0;
+    SteadyTime since{};
+  };
+
+  std::optional<Duration> lag(WallTime now) const;
+
+  backup::CaptureReport report_;
+  std::string failure_;
+  std::optional<WallTime> complete_until_;  ///< every change up to this time is stored
+  bool is_complete_ = false;                ///< at the last report
+  std::optional<Target> behind_;            ///< the leader's revision that it has yet to reach
+  WallTime backup_ended_{};
+  std::vector<SteadyTime> extra_backups_;
+  SteadyTime next_extra_backup_{};
+};
+
+}  // namespace etcdmon::archiver

@@ -1,0 +1,109 @@
+#include "archiver/capture_tracker.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace etcdmon::archiver {
+namespace {
+
+using namespace std::chrono_literals;
+using backup::BackupNeed;
+using backup::CaptureState;
+
+struct TrackedCapture {
+  Now now{.steady = SteadyTime(1h), .wall = WallTime(490'000h)};
+  CaptureTracker tracker;
+  backup::CaptureReport report{.log = {.state = CaptureState::kCapturing, .revision = 100},
+                               .base_revision = 50,
+                               .stored_until = now.wall - 1h,
+                               .listed_at = now.wall};
+
+  void wait(Duration time) { now = {now.steady + time, now.wall + time}; }
+  void send(std::optional<std::int64_t> leader = 100) { tracker.add(report, leader, now); }
+  std::optional<Duration> lag() const { return tracker.status(now.wall).lag; }
+  std::string finding(bool has_leader = true) const {
+    return tracker.finding("prod", has_leader, now.steady).value_or(alert::Finding()).summary;
+  }
+  // Returns the wait until the next one.
+  Duration back_up(Duration took) {
+    const auto began = now;
+    wait(took);
+    tracker.note_backup(began, now, true, true);
+    EXPECT_EQ(tracker.backup_due(), std::nullopt) << "the capture has not seen that backup";
+    report.listed_at = now.wall;
+    send();
+    return tracker.backup_due().value() - now.steady;
+  }
+};
+
+TEST(CaptureTracker, TheLagCountsFromWhenEverythingWasStored) {
+  TrackedCapture capture;
+  EXPECT_EQ(capture.lag(), std::nullopt);
+  capture.send(std::nullopt);
+  EXPECT_EQ(capture.lag(), 1h) << "without a leader, it is unknown whether nothing was written";
+  capture.send();
+  capture.wait(9s);
+  EXPECT_EQ(capture.lag(), 0s);
+  capture.report.has_unsaved = true;
+  capture.send();
+  capture.wait(50s);
+  EXPECT_EQ(capture.lag(), 59s);
+  capture.report.stored_until = capture.now.wall - 2s;
+  capture.send();
+  EXPECT_EQ(capture.lag(), 2s);
+}
+
+TEST(CaptureTracker, NoticesAMemberThatFallsBehindTheLeader) {
+  TrackedCapture capture;
+  for (int step = 0; step < 10; ++step) {
+    capture.wait(10s);
+    capture.report.log.revision = 100 + 10 * step;
+    capture.send(105 + 10 * step);
+    EXPECT_FALSE(capture.tracker.is_stuck(capture.now.steady)) << "it keeps up";
+  }
+  capture.wait(30s);
+  capture.send(300);
+  EXPECT_TRUE(capture.tracker.is_stuck(capture.now.steady));
+  EXPECT_EQ(capture.tracker.facts(capture.now.wall).lag_revisions, 110);
+}
+
+TEST(CaptureTracker, ExtraBackupsBackOff) {
+  TrackedCapture capture;
+  capture.report.need = BackupNeed::kBase;
+  capture.send();
+  EXPECT_LE(capture.tracker.backup_due().value(), capture.now.steady);
+  EXPECT_EQ(capture.finding(), "");
+  for (const auto wait : {10s, 20s, 40s, 80s}) EXPECT_EQ(capture.back_up(1s), wait);
+  EXPECT_THAT(capture.finding(), testing::HasSubstr("has needed 4 in the last hour"));
+  capture.wait(2h);
+  EXPECT_EQ(capture.back_up(1min), 10min) << "a large snapshot";
+}
+
+TEST(CaptureTracker, ReportsAStallUntilChangesAreStoredAgain) {
+  TrackedCapture capture;
+  capture.send();
+  EXPECT_EQ(capture.tracker.logged_since(), 50);
+  capture.tracker.fail("its process hangs");
+  for (const auto state : {CaptureState::kStarting, CaptureState::kCatchingUp}) {
+    capture.report.log.state = state;
+    capture.send();
+    EXPECT_EQ(capture.finding(), "The change log of prod has stalled: its process hangs.");
+    EXPECT_FALSE(capture.tracker.is_whole());
+    EXPECT_EQ(capture.tracker.logged_since(), std::nullopt);
+  }
+  capture.report.log.state = CaptureState::kCapturing;
+  capture.send();
+  EXPECT_EQ(capture.finding(), "");
+  EXPECT_TRUE(capture.tracker.is_whole());
+
+  capture.report.log = {.state = CaptureState::kStalled, .why = "no space"};
+  capture.send();
+  EXPECT_THAT(capture.finding(false), testing::HasSubstr("no space"));
+  capture.report.lacks_cluster = true;
+  capture.send();
+  EXPECT_NE(capture.finding(true), "");
+  EXPECT_EQ(capture.finding(false), "") << "the outage has its own alert";
+}
+
+}  // namespace
+}  // namespace etcdmon::archiver

@@ -1,0 +1,269 @@
+#include "backup/changes/capture.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/units.hpp"
+#include "os/platform.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// Other processes take and delete backups.
+constexpr Duration kListInterval = 10min;
+constexpr Duration kListAgainAfter = 30s;
+constexpr Duration kListAfterFlush = 100ms;
+constexpr Duration kStoreAgainAfter = 5s;
+constexpr Duration kSlowStorage = 30s;
+// A change of the member is not a stall.
+constexpr Duration kLongestReconnect = 5s;
+constexpr Duration kLongestSettling = 2s;
+constexpr Duration kLongestSilence = 10s;
+
+SteadyTime steady_time() {
+  return std::chrono::steady_clock::now();
+}
+
+}  // namespace
+
+Capture::Capture(Executor executor, Options options)
+    : executor_(executor),
+      options_(std::move(options)),
+      storage_(options_.settings, options_.cluster),
+      spool_({.is_encrypted = options_.settings.encryption.enabled}),
+      // The monitor starts the process again.
+      scope_(executor, Logger{}, [](std::string_view) { std::abort(); }) {
+  stored_.status = status_of({}, {}, options_.settings.changes);
+}
+
+void Capture::start() {
+  scope_.spawn("storage", serve_storage());
+  scope_.spawn("segments", close_segments());
+}
+
+void Capture::refresh() {
+  stored_.next_listing = std::min(stored_.next_listing, steady_time() + kListAfterFlush);
+  flush_.set();
+  storage_work_.set();
+}
+
+Task<bool> Capture::finish(Deadline deadline) {
+  if (!watch_) co_return true;
+  co_await watch_->settle(steady_time() + (deadline - steady_time()) / 3);
+  recorder_->close_segment(steady_time());
+  stored_.next_listing = SteadyTime::max();
+  storage_work_.set();
+  while (!spool_.is_drained() && steady_time() < deadline) co_await async::sleep_for(10ms);
+  report();
+  co_return spool_.is_drained();
+}
+
+Task<> Capture::close_segments() {
+  while (true) {
+    report();
+    const bool is_requested = co_await flush_.wait_until(steady_time() + 1s);
+    flush_.reset();
+    if (!watch_) continue;
+    const auto since = spool_.open_since();
+    const bool is_due = since && steady_time() + 1s - *since > options_.settings.changes.interval;
+    if (!is_requested && !is_due) continue;
+    co_await watch_->settle(steady_time() + kLongestSettling);
+    recorder_->close_segment(steady_time());
+    storage_work_.set();
+  }
+}
+
+Task<> Capture::serve_storage() {
+  while (true) {
+    storage_work_.reset();
+    stored_.busy_since = steady_time();
+    const auto wait = co_await storage_step();
+    stored_.busy_since.reset();
+    report();
+    if (wait <= Duration(0)) continue;
+    // Each new segment would otherwise cause another attempt.
+    if (!stored_.trouble.empty()) {
+      co_await async::sleep_for(wait);
+    } else {
+      co_await storage_work_.wait_until(steady_time() + wait);
+    }
+  }
+}
+
+Task<Duration> Capture::storage_step() {
+  const auto now = steady_time();
+  const auto* const next = spool_.front(now);
+  // A segment is stored first, unless it must wait for the backup that the list may show.
+  const bool can_store = next != nullptr && !stored_.plan.is_full && stored_.trouble.empty();
+  if (!stored_.listed_at || (now >= stored_.next_listing &&
+                             (!can_store || now > stored_.next_listing + kStoreAgainAfter)))
+    co_return co_await read_storage();
+  if (next != nullptr && stored_.expired.empty()) plan(next->bytes.size());
+  // Deleting comes first if it makes the room, but must not hold up the spool for long.
+  const bool deletes = !stored_.expired.empty() && !spool_.is_full();
+  if (deletes) {
+    co_await delete_one();
+    co_return Duration(0);
+  }
+  if (next != nullptr && !stored_.plan.is_full) co_return co_await store(*next);
+  if (next == nullptr && !spool_.is_drained()) co_return 20ms;
+  // The monitor cannot ask for a refresh on every platform.
+  if (stored_.plan.need != BackupNeed::kNone && !os::supports(os::kReloadBySignal))
+    stored_.next_listing = std::min(stored_.next_listing, now + kListAgainAfter);
+  co_return std::min(stored_.next_listing - now, kListInterval);
+}
+
+Task<Duration> Capture::read_storage() {
+  const auto now = SystemClock{}.now();
+  stored_.next_listing = now.steady + kListInterval;
+  auto listing = co_await storage_.list();
+  if (!listing && stored_.listed_at) {
+    options_.on_warning("the change log cannot be listed: " + listing.error().message);
+    stored_.next_listing = steady_time() + kListAgainAfter;
+    co_return Duration(0);
+  }
+  if (!listing) {
+    stored_.trouble = listing.error().message;
+    co_return kStoreAgainAfter;
+  }
+  stored_.listing = *std::move(listing);
+  stored_.listed_at = now.wall;
+  stored_.expired.clear();
+  if (!watch_) {
+    stored_.trouble.clear();
+    stored_.last = last_segment(stored_.listing.segments);
+    recorder_.emplace(spool_, stored_.last);
+    watch_.emplace(ChangeWatch::Parts{.executor = executor_,
+                                      .find_cluster = options_.find_cluster,
+                                      .known = options_.known,
+                                      .recorder = *recorder_,
+                                      .spool = spool_,
+                                      .on_change = [this] { on_watch_changed(); }});
+    scope_.spawn("watch", watch_->run());
+  }
+  plan(0);
+  co_return Duration(0);
+}
+
+Task<Duration> Capture::store(FinishedSegment segment) {
+  const auto name = segment.name;
+  const auto bytes = co_await storage_.add(std::move(segment));
+  if (!bytes && bytes.error().code != ErrorCode::kOutOfRange) {
+    stored_.trouble = bytes.error().message;
+    co_return kStoreAgainAfter;
+  }
+  // The missing file then shows as a gap.
+  if (!bytes) options_.on_warning(bytes.error().message);
+  if (bytes) stored_.listing.segments.push_back({.name = name, .bytes = *bytes});
+  stored_.trouble.clear();
+  stored_.last = name;
+  spool_.pop();
+  plan(0);
+  co_return Duration(0);
+}
+
+Task<> Capture::delete_one() {
+  const auto segment = std::move(stored_.expired.front());
+  stored_.expired.pop_front();
+  const auto removed = co_await storage_.remove(segment.name);
+  if (removed) co_return;
+  // Credentials may allow only adding. The next listing finds these segments again.
+  options_.on_warning("expired changes cannot be deleted: " + removed.error().message);
+  stored_.expired.clear();
+}
+
+void Capture::plan(std::uint64_t next_bytes) {
+  auto& [segments, backups] = stored_.listing;
+  const auto& settings = options_.settings.changes;
+  const auto& chain = stored_.planned_chain = recorder_->chain();
+  if (chain) {
+    const bool has_stored = stored_.last && stored_.last->chain == *chain;
+    const UnsavedChanges unsaved{
+        .chain = *chain,
+        .first = (has_stored ? stored_.last->last : recorder_->origin()) + 1,
+        .bytes = next_bytes};
+    stored_.plan = plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall);
+  }
+  auto expired = std::exchange(stored_.plan.expired, {});
+  stored_.expired.insert(stored_.expired.end(), expired.begin(), expired.end());
+  std::ranges::sort(expired);
+  std::erase_if(segments,
+                [&expired](const auto& each) { return std::ranges::binary_search(expired, each); });
+  stored_.status = status_of(coverage_of(segments, backups), backups, settings);
+  stored_.status.gaps = stored_.plan.gaps;
+  stored_.status.open_gap = stored_.plan.open_gap;
+}
+
+void Capture::on_watch_changed() {
+  if (recorder_->chain() != stored_.planned_chain) plan(0);
+  if (!spool_.is_drained()) storage_work_.set();
+  report();
+}
+
+void Capture::set_state(CaptureReport& report) const {
+  const auto now = steady_time();
+  auto& log = report.log;
+  log.state = CaptureState::kStalled;
+  if (!stored_.trouble.empty()) {
+    log.why = stored_.trouble;
+  } else if (stored_.busy_since && now - *stored_.busy_since > kSlowStorage) {
+    log.why =
+        fmt::format("the storage has not answered for more than {}", human_duration(kSlowStorage));
+  } else if (stored_.plan.is_full && !spool_.is_drained()) {
+    log.why = fmt::format(
+        "the changes since the last backup have filled their room of {}, `backup.changes.max_size`",
+        human_bytes(log.max_bytes));
+  } else if (spool_.is_full()) {
+    log.why = "the storage is slower than the cluster's writes";
+  } else if (watch_ && watch_->outage() && now - watch_->outage()->since > kLongestReconnect) {
+    log.why = watch_->outage()->why;
+    report.lacks_cluster = true;
+  } else if (!watch_ || watch_->member().empty()) {
+    log.state = CaptureState::kStarting;
+  } else if (!recorder_->is_caught_up()) {
+    log.state = CaptureState::kCatchingUp;
+  } else if (report.base_revision) {
+    log.state = CaptureState::kCapturing;
+  } else {
+    log.state = CaptureState::kAwaitingBackup;
+    if (!backs_up_for_changes(options_.settings)) {
+      log.why =
+          "`backup.interval` is 0: run `etcd-monitor backup now`, or set `backup.changes.enabled` "
+          "to "
+          "true";
+    }
+  }
+}
+
+void Capture::report() {
+  CaptureReport now{.log = stored_.status,
+                    .listed_at = stored_.listed_at.value_or(WallTime()),
+                    .has_unsaved = spool_.open_since() || !spool_.is_drained()};
+  if (stored_.last) now.stored_until = stored_.last->until;
+  if (watch_ && recorder_->chain() && !recorder_->end()) {
+    now.log.member = watch_->member();
+    now.log.revision = recorder_->position();
+    now.base_revision = stored_.plan.base_revision;
+    const bool is_watching = !now.log.member.empty() && recorder_->is_verified();
+    if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.settings))
+      now.need = stored_.plan.need;
+  }
+  set_state(now);
+  const auto silence = steady_time() - reported_at_;
+  // The revision alone is no reason for more than a line a second.
+  auto known = reported_;
+  if (silence < 900ms) known.log.revision = now.log.revision;
+  if (now == known && silence < kLongestSilence) return;
+  options_.on_report(now);
+  reported_ = std::move(now);
+  reported_at_ = steady_time();
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,87 @@
+// backup/changes/capture.hpp: stores all changes of one cluster. It is the whole work of the
+// process `backup capture`.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "async/event.hpp"
+#include "async/task_scope.hpp"
+#include "backup/changes/change_watch.hpp"
+#include "backup/changes/status.hpp"
+#include "backup/changes/storage_thread.hpp"
+
+namespace etcdmon::backup {
+
+/// Resumes after the last stored segment. It survives every failure of the cluster and of the
+/// storage, and reports it. It does not take backups, but reports when it needs one.
+///
+/// Threads:  the loop only.
+/// Lifetime: until the process ends, since a call to the storage may hang. Killing the process at
+///           any time loses nothing that etcd still has.
+class Capture {
+ public:
+  struct Options {
+    std::string cluster{};
+    BackupSettings settings{};
+    ChangeWatch::FindCluster find_cluster{};
+    model::KnownCluster known{};
+    /// Called after each change, and at least every ten seconds.
+    std::function<void(const CaptureReport&)> on_report{};
+    std::function<void(const std::string&)> on_warning{};
+  };
+
+  Capture(Executor executor, Options options);
+
+  void start();
+  /// Closes the open segment, and reads the list of backups again.
+  void refresh();
+  /// Stores what it has received. False: that was not finished at `deadline`.
+  Task<bool> finish(Deadline deadline);
+
+ private:
+  /// What is known about the storage.
+  struct Stored {
+    StorageListing listing{};
+    std::optional<WallTime> listed_at{};  ///< nullopt: not yet
+    SteadyTime next_listing{};
+    std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start
+    std::deque<StoredSegment> expired{};  ///< no longer in `listing`, but not deleted yet
+    std::optional<SteadyTime> busy_since{};
+    std::string trouble{};
+    ChangeLogStatus status{};
+    std::optional<Chain> planned_chain{};
+    RoomPlan plan{};
+  };
+
+  Task<> close_segments();
+  Task<> serve_storage();
+  /// Returns how long to wait before the next step.
+  Task<Duration> storage_step();
+  Task<Duration> read_storage();
+  Task<Duration> store(FinishedSegment segment);
+  Task<> delete_one();
+  void plan(std::uint64_t next_bytes);
+  void on_watch_changed();
+  void set_state(CaptureReport& report) const;
+  void report();
+
+  Executor executor_;
+  Options options_;
+  StorageThread storage_;
+  Spool spool_;
+  std::optional<Recorder> recorder_;  ///< after the first listing
+  std::optional<ChangeWatch> watch_;
+  Stored stored_;
+  async::Event flush_;
+  async::Event storage_work_;
+  CaptureReport reported_;
+  SteadyTime reported_at_{};
+  async::TaskScope scope_;
+};
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,317 @@
+#include "backup/changes/change_watch.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/task_scope.hpp"
+#include "backup/changes/coverage.hpp"
+#include "etcd/address_book.hpp"
+#include "etcd/errors.hpp"
+#include "etcd/lease.hpp"
+#include "etcd/member_connections.hpp"
+#include "etcd/watch.hpp"
+#include "wire/lease.pb.h"
+#include "wire/rpc.pb.h"
+#include "wire/watch.pb.h"
+
+namespace etcdmon::backup {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kCallTimeout = 5s;
+constexpr Duration kFirstRetry = 50ms;
+constexpr Duration kLongestRetry = 5s;
+// etcd hashes the password for each login.
+constexpr Duration kRetryLoginAfter = 1min;
+// Raft entries: less than a second of a busy cluster.
+constexpr std::uint64_t kUpToDate = 5'000;
+
+Deadline call_deadline() {
+  return std::chrono::steady_clock::now() + kCallTimeout;
+}
+
+// Reads no value, and the key need not exist. `revision` 0: the latest.
+Task<Result<ClusterHead>> read_head(etcd::ClusterConnection& connection, std::int64_t revision,
+                                    Deadline deadline) {
+  const auto at = SystemClock{}.now().wall;
+  etcd::Kv kv(connection);
+  etcd::GetOptions options{
+      .range = etcd::KeyRange::one("health"), .revision = revision, .count_only = true};
+  const auto read = co_await kv.get(std::move(options), deadline);
+  if (!read) co_return read.error();
+  co_return ClusterHead{.id = ClusterId{read->header().cluster_id()},
+                        .revision = read->header().revision(),
+                        .at = at};
+}
+
+Task<Result<bool>> is_compacted(etcd::ClusterConnection& connection, std::int64_t revision) {
+  const auto read = co_await read_head(connection, revision, call_deadline());
+  if (read || read.error().code == ErrorCode::kOutOfRange) co_return !read;
+  co_return read.error();
+}
+
+ChangeBatch batch_of(wire::WatchResponse& response) {
+  ChangeBatch batch{.member_revision = response.header().revision(),
+                    .is_fragment = response.fragment()};
+  batch.changes.reserve(static_cast<std::size_t>(response.events_size()));
+  for (auto& event : *response.mutable_events()) {
+    auto& kv = *event.mutable_kv();
+    batch.changes.push_back({.key = std::move(*kv.mutable_key()),
+                             .value = std::move(*kv.mutable_value()),
+                             .revision = kv.mod_revision(),
+                             .create_revision = kv.create_revision(),
+                             .version = kv.version(),
+                             .lease = kv.lease(),
+                             .is_deletion = event.type() == wire::Event::DELETE});
+  }
+  return batch;
+}
+
+std::vector<net::Endpoint> endpoints_of_members(const std::vector<model::MemberEntry>& members) {
+  std::vector<net::Endpoint> endpoints;
+  const etcd::AddressBook book(members);
+  for (const auto& member : book.members()) {
+    for (const auto& url : book.own_addresses(member))
+      if (auto endpoint = net::parse_endpoint(url)) endpoints.push_back(*std::move(endpoint));
+  }
+  return endpoints;
+}
+
+Error chain_has_ended(const Recorder& recorder) {
+  return {ErrorCode::kAborted,
+          std::string(explanation_of(recorder.end().value_or(ChainCause::kSkipped)))};
+}
+
+}  // namespace
+
+struct ChangeWatch::Session {
+  Session(Executor executor, net::Resolver& resolver, const etcd::ClusterConnectionOptions& options,
+          etcd::ClusterState state)
+      : connection(executor, resolver, options, Logger{}), cluster(std::move(state)) {}
+
+  void end(const Error& error) {
+    if (!ended.is_set()) why = error;
+    ended.set();
+  }
+
+  etcd::ClusterConnection connection;
+  etcd::ClusterState cluster;
+  SteadyTime heard_at = std::chrono::steady_clock::now();
+  async::Event has_new_lease;
+  async::Event ended;
+  Error why;
+};
+
+const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed) {
+  const auto newest = cluster.newest_applied_index();
+  const auto rank = [&](const etcd::MemberState& member) {
+    return std::tuple(member.applied_index + kUpToDate < newest, member.id == failed,
+                      member.leader);
+  };
+  const etcd::MemberState* best = nullptr;
+  for (const auto& member : cluster.members) {
+    const bool is_corrupt = std::ranges::any_of(cluster.alarms, [&member](const auto& alarm) {
+      return alarm.type == model::AlarmType::kCorrupt && alarm.member == member.id;
+    });
+    if (!member.up || member.learner || member.follows.none() || is_corrupt) continue;
+    if (best == nullptr || rank(member) < rank(*best)) best = &member;
+  }
+  return best;
+}
+
+Task<> ChangeWatch::run() {
+  auto wait = kFirstRetry;
+  while (true) {
+    const auto began = std::chrono::steady_clock::now();
+    const auto error = co_await watch_once();
+    const auto now = std::chrono::steady_clock::now();
+    const bool has_worked = !std::exchange(member_, {}).empty();
+    outage_ = Outage{.since = outage_ ? outage_->since : now, .why = error.message};
+    parts_.on_change();
+    wait =
+        has_worked && now - began > kLongestRetry ? kFirstRetry : std::min(2 * wait, kLongestRetry);
+    // An expired token is refused once.
+    const bool is_refused = etcd::is_not_authorised(error) && wait > 1s;
+    co_await async::sleep_for(is_refused ? kRetryLoginAfter : wait);
+    while (parts_.spool.is_full()) co_await async::sleep_for(1s);
+  }
+}
+
+Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster_at(
+    std::vector<net::Endpoint> endpoints) {
+  etcd::ClusterConnections::Options options{.connection = options_};
+  options.connection.endpoints = std::move(endpoints);
+  etcd::ClusterConnections connections(parts_.executor, resolver_, std::move(options), Logger{});
+  auto cluster = co_await etcd::read_cluster_state(connections);
+  co_await connections.close();
+  co_return cluster;
+}
+
+Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster() {
+  auto options = co_await parts_.find_cluster(resolver_);
+  if (!options) co_return std::move(options).error();
+  if (options_.tokens) options->tokens = options_.tokens;
+  options_ = *std::move(options);
+  auto cluster = co_await read_cluster_at(options_.endpoints);
+  auto& known = parts_.known;
+  auto others = endpoints_of_members(known.members);
+  if (!cluster && !etcd::is_not_authorised(cluster.error()) && !others.empty()) {
+    auto again = co_await read_cluster_at(std::move(others));
+    // Another cluster may have these addresses by now.
+    if (again && again->id == known.id) cluster = std::move(again);
+  }
+  if (!cluster) co_return cluster;
+  known = {.id = cluster->id};
+  for (const auto& member : cluster->members) {
+    known.members.push_back(
+        {.id = member.id, .peer_urls = member.peer_urls, .client_urls = member.client_urls});
+  }
+  co_return cluster;
+}
+
+Task<Error> ChangeWatch::watch_once() {
+  const auto cluster = co_await read_cluster();
+  if (!cluster) co_return cluster.error();
+  const auto* const member = member_to_watch(*cluster, failed_);
+  if (member == nullptr)
+    co_return Error{ErrorCode::kUnavailable, "no voting member with a leader can be reached"};
+  failed_ = member->id;
+  auto endpoint = net::parse_endpoint(member->endpoint);
+  if (!endpoint) co_return std::move(endpoint).error();
+  auto options = options_;
+  options.endpoints = {*std::move(endpoint)};
+  const auto session = std::make_shared<Session>(parts_.executor, resolver_, options, *cluster);
+  session->connection.on_disconnected([own = session.get()](const Error& why) { own->end(why); });
+  const auto start = co_await find_start(*session);
+  if (!start) session->end(start.error());
+  if (!session->ended.is_set()) {
+    session_ = session;
+    async::TaskScope scope(parts_.executor, Logger{}, [](std::string_view) { std::abort(); });
+    scope.spawn("changes", receive(*session, *start));
+    scope.spawn("leases", read_leases(*session));
+    scope.spawn("supervision", supervise(*session));
+    co_await session->ended.wait();
+    co_await scope.close();
+    session_.reset();
+  }
+  co_await session->connection.close();
+  co_return session->why;
+}
+
+Task<Result<std::int64_t>> ChangeWatch::find_start(Session& session) {
+  auto& recorder = parts_.recorder;
+  Result<bool> has_compacted = false;
+  if (recorder.position() > 1)
+    has_compacted = co_await is_compacted(session.connection, recorder.position() - 1);
+  if (!has_compacted) co_return has_compacted.error();
+  const auto head = co_await read_head(session.connection, 0, call_deadline());
+  if (!head) co_return head.error();
+  co_return recorder.connect(*head, *has_compacted, SystemClock{}.now());
+}
+
+Task<> ChangeWatch::receive(Session& session, std::int64_t start) {
+  etcd::Watch watch(session.connection,
+                    {.range = etcd::KeyRange::all(), .start_revision = start, .fragment = true});
+  // The watch would continue by itself, without proof that the history is still the same.
+  watch.on_interrupted([&session](const Error& why) { session.end(why); });
+  while (!session.ended.is_set()) {
+    auto response = co_await watch.next();
+    if (session.ended.is_set()) co_return;
+    if (!response) {
+      if (response.error().code == ErrorCode::kOutOfRange)
+        parts_.recorder.end_chain(ChainCause::kCompacted);
+      session.end(response.error());
+      co_return;
+    }
+    session.heard_at = std::chrono::steady_clock::now();
+    if (response->created()) {
+      // Behind a shared address, it may not be the chosen one.
+      const MemberId id{response->header().member_id()};
+      const auto* const member = session.cluster.find(id);
+      member_ = member == nullptr || member->name.empty() ? to_hex(id) : member->name;
+      outage_.reset();
+      parts_.on_change();
+    }
+    if (response->events().empty()) continue;
+    const auto recorded = co_await record(session, batch_of(*response));
+    if (!recorded) session.end(recorded.error());
+  }
+}
+
+Task<Result<void>> ChangeWatch::record(Session& session, ChangeBatch batch) {
+  auto& recorder = parts_.recorder;
+  const auto arrival = SystemClock{}.now();
+  if (parts_.spool.is_full()) {
+    recorder.blame_storage();
+    co_return Error{ErrorCode::kResourceExhausted, "too many changes wait for the storage"};
+  }
+  if (recorder.may_lack_deletions(batch)) {
+    const auto is_lost =
+        co_await is_compacted(session.connection, batch.changes.front().revision - 1);
+    if (!is_lost) co_return is_lost.error();
+    if (*is_lost) recorder.end_chain(ChainCause::kCompacted);
+  }
+  const auto before = std::tuple(recorder.is_caught_up(), parts_.spool.is_drained());
+  if (!recorder.add(std::move(batch), arrival)) co_return chain_has_ended(recorder);
+  if (parts_.spool.unknown_lease()) session.has_new_lease.set();
+  if (before != std::tuple(recorder.is_caught_up(), parts_.spool.is_drained())) parts_.on_change();
+  co_return Result<void>{};
+}
+
+Task<> ChangeWatch::read_leases(Session& session) {
+  etcd::Leases leases(session.connection);
+  while (true) {
+    session.has_new_lease.reset();
+    const auto id = parts_.spool.unknown_lease();
+    if (!id) {
+      co_await session.has_new_lease.wait();
+      continue;
+    }
+    const auto lease = co_await leases.time_to_live(*id, false, call_deadline());
+    if (!lease && lease.error().code != ErrorCode::kNotFound) {
+      co_await async::sleep_for(1s);
+      continue;
+    }
+    const bool is_known = lease && lease->granted_ttl() > 0;
+    parts_.spool.set_lease(
+        {.id = *id,
+         .ttl_seconds = is_known ? lease->granted_ttl() : snapshot::kUnknownLeaseSeconds});
+  }
+}
+
+Task<> ChangeWatch::supervise(Session& session) {
+  auto& recorder = parts_.recorder;
+  while (true) {
+    co_await async::sleep_for(1s);
+    const auto now = std::chrono::steady_clock::now();
+    recorder.note_running(now);
+    if (recorder.needs_confirmation()) {
+      session.heard_at = now;
+      co_await settle(now + 1s);
+    } else if ((member_.empty() || !recorder.is_caught_up()) &&
+               now - session.heard_at > kCallTimeout) {
+      recorder.give_up_waiting();
+      session.end({ErrorCode::kDeadlineExceeded, "the member does not send the expected changes"});
+    }
+  }
+}
+
+Task<> ChangeWatch::settle(Deadline deadline) {
+  const auto session = session_;
+  if (!session) co_return;
+  const auto head = co_await read_head(session->connection, 0, deadline);
+  if (!head || session->ended.is_set()) co_return;
+  parts_.recorder.confirm(*head);
+  while (parts_.recorder.position() < head->revision && !session->ended.is_set() &&
+         std::chrono::steady_clock::now() < deadline)
+    co_await async::sleep_for(5ms);
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,155 @@
+#include "backup/changes/coverage.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace etcdmon::backup {
+
+namespace {
+
+// Between the clocks of two monitors. No cluster is restored and backed up in less time.
+constexpr std::chrono::seconds kClockTolerance{2};
+// That of a cluster that was never written to.
+constexpr std::int64_t kEmptyRevision = 1;
+
+std::vector<Stretch> stretches_of(std::vector<StoredSegment> segments) {
+  std::ranges::sort(segments);
+  std::vector<Stretch> stretches;
+  for (auto& segment : segments) {
+    const auto& name = segment.name;
+    if (stretches.empty() || stretches.back().chain != name.chain ||
+        name.first - 1 > stretches.back().last)
+      stretches.push_back({.chain = name.chain, .first = name.first});
+    auto& stretch = stretches.back();
+    stretch.last = std::max(stretch.last, name.last);
+    stretch.until = std::max(stretch.until, name.until);
+    stretch.segments.push_back(std::move(segment));
+  }
+  return stretches;
+}
+
+// `next`: the chain that follows; null: none.
+bool continues(const Stretch& stretch, const BackupRecord& backup, const Chain* next) {
+  if (backup.is_bad() || backup.cluster_id != stretch.chain.cluster ||
+      backup.revision < stretch.first - 1 || backup.revision > stretch.last)
+    return false;
+  if (backup.revision == kEmptyRevision) return true;
+  if (backup.taken_at < stretch.chain.began) return false;
+  if (next != nullptr && backup.taken_at >= next->began) return false;
+  // The backup of an idle cluster is newer than its last segment.
+  return backup.revision == stretch.last || backup.taken_at <= stretch.until + kClockTolerance;
+}
+
+void add_backups(Stretch& stretch, std::span<const BackupRecord> backups, const Chain* next) {
+  std::ranges::copy_if(backups, std::back_inserter(stretch.backups),
+                       [&](const auto& backup) { return continues(stretch, backup, next); });
+  std::ranges::sort(stretch.backups, {}, [](const BackupRecord& backup) {
+    return std::tuple(backup.revision, backup.taken_at);
+  });
+  if (!stretch.is_restorable()) return;
+  // Nothing was written until such a backup, unless the cluster was restored in between.
+  if (next == nullptr || next->cause != ChainCause::kRestored)
+    stretch.until = std::max(stretch.until, stretch.backups.back().taken_at);
+  stretch.until = std::max(stretch.until, stretch.from());
+}
+
+// `next` follows `before` directly, but may not be restorable.
+std::string why_interrupted(const Stretch& before, const Stretch& next) {
+  if (next.chain == before.chain)
+    return fmt::format("the files with revisions {} to {} are missing", before.last + 1,
+                       next.first - 1);
+  return std::string(explanation_of(next.chain.cause));
+}
+
+}  // namespace
+
+WallTime Stretch::from() const {
+  return std::max(chain.began, backups.front().taken_at);
+}
+
+const BackupRecord* Stretch::base_of(std::int64_t revision) const {
+  const auto after = std::ranges::upper_bound(backups, revision, {}, &BackupRecord::revision);
+  return after == backups.begin() ? nullptr : &*std::prev(after);
+}
+
+std::vector<StoredSegment> Stretch::segments_of(std::int64_t oldest, std::int64_t newest) const {
+  std::vector<StoredSegment> found;
+  if (oldest > newest) return found;
+  std::ranges::copy_if(segments, std::back_inserter(found), [&](const StoredSegment& segment) {
+    return segment.name.last >= oldest && segment.name.first <= newest;
+  });
+  return found;
+}
+
+const Stretch* Coverage::at(WallTime time) const {
+  const auto found = std::find_if(stretches.rbegin(), stretches.rend(), [time](const auto& each) {
+    return each.is_restorable() && each.from() <= time && time <= each.until;
+  });
+  return found == stretches.rend() ? nullptr : &*found;
+}
+
+const Stretch* Coverage::newest() const {
+  const auto found = std::find_if(stretches.rbegin(), stretches.rend(),
+                                  [](const auto& each) { return each.is_restorable(); });
+  return found == stretches.rend() ? nullptr : &*found;
+}
+
+Coverage coverage_of(std::vector<StoredSegment> segments, std::span<const BackupRecord> backups) {
+  Coverage coverage;
+  for (const auto& segment : segments) coverage.bytes += segment.bytes;
+  auto& stretches = coverage.stretches = stretches_of(std::move(segments));
+  const Stretch* before = nullptr;
+  for (auto stretch = stretches.begin(); stretch != stretches.end(); ++stretch) {
+    const auto next = std::find_if(stretch, stretches.end(),
+                                   [&](const auto& each) { return each.chain != stretch->chain; });
+    add_backups(*stretch, backups, next == stretches.end() ? nullptr : &next->chain);
+    if (!stretch->is_restorable()) continue;
+    if (before != nullptr) {
+      coverage.gaps.push_back({.from = before->until,
+                               .until = stretch->from(),
+                               .after_revision = before->last,
+                               .why = why_interrupted(*before, *std::next(before))});
+    }
+    before = &*stretch;
+  }
+  if (before != nullptr && before != &stretches.back()) {
+    coverage.open_gap = {.from = before->until,
+                         .after_revision = before->last,
+                         .why = why_interrupted(*before, *std::next(before))};
+  }
+  return coverage;
+}
+
+std::optional<SegmentName> last_segment(std::span<const StoredSegment> segments) {
+  const auto last = std::ranges::max_element(segments, {}, [](const StoredSegment& segment) {
+    return std::tie(segment.name.chain, segment.name.last, segment.name.until);
+  });
+  return last == segments.end() ? std::nullopt : std::optional(last->name);
+}
+
+std::string_view explanation_of(ChainCause cause) {
+  switch (cause) {
+    case ChainCause::kCompacted:
+      return "etcd no longer had these changes, after a compaction or a restore";
+    case ChainCause::kBehind:
+      return "the capture was too far behind to catch up without slowing etcd down";
+    case ChainCause::kRestored:
+      return "the cluster was restored or replaced";
+    case ChainCause::kStorage:
+      return "the changes could not be stored";
+    case ChainCause::kSkipped:
+      return "a revision was missing from the watch, or was too large to store";
+    case ChainCause::kClock:
+      return "the monitor's clock was set back";
+    case ChainCause::kStart:
+      break;
+  }
+  return "the change log was started again";
+}
+
+}  // namespace etcdmon::backup

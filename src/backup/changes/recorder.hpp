@@ -1,0 +1,125 @@
+// backup/changes/recorder.hpp: turns the responses of a watch into segments, and decides where a
+// chain ends. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/changes/segment_name.hpp"
+#include "backup/changes/spool.hpp"
+#include "base/clock.hpp"
+
+namespace etcdmon::backup {
+
+/// One event of a watch. A deletion has only `key` and `revision`.
+struct WatchedChange {
+  std::string key{};
+  std::string value{};
+  std::int64_t revision = 0;
+  std::int64_t create_revision = 0;
+  std::int64_t version = 0;
+  std::int64_t lease = 0;
+  bool is_deletion = false;
+};
+
+/// A response with events.
+struct ChangeBatch {
+  std::vector<WatchedChange> changes{};  ///< not empty
+  std::int64_t member_revision = 0;      ///< from the header; may be ahead of the changes
+  bool is_fragment = false;              ///< its last revision may continue in the next one
+};
+
+/// The result of a linearizable read.
+struct ClusterHead {
+  ClusterId id{};
+  std::int64_t revision = 0;
+  WallTime at{};  ///< when the read was sent
+};
+
+/// Adds only whole revisions, each of which follows the one before. Whatever it cannot prove to be
+/// the continuation of its chain ends the chain; the next connect() then begins a new one.
+///
+/// Lifetime: the spool outlives it.
+class Recorder {
+ public:
+  /// For each 1,000 revisions that etcd sends, it reads the whole backlog while writes wait.
+  static constexpr std::int64_t kMaxBacklog = 10'000;
+
+  /// `last`: the newest stored segment; nullopt: there is none.
+  Recorder(Spool& spool, const std::optional<SegmentName>& last);
+
+  /// Returns the revision at which the new watch must start. `has_compacted`: etcd no longer has
+  /// the revision before position(), so it may have removed a part of that one too.
+  std::int64_t connect(const ClusterHead& head, bool has_compacted, const Now& now);
+  /// Before 3.4.34 and 3.5.16, a watch that is behind silently loses the deletions of the revision
+  /// at which etcd compacts. True: that may have happened to the first revision of the batch,
+  /// unless the revision before it can still be read.
+  bool may_lack_deletions(const ChangeBatch& batch) const;
+  /// False: the chain has ended, and the watch must be closed.
+  bool add(ChangeBatch batch, const Now& now);
+  /// The watch sends nothing, although there are revisions to come.
+  void give_up_waiting();
+  void end_chain(ChainCause cause);
+  /// Before the watch is closed because the spool is full.
+  void blame_storage() { watch_.is_held_up = true; }
+
+  /// Once that revision has arrived, the log is known to be complete up to that time.
+  void confirm(const ClusterHead& head);
+  /// To be called every second. After a longer pause of this process, changes are late until the
+  /// next confirm().
+  void note_running(SteadyTime now);
+  bool needs_confirmation() const { return watch_.was_paused; }
+  /// Closes the open segment, if there is one.
+  void close_segment(SteadyTime now);
+
+  /// nullopt: there was none yet.
+  const std::optional<Chain>& chain() const { return chain_; }
+  /// Why the chain has ended; nullopt: it has not.
+  const std::optional<ChainCause>& end() const { return end_; }
+  /// The last complete revision, or the one at which the chain begins.
+  std::int64_t position() const { return position_; }
+  /// position() when this process began or resumed the chain.
+  std::int64_t origin() const { return origin_; }
+  /// False: the cluster has not yet repeated the last revision of the chain.
+  bool is_verified() const { return watch_.expected != Expected::kRepetition; }
+  bool is_caught_up() const { return is_verified() && position_ >= watch_.late_until; }
+
+ private:
+  /// What the first revision of a watch must be.
+  enum class Expected : std::uint8_t {
+    kBeginning,   ///< position(), or the next one if a compaction has removed it
+    kRepetition,  ///< position(), with the same changes
+    kNext,
+  };
+  struct WatchState {
+    Expected expected = Expected::kNext;
+    std::int64_t late_until = 0;
+    bool has_compacted = false;
+    bool was_paused = false;
+    bool is_held_up = false;
+    std::vector<WatchedChange> unfinished{};  ///< of one revision
+    std::size_t unfinished_bytes = 0;
+  };
+
+  std::optional<ChainCause> why_not_continued(const ClusterHead& head, bool has_compacted,
+                                              const Now& now) const;
+  void begin_chain(const ClusterHead& head);
+  bool finish_revision(const Now& now);
+  void apply_confirmation();
+
+  Spool& spool_;
+  std::optional<Chain> chain_;
+  std::optional<ChainCause> end_;
+  std::int64_t position_ = 0;
+  std::int64_t origin_ = 0;
+  std::string mark_;  ///< of position(); empty: the chain has no revision yet
+  WallTime until_{};  ///< see SegmentName::until
+  std::optional<ClusterHead> confirmation_;
+  SteadyTime running_at_{};
+  WatchState watch_;
+};
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,111 @@
+#include "backup/changes/room.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace etcdmon::backup {
+
+namespace {
+
+constexpr std::uint64_t kSmallestRoom = 256'000'000;
+constexpr std::uint64_t kRoomInBackups = 12;
+constexpr auto kNoEnd = std::numeric_limits<std::int64_t>::max();
+
+// Segments that are deleted together.
+struct SegmentGroup {
+  std::vector<StoredSegment> segments{};
+  WallTime until{};
+  const BackupRecord* base = nullptr;  // null: it continues no backup
+};
+
+std::vector<SegmentGroup> groups_of(const Coverage& coverage) {
+  std::vector<SegmentGroup> groups;
+  for (const auto& stretch : coverage.stretches) {
+    for (const auto& segment : stretch.segments) {
+      const auto* const base = stretch.base_of(segment.name.last - 1);
+      if (base == nullptr || groups.empty() || groups.back().base != base)
+        groups.push_back({.base = base});
+      auto& group = groups.back();
+      group.segments.push_back(segment);
+      group.until = std::max(group.until, segment.name.until);
+    }
+  }
+  return groups;
+}
+
+std::uint64_t bytes_since_backup(const Stretch& stretch) {
+  std::uint64_t bytes = 0;
+  // Without the segment that spans the backup, or one large segment would ask for backups forever.
+  for (const auto& segment : stretch.segments)
+    if (segment.name.first > stretch.backups.back().revision) bytes += segment.bytes;
+  return bytes;
+}
+
+}  // namespace
+
+std::uint64_t room_for_changes(const ChangeLogSettings& settings,
+                               std::span<const BackupRecord> backups) {
+  if (settings.max_size.value > 0) return settings.max_size.value;
+  auto room = kSmallestRoom;
+  for (const auto& backup : backups) room = std::max(room, kRoomInBackups * backup.bytes);
+  return room;
+}
+
+std::vector<StoredSegment> expired_segments(const Coverage& coverage,
+                                            std::span<const BackupRecord> backups,
+                                            const ChangeLogSettings& settings, WallTime now) {
+  std::vector<StoredSegment> expired;
+  if (coverage.stretches.empty()) return expired;
+  const auto& last = coverage.stretches.back();
+  const auto* const newest = coverage.newest();
+  const auto room = room_for_changes(settings, backups);
+  const auto oldest = std::ranges::min_element(backups, {}, &BackupRecord::taken_at);
+  auto bytes = coverage.bytes;
+  for (const auto& group : groups_of(coverage)) {
+    if (newest != nullptr && group.base == &newest->backups.back()) break;
+    const bool is_orphan =
+        group.base == nullptr && oldest != backups.end() && group.until < oldest->taken_at;
+    if (bytes <= room && now - group.until <= settings.keep_for && !is_orphan) continue;
+    for (const auto& segment : group.segments) {
+      if (segment.name.chain == last.chain && segment.name.last == last.last) continue;
+      bytes -= segment.bytes;
+      expired.push_back(segment);
+    }
+  }
+  return expired;
+}
+
+bool backs_up_for_changes(const BackupSettings& settings) {
+  return settings.interval.count() > 0 || settings.changes.enabled == true;
+}
+
+RoomPlan plan_room(std::vector<StoredSegment> segments, std::span<const BackupRecord> backups,
+                   const UnsavedChanges& unsaved, const ChangeLogSettings& settings, WallTime now) {
+  const auto resume_point = last_segment(segments);
+  // Any backup that is taken from now on falls into this segment.
+  segments.push_back(
+      {.name = {.chain = unsaved.chain, .first = unsaved.first, .last = kNoEnd, .until = now},
+       .bytes = unsaved.bytes});
+  auto coverage = coverage_of(std::move(segments), backups);
+  RoomPlan plan{.expired = expired_segments(coverage, backups, settings, now)};
+  std::erase_if(plan.expired, [&](const StoredSegment& segment) {
+    return segment.name == resume_point || segment.name.last == kNoEnd;
+  });
+  // Another monitor may write a later chain to the same place.
+  const auto& own = *std::ranges::find(coverage.stretches, kNoEnd, &Stretch::last);
+  const auto room = room_for_changes(settings, backups);
+  if (own.is_restorable()) {
+    plan.base_revision = own.backups.front().revision;
+    if (bytes_since_backup(own) > room / 4) plan.need = BackupNeed::kRoom;
+  } else {
+    plan.need = BackupNeed::kBase;
+  }
+  for (const auto& segment : plan.expired) coverage.bytes -= segment.bytes;
+  plan.is_full = coverage.bytes > room && plan.need != BackupNeed::kNone;
+  plan.gaps = std::move(coverage.gaps);
+  plan.open_gap = std::move(coverage.open_gap);
+  return plan;
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,297 @@
+#include "backup/changes/status.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <stdexcept>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/rfc3339.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr std::array<std::string_view, 6> kCaptureStates{
+    "off", "starting", "capturing", "catching_up", "awaiting_backup", "stalled"};
+constexpr std::array<std::string_view, 3> kBackupNeeds{"none", "base", "room"};
+// A report must fit into one line of 64 KiB.
+constexpr std::size_t kMaxListed = 50;
+constexpr std::size_t kMaxProofDetail = 500;
+
+// Each backup has the proof of the changes between the previous one and itself.
+void add_proof(CoveredTime& covered, const Stretch& stretch) {
+  using enum ChangeProof::State;
+  auto reached = covered.first_revision;
+  std::string why;
+  for (const auto& backup : stretch.backups) {
+    const auto& proof = backup.verification.changes;
+    if (backup.revision <= covered.first_revision) continue;
+    if (proof.has_failed()) {
+      covered.proof = "failed";
+      covered.proof_detail = fmt::format("revisions {} to {}: {}", proof.first, proof.last,
+                                         proof.why.substr(0, kMaxProofDetail));
+      return;
+    }
+    if (proof.state == kProven && proof.first <= reached + 1) {
+      reached = proof.last;
+      covered.proven_until = backup.taken_at;
+      why.clear();
+    } else if (why.empty() && proof.state == kNotProven) {
+      why = proof.why.substr(0, kMaxProofDetail);
+    }
+  }
+  if (why.empty() && !covered.proven_until) {
+    why = stretch.segments.back().name.is_encrypted ? "the changes are encrypted"
+                                                    : "no later backup has been verified yet";
+  }
+  covered.proof = why.empty() ? "proven" : "not_proven";
+  covered.proof_detail = why;
+}
+
+template <class T>
+std::span<const T> newest_of(const std::vector<T>& all) {
+  return std::span(all).last(std::min(all.size(), kMaxListed));
+}
+
+json optional_json(const std::string& text) {
+  return text.empty() ? json() : json(text);
+}
+json optional_json(const std::optional<std::int64_t>& number) {
+  return number ? json(*number) : json();
+}
+json optional_json(const std::optional<WallTime>& time) {
+  return time ? json(to_rfc3339(*time)) : json();
+}
+json optional_json(const std::optional<Duration>& time) {
+  return time ? json(std::chrono::duration<double>(*time).count()) : json();
+}
+
+json gap_json(const ChangeGap& gap, bool is_open) {
+  return {{"from", to_rfc3339(gap.from)},
+          {"until", is_open ? json() : json(to_rfc3339(gap.until))},
+          {"after_revision", gap.after_revision},
+          {"why", gap.why}};
+}
+
+json status_json(const ChangeLogStatus& status) {
+  auto covered = json::array();
+  for (const auto& each : newest_of(status.covered)) {
+    covered.push_back({{"from", to_rfc3339(each.from)},
+                       {"until", to_rfc3339(each.until)},
+                       {"first_revision", each.first_revision},
+                       {"last_revision", each.last_revision},
+                       {"backup", each.backup},
+                       {"proof", each.proof},
+                       {"proven_until", optional_json(each.proven_until)},
+                       {"proof_detail", optional_json(each.proof_detail)}});
+  }
+  auto gaps = json::array();
+  for (const auto& gap : newest_of(status.gaps)) gaps.push_back(gap_json(gap, false));
+  if (status.open_gap) gaps.push_back(gap_json(*status.open_gap, true));
+  return {{"state", status.state ? json(name_of(*status.state)) : json()},
+          {"why", optional_json(status.why)},
+          {"member", optional_json(status.member)},
+          {"revision", optional_json(status.revision)},
+          {"stored_revision", optional_json(status.stored_revision)},
+          {"lag_revisions", optional_json(status.lag_revisions)},
+          {"lag_seconds", optional_json(status.lag)},
+          {"covered", covered},
+          {"gaps", gaps},
+          {"segments", status.segments},
+          {"bytes", status.bytes},
+          {"max_bytes", status.max_bytes},
+          {"keep_seconds", std::chrono::duration<double>(status.keep_for).count()},
+          {"encrypted", status.is_encrypted}};
+}
+
+// These throw, as the JSON library does.
+
+template <class T>
+std::optional<T> optional_in(const json& object, const char* key) {
+  const auto& value = object.at(key);
+  return value.is_null() ? std::nullopt : std::optional(value.get<T>());
+}
+
+std::optional<WallTime> optional_time_in(const json& object, const char* key) {
+  const auto text = optional_in<std::string>(object, key);
+  if (!text) return std::nullopt;
+  const auto time = parse_rfc3339(*text);
+  if (!time) throw std::invalid_argument(time.error().message);
+  return *time;
+}
+
+template <class Enum, std::size_t Size>
+Enum enumerator_named(const std::array<std::string_view, Size>& names, const std::string& name) {
+  const auto index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+  if (index == Size) throw std::invalid_argument("unknown value " + name);
+  return static_cast<Enum>(index);
+}
+
+ChangeLogStatus status_in(const json& value) {
+  const std::chrono::duration<double> keep_for(value.at("keep_seconds").get<double>());
+  ChangeLogStatus status{.why = optional_in<std::string>(value, "why").value_or(""),
+                         .member = optional_in<std::string>(value, "member").value_or(""),
+                         .revision = optional_in<std::int64_t>(value, "revision"),
+                         .stored_revision = optional_in<std::int64_t>(value, "stored_revision"),
+                         .segments = value.at("segments").get<std::uint64_t>(),
+                         .bytes = value.at("bytes").get<std::uint64_t>(),
+                         .max_bytes = value.at("max_bytes").get<std::uint64_t>(),
+                         .keep_for = std::chrono::round<std::chrono::milliseconds>(keep_for),
+                         .is_encrypted = value.at("encrypted").get<bool>()};
+  if (const auto state = optional_in<std::string>(value, "state"))
+    status.state = enumerator_named<CaptureState>(kCaptureStates, *state);
+  for (const auto& each : value.at("covered")) {
+    status.covered.push_back(
+        {.from = optional_time_in(each, "from").value(),
+         .until = optional_time_in(each, "until").value(),
+         .first_revision = each.at("first_revision").get<std::int64_t>(),
+         .last_revision = each.at("last_revision").get<std::int64_t>(),
+         .backup = each.at("backup").get<std::string>(),
+         .proof = each.at("proof").get<std::string>(),
+         .proven_until = optional_time_in(each, "proven_until"),
+         .proof_detail = optional_in<std::string>(each, "proof_detail").value_or("")});
+  }
+  for (const auto& each : value.at("gaps")) {
+    const auto until = optional_time_in(each, "until");
+    const ChangeGap gap{.from = optional_time_in(each, "from").value(),
+                        .until = until.value_or(WallTime()),
+                        .after_revision = each.at("after_revision").get<std::int64_t>(),
+                        .why = each.at("why").get<std::string>()};
+    if (until) {
+      status.gaps.push_back(gap);
+    } else {
+      status.open_gap = gap;
+    }
+  }
+  return status;
+}
+
+CaptureReport report_in(const json& value) {
+  return {.log = status_in(value),
+          .need = enumerator_named<BackupNeed>(kBackupNeeds, value.at("needs_backup")),
+          .base_revision = optional_in<std::int64_t>(value, "base_revision"),
+          .stored_until = optional_time_in(value, "stored_until"),
+          .listed_at = optional_time_in(value, "listed_at").value(),
+          .has_unsaved = value.at("unsaved").get<bool>(),
+          .lacks_cluster = value.at("lacks_cluster").get<bool>()};
+}
+
+template <class T>
+Result<T> parse_with(T (*read)(const json&), std::string_view text) {
+  try {
+    return read(json::parse(text));
+  } catch (const std::exception& failure) {
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("invalid state of the change log: {}", failure.what())};
+  }
+}
+
+std::string one_line(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+std::string proof_text(const CoveredTime& covered) {
+  if (covered.proof == "failed") return "PROOF FAILED for " + covered.proof_detail;
+  const auto proven =
+      covered.proven_until
+          ? "proven until " +
+                to_rfc3339(std::chrono::floor<std::chrono::seconds>(*covered.proven_until))
+          : std::string();
+  if (covered.proof_detail.empty()) return proven;
+  return fmt::format("{}{}not proven: {}", proven, proven.empty() ? "" : "; then ",
+                     covered.proof_detail);
+}
+
+}  // namespace
+
+std::string_view name_of(CaptureState state) {
+  return kCaptureStates.at(static_cast<std::size_t>(state));
+}
+
+ChangeLogStatus status_of(const Coverage& coverage, std::span<const BackupRecord> backups,
+                          const ChangeLogSettings& settings) {
+  ChangeLogStatus status{.gaps = coverage.gaps,
+                         .open_gap = coverage.open_gap,
+                         .bytes = coverage.bytes,
+                         .max_bytes = room_for_changes(settings, backups),
+                         .keep_for = settings.keep_for};
+  for (const auto& stretch : coverage.stretches) {
+    status.segments += stretch.segments.size();
+    status.stored_revision = stretch.last;
+    status.is_encrypted = stretch.segments.back().name.is_encrypted;
+    if (!stretch.is_restorable()) continue;
+    status.covered.push_back({.from = stretch.from(),
+                              .until = stretch.until,
+                              .first_revision = stretch.backups.front().revision,
+                              .last_revision = stretch.last,
+                              .backup = stretch.backups.front().name});
+    add_proof(status.covered.back(), stretch);
+  }
+  return status;
+}
+
+void set_off(ChangeLogStatus& status, const BackupSettings& settings) {
+  status.state = CaptureState::kOff;
+  status.why =
+      !settings.is_configured() ? "backups are not configured"
+      : settings.changes.enabled.has_value()
+          ? "`backup.changes.enabled` is false"
+          : "`backup.on_deletion.enabled` is false, and `backup.changes.enabled` is not set";
+}
+
+std::string to_json_text(const ChangeLogStatus& status) {
+  return one_line(status_json(status));
+}
+
+std::string to_json_text(const CaptureReport& report) {
+  auto value = status_json(report.log);
+  value["needs_backup"] = kBackupNeeds.at(static_cast<std::size_t>(report.need));
+  value["base_revision"] = optional_json(report.base_revision);
+  value["stored_until"] = optional_json(report.stored_until);
+  value["listed_at"] = to_rfc3339(report.listed_at);
+  value["unsaved"] = report.has_unsaved;
+  value["lacks_cluster"] = report.lacks_cluster;
+  return one_line(value);
+}
+
+Result<ChangeLogStatus> parse_change_log_status(std::string_view text) {
+  return parse_with(&status_in, text);
+}
+
+Result<CaptureReport> parse_capture_report(std::string_view text) {
+  return parse_with(&report_in, text);
+}
+
+std::string to_text(const ChangeLogStatus& status) {
+  if (!status.why.empty() && status.state != CaptureState::kOff)
+    return fmt::format("Change log: {}\n", status.why);
+  if (status.segments == 0) return {};
+  auto text = fmt::format("Change log{}: {} file{}, {} of at most {}, kept for {}\n",
+                          status.state == CaptureState::kOff ? " (now off)" : "",
+                          human_number(static_cast<double>(status.segments)),
+                          status.segments == 1 ? "" : "s", human_bytes(status.bytes),
+                          human_bytes(status.max_bytes), human_duration(status.keep_for));
+  // The exact times, so that `--at` accepts them.
+  for (std::size_t i = 0; i < status.covered.size(); ++i) {
+    const auto& covered = status.covered[i];
+    text += fmt::format("  covered  {} to {}, revisions {} to {}; {}\n", to_rfc3339(covered.from),
+                        to_rfc3339(covered.until), covered.first_revision, covered.last_revision,
+                        proof_text(covered));
+    if (i >= status.gaps.size()) continue;
+    const auto& gap = status.gaps[i];
+    text += fmt::format("  GAP      {} to {}: {}\n", to_rfc3339(gap.from), to_rfc3339(gap.until),
+                        gap.why);
+  }
+  if (const auto& gap = status.open_gap)
+    text += fmt::format("  GAP      {} to the next backup: {}\n", to_rfc3339(gap->from), gap->why);
+  if (status.covered.empty()) text += "  No time is covered: no backup precedes these changes.\n";
+  return text;
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,318 @@
+#!/usr/bin/env python3
+"""change_capture_test.py ETCD_MONITOR [TEST...]: the change log survives interruptions on real etcd, and reports each gap."""
+
+import gzip
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import unittest
+from pathlib import Path
+from typing import Any, Callable, Dict, List, Tuple
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
+from driver import etcds  # noqa: E402
+from driver.machine import Http, Program, free_port, memory_mb, wait_for  # noqa: E402
+from rig.certificates import Authority  # noqa: E402
+from s3_service import REGION, S3Service  # noqa: E402
+
+MONITOR = os.path.abspath(sys.argv.pop(1))
+PATIENCE = 90
+FAST_START = ["--heartbeat-interval=30", "--election-timeout=300"]
+
+
+class CaptureCase(unittest.TestCase):
+    def setUp(self) -> None:
+        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        self.config = self.folder / "config.yaml"
+        self.changes = self.folder / "backups/prod/changes"
+        self.version = etcds.versions()[-1]
+        self.port = free_port()
+
+    def start_cluster(self, **options: Any) -> None:
+        self.cluster = etcds.Cluster(self.version, self.folder, **{"members": 1, "flags": FAST_START, **options})
+        self.addCleanup(self.cluster.__exit__)
+        self.cluster.__enter__()
+        self.etcdctl = [self.version.etcdctl, f"--endpoints={self.cluster.urls}", "--command-timeout=30s", "--dial-timeout=30s"]
+
+    def configure(self, access: Dict[str, Any] = {}, **backup: Any) -> None:
+        place = {} if "s3" in backup else {"directory": str(self.folder / "backups")}
+        self.config.write_text(json.dumps({
+            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **access}], "monitoring": {"metrics_interval": "1s"},
+            "backup": {**place, "scratch_directory": str(self.folder / "scratch"), "verify": {"enabled": False}, "changes": {"interval": "1s"}, **backup},
+            "api": {"host": "127.0.0.1", "port": self.port}, "storage": {"directory": str(self.folder / "state")}}))
+
+    def start_monitor(self) -> None:
+        self.monitor = Program([MONITOR, f"--config={self.config}"], self.folder / "monitor.log")
+        self.addCleanup(self.monitor.stop)
+
+    def ctl(self, *words: str, stdin: bytes = b"") -> str:
+        return subprocess.run([*self.etcdctl, *words], input=stdin, stdout=subprocess.PIPE, check=True).stdout.decode()
+
+    def put(self, key: str, value: bytes = b"v") -> int:
+        return json.loads(self.ctl("put", key, "-w=json", stdin=value))["header"]["revision"]
+
+    def backup(self, *words: str, **environment: str) -> str:
+        done = subprocess.run([MONITOR, "backup", *words, f"--config={self.config}"], capture_output=True, text=True, env=os.environ | environment)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def api(self, path: str) -> Any:
+        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
+
+    def log(self) -> Dict[str, Any]:
+        return self.api("backups")["changes"]
+
+    def metric(self, name: str) -> float:
+        page = Http("127.0.0.1", self.port).get("/metrics")[1].decode()
+        return float((re.findall(rf'\netcdmon_cluster_change_log_{name}{{cluster="prod"}} (\S+)', page) or ["nan"])[0])
+
+    def wait(self, what: str, holds: Callable[[], Any]) -> None:
+        try:
+            wait_for(holds, PATIENCE, what, pause=0.1)
+        except TimeoutError as error:
+            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}\n{self.log()}")
+
+    def await_covered(self, revision: int, gaps: int = 0) -> None:
+        def is_covered() -> bool:
+            log = self.log()
+            return log["state"] == "capturing" and len(log["covered"]) > gaps and log["covered"][-1]["last_revision"] >= revision
+        self.wait(f"revision {revision} after {gaps} gaps", is_covered)
+        self.assertEqual(len(self.log()["gaps"]), gaps, self.log())
+
+    def capture_pid(self) -> int:
+        children = Path(f"/proc/{self.monitor.pid}/task/{self.monitor.pid}/children").read_text().split()
+        return next(int(pid) for pid in children if b"\0capture\0" in Path(f"/proc/{pid}/cmdline").read_bytes())
+
+    def value_at(self, revision: int, key: str, **environment: str) -> str:
+        file = self.folder / f"r{revision}.db"
+        self.backup("extract", f"--rev={revision}", f"--file={file}", **environment)
+        return subprocess.run([MONITOR, "ctl", "get", key, f"--file={file}", "--print-value-only"], capture_output=True, text=True, check=True).stdout.strip()
+
+    def segments(self) -> List[Path]:
+        return sorted(self.changes.glob("*.log.gz"))
+
+    def start_bucket(self, **backup: Any) -> S3Service:
+        service = S3Service()
+        self.addCleanup(service.server.server_close)
+        self.addCleanup(service.server.shutdown)
+        bucket = {"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"}
+        self.configure(s3=bucket, **backup)
+        return service
+
+
+class Restarts(CaptureCase):
+    def test_each_interruption_is_bridged_or_reported(self) -> None:
+        self.start_cluster()
+        self.configure()
+        first = self.put("first")
+        self.start_monitor()
+        self.await_covered(first)
+        self.assertEqual((self.changes.stat().st_mode & 0o77, self.segments()[0].stat().st_mode & 0o77), (0, 0))
+        self.wait("no lag", lambda: self.metric("lag_seconds") == 0 and self.metric("whole") == 1)
+        time.sleep(2.5)
+        self.assertEqual(len(self.segments()), 1, "an idle cluster")
+
+        os.kill(self.capture_pid(), signal.SIGKILL)
+        self.await_covered(self.put("after the kill"))
+        self.monitor.stop()
+        rotated = self.put("secret", b"rotated")
+        self.ctl("del", "secret")
+        self.start_monitor()
+        self.await_covered(rotated + 1)
+        self.wait("the list of backups", lambda: self.api("backups")["backups"])
+        self.assertEqual(len(self.api("backups")["backups"]), 1)
+
+        self.monitor.stop()
+        self.put("missed")
+        compacted = self.put("missed")
+        self.ctl("compaction", str(compacted))
+        self.start_monitor()
+        self.await_covered(compacted, gaps=1)
+        self.assertRegex(self.backup("list"), rf"covered .* {first} to {rotated + 1};.*\n  GAP .*after a compaction.*\n  covered .* {compacted} to")
+        self.wait("the metric and the event", lambda: self.metric("gaps") == 1 and "has a gap" in json.dumps(self.api("events?type=backup_made")))
+        self.assertEqual(self.value_at(rotated, "secret"), "rotated")
+
+        self.configure(on_deletion={"enabled": False})
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the end of the watch", lambda: b"\netcd_debugging_mvcc_watcher_total 0\n" in self.cluster.page("m1"))
+        self.assertEqual((self.log()["state"], len(self.log()["covered"])), ("off", 2))
+
+
+class Restored(CaptureCase):
+    def test_the_same_id_and_revisions_are_another_history(self) -> None:
+        self.start_cluster()
+        self.configure()
+        self.put("k", b"0")
+        self.cluster.programs["m1"].stop()
+        shutil.copytree(self.folder / "m1", self.folder / "copy")
+        self.cluster.__enter__()
+        self.start_monitor()
+        self.await_covered(2)
+        last = self.put("k", b"a")
+        self.await_covered(last)
+        self.monitor.stop()
+        self.cluster.kill("m1")
+        shutil.rmtree(self.folder / "m1")
+        (self.folder / "copy").rename(self.folder / "m1")
+        self.cluster.__enter__()
+        self.assertEqual(self.put("k", b"b"), last)
+        self.put("k", b"c")
+        self.start_monitor()
+        self.await_covered(last + 1, gaps=1)
+        self.assertEqual(self.log()["gaps"][0]["why"], "the cluster was restored or replaced")
+        self.assertEqual([self.value_at(revision, "k") for revision in (last, last + 1)], ["a", "c"])
+
+
+class Members(CaptureCase):
+    def test_it_moves_on_and_does_not_delay_a_shutdown(self) -> None:
+        self.start_cluster(members=3, flags=["--election-timeout=5000"])
+        leader = self.cluster.leader()
+        self.configure()
+        self.etcdctl[1] = f"--endpoints={self.cluster.url(leader)}"
+        first = self.put("first")
+        self.start_monitor()
+        self.await_covered(first)
+        watched = self.log()["member"]
+        self.assertNotEqual(watched, leader)
+        self.cluster.programs[watched].signal(signal.SIGTERM)
+        # etcd would wait 15 s for an open watch: 5 s and two election timeouts.
+        self.cluster.programs[watched].process.wait(12)
+        self.await_covered(self.put("second"))
+        self.assertNotIn(self.log()["member"], (leader, watched))
+
+        self.monitor.stop()
+        self.cluster.start(watched)
+        self.cluster.await_healthy(watched)
+        self.configure({"endpoints": [self.cluster.url(watched)]})
+        self.start_monitor()
+        self.await_covered(self.put("third"))
+        self.wait("all members", lambda: self.api("cluster/status")["healthy"])
+        self.monitor.stop()
+        self.cluster.kill(watched)
+        self.start_monitor()
+        self.await_covered(self.put("the only configured endpoint is down"))
+
+
+class Secured(CaptureCase):
+    def test_encrypted_changes_in_a_bucket_are_continued(self) -> None:
+        authority = Authority.create(self.folder)
+        authority.issue(self.folder / "server")
+        self.start_cluster(tls={"server_cert": f"{self.folder}/server.crt", "server_key": f"{self.folder}/server.key"},
+                           flags=[*FAST_START, "--bcrypt-cost=4"])
+        self.etcdctl.append(f"--cacert={authority.certificate}")
+        for line in ("user add root:secret", "user grant-role root root", "role add monitor", "role grant-permission monitor read health",
+                     "user add monitor:word", "user grant-role monitor monitor", "auth enable"):
+            self.ctl(*line.split())
+        self.etcdctl.append("--user=root:secret")
+        key = self.folder / "age.key"
+        subprocess.run(["age-keygen", "-o", key], check=True, stderr=subprocess.DEVNULL)
+        service = self.start_bucket(
+            access={"tls": {"ca_file": str(authority.certificate)}, "user": "monitor", "password": "word", "privileged": {"user": "root", "password": "secret"}},
+            encryption={"enabled": True, "recipients": re.findall(r"age1\w+", key.read_text())}, changes={"interval": "1h"})
+        self.start_monitor()
+        self.wait("the backup of the empty cluster", lambda: self.log()["state"] == "capturing")
+        self.await_covered(self.put("first"))
+        before_stop = self.put("password", b"open-sesame")
+        self.monitor.stop()
+        self.put("password", b"changed")
+        self.start_monitor()
+        self.await_covered(before_stop)
+        self.assertEqual(self.log()["covered"][0]["proof_detail"], "the changes are encrypted")
+        for name in service.names():
+            if "/changes/" in name:
+                self.assertTrue(name.endswith(".log.gz.age") and service.objects[name].startswith(b"age-encryption.org/"), name)
+        self.assertEqual(self.value_at(before_stop, "password", AGE_KEY_FILE=str(key)), "open-sesame")
+
+
+class Room(CaptureCase):
+    def test_early_backups_keep_the_log_within_its_room(self) -> None:
+        self.start_cluster()
+        self.configure(interval=0)
+        self.put("first")
+        self.start_monitor()
+        self.wait("the reason", lambda: "`backup.interval` is 0" in (self.log()["why"] or ""))
+        self.assertEqual((self.log()["state"], self.api("backups")["next"]), ("awaiting_backup", None))
+        self.configure(interval=0, changes={"enabled": True, "interval": "1s", "max_size": "400KB"})
+        self.monitor.signal(signal.SIGHUP)
+        self.await_covered(2)
+        for _ in range(3):
+            last = self.put("large", os.urandom(150_000))
+            self.await_covered(last)
+            self.assertLessEqual(sum(path.stat().st_size for path in self.segments()), 400_000)
+        covered = self.log()["covered"]
+        self.assertEqual(len(covered), 1)
+        self.assertGreater(covered[0]["first_revision"], 2)
+        for path in self.segments():
+            gzip.decompress(path.read_bytes())
+
+
+class StorageNightly(CaptureCase):
+    def alerts(self) -> List[Tuple[str, str]]:
+        return [(each["rule"], each["state"]) for each in self.api("alerts")["alerts"]]
+
+    def test_a_bucket_that_hangs_takes_bounded_memory_and_leaves_a_reported_gap(self) -> None:
+        self.start_cluster()
+        service = self.start_bucket()
+        self.put("first")
+        self.start_monitor()
+        self.await_covered(2)
+        answers = threading.Event()
+        self.addCleanup(answers.set)
+        service.refuse = lambda method, key: None if "/changes/" not in key or answers.wait() else None
+        for _ in range(200):
+            last = self.put("large", os.urandom(1_000_000))
+        self.wait("the stall", lambda: self.log()["state"] == "stalled" and self.metric("whole") == 0)
+        self.assertLess(self.log()["revision"], last - 100)
+        self.assertLess(memory_mb(self.capture_pid())["VmHWM"], 190)
+        self.ctl("compaction", "--physical", str(last))
+        self.ctl("defrag")
+        self.backup("now")
+        self.wait("the pending alert", lambda: ("ChangeLogStalled", "pending") in self.alerts())
+        wait_for(lambda: ("ChangeLogStalled", "firing") in self.alerts(), 180, "the alert", pause=1)
+        answers.set()
+        self.await_covered(last, gaps=1)
+        self.assertEqual(self.log()["gaps"][0]["why"], "the changes could not be stored")
+        self.wait("the end of the alert", lambda: "ChangeLogStalled" not in dict(self.alerts()))
+
+    def test_a_member_that_hangs_is_replaced(self) -> None:
+        self.start_cluster(members=3, flags=[])
+        self.configure()
+        self.etcdctl[1] = f"--endpoints={self.cluster.url(self.cluster.leader())}"
+        self.put("first")
+        self.start_monitor()
+        self.await_covered(2)
+        self.cluster.programs[self.log()["member"]].signal(signal.SIGSTOP)
+        self.await_covered(self.put("second"))
+
+
+class Unwritable(CaptureCase):
+    def test_a_deletion_gets_a_backup_while_the_log_is_stalled(self) -> None:
+        self.start_cluster()
+        service = self.start_bucket()
+        self.ctl("txn", stdin=b"\n" + b"".join(b"put /shop/%d paid\n" % number for number in range(100)) + b"\n\n")
+        self.start_monitor()
+        self.await_covered(2)
+        service.refuse = lambda method, key: (403, "QuotaExceeded", "The bucket is full.") if "/changes/" in key else None
+        self.put("/shop/late")
+        self.wait("the stall", lambda: "The bucket is full" in (self.log()["why"] or ""))
+        self.wait("the pending alert", lambda: "ChangeLogStalled" in json.dumps(self.api("alerts")))
+        self.wait("the keys", lambda: self.api("metrics/current")["totals"]["keys"] == 101)
+        self.ctl("del", "--prefix", "/shop/")
+        self.wait("the backup", lambda: any(each["backup"] for each in self.api("kv/deletions")["deletions"]))
+        self.assertGreater(self.log()["lag_seconds"], 1)
+        service.refuse = lambda method, key: None
+        self.await_covered(4)
+
+
+if __name__ == "__main__":
+    unittest.main(warnings="ignore")
