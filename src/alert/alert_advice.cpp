@@ -3,7 +3,10 @@
 #include <chrono>
 
 #include "alert/advice/advice.hpp"
+#include "alert/advice/title.hpp"
+#include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
+#include "alert/headline/cause_problem.hpp"
 #include "alert/rules/reported.hpp"
 
 namespace etcdmon::alert {
@@ -16,9 +19,11 @@ constexpr std::chrono::seconds kExpires{10};
 constexpr std::chrono::minutes kStaysSlow{2};
 
 AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
-  const Symptoms symptoms{input.seen, input.assessment, input.members};
+  const Symptoms symptoms{input.seen, input.assessment, input.members, input.circumstances};
   auto facts = advice_facts(input.seen, input.assessment);
   facts.filling = filling;
+  if (input.circumstances != nullptr && !input.circumstances->retained_writes.sentence.empty())
+    facts.filling.last_writes = input.circumstances->retained_writes.sentence;
   if (facts.recovery && input.reported != nullptr) {
     const auto found = input.reported->find(kDataLost);
     if (found != input.reported->end() && !found->second.empty() && found->second.front().next)
@@ -67,12 +72,14 @@ bool AlertAdvice::update(const RuleInput& input, bool is_urgent) {
 model::Advice AlertAdvice::of(const model::Alert& alert) const {
   const auto member = alert.labels->find("member_id");
   const auto id = member == alert.labels->end() ? std::nullopt : parse_hex(member->second);
-  return advise({.facts = facts_,
-                 .access = access_,
-                 .rule = alert.rule,
-                 .subject = alert.subject,
-                 .member = MemberId{id.value_or(0)},
-                 .revision = revision_});
+  auto advice = advise({.facts = facts_,
+                        .access = access_,
+                        .rule = alert.rule,
+                        .subject = alert.subject,
+                        .member = MemberId{id.value_or(0)},
+                        .revision = revision_});
+  advice.title = title_for(alert, advice.text, facts_);
+  return advice;
 }
 
 model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& input) const {
@@ -83,6 +90,19 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
                  .subject = verdict.subject,
                  .member = verdict.member,
                  .revision = common_revision(input.seen)});
+}
+
+model::NextStep AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
+  const auto* const member = input.assessment.find_member(cause.member);
+  const auto rule = rule_for_cause(cause);
+  const auto facts = diagnosed_facts(input, filling_);
+  return {std::string(rule), cause.member, model::Severity::kWarning,
+          advise({.facts = facts,
+                  .access = access_,
+                  .rule = rule,
+                  .subject = cause.member,
+                  .member = member == nullptr ? MemberId{} : member->id,
+                  .revision = common_revision(input.seen)})};
 }
 
 }  // namespace etcdmon::alert

@@ -83,8 +83,7 @@ void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
 // What clients and operators do ends regardless of the state of the members.
 bool is_caused_from_outside(std::string_view rule) {
   const auto* const known = find_rule(rule);
-  const auto cause = known == nullptr ? kNoCause : known->relations.cause.value_or(kNoCause);
-  return cause != kNoCause && stage_of(cause) <= stage_of(CauseKind::kLoad);
+  return known != nullptr && is_external(known->relations.cause.value_or(kNoCause));
 }
 
 // From the beginning of the problem until its end.

@@ -16,6 +16,7 @@
 namespace etcdmon::alert {
 
 class LiveSource;
+struct Circumstances;
 
 /// The limits that have their own flags.
 struct Thresholds {
@@ -82,8 +83,9 @@ struct RuleInput {
   /// If `last_backup` is empty and a backup directory is configured: since when it has had no valid
   /// backup.
   std::optional<WallTime> no_backup_since = {};
-  const FindingsByRule* reported = nullptr;     ///< nullptr: none
-  const model::Forecasts* forecasts = nullptr;  ///< nullptr: unknown
+  const FindingsByRule* reported = nullptr;      ///< nullptr: none
+  const model::Forecasts* forecasts = nullptr;   ///< nullptr: unknown
+  const Circumstances* circumstances = nullptr;  ///< nullptr: none
 };
 
 /// State that rules keep between evaluations.

@@ -1,12 +1,14 @@
 #include "app/cluster_monitor.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "alert/advice/own_command.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/reported.hpp"
 #include "alert/user_rule.hpp"
 #include "app/cluster_step.hpp"
@@ -115,11 +117,12 @@ Task<> ClusterMonitor::stop() {
 }
 
 ClusterMonitor::State ClusterMonitor::take_state() {
-  return {std::move(judged_), engine_.state(), std::move(reports_), view_};
+  return {std::move(judged_), engine_.state(), std::move(reports_), view_, std::move(causes_)};
 }
 
 void ClusterMonitor::restore(State state) {
   reports_ = std::move(state.reports);
+  causes_ = std::move(state.causes);
   const auto& endpoints = options_.collect.endpoints;
   const bool keeps_an_endpoint =
       endpoints.empty() ||
@@ -148,9 +151,50 @@ void ClusterMonitor::set_rules(const alert::Thresholds& thresholds,
   changed_.set();
 }
 
+template <class T>
+void ClusterMonitor::set_circumstance(T alert::Circumstances::* part, T value) {
+  static const alert::Circumstances kNone;
+  const auto& known = reports_.circumstances ? *reports_.circumstances : kNone;
+  if (known.*part == value) return;
+  auto changed = std::make_shared<alert::Circumstances>(known);
+  (*changed).*part = std::move(value);
+  reports_.circumstances = std::move(changed);
+}
+
+void ClusterMonitor::set_filling(alert::Filling filling) {
+  set_circumstance(&alert::Circumstances::filling, {filling.prefix, filling.text});
+  engine_.set_filling(std::move(filling));
+}
+
+void ClusterMonitor::set_leading_writes(alert::LeadingWrites recent,
+                                        alert::LeadingWrites retained) {
+  set_circumstance(&alert::Circumstances::recent_writes, std::move(recent));
+  set_circumstance(&alert::Circumstances::retained_writes, std::move(retained));
+}
+
+void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
+  using alert::Circumstances;
+  // In the order of OwnWork.
+  constexpr std::array kStarts{&Circumstances::benchmark_since, &Circumstances::backup_since,
+                               &Circumstances::repair_since};
+  const auto start = kStarts.at(static_cast<std::size_t>(work));
+  const bool was_running = reports_.circumstances && ((*reports_.circumstances).*start).has_value();
+  if (is_running == was_running) return;
+  set_circumstance(start,
+                   is_running ? std::optional(std::chrono::steady_clock::now()) : std::nullopt);
+}
+
 void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Finding> findings) {
   for (auto& finding : findings)
     if (finding.next) finding.next = alert::with_monitor_address(*finding.next, access());
+  if (rule == alert::kKeysDeleted) {
+    set_circumstance(&alert::Circumstances::deletion,
+                     findings.empty() ? std::string() : findings.front().summary);
+  } else if (rule == alert::kPrefixGrowth) {
+    std::vector<alert::ReportedKeys> growing;
+    for (const auto& finding : findings) growing.push_back({finding.subject, finding.summary});
+    set_circumstance(&alert::Circumstances::growing, std::move(growing));
+  }
   reports_.findings[std::string(rule)] = std::move(findings);
 }
 
@@ -183,7 +227,23 @@ void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
   engine_.restore(std::move(alerts), std::chrono::steady_clock::now() + kRestorePatience);
 }
 
+void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
+  causes_.restore(std::move(causes), SystemClock{}.now());
+}
+
+void ClusterMonitor::save_causes() {
+  if (!listener_.save_causes) return;
+  if (const auto open = causes_.take_unsaved(std::chrono::steady_clock::now()))
+    listener_.save_causes(*open);
+}
+
 void ClusterMonitor::end_alerts() {
+  std::vector<model::Event> ends;
+  causes_.end_all(name(), ends);
+  for (const auto& event : ends) {
+    if (listener_.on_event) listener_.on_event(event);
+  }
+  save_causes();
   const auto alerts = engine_.end_all(SystemClock{}.now());
   if (auto* const notifier = listener_.notifier)
     static_cast<void>(notifier->handle_step(name(), alerts, engine_.state()));
@@ -232,8 +292,8 @@ void ClusterMonitor::step() {
   model::copy_states(view->assessment, view->members);
   view->metrics = collect::combine(view->observation, view->members);
   view->metrics.windows = collect::now_windows_of(options_.collect.monitoring);
-  if (auto found = causes_.note(name(), alert::diagnose(alert::symptoms_of(*view)), now))
-    judgement.events.push_back(*std::move(found));
+  view->circumstances = reports_.circumstances;
+  const auto cause = alert::diagnose(alert::symptoms_of(*view));
   update_recovery();
   const alert::RuleInput input{.seen = view->observation,
                                .assessment = view->assessment,
@@ -244,7 +304,8 @@ void ClusterMonitor::step() {
                                .benchmark = reports_.benchmark ? &*reports_.benchmark : nullptr,
                                .no_backup_since = reports_.backup.none_since,
                                .reported = &reports_.findings,
-                               .forecasts = &reports_.forecasts};
+                               .forecasts = &reports_.forecasts,
+                               .circumstances = view->circumstances.get()};
   std::vector<model::AlertEvent> alerts;
   if (is_ready_for_rules(*view, started_)) {
     wanted_.set_members(collector_.wanted_series(), now);
@@ -254,16 +315,19 @@ void ClusterMonitor::step() {
     notifier->handle_judgement(name(), view->assessment, judgement.events);
     engine_.set_incidents(notifier->handle_step(name(), alerts, engine_.state()));
   }
-  view->next = engine_.next_step(input);
+  view->next = engine_.next_step(input, cause);
   // The step of a verdict has the name of its check, but a loss has its own alert and runbook.
   if (view->next && data_loss() && view->next->rule == name_of(model::Check::kDataRolledBack))
     view->next->rule = alert::kDataLost;
   view->alerts = engine_.active();
   view->backup = reports_.backup;
+  view->changes = reports_.changes;
   view->forecasts = reports_.forecasts;
   if (view->assessment.has_verdict(model::Check::kAlarmNospace)) view->forecasts.db_full.reset();
   view->version = std::max(view_->version, versions_above_) + 1;
   view->cluster = name();
+  causes_.note(*view, cause, judgement.events);
+  view->causes = causes_.current();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
   collector_.measure_pauses(view->maintenance != nullptr);
   // Only the daemon has a notifier, so commands and the library never record.
@@ -276,6 +340,7 @@ void ClusterMonitor::step() {
   for (const auto& event : judgement.events) {
     if (listener_.on_event) listener_.on_event(event);
   }
+  save_causes();
   for (const auto& event : alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }

@@ -20,6 +20,10 @@
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
 
+namespace etcdmon::alert {
+struct Circumstances;  // alert/cause/circumstances.hpp
+}
+
 namespace etcdmon::model {
 
 // The string_views here refer to string literals, so they are always valid.
@@ -142,6 +146,18 @@ struct BackupFacts {
   bool operator==(const BackupFacts&) const = default;
 };
 
+/// The state of a cluster's change log.
+struct ChangeLogFacts {
+  bool is_whole = false;          ///< changes are being stored, and they continue a backup
+  std::optional<Duration> lag{};  ///< changes of this time may not be stored yet
+  std::optional<std::int64_t> lag_revisions{};  ///< not received yet
+  std::optional<WallTime> covered_from{};       ///< of the newest time without a gap
+  std::optional<WallTime> covered_until{};
+  std::uint64_t gaps = 0;
+  std::uint64_t bytes = 0;
+  std::uint64_t max_bytes = 0;
+};
+
 /// What to do next about a finding or an alert.
 struct NextStep {
   std::string rule;     ///< name of the check or rule
@@ -151,6 +167,9 @@ struct NextStep {
 
   bool operator==(const NextStep&) const = default;
 };
+
+struct RecordedCause;  // model/recorded_cause.hpp
+using RecordedCausesPtr = std::shared_ptr<const std::vector<RecordedCause>>;
 
 /// Threads: immutable once published; shared_ptr copies may be read from any thread.
 struct ClusterView {
@@ -165,6 +184,11 @@ struct ClusterView {
   AlertList alerts;              ///< pending and firing, most severe first
   std::optional<NextStep> next;  ///< for the worst finding or firing alert; nullopt: all is well
   MaintenancePtr maintenance{};  ///< the one that runs; null: none
+  /// What other modules know, for the diagnosis alone; null: nothing.
+  std::shared_ptr<const alert::Circumstances> circumstances{};
+  /// Those whose end is not in the event log yet; null: none. A change replaces the pointer.
+  RecordedCausesPtr causes{};
+  std::optional<ChangeLogFacts> changes{};  ///< nullopt: the change log is off
 };
 
 using ClusterViewPtr = std::shared_ptr<const ClusterView>;

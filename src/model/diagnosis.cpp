@@ -7,43 +7,13 @@ namespace etcdmon::model {
 
 namespace {
 
-struct CauseRow {
-  std::string_view name;
-  int stage;
-};
-constexpr int kStageOfSymptoms = 5;
-
 // In the order of CauseKind.
-constexpr auto kCauses = std::to_array<CauseRow>({
-    {"", 6},
-    {"backup", 0},
-    {"benchmark", 0},
-    {"certificate", 0},
-    {"change", 0},
-    {"clock", 0},
-    {"monitor", 0},
-    {"quota", 0},
-    {"compaction", 1},
-    {"defragmentation", 1},
-    {"large_reads", 1},
-    {"load", 1},
-    {"snapshot", 1},
-    {"watcher", 1},
-    {"cpu", 2},
-    {"memory", 2},
-    {"network", 2},
-    {"data", 3},
-    {"database", 3},
-    {"disk", 3},
-    {"disk_full", 3},
-    {"member", 4},
-    {"member_down", 4},
-    {"leader", 5},
-    {"alert", 6},
-    {"anomaly", 6},
-    {"errors", 6},
-    {"latency", 6},
-    {"other", 6},
+constexpr auto kCauses = std::to_array<std::string_view>({
+    "",         "backup",  "benchmark",  "certificate",     "change",      "clock",
+    "monitor",  "quota",   "compaction", "defragmentation", "large_reads", "load",
+    "snapshot", "watcher", "cpu",        "memory",          "network",     "data",
+    "database", "disk",    "disk_full",  "member",          "member_down", "leader",
+    "alert",    "anomaly", "errors",     "latency",         "other",
 });
 static_assert(kCauses.size() == static_cast<std::size_t>(CauseKind::kOther) + 1);
 
@@ -52,20 +22,25 @@ constexpr auto kCertainties = std::to_array<std::string_view>({"possible", "like
 }  // namespace
 
 std::string_view name_of(CauseKind kind) {
-  return kCauses.at(static_cast<std::size_t>(kind)).name;
+  return kCauses.at(static_cast<std::size_t>(kind));
 }
 
 CauseKind parse_cause_kind(std::string_view name) {
-  const auto* const row = std::ranges::find(kCauses, name, &CauseRow::name);
+  const auto* const row = std::ranges::find(kCauses, name);
   return row == kCauses.end() ? CauseKind::kUnknown : static_cast<CauseKind>(row - kCauses.begin());
 }
 
-int stage_of(CauseKind kind) {
-  return kCauses.at(static_cast<std::size_t>(kind)).stage;
+bool is_external(CauseKind kind) {
+  return kind != CauseKind::kUnknown && kind < CauseKind::kCpu;
 }
 
 bool is_symptom(CauseKind kind) {
-  return stage_of(kind) >= kStageOfSymptoms;
+  return kind == CauseKind::kUnknown || kind >= CauseKind::kLeader;
+}
+
+std::string_view Diagnosis::statement() const {
+  const auto end = text.find(". ");
+  return std::string_view(text).substr(0, end == std::string::npos ? end : end + 1);
 }
 
 std::string_view name_of(Certainty certainty) {

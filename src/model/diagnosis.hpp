@@ -50,9 +50,8 @@ enum class CauseKind : std::uint8_t {
 };
 std::string_view name_of(CauseKind kind);           ///< "large_reads"; empty for kUnknown
 CauseKind parse_cause_kind(std::string_view name);  ///< kUnknown if there is none with this name
-/// A cause can lead to those of a higher stage: a change (0), work for etcd, a resource, a member
-/// (4), the leader, slow or failed requests (6).
-int stage_of(CauseKind kind);
+/// Whether it is an action of someone, or work for etcd, and not a state of the members.
+bool is_external(CauseKind kind);
 /// Whether it only repeats what was observed, and so explains nothing.
 bool is_symptom(CauseKind kind);
 
@@ -77,7 +76,7 @@ struct CauseEvidence {
 /// If the cause is not known, `text` is empty, and `evidence` has the values that changed most.
 struct Diagnosis {
   CauseKind kind = CauseKind::kUnknown;
-  std::string text{};  ///< one or two sentences: "The disk of m2 is slow."
+  std::string text{};  ///< "The disk of m2 is slow." Further sentences add details.
   Certainty certainty = Certainty::kPossible;
   std::vector<CauseEvidence> evidence{};
   // Next steps need the following. They are not saved with an incident.
@@ -89,6 +88,8 @@ struct Diagnosis {
 
   bool is_known() const { return kind != CauseKind::kUnknown; }
   bool is_confident() const { return is_known() && certainty != Certainty::kPossible; }
+  /// The first sentence of `text`. Two diagnoses with the same statement name the same cause.
+  std::string_view statement() const;
   bool operator==(const Diagnosis&) const = default;
 };
 

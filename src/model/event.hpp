@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,6 +13,8 @@
 #include "model/verdict.hpp"
 
 namespace etcdmon::model {
+
+struct RecordedCause;  // model/recorded_cause.hpp
 
 enum class EventKind : std::uint8_t {
   kLeaderChanged,
@@ -45,6 +48,9 @@ enum class EventKind : std::uint8_t {
   kMaintenanceEnded,
   kCauseFound,  ///< its subject is the name of a CauseKind
   kKeysDeleted,
+  kCauseEnded,  ///< as kCauseFound
+  kWritesRose,
+  kWritesFell,
   kCount
 };
 std::string_view name_of(EventKind kind);         ///< "leader_changed"
@@ -58,7 +64,8 @@ struct Event {
   std::string subject;  ///< the member's name, or the subject of the verdict
   std::string text;     ///< one line
   WallTime at;
-  std::string caused_by{};  ///< of kCauseFound: the name of a member; empty: none
+  /// Of kCauseFound, kCauseEnded, kWritesRose and kWritesFell; else null.
+  std::shared_ptr<const RecordedCause> cause{};
 };
 
 }  // namespace etcdmon::model

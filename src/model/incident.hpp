@@ -53,6 +53,9 @@ struct IncidentAnalysis {
   Diagnosis cause;
   std::string ended_by;               ///< what happened before the problem ended; empty: not known
   std::optional<ErrorBudget> budget;  ///< when it ended
+  /// Of the record that `cause` is from. Releases up to 0.5.0 did not save them.
+  std::optional<WallTime> cause_since{};
+  std::optional<WallTime> cause_until{};
 
   bool operator==(const IncidentAnalysis&) const = default;
 };

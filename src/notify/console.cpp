@@ -75,6 +75,9 @@ alert::RoutingOptions console_routing() {
 // Whether an alert says the same: it fires at once, or is about to resolve.
 bool is_said_by_alert(const model::Event& event, const model::ClusterView& view) {
   using enum model::EventKind;
+  // The lines about the member say as much, and the end of a cause is only known a minute later.
+  if (event.kind == kCauseEnded || (event.kind == kCauseFound && event.subject == "member_down"))
+    return true;
   const bool is_raised = event.kind == kVerdictRaised || event.kind == kAlarmRaised;
   if (!is_raised && event.kind != kVerdictCleared && event.kind != kAlarmCleared) return false;
   return std::ranges::any_of(*view.alerts, [&](const model::AlertPtr& alert) {

@@ -48,7 +48,7 @@ model::Advice advice_in(const json& next) {
 // "The disk of m2 is slow (likely): fsync p90 of m2 is 480 ms, of the others at most 3 ms"
 std::string cause_text(const json& cause) {
   auto text = text_in(cause, "text");
-  if (text.empty()) return text;
+  if (text.empty() || !text_in(cause, "ended_at").empty()) return {};
   if (text.ends_with('.')) text.pop_back();
   const auto& evidence = list_in(cause, "evidence");
   const bool has_evidence = !evidence.empty() && evidence.front().is_string();

@@ -817,7 +817,7 @@ function explain(each, parameters) {
     rank,
     at: before(minutes),
     cause,
-    kind: cause === "leader" ? "event" : "metric",
+    kind: rank === 2 ? "metric" : "event",
     member: "infra3",
     text,
     surprise: null,
@@ -825,6 +825,8 @@ function explain(each, parameters) {
     usual: null,
     value: null,
     explained_by,
+    certainty: rank === 1 ? "likely" : null,
+    ended_at: null,
     link: "/api/v1/events",
   });
   return {
@@ -835,10 +837,11 @@ function explain(each, parameters) {
     to: before(0),
     history_since: null,
     missing: null,
-    summary: "Most likely root cause: the disk of infra3 became slow; then the leader changed.",
+    summary: "Most likely root cause: the disk of infra3 is slow.",
     findings: [
-      of(1, 9, "disk", "WAL fsync p99 of infra3 rose from 3 ms to 0.26 s"),
-      of(2, 4, "leader", "the leader changed from infra3 to infra2", 1),
+      of(2, 9, "disk", "WAL fsync p99 of infra3 rose from 3 ms to 0.26 s"),
+      of(1, 8, "disk", "diagnosed: the disk of infra3 is slow"),
+      of(3, 4, "leader", "the leader of the cluster keeps changing", 1),
     ],
   };
 }

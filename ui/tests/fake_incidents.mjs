@@ -34,8 +34,9 @@ function open(name, headline, alerts, isAcknowledged) {
       headline.tone === "critical"
         ? {
             kind: "disk_full",
-            text: "The disk of infra3 was full, so etcd stopped there. infra2 had stopped responding earlier.",
+            text: "The disk of infra3 is full, so etcd stopped there. infra2 had stopped responding earlier.",
             certainty: "likely",
+            ended_at: null,
             evidence: [
               {
                 text: "Free disk space of infra3",

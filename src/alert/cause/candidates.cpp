@@ -31,12 +31,21 @@ void Candidate::weigh(int weight, std::string evidence) {
   cause.evidence.push_back({.text = std::move(evidence)});
 }
 
+void Candidate::add_detail(std::string_view sentence) {
+  if (!sentence.empty()) details.append(" ").append(sentence);
+}
+
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
                          std::string text) {
   return candidates.emplace_back(Candidate{.cause = {.kind = kind,
                                                      .text = std::move(text),
                                                      .certainty = model::Certainty::kLikely,
                                                      .member = std::move(member)}});
+}
+
+const Circumstances& Patient::circumstances() const {
+  static const Circumstances kNoCircumstances;
+  return symptoms_.circumstances == nullptr ? kNoCircumstances : *symptoms_.circumstances;
 }
 
 std::size_t Patient::size() const {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "model/trends.hpp"
 
@@ -27,7 +28,12 @@ struct Candidate {
   model::Diagnosis cause;  ///< with the highest certainty that it can have
   int points = 0;
   std::vector<std::size_t> against{};  ///< positions in the evidence of `cause`
+  /// The kind of request that a load consists of.
+  std::optional<model::Indicator> work{};
+  std::string details{};  ///< sentences that follow the text, each after a space
 
+  /// Ignores an empty one.
+  void add_detail(std::string_view sentence);
   /// Negative points speak against the cause.
   void weigh(int weight, std::string evidence);
 };
@@ -52,6 +58,7 @@ class Patient {
 
   const model::Assessment& assessment() const { return symptoms_.assessment; }
   SteadyTime now() const { return symptoms_.assessment.at.steady; }
+  const Circumstances& circumstances() const;
   std::size_t size() const;
   const model::MemberFacts& facts(std::size_t i) const { return symptoms_.seen.members[i]; }
   const model::MemberAssessment& judged(std::size_t i) const { return assessment().members[i]; }
@@ -117,9 +124,21 @@ void add_slow_network(const Patient& patient, Candidates& candidates);
 void add_cut_links(const Patient& patient, Candidates& candidates);
 // members.cpp: a member that does not answer, or has too many connections or slow watchers.
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
+void add_expired_certificate(const Patient& patient, std::size_t member, Candidates& candidates);
+/// For a problem of the whole cluster. `found`: its cause apart from the members that are missing.
+model::Diagnosis with_missing_members(const Patient& patient, model::Diagnosis found,
+                                      bool needs_majority);
 void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
                  Candidates& candidates);
 // database.cpp
 void add_database_content(const Patient& patient, Candidates& candidates);
+/// `prefix`: the subject of PrefixGrowth; nullopt: the growth of the whole database.
+void add_database_growth(const Patient& patient, std::optional<std::string_view> prefix,
+                         Candidates& candidates);
+// circumstances.cpp: whose work keeps etcd busy.
+void add_sources_of_work(const Patient& patient, Candidates& candidates);
+
+/// Unknown if no candidate has enough points.
+model::Diagnosis choose(Candidates candidates);
 
 }  // namespace etcdmon::alert

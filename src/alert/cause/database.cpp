@@ -4,15 +4,20 @@
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
+#include "base/key_prefix.hpp"
+#include "base/printable_text.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
 
-void add_database_content(const Patient& patient, Candidates& candidates) {
+namespace {
+
+// From etcd's counts of keys and revisions. False: what filled the database is no longer there.
+bool add_counted_content(const Patient& patient, Candidates& candidates) {
   using model::Metric;
   const auto size = patient.highest(
       1, [&patient](std::size_t i) { return patient.view(i).values.get(Metric::kDbSize); });
-  if (!size) return;
+  if (!size) return true;
   const auto& values = patient.view(size->member).values;
   const auto add = [&candidates](std::string text, int points, std::string evidence) {
     add_candidate(candidates, model::CauseKind::kDatabase, {}, std::move(text))
@@ -24,17 +29,18 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
   // compaction or a defragmentation is not what filled the database.
   if (patient.assessment().has_verdict(model::Check::kAlarmNospace) &&
       (is_mostly_free || 2 * size->value < values.get(Metric::kDbQuota)))
-    return;
+    return false;
   if (is_mostly_free) {
     add("The database file has not been defragmented, and most of it is free space.", kLikely,
         fmt::format("{} of {} are in use", human_bytes(static_cast<std::uint64_t>(*in_use)),
                     human_bytes(static_cast<std::uint64_t>(size->value))));
-    return;
+    candidates.back().add_detail(patient.circumstances().deletion);
+    return false;
   }
   const auto keys = values.get(Metric::kKeys);
   const auto revision = values.get(Metric::kRevision);
   const auto compacted = values.get(Metric::kCompactRevision);
-  if (!keys || !revision || !compacted) return;
+  if (!keys || !revision || !compacted) return true;
   const double kept = *revision - *compacted;
   const auto evidence =
       fmt::format("It has {} keys and retains {} revisions{}", human_number(*keys),
@@ -58,6 +64,60 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
     add("Live keys are filling the database.", kLikely, evidence);
   else if (*compacted == 0 && kept <= kWrittenOnce * *keys)
     add("Live keys are filling the database.", kSign, evidence);
+  return true;
+}
+
+Candidate& add_filling_writes(std::string_view prefix, Candidates& candidates) {
+  auto keys = kubernetes_resource(prefix);
+  if (keys.empty()) keys = prefix.empty() ? "keys without a slash" : std::string(prefix);
+  return add_candidate(candidates, model::CauseKind::kDatabase, {},
+                       fmt::format("Writes to {} are filling the database.", printable_line(keys)));
+}
+
+std::string as_evidence(std::string sentence) {
+  if (sentence.ends_with('.')) sentence.pop_back();
+  return sentence;
+}
+
+}  // namespace
+
+void add_database_content(const Patient& patient, Candidates& candidates) {
+  const auto& known = patient.circumstances();
+  Candidates counted;
+  const bool is_in_use = add_counted_content(patient, counted);
+  // Sizes by prefix prove more than counts, and the writes since the last compaction are all there.
+  if (is_in_use && !known.filling.sentence.empty()) {
+    auto& found = add_candidate(candidates, model::CauseKind::kDatabase, {},
+                                "Live keys are filling the database.");
+    found.add_detail(known.filling.sentence);
+    found.add_detail(known.retained_writes.sentence);
+    found.weigh(kLikely, "The keys and their current values take up most of the space in use");
+  } else if (!counted.empty()) {
+    auto& found = candidates.emplace_back(std::move(counted.front()));
+    if (is_in_use) found.add_detail(known.retained_writes.sentence);
+  } else if (is_in_use) {
+    add_database_growth(patient, std::nullopt, candidates);
+  }
+}
+
+void add_database_growth(const Patient& patient, std::optional<std::string_view> prefix,
+                         Candidates& candidates) {
+  const auto& known = patient.circumstances();
+  const auto& writes = known.recent_writes.has_risen && !known.recent_writes.group.empty()
+                           ? known.recent_writes
+                           : known.retained_writes;
+  const auto growing = prefix ? std::ranges::find(known.growing, *prefix, &ReportedKeys::prefix)
+                              : known.growing.begin();
+  if (growing != known.growing.end()) {
+    auto& found = add_filling_writes(growing->prefix, candidates);
+    found.add_detail(writes.sentence);
+    found.weigh(kLikely, as_evidence(growing->sentence));
+  } else if (!prefix && !writes.group.empty()) {
+    // Keys that are written most need not be those that stay.
+    auto& found = add_filling_writes(writes.group, candidates);
+    found.add_detail(writes.sentence);
+    found.weigh(kSign, "They receive more than half of the sampled writes");
+  }
 }
 
 }  // namespace etcdmon::alert

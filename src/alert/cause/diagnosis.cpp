@@ -1,6 +1,7 @@
 #include "alert/cause/diagnosis.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <functional>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "alert/cause/candidates.hpp"
 #include "alert/rule.hpp"
+#include "alert/rules/reported.hpp"
 
 namespace etcdmon::alert {
 
@@ -31,30 +33,8 @@ std::string clause_of(const Diagnosis& cause) {
 Diagnosis as_only_cause(Candidate candidate) {
   for (const auto i : candidate.against)
     candidate.cause.evidence[i].text.insert(0, "Evidence against: ");
+  candidate.cause.text += candidate.details;
   return std::move(candidate.cause);
-}
-
-Diagnosis choose(Candidates candidates) {
-  std::ranges::stable_sort(candidates, std::greater(), &Candidate::points);
-  if (candidates.empty() || candidates.front().points < kSign) return {};
-  auto best = std::move(candidates.front());
-  if (best.points < kLikely) best.cause.certainty = Certainty::kPossible;
-  const auto rival = std::find_if(candidates.begin() + 1, candidates.end(), [&](const auto& other) {
-    return other.cause.kind != best.cause.kind;
-  });
-  // Without enough evidence for the first, the second needs less.
-  const int least = best.points < kLikely ? best.points - kClearLead : best.points - kClearLead + 1;
-  if (rival == candidates.end() || rival->points < std::max(least, kSign))
-    return as_only_cause(std::move(best));
-  auto& cause = best.cause;
-  cause.text = fmt::format("Either {}, or {}.", clause_of(cause), clause_of(rival->cause));
-  cause.certainty = Certainty::kPossible;
-  cause.alternative = rival->cause.kind;
-  // Without "against", which would not say against which of the two.
-  for (const auto& evidence : rival->cause.evidence) {
-    if (std::ranges::count(cause.evidence, evidence) == 0) cause.evidence.push_back(evidence);
-  }
-  return std::move(cause);
 }
 
 Candidates candidates_for_requests(const Patient& patient) {
@@ -65,6 +45,7 @@ Candidates candidates_for_requests(const Patient& patient) {
   if (!candidates.empty() || (quorum.has_quorum == false && quorum.available < quorum.quorum_size))
     return candidates;
   add_slow_resources(patient, candidates);
+  add_sources_of_work(patient, candidates);
   add_slow_network(patient, candidates);
   const auto has_sign = [&candidates] {
     return std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; });
@@ -88,7 +69,114 @@ std::optional<std::size_t> member_of(const Patient& patient, std::string_view su
   return subject.empty() && count == 1 ? missing : std::nullopt;
 }
 
+constexpr std::string_view kCertificateExpired = "CertificateExpired";
+
+// The other rules of the topic are about compactions and free space.
+bool is_about_writes(const Rule& rule) {
+  return rule.name == kPrefixGrowth || rule.name == "etcdExcessiveDatabaseGrowth";
+}
+
+// Healthy clusters have alerts too, for example about their release. These must cost nothing.
+bool can_be_diagnosed(const Rule& rule) {
+  using enum Topic;
+  const auto points_to = rule.relations.cause;
+  switch (rule.topic) {
+    case kGrowth:
+      return is_about_writes(rule);
+    case kCertificate:
+      return rule.name == kCertificateExpired;
+    case kOwn:
+    case kCorruptAlarm:
+    case kDifferentData:
+    case kMonitorIsolated:
+    case kMonitorSlow:
+      return points_to == CauseKind::kWatcher || points_to == CauseKind::kLoad ||
+             points_to == CauseKind::kErrors;
+    default:
+      return true;
+  }
+}
+
+bool concerns_raft(Topic topic) {
+  using enum Topic;
+  return topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
+         topic == kCutOffMember || topic == kSymptom;
+}
+
+// Whether the reason for slow requests also explains the problem of this rule.
+bool explains_rule(const Diagnosis& of_requests, const Patient& patient, const Rule& rule,
+                   std::optional<std::size_t> member) {
+  using enum Topic;
+  const auto topic = rule.topic;
+  const auto kind = of_requests.kind;
+  // A starved leader keeps its role, but commits nothing.
+  if ((concerns_raft(topic) && of_requests.blocks) ||
+      (topic == kNoQuorum && kind == CauseKind::kCpu))
+    return true;
+  const bool is_of_member = member && of_requests.member == patient.name(*member);
+  if (!of_requests.is_known() || (topic != kDisk && topic != kSymptom && !is_of_member))
+    return false;
+  const auto points_to = rule.relations.cause;
+  const bool is_starved = kind == CauseKind::kCpu || kind == CauseKind::kLoad ||
+                          kind == CauseKind::kLargeReads || kind == CauseKind::kBenchmark ||
+                          kind == CauseKind::kBackup;
+  const bool is_effect = topic == kDisk || topic == kSymptom || topic == kLostMember ||
+                         topic == kCutOffMember || points_to == CauseKind::kWatcher;
+  // A slow member still answers.
+  const bool suffices = of_requests.blocks || topic != kLostMember ||
+                        (is_starved && member && patient.judged(*member).state.is_up()) ||
+                        points_to == CauseKind::kDisk;
+  const bool is_unrelated = topic == kDisk && (kind == CauseKind::kNetwork || is_symptom(kind));
+  return is_effect && suffices && !is_unrelated;
+}
+
+Candidates candidates_for_rule(const Patient& patient, const Rule& rule, std::string_view subject) {
+  using enum Topic;
+  const auto topic = rule.topic;
+  Candidates candidates;
+  if (concerns_raft(topic)) add_cut_links(patient, candidates);
+  if (const auto member = member_of(patient, subject)) {
+    if (topic == kLostMember || topic == kFewerMembers)
+      add_lost_member(patient, *member, candidates);
+    add_clients(patient, *member, rule.relations.cause.value_or(kNoCause), candidates);
+  }
+  if (topic == kFullDatabase || topic == kLittleSpace) add_database_content(patient, candidates);
+  if (topic == kGrowth) {
+    add_database_growth(patient, rule.name == kPrefixGrowth ? std::optional(subject) : std::nullopt,
+                        candidates);
+  }
+  for (std::size_t i = 0; topic == kCertificate && i < patient.size(); ++i) {
+    if (subject.starts_with(subject_of(patient.facts(i)) + ' '))
+      add_expired_certificate(patient, i, candidates);
+  }
+  return candidates;
+}
+
 }  // namespace
+
+Diagnosis choose(Candidates candidates) {
+  std::ranges::stable_sort(candidates, std::greater(), &Candidate::points);
+  if (candidates.empty() || candidates.front().points < kSign) return {};
+  auto best = std::move(candidates.front());
+  if (best.points < kLikely) best.cause.certainty = Certainty::kPossible;
+  const auto rival = std::find_if(candidates.begin() + 1, candidates.end(), [&](const auto& other) {
+    return other.cause.kind != best.cause.kind;
+  });
+  // Without enough evidence for the first, the second needs less.
+  const int least = best.points < kLikely ? best.points - kClearLead : best.points - kClearLead + 1;
+  if (rival == candidates.end() || rival->points < std::max(least, kSign))
+    return as_only_cause(std::move(best));
+  auto& cause = best.cause;
+  cause.text = fmt::format("Either {}, or {}.{}{}", clause_of(cause), clause_of(rival->cause),
+                           best.details, rival->details);
+  cause.certainty = Certainty::kPossible;
+  cause.alternative = rival->cause.kind;
+  // Without "against", which would not say against which of the two.
+  for (const auto& evidence : rival->cause.evidence) {
+    if (std::ranges::count(cause.evidence, evidence) == 0) cause.evidence.push_back(evidence);
+  }
+  return std::move(cause);
+}
 
 Diagnosis diagnose_requests(const Symptoms& symptoms) {
   return choose(candidates_for_requests(Patient(symptoms)));
@@ -102,49 +190,34 @@ Diagnosis diagnose(const Symptoms& symptoms) {
 }
 
 Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_view subject) {
-  using enum Topic;
   const auto* const known = find_rule(rule);
-  if (known == nullptr) return {};
+  if (known == nullptr || !can_be_diagnosed(*known)) return {};
   const Patient patient(symptoms);
   const auto topic = known->topic;
-  const auto points_to = known->relations.cause.value_or(CauseKind::kUnknown);
   const auto member = member_of(patient, subject);
   auto of_requests = diagnose_requests(symptoms);
   for (auto& stated : stated_causes(symptoms)) {
     if (!of_requests.blocks && explains_topic(stated, topic, member ? patient.name(*member) : ""))
       return std::move(stated);
   }
-  const bool is_starved = of_requests.kind == CauseKind::kCpu ||
-                          of_requests.kind == CauseKind::kLoad ||
-                          of_requests.kind == CauseKind::kLargeReads;
-  const bool is_of_member = member && of_requests.member == patient.name(*member);
-  if (topic == kDisk || topic == kSymptom || is_of_member) {
-    const bool is_effect = topic == kDisk || topic == kSymptom || topic == kLostMember ||
-                           topic == kCutOffMember || points_to == CauseKind::kWatcher;
-    // A slow member still answers.
-    const bool suffices = of_requests.blocks || topic != kLostMember ||
-                          (is_starved && member && patient.judged(*member).state.is_up()) ||
-                          points_to == CauseKind::kDisk;
-    const bool is_unrelated =
-        topic == kDisk && (of_requests.kind == CauseKind::kNetwork || is_symptom(of_requests.kind));
-    if (is_effect && suffices && !is_unrelated && of_requests.is_known()) return of_requests;
-  }
-  const bool concerns_raft = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
-                             topic == kCutOffMember || topic == kSymptom;
-  if (concerns_raft && of_requests.blocks) return of_requests;
-  // A starved leader keeps its role, but commits nothing.
-  if (topic == kNoQuorum && of_requests.kind == CauseKind::kCpu) return of_requests;
+  auto cause = explains_rule(of_requests, patient, *known, member)
+                   ? std::move(of_requests)
+                   : choose(candidates_for_rule(patient, *known, subject));
+  if (cause.blocks || (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers)) return cause;
+  return with_missing_members(patient, std::move(cause), topic == Topic::kNoQuorum);
+}
 
-  Candidates candidates;
-  if (concerns_raft) add_cut_links(patient, candidates);
-  if (member && (topic == kLostMember || topic == kFewerMembers))
-    add_lost_member(patient, *member, candidates);
-  if (member) add_clients(patient, *member, points_to, candidates);
-  if (topic == kFullDatabase || topic == kLittleSpace) add_database_content(patient, candidates);
-  auto cause = choose(std::move(candidates));
-  if (!cause.is_known() && topic != kOwn && topic != kCertificate)
-    cause.evidence = largest_changes(symptoms);
-  return cause;
+Diagnosis stated_by(const model::Alert& alert) {
+  // The details of these only say what was observed, which request failed, or what is proposed.
+  using enum Topic;
+  constexpr std::array kObserved{kLostMember, kCutOffMember, kNetwork,  kMonitorIsolated,
+                                 kGrowth,     kSymptom,      kNoQuorum, kFullDatabase};
+  const auto* const rule = find_rule(alert.rule);
+  const bool is_observation = rule != nullptr && (rule->measures() || rule->needs_answer ||
+                                                  rule->relations.chain == Chain::kLeadership ||
+                                                  std::ranges::count(kObserved, rule->topic) > 0);
+  if (is_observation || alert.detail.empty()) return {};
+  return {.kind = CauseKind::kAlert, .text = alert.detail, .certainty = Certainty::kCertain};
 }
 
 }  // namespace etcdmon::alert

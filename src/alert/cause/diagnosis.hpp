@@ -15,9 +15,10 @@ struct Symptoms {
   const model::Observation& seen;
   const model::Assessment& assessment;
   const std::vector<model::MemberView>& members;  ///< same order as seen.members
+  const Circumstances* circumstances = nullptr;   ///< nullptr: none
 };
 inline Symptoms symptoms_of(const model::ClusterView& view) {
-  return {view.observation, view.assessment, view.members};
+  return {view.observation, view.assessment, view.members, view.circumstances.get()};
 }
 
 // A cause is named only with a measurement of that thing. That etcd does not respond, or responds
@@ -39,6 +40,10 @@ model::Diagnosis diagnose(const Symptoms& symptoms);
 /// Why a built-in rule finds its problem. Unknown if nothing more is known than the alert says.
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,
                           std::string_view subject);
+
+/// The cause that an alert states itself, such as the error of a backup. Unknown if its detail only
+/// says what was observed.
+model::Diagnosis stated_by(const model::Alert& alert);
 
 /// The few values that are furthest above their baseline.
 std::vector<model::CauseEvidence> largest_changes(const Symptoms& symptoms);

@@ -1,6 +1,7 @@
 // alert/cause/leading_writes.hpp: the group of keys that receives most of a cluster's writes.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "base/clock.hpp"
@@ -14,10 +15,11 @@ struct LeadingWrites {
   /// "Writes rose from 40 to 610 a second at 03:12. About 90 % go to widgets.example.com in the
   /// namespace shop, probably from widget-operator."
   std::string sentence{};
-  double per_second = 0;         ///< all writes of the cluster
-  double before_per_second = 0;  ///< the same before `since`
-  bool has_risen = false;        ///< false: the group leads as it usually does
-  WallTime since{};              ///< of the rise; else the start of the period
+  double per_second = 0;            ///< all writes of the cluster
+  double before_per_second = 0;     ///< the same before `since`
+  bool has_risen = false;           ///< false: the group leads as it usually does
+  WallTime since{};                 ///< of the rise; else the start of the period
+  std::optional<WallTime> until{};  ///< of a rise that is over
 
   bool operator==(const LeadingWrites&) const = default;
 };

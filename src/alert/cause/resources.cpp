@@ -168,6 +168,7 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
   const auto name = patient.name(sent->member);
   auto& found = add_candidate(candidates, CauseKind::kLargeReads, name,
                               fmt::format("Clients are reading large ranges from {}.", name));
+  found.work = Indicator::kSentBytes;
   found.weigh(kSign, fmt::format("{} sends {} per second, {} for an average read", name,
                                  bytes_text(sent->value), bytes_text(sent->value / reads)));
   if (patient.reads_slowly(sent->member) || patient.slow_answer(sent->member))
@@ -191,6 +192,7 @@ void add_large_writes(const Patient& patient, Candidates& candidates) {
   const auto name = patient.name(written->member);
   auto& found = add_candidate(candidates, CauseKind::kLoad, name,
                               "Clients are writing faster than the disks can handle.");
+  found.work = Indicator::kReceivedBytes;
   found.weigh(kSign, fmt::format("{} receives {} per second from clients", name,
                                  bytes_text(written->value)));
   const bool has_risen = patient.trends(written->member).find(Indicator::kReceivedBytes) != nullptr;

@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "alert/cause/diagnosis.hpp"
-#include "insight/incident/cause.hpp"
+#include "alert/headline/problem.hpp"
+#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
 
 namespace etcdmon::api {
@@ -29,18 +30,27 @@ constexpr std::array<seconds, 5> kAnalyzedAfter{seconds(0), seconds(15), seconds
 constexpr seconds kAnalyzedAfterEnd{5};
 // Longer ago, the history has only values of whole minutes.
 constexpr std::chrono::hours kDetailed{48};
-constexpr std::chrono::days kOutagesSince{30};
-constexpr std::size_t kMostOutages = 1'000;
+constexpr std::size_t kMostEndingEvents = 1'000;
+// What changed longer before a problem is not listed with it.
+constexpr minutes kChangedBefore{2};
 
 // An incident may begin with a slow disk and become an outage an hour later.
 WallTime began(const Incident& incident) {
   return std::max(incident.started_at, incident.effect.since);
 }
 
-std::vector<insight::NeededMetric> member_metrics_for_causes() {
-  return {{.metric = model::Metric::kStateCode, .step = seconds(60), .of_members = true},
-          {.metric = model::Metric::kDiskFree, .step = seconds(60), .of_members = true},
-          {.metric = model::Metric::kDbSize, .step = seconds(60), .of_members = true}};
+model::RecordedCausesPtr causes_of(const ViewSource& views, const std::string& cluster) {
+  const auto view = views.view(cluster);
+  return view ? view->causes : nullptr;
+}
+
+// A certificate expires, and a backup fails, whatever the values are.
+bool may_show_in_values(const model::IncidentEffect& effect) {
+  // The data may have differed long before a check compared it.
+  if (effect.level == model::Impact::kWrongData) return false;
+  const auto* const rule = alert::find_rule(effect.rule);
+  return effect.level >= model::Impact::kSlow || (rule != nullptr && rule->chart) ||
+         alert::kind_of(effect.rule, effect.subject) != alert::ProblemKind::kOther;
 }
 
 }  // namespace
@@ -61,14 +71,25 @@ Task<> IncidentAnalyzer::step() {
   const auto now = sources_.clock.now().wall;
   const auto& incidents = sources_.alerts.notification_router().incidents();
   // Looking at thousands of incidents takes milliseconds, and few steps find one that is due.
-  if (incidents.version() == seen_version_ && now < next_due_) co_return;
+  if (incidents.version() == seen_version_ && now < next_due_ && !have_causes_changed()) co_return;
   seen_version_ = incidents.version();
   next_due_ = WallTime::max();
   // With their ids: they may change or end before their turn.
   std::vector<std::tuple<WallTime, std::string, std::string>> due;
   std::map<std::string, Progress> known;
+  const auto causes_before = std::exchange(seen_causes_, {});
   for (const auto* incident : incidents.all()) {
-    if (is_due(*incident, now)) due.emplace_back(began(*incident), incident->cluster, incident->id);
+    bool has_news = false;
+    if (!incident->ended_at) {
+      const auto& causes = seen_causes_[incident->cluster] =
+          causes_of(sources_.views, incident->cluster);
+      const auto before = causes_before.find(incident->cluster);
+      has_news = causes != (before == causes_before.end() ? nullptr : before->second);
+    }
+    const bool is_scheduled = is_due(*incident, now);
+    progress_[incident->id].is_scheduled = is_scheduled;
+    if (is_scheduled || has_news)
+      due.emplace_back(began(*incident), incident->cluster, incident->id);
     const auto progress = progress_.find(incident->id);
     if (progress != progress_.end()) known.insert(progress_.extract(progress));
   }
@@ -80,6 +101,12 @@ Task<> IncidentAnalyzer::step() {
     const auto* const incident = incidents.find(id);
     if (incident != nullptr) co_await analyze(*incident);
   }
+}
+
+bool IncidentAnalyzer::have_causes_changed() const {
+  return std::ranges::any_of(seen_causes_, [this](const auto& seen) {
+    return causes_of(sources_.views, seen.first) != seen.second;
+  });
 }
 
 bool IncidentAnalyzer::is_due(const Incident& incident, WallTime now) {
@@ -113,44 +140,25 @@ bool IncidentAnalyzer::is_due(const Incident& incident, WallTime now) {
 }
 
 Task<> IncidentAnalyzer::analyze(Incident incident) {
-  auto analysis = incident.analysis.value_or(model::IncidentAnalysis{});
   const auto now = sources_.clock.now().wall;
-  const bool is_complete = analysis.cause.is_known() && incident.ended_at &&
-                           *incident.ended_at - began(incident) > kAnalyzedAfter.back();
-  const bool has_new_problem = std::exchange(progress_[incident.id].has_new_problem, false);
-  // What was diagnosed while the problem lasted is better than what the history suggests later.
-  // That a member or the leader was lost is certain at once, but the reason may only show later.
-  const bool may_explain_loss = (analysis.cause.kind == model::CauseKind::kMemberDown ||
-                                 analysis.cause.kind == model::CauseKind::kLeader) &&
-                                !incident.effect.until;
-  if (has_new_problem || may_explain_loss || (!is_complete && !analysis.cause.is_confident())) {
-    auto cause = co_await cause_of(incident);
-    const bool is_better =
-        insight::is_better_cause(cause, analysis.cause, incident.ended_at.has_value());
-    if (is_better || (has_new_problem && !incident.ended_at)) analysis.cause = std::move(cause);
-  }
+  auto& progress = progress_[incident.id];
+  const bool is_scheduled = progress.is_scheduled;
+  // The cause of the earlier problem stays in the timeline.
+  if (std::exchange(progress.has_new_problem, false) && !incident.ended_at)
+    incident.analysis.reset();
+  auto analysis = incident.analysis.value_or(model::IncidentAnalysis{});
+  co_await update_cause(incident, analysis, is_scheduled);
   if (incident.ended_at) {
     store::EventQuery query{.clusters = {incident.cluster},
                             .types = insight::timeline_events(),
                             .from = incident.started_at - insight::kShownBefore,
                             .to = now,
-                            .limit = kMostOutages};
+                            .limit = kMostEndingEvents};
     const auto page = co_await sources_.log.events(std::move(query));
     analysis.ended_by = insight::find_end(incident, page.events);
     analysis.budget = sources_.objectives.error_budget(incident.cluster);
   }
   sources_.alerts.set_analysis(incident.id, std::move(analysis));
-}
-
-Task<> IncidentAnalyzer::read_beginning(std::string cluster, WallTime at) {
-  if (beginning_ && beginning_->cluster == cluster && beginning_->at == at) co_return;
-  store::EventQuery query{.clusters = {cluster},
-                          .types = insight::outage_events(),
-                          .from = at - kOutagesSince,
-                          .to = at + insight::kReadAfter,
-                          .limit = kMostOutages};
-  auto outages = co_await sources_.log.events(std::move(query));
-  beginning_ = {.cluster = std::move(cluster), .at = at, .outages = std::move(outages.events)};
 }
 
 // As it is now, or as it was when it ended.
@@ -163,61 +171,45 @@ Task<std::optional<model::Alert>> IncidentAnalyzer::first_alert(const Incident& 
   co_return std::move(last->events.front().alert);
 }
 
-Task<model::Diagnosis> IncidentAnalyzer::cause_of(const Incident& incident) {
-  const auto at = began(incident);
-  co_await read_beginning(incident.cluster, at);
-  auto recorded = std::make_shared<const insight::RecordedPast>(insight::RecordedPast{
-      .at = at, .from = std::chrono::floor<minutes>(at - insight::kReadBefore)});
-  std::vector<insight::RecordedSeries> of_members;
-  if (!beginning_->outages.empty()) of_members = co_await read_members(incident.cluster, *recorded);
-  model::Diagnosis diagnosis;
-  const auto view = sources_.views.view(incident.cluster);
-  if (view && !incident.effect.until)
-    diagnosis =
-        alert::diagnose(alert::symptoms_of(*view), incident.effect.rule, incident.effect.subject);
-  // Many clusters can lose members at once, and reading all values of hours is expensive.
-  auto direct = insight::find_direct_cause({.incident = incident,
-                                            .recorded = *recorded,
-                                            .outages = beginning_->outages,
-                                            .of_members = of_members,
-                                            .diagnosis = diagnosis});
-  if (direct) co_return *std::move(direct);
-  if (insight::can_be_measured(incident.effect)) {
-    if (!beginning_->past) {
-      auto past = co_await past_.read(incident.cluster, at);
-      if (past) beginning_->past = std::make_shared<const insight::RecordedPast>(*std::move(past));
-    }
-    if (beginning_->past) recorded = beginning_->past;
+Task<> IncidentAnalyzer::update_cause(const Incident& incident, model::IncidentAnalysis& analysis,
+                                      bool is_scheduled) {
+  // Incidents that an earlier release has closed keep their cause.
+  if (incident.ended_at && analysis.cause.is_known() && !analysis.cause_since) co_return;
+  const auto to = incident.ended_at.value_or(sources_.clock.now().wall) + kLookEvery;
+  const auto records =
+      co_await past_.causes(incident.cluster, incident.effect.since - kChangedBefore, to);
+  if (auto record = insight::recorded_cause_of(incident, records)) {
+    analysis.cause = std::move(record->diagnosis);
+    analysis.cause_since = record->since;
+    analysis.cause_until = record->until;
+    co_return;
   }
-  auto alert = co_await first_alert(incident);
-  auto evaluate = [incident, diagnosis, recorded = std::move(recorded),
-                   alert = std::move(alert)]() -> Result<model::Diagnosis> {
-    return insight::find_cause(
-        {.incident = incident, .recorded = *recorded, .diagnosis = diagnosis, .alert = alert});
-  };
-  auto cause = co_await pool_.run(std::move(evaluate));
-  co_return cause ? *std::move(cause) : model::Diagnosis{};
+  if (analysis.cause.is_known() || !is_scheduled) co_return;
+  const auto alert = co_await first_alert(incident);
+  if (auto stated = alert ? alert::stated_by(*alert) : model::Diagnosis(); stated.is_known()) {
+    analysis.cause = std::move(stated);
+  } else if (may_show_in_values(incident.effect)) {
+    auto changes = co_await largest_changes(incident);
+    if (!changes.empty()) analysis.cause.evidence = std::move(changes);
+  }
 }
 
-Task<std::vector<insight::RecordedSeries>> IncidentAnalyzer::read_members(
-    const std::string& cluster, const insight::RecordedPast& past) {
-  std::vector<insight::RecordedSeries> of_members;
-  if (!past_.keeps_metrics()) co_return of_members;
-  const auto to = past.at + minutes(1);
-  for (const auto& needed : member_metrics_for_causes()) {
-    store::MetricsQuery range{.cluster = cluster,
-                              .metric = needed.metric,
-                              .from = past.from,
-                              .to = to,
-                              .step = needed.step};
-    const auto found = co_await sources_.log.query(std::move(range));
-    if (!found) break;
-    for (const auto& series : found->series) {
-      if (!series.member.none())
-        of_members.push_back(recorded_series(series, needed, past.from, to));
-    }
+Task<std::vector<model::CauseEvidence>> IncidentAnalyzer::largest_changes(
+    const Incident& incident) {
+  using Changes = std::vector<model::CauseEvidence>;
+  const auto at = began(incident);
+  if (!beginning_ || beginning_->at != at || beginning_of_ != incident.cluster) {
+    auto past = co_await past_.read(incident.cluster, at);
+    if (!past) co_return Changes();
+    beginning_ = std::make_shared<const insight::RecordedPast>(*std::move(past));
+    beginning_of_ = incident.cluster;
   }
-  co_return of_members;
+  auto evaluate = [past = beginning_,
+                   since = incident.effect.since - kChangedBefore]() -> Result<Changes> {
+    return insight::largest_changes(*past, since);
+  };
+  auto changes = co_await pool_.run(std::move(evaluate));
+  co_return changes ? *std::move(changes) : Changes();
 }
 
 }  // namespace etcdmon::api

@@ -1,5 +1,5 @@
-// api/alerts/incident_analyzer.hpp: finds out why incidents began and ended, and saves it with
-// them.
+// api/alerts/incident_analyzer.hpp: saves with each incident its recorded cause and what ended
+// it, since the history is deleted earlier.
 #pragma once
 
 #include <cstddef>
@@ -31,8 +31,8 @@ struct IncidentSources {
   const Clock& clock;
 };
 
-/// Reads the history when an incident begins, some times in its first minutes, while more becomes
-/// known, and after its end.
+/// Reads the history when an incident begins, some times in its first minutes, whenever the
+/// recorded causes of its cluster change, and after its end.
 ///
 /// Threads:  the loop only; the history is evaluated on a thread of its own.
 /// Lifetime: outlives the loop's last run(); the references outlive it.
@@ -52,30 +52,27 @@ class IncidentAnalyzer {
     std::size_t times = 0;  ///< since the problem began
     std::optional<WallTime> ended;
     bool has_new_problem = false;  ///< `rule` has changed since the last analysis
+    bool is_scheduled = false;     ///< the analysis is not only due to other recorded causes
   };
 
-  /// What the history has about the start of incidents. Many can begin at once in a cluster.
-  struct Beginning {
-    std::string cluster;
-    WallTime at;
-    std::vector<store::EventLogEntry> outages{};
-    std::shared_ptr<const insight::RecordedPast> past{};  ///< null: not read yet
-  };
-
+  bool have_causes_changed() const;
   bool is_due(const model::Incident& incident, WallTime now);
   Task<> analyze(model::Incident incident);
-  Task<model::Diagnosis> cause_of(const model::Incident& incident);
-  Task<> read_beginning(std::string cluster, WallTime at);
+  Task<> update_cause(const model::Incident& incident, model::IncidentAnalysis& analysis,
+                      bool is_scheduled);
+  Task<std::vector<model::CauseEvidence>> largest_changes(const model::Incident& incident);
   Task<std::optional<model::Alert>> first_alert(const model::Incident& incident);
-  Task<std::vector<insight::RecordedSeries>> read_members(const std::string& cluster,
-                                                          const insight::RecordedPast& past);
 
   IncidentSources sources_;
   PastReader past_;
   std::map<std::string, Progress> progress_;  ///< by the id of the incident
   std::uint64_t seen_version_ = 0;            ///< of the incidents, at the last look at all
   WallTime next_due_ = WallTime::min();       ///< of those incidents, if they do not change
-  std::optional<Beginning> beginning_;        ///< of the last analysed incident of this step()
+  /// Of the clusters with open incidents, at the last look at all.
+  std::map<std::string, model::RecordedCausesPtr> seen_causes_;
+  /// Last read in this step(), and its cluster: many incidents can begin at once.
+  std::shared_ptr<const insight::RecordedPast> beginning_;
+  std::string beginning_of_;
   async::BlockingPool pool_;
 };
 

@@ -6,7 +6,7 @@
 #include "api/testing/answer.hpp"
 #include "api/testing/error_budget.hpp"
 #include "api/testing/views.hpp"
-#include "model/testing/states.hpp"
+#include "model/recorded_cause.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -29,11 +29,17 @@ class IncidentAnalyzerTest : public testing::Test {
                                      .subject = "s3",
                                      .text = std::move(text)});
   }
-  void show_member(model::Reach reach, Cause cause) {
+  // The record of the incident's alert.
+  void show_cause(std::optional<Duration> until = {}) {
     auto view = test::example_view();
-    view.observation.members[2].entry.name = "s3";
-    model::set_reach(view.assessment.members[2], reach);
-    view.assessment.members[2].cause = cause;
+    const model::RecordedCause record{
+        .diagnosis = {.kind = model::CauseKind::kMemberDown,
+                      .text = std::string(kStopped),
+                      .certainty = model::Certainty::kLikely},
+        .since = test::kNoon,
+        .until = until ? std::optional(test::kNoon + *until) : std::nullopt,
+        .alerts = {"0a"}};
+    view.causes = std::make_shared<const std::vector<model::RecordedCause>>(1, record);
     views_.names.clear();
     views_.newest.clear();
     views_.set("prod", test::shared(std::move(view)));
@@ -57,27 +63,36 @@ class IncidentAnalyzerTest : public testing::Test {
                               .clock = clock_}};
 };
 
-TEST_F(IncidentAnalyzerTest, FindsTheCauseSoonAndKeepsIt) {
+TEST_F(IncidentAnalyzerTest, FollowsTheRecordAndKeepsIt) {
   EXPECT_EQ(analyzed_after(1s)->cause.text, "");
-  show_member(model::Reach::kUnreachable, Cause::kRefused);
-  EXPECT_EQ(analyzed_after(3s)->cause.text, "") << "not looked again yet";
-  EXPECT_EQ(analyzed_after(30s)->cause.text, kStopped);
-  show_member(model::Reach::kReachable, Cause::kNone);
-  EXPECT_EQ(analyzed_after(2min)->cause.text, kStopped);
+  show_cause();
+  EXPECT_EQ(analyzed_after(3s)->cause.text, kStopped);
+  EXPECT_FALSE(analyzed_after(10min)->cause_until);
+  show_cause(11min);
+  EXPECT_EQ(analyzed_after(12min)->cause_until, test::kNoon + 11min);
+  views_.names.clear();
+  views_.newest.clear();
+  views_.set("prod", test::shared(test::example_view()));
+  EXPECT_EQ(analyzed_after(13min)->cause.text, kStopped);
 }
 
-TEST_F(IncidentAnalyzerTest, LooksAgainForWhyAMemberWentDown) {
+TEST_F(IncidentAnalyzerTest, DoesNotTakeAnEventForTheCause) {
+  record(-5s, "version_changed", "s3 runs another version.");
+  record(-2s, "member_down", "s3 refuses connections.");
+  EXPECT_FALSE(analyzed_after(30s)->cause.is_known());
+}
+
+TEST_F(IncidentAnalyzerTest, KeepsTheCauseThatAnEarlierReleaseStored) {
   service_.set_analysis("0a-1760000000", {.cause = {.kind = model::CauseKind::kMemberDown,
                                                     .text = "s3 went down.",
                                                     .certainty = model::Certainty::kCertain}});
-  EXPECT_EQ(analyzed_after(1s)->cause.text, "s3 went down.");
-  show_member(model::Reach::kUnreachable, Cause::kRefused);
-  EXPECT_EQ(analyzed_after(30s)->cause.text, kStopped);
+  show_cause();
+  EXPECT_EQ(analyzed_after(30s)->cause.text, "s3 went down.");
 }
 
 TEST_F(IncidentAnalyzerTest, FindsWhatEndedAnIncident) {
   record(-5s, "member_down", "s3 refuses connections.");
-  show_member(model::Reach::kUnreachable, Cause::kRefused);
+  show_cause();
   EXPECT_EQ(analyzed_after(1s)->ended_by, "");
   record(1h - 10s, "member_up", "s3 is responding again.");
   auto alert = *service_.alerts.find_firing("0a");

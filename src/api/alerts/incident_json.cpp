@@ -11,6 +11,7 @@
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
+#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 
 namespace etcdmon::api {
@@ -42,6 +43,7 @@ void write_cause(JsonWriter& out, const Incident& incident) {
   }
   const auto& cause = incident.analysis->cause;
   out.begin_object().member("kind", name_of(cause.kind)).member("text", cause.text);
+  rest::write_time(out, "ended_at", insight::end_of_cause(incident));
   out.member("certainty", name_of(cause.certainty)).key("evidence").begin_array();
   for (const auto& evidence : cause.evidence) write_evidence(out, evidence);
   out.end_array().end_object();

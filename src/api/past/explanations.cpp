@@ -54,6 +54,9 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   json.member("value", deviation ? std::optional(deviation->value) : std::nullopt);
   json.member("explained_by",
               occurrence.explained_by == 0 ? std::nullopt : std::optional(occurrence.explained_by));
+  json.member_or_null("certainty", occurrence.certainty ? name_of(*occurrence.certainty) : "");
+  const bool is_record = occurrence.certainty || occurrence.event_type == "writes_rose";
+  rest::write_time(json, "ended_at", is_record ? occurrence.until : std::nullopt);
   json.member("link", link_to(cluster, occurrence)).end_object();
 }
 
@@ -84,7 +87,7 @@ Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics, const V
 
 void Explanations::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/explain", Access::cluster(auth::Action::kRead),
-              "what happened before a cluster failed, with the most likely root cause"},
+              "the recorded causes, events and unusual values around a time"},
              [this](const net::Request& request, const PathParameters&, const Caller& caller) {
                return answer(request, caller);
              });

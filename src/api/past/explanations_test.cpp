@@ -9,6 +9,7 @@
 #include "api/testing/contract.hpp"
 #include "api/testing/views.hpp"
 #include "store/history/sqlite_history.hpp"
+#include "store/recorded_causes.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -72,9 +73,28 @@ TEST_F(ExplanationsTest, LinkToTheValuesAndEvents) {
               HasSubstr("/api/v1/metrics/history?metric=wal_fsync_p99_seconds&cluster=prod"
                         "&member=m%201&from=2025-10-09T08:15:20Z"));
   EXPECT_EQ(findings[1]["kind"], "event");
-  EXPECT_EQ(findings[1]["explained_by"], 1);
+  EXPECT_EQ(findings[1]["explained_by"], nullptr);
   EXPECT_THAT(findings[1]["link"].get<std::string>(),
               HasSubstr("/api/v1/events?cluster=prod&type=leader_changed&from="));
+}
+
+TEST_F(ExplanationsTest, ShowACauseThatBeganLongBeforeAndEndedLongAfter) {
+  const model::RecordedCause record{.diagnosis = {.kind = model::CauseKind::kNetwork,
+                                                  .text = "The network is slow.",
+                                                  .certainty = model::Certainty::kLikely},
+                                    .since = kNoon - 20h,
+                                    .until = kNoon - 1h};
+  log_.record(store::EventLogEntry{.at = kNoon - 1h,
+                                   .type = "cause_ended",
+                                   .cluster = "prod",
+                                   .detail = store::to_event_detail(record)});
+  const auto page = json::parse(ask("?at=10h").body);
+  EXPECT_THAT(test::Contract().differences(page, "Explanation"), IsEmpty());
+  EXPECT_EQ(page["summary"], "Most likely root cause: the network is slow.");
+  EXPECT_EQ(page["findings"][0]["certainty"], "likely");
+  EXPECT_EQ(page["findings"][0]["ended_at"], "2025-10-09T07:53:20Z");
+  EXPECT_THAT(json::parse(ask("").body)["summary"].get<std::string>(),
+              testing::StartsWith("No cause was diagnosed."));
 }
 
 TEST_F(ExplanationsTest, SayThatThereAreNoMetrics) {

@@ -2,16 +2,22 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <limits>
+#include <span>
 #include <utility>
 
 #include "api/rest/common.hpp"
+#include "store/recorded_causes.hpp"
 
 namespace etcdmon::api {
 
 namespace {
 
 constexpr std::size_t kMostExplainedEvents = 1'000;
+constexpr std::size_t kMostCauseEvents = 5'000;
+// The end of a cause that outlasts a period is looked for this long after it.
+constexpr std::chrono::days kLongestCause{30};
 constexpr std::chrono::hours kLongestHistory{3 * 365 * 24};
 
 std::vector<insight::KnownCertificate> certificates_in(const model::ClusterView& view) {
@@ -23,8 +29,7 @@ std::vector<insight::KnownCertificate> certificates_in(const model::ClusterView&
   return known;
 }
 
-}  // namespace
-
+// NaN where the history has no value.
 insight::RecordedSeries recorded_series(const store::MetricsSeries& read,
                                         const insight::NeededMetric& needed, WallTime from,
                                         WallTime to) {
@@ -36,11 +41,12 @@ insight::RecordedSeries recorded_series(const store::MetricsSeries& read,
       .values = std::vector<double>(count, std::numeric_limits<double>::quiet_NaN())};
   for (const auto& point : read.points) {
     const auto index = static_cast<std::size_t>((point.at - from) / needed.step);
-    if (point.at >= from && index < count)
-      series.values[index] = needed.metric == model::Metric::kStateCode ? point.max : point.average;
+    if (point.at >= from && index < count) series.values[index] = point.average;
   }
   return series;
 }
+
+}  // namespace
 
 Task<std::optional<WallTime>> PastReader::first_value(std::string cluster) {
   const auto now = clock_.now().wall;
@@ -82,6 +88,32 @@ Task<Result<void>> PastReader::read_values(const std::string& cluster, WallTime 
   co_return Result<void>();
 }
 
+Task<std::vector<model::RecordedCause>> PastReader::causes(std::string cluster, WallTime from,
+                                                           WallTime to) {
+  // Before the events: a cause that ends meanwhile is then in at least one of them.
+  const auto view = views_.view(cluster);
+  store::EventQuery query{.clusters = {std::move(cluster)},
+                          .types = store::cause_event_types(),
+                          .from = from,
+                          .to = to,
+                          .limit = kMostExplainedEvents};
+  auto later = query;
+  auto page = co_await log_.events(std::move(query));
+  later.from = to;
+  later.to = to + kLongestCause;
+  auto events = std::move(page.events);
+  // The newest come first, and the ends that are needed may be the oldest.
+  do {
+    auto next = later;
+    page = co_await log_.events(std::move(next));
+    std::ranges::move(page.events, std::back_inserter(events));
+    later.before = page.next;
+  } while (page.next != 0 && events.size() < kMostCauseEvents);
+  const auto current =
+      view && view->causes ? std::span(*view->causes) : std::span<const model::RecordedCause>();
+  co_return store::causes_in(events, current, from, to);
+}
+
 Task<Result<insight::RecordedPast>> PastReader::read(std::string cluster, WallTime at) {
   insight::RecordedPast past{.at = at};
   // Intervals of a minute begin with the minute.
@@ -99,6 +131,7 @@ Task<Result<insight::RecordedPast>> PastReader::read(std::string cluster, WallTi
                           .limit = kMostExplainedEvents};
   auto page = co_await log_.events(std::move(query));
   past.events = std::move(page.events);
+  past.causes = co_await causes(cluster, at - insight::kSearched, at + insight::kReadAfter);
   if (const auto view = views_.view(cluster)) past.certificates = certificates_in(*view);
   co_return past;
 }

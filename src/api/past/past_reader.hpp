@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "api/view_source.hpp"
 #include "async/task.hpp"
@@ -13,11 +14,6 @@
 #include "store/history/history_store.hpp"
 
 namespace etcdmon::api {
-
-/// The values of one member from `from` to `to`; NaN where the history has none.
-insight::RecordedSeries recorded_series(const store::MetricsSeries& read,
-                                        const insight::NeededMetric& needed, WallTime from,
-                                        WallTime to);
 
 /// Threads:  the loop only.
 /// Lifetime: the references outlive it.
@@ -30,6 +26,8 @@ class PastReader {
 
   /// The three hours before `at`, and some minutes after it. Errors: those of the history.
   Task<Result<insight::RecordedPast>> read(std::string cluster, WallTime at);
+  /// The recorded causes that overlap this period, the oldest first. Of very many, the newest.
+  Task<std::vector<model::RecordedCause>> causes(std::string cluster, WallTime from, WallTime to);
   bool keeps_metrics() const { return keeps_metrics_; }
 
  private:

@@ -46,6 +46,8 @@ std::vector<std::pair<std::string, std::chrono::milliseconds>> Benchmarks::inter
 }
 
 void Benchmarks::on_started(const api::BenchmarkRun& run) {
+  if (auto* const monitor = parts_.clusters.find(run.parameters.cluster))
+    monitor->set_own_work(alert::OwnWork::kBenchmark, true);
   parts_.notifications.send({.cluster = run.parameters.cluster,
                              .kind = "benchmark_started",
                              .subject = {},
@@ -55,6 +57,8 @@ void Benchmarks::on_started(const api::BenchmarkRun& run) {
 }
 
 Task<> Benchmarks::on_ended(api::BenchmarkRun& run) {
+  if (auto* const monitor = parts_.clusters.find(run.parameters.cluster))
+    monitor->set_own_work(alert::OwnWork::kBenchmark, false);
   return schedule_.on_ended(run);
 }
 

@@ -11,6 +11,7 @@
 #include "collect/scrape/page_reader.hpp"
 #include "store/known_clusters.hpp"
 #include "store/leader_changes.hpp"
+#include "store/recorded_causes.hpp"
 
 namespace etcdmon::app {
 
@@ -50,6 +51,7 @@ Result<void> MonitoredClusters::add_new(OptionsByName options) {
   }
   ETCDMON_TRY(auto leader_changes, store::load_leader_changes(state_.store()));
   ETCDMON_TRY(auto known_clusters, store::load_known_clusters(state_.store()));
+  ETCDMON_TRY(auto causes, store::load_open_causes(state_.store()));
   for (auto& [name, added] : options) {
     const auto& known = known_clusters[name];
     const bool is_known = !known.members.empty() && known.is_of(added.collect.endpoints);
@@ -61,6 +63,7 @@ Result<void> MonitoredClusters::add_new(OptionsByName options) {
     if (is_known) cluster.report_changes_since(known);
     if (const auto saved = leader_changes.find(name); saved != leader_changes.end())
       cluster.restore_leader_changes(std::move(saved->second));
+    cluster.restore_causes(std::move(causes[name]));
     cluster.continue_versions(last_removed_version_);
   }
   index();
@@ -105,6 +108,9 @@ void MonitoredClusters::start(ClusterMonitor& cluster) {
   listener.on_view = [this, next = std::move(listener.on_view)](const model::ClusterViewPtr& view) {
     if (auto change = memory_.update(*view)) state_.writer().add(*std::move(change));
     if (next) next(view);
+  };
+  listener.save_causes = [this, name = cluster.name()](const auto& causes) {
+    state_.writer().add(store::save_open_causes(name, causes));
   };
   cluster.start(std::move(listener));
 }

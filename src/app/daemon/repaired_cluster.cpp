@@ -216,6 +216,8 @@ void Repairs::Cluster::update_alerts(const repair::RemediationSettings& settings
   if (monitor == nullptr) return;
   const auto now = clock_.now();
   const auto mode = settings.mode;
+  monitor->set_own_work(alert::OwnWork::kRepair,
+                        memory.current && memory.current->state == repair::Plan::State::kRunning);
   if (auto advice = recovery_advice(name_, settings, memory, readiness);
       advice != filling_.repair) {
     filling_.repair = std::move(advice);

@@ -7,12 +7,14 @@
 #include <fmt/format.h>
 
 #include "config/describe.hpp"
-#include "insight/explain/explain.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::app {
 
 namespace {
+
+// The subject of a reload that changes what the monitor reports of a cluster.
+constexpr std::string_view kMonitoringSettings = "monitoring settings";
 
 // A cluster that is running takes these over; all other options need new connections.
 constexpr std::array<std::string_view, 5> kAppliedInPlace{"thresholds", "rules", "benchmark",
@@ -89,9 +91,8 @@ std::vector<model::Event> events_of(const SettingsChanges& changes,
       if (std::ranges::find(names, name) == names.end()) names.push_back(std::move(name));
     }
     if (names.empty()) continue;
-    const auto subject = std::ranges::any_of(names, changes_monitoring)
-                             ? insight::kMonitoringSettings
-                             : std::string_view();
+    const auto subject =
+        std::ranges::any_of(names, changes_monitoring) ? kMonitoringSettings : std::string_view();
     events.push_back({.kind = model::EventKind::kConfigurationChanged,
                       .cluster = cluster,
                       .member = {},

@@ -1,4 +1,5 @@
 // `explain`: what happened before a cluster broke.
+#include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -40,6 +41,10 @@ std::string time_of_day(const std::string& time) {
   return time.size() < 19 ? time : time.substr(11, 8);
 }
 
+bool is_diagnosis(const json& finding) {
+  return !explain_text(finding, "certainty").empty();
+}
+
 void print_explanation(const json& page) {
   const auto findings = page.value("findings", json::array());
   const auto at = date_and_time(explain_text(page, "at"));
@@ -47,10 +52,10 @@ void print_explanation(const json& page) {
   if (findings.empty())
     fmt::print("Time analysed: {}.\n", at);
   else
-    fmt::print("What happened in {} before {} (*: look here first)\n",
-               explain_text(page, "cluster"), at);
+    fmt::print("What happened in {} before {}{}\n", explain_text(page, "cluster"), at,
+               std::ranges::any_of(findings, is_diagnosis) ? " (*: diagnosed at the time)" : "");
   for (const auto& finding : findings) {
-    fmt::print("{} {}  {}\n", finding.value("rank", 0) == 1 ? '*' : ' ',
+    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ',
                time_of_day(explain_text(finding, "at")), explain_text(finding, "text"));
   }
   const auto since = explain_text(page, "history_since");
@@ -72,10 +77,11 @@ Command explain_command() {
           .summary = "show what happened before a cluster failure",
           .action = on_monitor(explain),
           .about =
-              "Prints what happened before a cluster failure: unusual values, events, alerts and "
-              "changes in chronological order, and\nthe root cause if known. The data comes from "
-              "the history of a running monitor, which compares the half hour\nbefore --at with "
-              "the preceding hours. Times are in UTC, as in notifications.\n\nExit code 0: done, "
+              "Prints the causes that the monitor diagnosed at the time, with events, alerts and "
+              "unusual values in chronological\norder. If nothing was diagnosed, it lists what "
+              "changed most. The data comes from the history of a running monitor,\nwhich compares "
+              "the half hour before --at with the preceding hours. Times are in UTC, as in "
+              "notifications.\n\nExit code 0: done, "
               "even if nothing unusual was found; 1: failed; 2: invalid flags or arguments.",
           .examples =
               "  etcd-monitor explain --at=03:12\n"

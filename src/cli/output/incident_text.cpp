@@ -185,8 +185,14 @@ class IncidentPage {
     const auto& cause = object_in(story_, "likely_cause");
     const auto text = text_member(cause, "text");
     const auto certainty = model::parse_certainty(text_member(cause, "certainty"));
-    line("\n{}\n  {}", text.empty() ? "Cause" : model::label_of(certainty),
-         text.empty() ? fmt::format("The cause is not known{}.", ended_ ? "" : " yet") : text);
+    const auto ended = time_member(cause, "ended_at");
+    const bool has_changes = !object_in(story_, "changes").empty();
+    if (text.empty())
+      line("\nCause\n  No cause {}.{}", ended_ ? "was diagnosed" : "has been diagnosed yet",
+           has_changes ? " What changed most:" : "");
+    else
+      line("\n{}{}\n  {}", model::label_of(certainty),
+           ended ? fmt::format(" (ended {})", moment(*ended)) : "", text);
     Rows rows;
     for (const auto& evidence :
          text.empty() ? object_in(story_, "changes") : object_in(cause, "evidence")) {

@@ -53,6 +53,12 @@ Timeline
 )");
 }
 
+TEST(IncidentText, SaysThatTheCauseHasEnded) {
+  auto story = open_incident();
+  story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
+  EXPECT_THAT(printed(story), testing::HasSubstr("Possible cause (ended 00:56:00)\n"));
+}
+
 TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   auto story = open_incident();
   story["ended_at"] = "2026-12-22T01:42:19Z";
@@ -77,7 +83,7 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   all alerts resolved  after 55 min 12 s
   error budget left    20 of 43 min
 )"));
-  EXPECT_THAT(text, testing::HasSubstr("The cause is not known."));
+  EXPECT_THAT(text, testing::HasSubstr("No cause was diagnosed."));
   EXPECT_THAT(text, testing::HasSubstr("Resolution\n  m2 answers again."));
   EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next step")));
   story["impact_after_seconds"] = nullptr;

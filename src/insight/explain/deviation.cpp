@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <vector>
 
 namespace etcdmon::insight {
@@ -73,6 +74,41 @@ std::optional<Departure> find_departure(std::span<const double> values, std::siz
   while (found.began > searched && usual->distance(values[found.began - 1], signal) > near)
     --found.began;
   return found;
+}
+
+std::optional<Departure> find_climb(std::span<const double> values, std::size_t searched,
+                                    const Signal& signal) {
+  constexpr std::size_t kParts = 6;
+  // Of the whole climb: a smaller step up or down is noise.
+  constexpr double kNoise = 0.1;
+  std::vector<double> known;
+  std::ranges::copy_if(values, std::back_inserter(known), [](double v) { return !std::isnan(v); });
+  if (known.size() < 2 * kParts) return std::nullopt;
+  std::vector<double> medians;
+  for (std::size_t i = 0; i < kParts; ++i) {
+    const auto part = std::span(known).subspan(i * known.size() / kParts, known.size() / kParts);
+    std::vector<double> sorted(part.begin(), part.end());
+    medians.push_back(quantile(sorted, 0.5));
+  }
+  const double first = medians.front();
+  const double climb = medians.back() - first;
+  const auto falls = [climb](double before, double after) {
+    return after < before - kNoise * climb;
+  };
+  if (climb < std::max(first, signal.least) ||
+      std::ranges::adjacent_find(medians, falls) != medians.end())
+    return std::nullopt;
+  const double last = std::max(known.back(), medians.back());
+  const auto rest = values.subspan(std::min(searched, values.size()));
+  const auto start = std::ranges::find_if(rest, [](double v) { return !std::isnan(v); });
+  if (start == rest.end() || last - *start < kNoise * climb) return std::nullopt;
+  const auto began =
+      std::ranges::find_if(rest, [&](double v) { return v > first + kNoise * climb; });
+  return Departure{
+      .began = values.size() - static_cast<std::size_t>(rest.end() - began),
+      .usual = first,
+      .value = last,
+      .surprise = (last - first) / std::max(kLeastVariation * first, signal.least / kUnusual)};
 }
 
 }  // namespace etcdmon::insight

@@ -1,13 +1,13 @@
 // Finds unusual values.
 #include <algorithm>
 #include <cmath>
-#include <iterator>
+#include <functional>
 #include <limits>
 
 #include <fmt/format.h>
 
 #include "insight/explain/deviation.hpp"
-#include "insight/explain/evidence.hpp"
+#include "insight/explain/occurrences.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -71,7 +71,9 @@ std::vector<Departed> find_departed(const RecordedPast& past, WallTime searched_
         series.member.empty() == signal.of_members)
       continue;
     const auto searched = index_of(past, series, searched_from);
-    const auto departure = find_departure(compared_values(series, signal), searched, signal);
+    auto departure = find_departure(compared_values(series, signal), searched, signal);
+    if (!departure && signal.may_climb)
+      departure = find_climb(series.values, index_of(past, series, past.at - kSearched), signal);
     if (!departure) continue;
     const auto steps = static_cast<std::int64_t>(departure->began);
     found.push_back({series.member, past.from + steps * series.step, *departure});
@@ -95,27 +97,23 @@ std::string describe(const Signal& signal, const std::vector<Departed>& departed
                      text_of_value(signal.unit, strongest.value));
 }
 
-double strength_of(double surprise) {
-  return std::min(7.0, std::log2(1 + surprise));
-}
-
 }  // namespace
 
-void add_deviations(const RecordedPast& past, WallTime searched_from,
-                    std::vector<Evidence>& evidence) {
+std::vector<Occurrence> find_deviations(const RecordedPast& past, WallTime searched_from) {
+  std::vector<Occurrence> found;
   for (const auto& signal : signals()) {
     const auto departed = find_departed(past, searched_from, signal);
     if (departed.empty()) continue;
     const auto& [began, usual, value, surprise] = departed.front().departure;
-    evidence.push_back(
-        {.occurrence = {.at = std::ranges::min(departed, {}, &Departed::at).at,
-                        .cause = signal.cause,
-                        .member = departed.size() == 1 ? departed.front().member : std::string(),
-                        .text = describe(signal, departed),
-                        .deviation = Deviation{signal.metric, usual, value, surprise}},
-         .strength = strength_of(surprise),
-         .step = signal.step});
+    found.push_back({.at = std::ranges::min(departed, {}, &Departed::at).at,
+                     .cause = signal.cause,
+                     .member = departed.size() == 1 ? departed.front().member : std::string(),
+                     .text = describe(signal, departed),
+                     .deviation = Deviation{signal.metric, usual, value, surprise}});
   }
+  std::ranges::stable_sort(found, std::greater(),
+                           [](const Occurrence& each) { return each.deviation->surprise; });
+  return found;
 }
 
 }  // namespace etcdmon::insight

@@ -3,69 +3,192 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
+#include <iterator>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "insight/explain/evidence.hpp"
+#include "base/units.hpp"
+#include "insight/explain/occurrences.hpp"
 #include "insight/explain/signals.hpp"
-#include "model/state_code.hpp"
 
 namespace etcdmon::insight {
 
 namespace {
 
-using model::CauseKind;
+using model::RecordedCause;
 using std::chrono::minutes;
 
 // With less, nothing is known to be usual.
 constexpr minutes kLeastHistory{2};
-constexpr std::size_t kMostFindings = 30;
+constexpr std::size_t kMostFindings = 50;
 // A shorter gap at the start of the history is not worth mentioning.
 constexpr minutes kLateBegin{10};
-constexpr std::size_t kMostEffects = 2;
+constexpr std::size_t kMostChangesInSummary = 3;
+constexpr std::size_t kMostChangesOfIncident = 4;
+// Diagnoses and alerts read the values of a minute, so they begin and end up to this far apart.
+constexpr std::chrono::seconds kValuesLag{75};
 
-// An unusual value is a lead. Only a diagnosis has weighed it against the others.
-std::string_view introduction_of(const Occurrence& first) {
-  if (first.event_type == kCauseFound) return "Most likely root cause";
-  if (first.deviation || model::is_symptom(first.cause))
-    return "The cause is not known. What changed";
-  return "Possible cause";
+// A cause that comes and goes is listed once, from its first start to its last end.
+struct Listed {
+  RecordedCause record;
+  int times = 1;
+};
+
+std::vector<RecordedCause> records_around(const RecordedPast& past) {
+  std::vector<RecordedCause> records;
+  std::ranges::copy_if(past.causes, std::back_inserter(records), [&past](const auto& record) {
+    return record.overlaps(past.at - kSearched, past.at + kReadAfter);
+  });
+  return records;
 }
 
-const Occurrence& at_rank(const std::vector<Occurrence>& occurrences, std::size_t rank) {
-  return *std::ranges::find(occurrences, rank, &Occurrence::rank);
-}
-
-bool comes_from_first(const std::vector<Occurrence>& occurrences, const Occurrence& each) {
-  const auto* step = &each;
-  for (std::size_t i = 0; i < occurrences.size() && step->explained_by != 0; ++i)
-    step = &at_rank(occurrences, step->explained_by);
-  return step->rank == 1 && each.rank != 1;
-}
-
-// Without times: each client shows them in its own time zone.
-std::string summary_of(const std::vector<Occurrence>& occurrences) {
-  const auto& first = at_rank(occurrences, 1);
-  if (std::ranges::all_of(occurrences, is_of_monitor)) {
-    return fmt::format("Nothing unusual was found. The {} change: {}.",
-                       occurrences.size() == 1 ? "only" : "first", first.text);
+// When the last alert, election or outage before the time in question began.
+WallTime last_problem(const RecordedPast& past, const std::vector<Occurrence>& events) {
+  auto last = past.from;
+  for (const auto& event : events) {
+    const bool is_problem = event.event_type == "alert_firing" ||
+                            event.cause == model::CauseKind::kLeader ||
+                            event.event_type == "member_down";
+    for (const auto at : {event.at, event.until.value_or(event.at)}) {
+      if (is_problem && at <= past.at) last = std::max(last, at);
+    }
   }
-  auto text = fmt::format("{}: {}", introduction_of(first), first.text);
-  std::vector<CauseKind> causes{first.cause};
-  std::vector<std::string> effects;
-  for (const auto& each : occurrences) {
-    if (effects.size() == kMostEffects || !comes_from_first(occurrences, each) ||
-        std::ranges::find(causes, each.cause) != causes.end())
+  return last;
+}
+
+// The cause at the time in question; else one that was found just after it; else the one that ended
+// last, unless another problem has begun since. nullptr: there is none.
+const RecordedCause* main_cause(const RecordedPast& past, const std::vector<RecordedCause>& records,
+                                WallTime last_problem_at) {
+  const auto best_in = [&](WallTime from, WallTime to) {
+    const auto weight = [&past](const RecordedCause& record) {
+      return std::tuple(record.since >= past.at - kSearched, record.severity,
+                        !model::is_symptom(record.diagnosis.kind), record.diagnosis.is_confident());
+    };
+    const RecordedCause* best = nullptr;
+    for (const auto& record : records) {
+      if (record.is_cause() && record.overlaps(from, to) &&
+          (best == nullptr || weight(record) > weight(*best)))
+        best = &record;
+    }
+    return best;
+  };
+  if (const auto* const found = best_in(past.at, past.at)) return found;
+  if (const auto* const found = best_in(past.at, past.at + kValuesLag)) return found;
+  auto last_end = past.from;
+  for (const auto& record : records) {
+    if (record.is_cause() && record.until && *record.until < past.at)
+      last_end = std::max(last_end, *record.until);
+  }
+  if (last_problem_at > last_end + kValuesLag) return nullptr;
+  return best_in(last_end - kValuesLag, last_end);
+}
+
+std::string rough_duration(Duration duration) {
+  return human_duration(std::max<Duration>(duration, std::chrono::seconds(1)));
+}
+
+std::string with_evidence(const model::Diagnosis& cause) {
+  return cause.evidence.empty() ? cause.text
+                                : fmt::format("{} {}.", cause.text, cause.evidence.front().text);
+}
+
+// Without times of day: each client shows them in its own time zone.
+std::string summary_of_cause(const RecordedCause& record, WallTime at) {
+  const auto& cause = record.diagnosis;
+  const auto* const label = cause.is_confident() ? "Most likely root cause" : "Possible cause";
+  std::string when;
+  if (record.until && *record.until < at) {
+    const auto before = rough_duration(at - *record.until);
+    when = record.is_end_known ? fmt::format(" (ended {} earlier)", before)
+                               : fmt::format(" (last seen {} earlier)", before);
+  }
+  return fmt::format("{}{}: {}.", label, when, as_phrase(with_evidence(cause)));
+}
+
+Occurrence occurrence_of(const Listed& listed) {
+  const auto& [record, times] = listed;
+  const auto& cause = record.diagnosis;
+  auto text = as_phrase(cause.text);
+  if (record.is_cause()) text.insert(0, cause.is_confident() ? "diagnosed: " : "possible cause: ");
+  if (times > 1)
+    text += fmt::format(" ({} times{})", times, record.until ? ", now ended" : "");
+  else if (record.until && record.is_end_known)
+    text += fmt::format(" (ended after {})", rough_duration(*record.until - record.since));
+  else if (record.until)
+    text += " (its end was not recorded)";
+  return {.at = record.since,
+          .cause = record.is_cause() ? cause.kind : model::CauseKind::kLoad,
+          .member = cause.member,
+          .text = std::move(text),
+          .event_type = record.is_cause() ? "cause_found" : "writes_rose",
+          .certainty = record.is_cause() ? std::optional(cause.certainty) : std::nullopt,
+          .until = record.until,
+          .alerts = record.alerts};
+}
+
+// `main` first, and the rises of writes last.
+std::vector<Occurrence> list_records(const std::vector<RecordedCause>& records,
+                                     const RecordedCause* main) {
+  std::vector<Listed> listed;
+  for (const auto& record : records) {
+    const auto same =
+        std::ranges::find(listed, record.diagnosis.statement(),
+                          [](const Listed& one) { return one.record.diagnosis.statement(); });
+    if (same == listed.end() || !record.is_cause()) {
+      listed.push_back({record});
       continue;
-    causes.push_back(each.cause);
-    effects.push_back(each.text);
+    }
+    ++same->times;
+    auto& joined = same->record;
+    joined.until = record.until;
+    joined.diagnosis.certainty = std::max(joined.diagnosis.certainty, record.diagnosis.certainty);
+    joined.alerts.insert(joined.alerts.end(), record.alerts.begin(), record.alerts.end());
   }
-  // A diagnosis has several sentences.
-  const auto* const then = first.event_type == kCauseFound ? ". Then" : "; then";
-  if (!effects.empty()) text += fmt::format("{} {}", then, fmt::join(effects, ", and "));
-  return text + '.';
+  std::ranges::stable_sort(listed, {}, [main](const Listed& one) {
+    const bool is_main =
+        main != nullptr && one.record.diagnosis.statement() == main->diagnosis.statement();
+    return std::pair(!is_main, !one.record.is_cause());
+  });
+  std::vector<Occurrence> occurrences;
+  std::ranges::transform(listed, std::back_inserter(occurrences), &occurrence_of);
+  return occurrences;
+}
+
+// `ranked`: in the order of their ranks.
+void link_alerts(std::vector<Occurrence>& ranked) {
+  for (auto& alert : ranked) {
+    if (alert.certainty) continue;
+    const auto cause = std::ranges::find_if(ranked, [&alert](const Occurrence& each) {
+      // The same alert may have fired at another time, for another reason.
+      return each.certainty && each.until.value_or(alert.at) >= alert.at &&
+             each.at <= alert.until.value_or(alert.at) + kReadAfter &&
+             std::ranges::find_first_of(each.alerts, alert.alerts) != each.alerts.end();
+    });
+    if (cause != ranked.end()) alert.explained_by = cause->rank;
+  }
+}
+
+std::string summary_of_changes(const std::vector<Occurrence>& ranked) {
+  std::vector<std::string_view> changes;
+  const Occurrence* last_event = nullptr;
+  for (const auto& each : ranked) {
+    if (each.certainty) continue;
+    // That sentence says more than the values that rose with the writes.
+    if (each.event_type == "writes_rose")
+      return fmt::format("No cause was diagnosed. What changed most: {}.", each.text);
+    if (!each.deviation)
+      last_event = &each;
+    else if (changes.size() < kMostChangesInSummary)
+      changes.emplace_back(each.text);
+  }
+  if (!changes.empty())
+    return fmt::format("No cause was diagnosed. What changed most: {}.", fmt::join(changes, "; "));
+  if (last_event == nullptr) return "No cause was diagnosed for this time.";
+  return fmt::format("No cause was diagnosed. The last event: {}.", last_event->text);
 }
 
 std::string nothing_found(const RecordedPast& past, const Explanation& explanation) {
@@ -78,18 +201,43 @@ std::string nothing_found(const RecordedPast& past, const Explanation& explanati
   return fmt::format("Nothing unusual happened in the preceding {} min.", searched.count());
 }
 
+WallTime searched_from(const RecordedPast& past) {
+  const auto start = std::clamp(first_value(past).value_or(past.from), past.from, past.at);
+  return std::max<WallTime>(past.at - kSearched, past.at - (past.at - start) / 4);
+}
+
+std::string unit_name(ValueUnit unit) {
+  switch (unit) {
+    case ValueUnit::kNumber:
+      return {};
+    case ValueUnit::kSeconds:
+      return "seconds";
+    case ValueUnit::kBytes:
+      return "bytes";
+    case ValueUnit::kBytesPerSecond:
+      return "bytes_per_second";
+    case ValueUnit::kPerSecond:
+      return "per_second";
+    case ValueUnit::kShare:
+      return "ratio";
+  }
+  return {};
+}
+
+model::CauseEvidence evidence_of(const Occurrence& value, const Deviation& deviation) {
+  const auto& signal = *std::ranges::find(signals(), deviation.metric, &Signal::metric);
+  std::string name(signal.name);
+  name.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(name.front())));
+  return {.text = value.member.empty() ? name : fmt::format("{} of {}", name, value.member),
+          .metric = std::string(name_of(signal.metric)),
+          .member = value.member,
+          .before = deviation.usual,
+          .now = deviation.value,
+          .unit = unit_name(signal.unit),
+          .at = value.at};
+}
+
 }  // namespace
-
-bool is_of_monitor(const Occurrence& occurrence) {
-  return occurrence.event_type == kConfigurationChanged || occurrence.event_type == "backup_made";
-}
-
-std::string sentence_of(const Occurrence& occurrence) {
-  if (!occurrence.sentence.empty()) return occurrence.sentence;
-  auto text = occurrence.text;
-  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
-  return text + '.';
-}
 
 std::optional<WallTime> first_value(const RecordedPast& past) {
   std::optional<WallTime> first;
@@ -103,25 +251,8 @@ std::optional<WallTime> first_value(const RecordedPast& past) {
   return first;
 }
 
-bool was_only_out_of_reach(const std::vector<RecordedSeries>& recorded, WallTime from,
-                           std::string_view member, WallTime since) {
-  using enum model::State;
-  bool was_out_of_reach = false;
-  for (const auto& series : recorded) {
-    if (series.metric != model::Metric::kStateCode || series.member != member) continue;
-    auto end = from;
-    for (const double code : series.values) {
-      end += series.step;
-      if (end <= since) continue;
-      if (code == code_of(kDown) || code == code_of(kStarting)) return false;
-      was_out_of_reach = was_out_of_reach || code == code_of(kOutOfReach);
-    }
-  }
-  return was_out_of_reach;
-}
-
 std::vector<NeededMetric> needed_metrics() {
-  std::vector<NeededMetric> needed{{.metric = model::Metric::kStateCode, .of_members = true}};
+  std::vector<NeededMetric> needed;
   for (const auto& signal : signals())
     needed.push_back({signal.metric, signal.step, signal.of_members});
   return needed;
@@ -130,30 +261,45 @@ std::vector<NeededMetric> needed_metrics() {
 Explanation explain(const RecordedPast& past) {
   Explanation out;
   const auto begins = first_value(past);
-  const auto start = std::clamp(begins.value_or(past.from), past.from, past.at);
-  out.searched_from = std::max<WallTime>(past.at - kSearched, past.at - (past.at - start) / 4);
+  out.searched_from = searched_from(past);
   if (!begins) {
     out.history_begins = past.history_begins;
   } else if (*begins > past.from + kLateBegin) {
     out.history_begins = begins;
   }
-  std::vector<Evidence> evidence;
-  add_deviations(past, out.searched_from, evidence);
-  add_events(past, out.searched_from, evidence);
-  mark_outdated(past, evidence);
-  rank(evidence);
-  for (auto& each : evidence) {
-    auto& occurrence = each.occurrence;
-    if (occurrence.rank > kMostFindings) continue;
-    // A cause that is not listed cannot be looked up.
-    if (occurrence.explained_by > kMostFindings) occurrence.explained_by = 0;
-    // A slow response ranks like a lack of CPU, but does not measure one.
-    if (occurrence.deviation && occurrence.cause == CauseKind::kCpu)
-      occurrence.cause = CauseKind::kLatency;
-    out.occurrences.push_back(std::move(occurrence));
-  }
-  out.summary = out.occurrences.empty() ? nothing_found(past, out) : summary_of(out.occurrences);
+  const auto records = records_around(past);
+  auto events = find_events(past);
+  const auto* const main = main_cause(past, records, last_problem(past, events));
+  auto& all = out.occurrences = list_records(records, main);
+  std::ranges::move(find_deviations(past, out.searched_from), std::back_inserter(all));
+  // Of too many events, the last ones are listed.
+  const auto room = kMostFindings - std::min(kMostFindings, all.size());
+  const auto omitted = static_cast<std::ptrdiff_t>(events.size() - std::min(events.size(), room));
+  std::move(events.begin() + omitted, events.end(), std::back_inserter(all));
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].rank = i + 1;
+  link_alerts(all);
+  if (main != nullptr)
+    out.summary = summary_of_cause(*main, past.at);
+  else
+    out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all);
+  std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
+}
+
+std::vector<model::CauseEvidence> largest_changes(const RecordedPast& past, WallTime since) {
+  std::vector<model::CauseEvidence> changes;
+  for (const auto& record : past.causes) {
+    if (record.is_cause() || !record.overlaps(since, past.at + kValuesLag)) continue;
+    auto text = record.diagnosis.text;
+    if (text.ends_with('.')) text.pop_back();
+    changes.push_back({.text = std::move(text), .at = record.since});
+  }
+  for (const auto& value : find_deviations(past, searched_from(past))) {
+    if (changes.size() < kMostChangesOfIncident && value.at >= since &&
+        value.at <= past.at + kValuesLag)
+      changes.push_back(evidence_of(value, *value.deviation));
+  }
+  return changes;
 }
 
 }  // namespace etcdmon::insight

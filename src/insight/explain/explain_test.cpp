@@ -1,5 +1,6 @@
 #include "insight/explain/explain.hpp"
 
+#include <cmath>
 #include <functional>
 #include <limits>
 
@@ -13,6 +14,7 @@
 namespace etcdmon::insight {
 namespace {
 
+using model::CauseKind;
 using model::Metric;
 using std::chrono::minutes;
 using std::chrono::seconds;
@@ -63,13 +65,23 @@ class QuietPast {
     past_.events.back().detail = fmt::format(R"({{"alert_id": "{}"}})", id);
     return *this;
   }
+  // It ended `until` before the time in question.
+  model::RecordedCause& record(model::CauseKind kind, std::string text, seconds before,
+                               std::optional<seconds> until = {}) {
+    return past_.causes.emplace_back(
+        model::RecordedCause{.diagnosis = {.kind = kind,
+                                           .text = std::move(text),
+                                           .certainty = model::Certainty::kLikely},
+                             .since = kAsked - before,
+                             .until = until ? std::optional(kAsked - *until) : std::nullopt});
+  }
   RecordedPast& past() { return past_; }
 
  private:
   RecordedPast past_;
 };
 
-const Occurrence& first_cause(const Explanation& explanation) {
+const Occurrence& first_ranked(const Explanation& explanation) {
   return *std::ranges::find(explanation.occurrences, std::size_t{1}, &Occurrence::rank);
 }
 
@@ -80,54 +92,54 @@ TEST(Explain, SaysThatNothingUnusualHappened) {
   EXPECT_FALSE(found.history_begins);
 }
 
-TEST(Explain, NamesTheDiskBeforeItsConsequences) {
+TEST(Explain, ListsWhatChangedMostWithoutCallingItACause) {
   QuietPast quiet;
   quiet.set(Metric::kWalFsyncP99, "m1", minutes(8), 0.26)
       .set(Metric::kProbeReadP50, "", minutes(7), 0.4)
       .add(seconds(400), "leader_changed", "m2", "The leader changed from m1 to m2 (term 3).");
   const auto found = explain(quiet.past());
-  const auto& first = first_cause(found);
-  EXPECT_EQ(name_of(first.cause), "disk");
-  EXPECT_EQ(first.member, "m1");
-  EXPECT_EQ(first.at, kAsked - minutes(8));
-  EXPECT_EQ(
-      found.summary,
-      "The cause is not known. What changed: p99 fsync time "
-      "of m1 rose from 3.3 ms to 0.26 s; then median read latency rose from 3.3 ms to 0.4 s, and "
-      "the leader changed from m1 to m2 (term 3).");
-  for (const auto& occurrence : found.occurrences)
-    EXPECT_EQ(occurrence.explained_by, occurrence.rank == 1 ? 0 : 1) << occurrence.text;
+  EXPECT_EQ(found.summary,
+            "No cause was diagnosed. What changed most: median read latency rose from 3.3 ms to "
+            "0.4 s; p99 fsync time of m1 rose from 3.3 ms to 0.26 s.");
+  ASSERT_EQ(found.occurrences.size(), 3U);
+  EXPECT_EQ(found.occurrences[0].member, "m1");
+  EXPECT_EQ(found.occurrences[0].at, kAsked - minutes(8));
+  for (const auto& occurrence : found.occurrences) {
+    EXPECT_EQ(occurrence.explained_by, 0U) << occurrence.text;
+    EXPECT_FALSE(occurrence.certainty);
+  }
+  const auto changes = largest_changes(quiet.past(), kAsked - minutes(8));
+  ASSERT_EQ(changes.size(), 2U);
+  EXPECT_EQ(changes[1].text, "P99 fsync time of m1");
+  EXPECT_EQ(changes[1].unit, "seconds");
+  EXPECT_EQ(changes[1].metric, "wal_fsync_p99_seconds");
+  EXPECT_TRUE(largest_changes(quiet.past(), kAsked - minutes(2)).empty());
 }
 
-TEST(Explain, NamesStoppedMembersBeforeTheDelaysOfTheOthers) {
-  QuietPast quiet;
-  quiet.set(Metric::kPeerRttP99, "m1", minutes(4), 1.5);
-  quiet.add(seconds(304), "member_down", "m3", "m3 is down.");
-  const auto found = explain(quiet.past());
-  EXPECT_EQ(name_of(first_cause(found).cause), "member") << found.summary;
-  // A network that was slow before is the cause.
-  quiet.set(Metric::kPeerRttP99, "m1", minutes(6), 1.5);
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "network");
-}
-
-TEST(Explain, DoesNotBlameAMemberThatOnlyTheMonitorCannotReach) {
-  QuietPast quiet;
-  quiet.set(Metric::kPeerRttP99, "m1", minutes(4), 1.5);
-  quiet.add(seconds(304), "member_down", "m3", "m3 is not responding.");
-  quiet.set(Metric::kStateCode, "m3", minutes(20), 6).set(Metric::kStateCode, "m3", minutes(10), 1);
-  quiet.set(Metric::kStateCode, "m3", minutes(5), 3);
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "network");
-  // Its peers lose it too.
-  quiet.set(Metric::kStateCode, "m3", minutes(4), 6);
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "member");
-}
-
-TEST(Explain, SeparatesAStarvedProcessFromASlowDisk) {
-  QuietPast quiet;
-  quiet.set(Metric::kWalFsyncP50, "m3", minutes(8), 0.05)
-      .set(Metric::kWalFsyncP99, "m3", minutes(8), 0.3)
-      .set(Metric::kScrapeDuration, "m3", minutes(8), 0.5);
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "latency");
+TEST(Explain, ListsLeaksAndRisesOfRequests) {
+  const struct {
+    Metric metric;
+    double from, to;
+    const char* text;  ///< empty: it is not listed
+  } table[] = {{Metric::kWatchers, 200, 14'000, "watchers rose"},
+               {Metric::kLeases, 0, 4'400, "leases rose"},
+               {Metric::kClientConnections, 20, 900, "client connections rose"},
+               {Metric::kReadRequestRate, 36, 300, "read requests rose"},
+               {Metric::kWatchers, 9'000, 14'000, ""},
+               {Metric::kLeases, 2, 60, ""},
+               {Metric::kLeases, 4'400, 0, ""}};
+  for (const auto& [metric, from, to, text] : table) {
+    QuietPast quiet;
+    auto& values = std::ranges::find(quiet.past().series, metric, &RecordedSeries::metric)->values;
+    for (std::size_t i = 0; i < values.size(); ++i)
+      values[i] = std::lerp(from, to, static_cast<double>(i) / static_cast<double>(values.size()));
+    const auto found = explain(quiet.past());
+    EXPECT_EQ(found.occurrences.empty(), *text == 0) << found.summary;
+    EXPECT_THAT(found.summary, HasSubstr(text));
+  }
+  QuietPast long_ago;
+  EXPECT_TRUE(
+      explain(long_ago.set(Metric::kWatchers, "", minutes(100), 9'000).past()).occurrences.empty());
 }
 
 TEST(Explain, DoesNotReportRegularPeaks) {
@@ -149,8 +161,8 @@ TEST(Explain, FindsTwiceAsManyWritesWithinAMinute) {
       series.values[i] = revision += i < doubled ? 150 : 300;
   }
   const auto found = explain(quiet.past());
-  EXPECT_EQ(name_of(first_cause(found).cause), "load") << found.summary;
-  EXPECT_EQ(first_cause(found).text, "key changes rose from 15 per second to 30 per second");
+  EXPECT_EQ(name_of(first_ranked(found).cause), "load") << found.summary;
+  EXPECT_EQ(first_ranked(found).text, "key changes rose from 15 per second to 30 per second");
 }
 
 TEST(Explain, ReportsOnlyUnusuallyLargeCompactions) {
@@ -170,7 +182,7 @@ TEST(Explain, ReportsOnlyUnusuallyLargeCompactions) {
     std::for_each(series.values.begin() + large, series.values.end(),
                   [](double& value) { value += 900'000; });
   }
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "compaction");
+  EXPECT_EQ(name_of(first_ranked(explain(quiet.past())).cause), "compaction");
 }
 
 TEST(Explain, CountsRepeatedEvents) {
@@ -214,7 +226,7 @@ TEST(Explain, FindsEventsWithoutValues) {
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.occurrences.size(), 2U);
   EXPECT_EQ(found.searched_from, kAsked - kSearched);
-  EXPECT_EQ(found.summary, "Possible cause: m1 restarted.");
+  EXPECT_EQ(found.summary, "No cause was diagnosed. The last event: m1 restarted.");
 }
 
 TEST(Explain, JoinsAlertsOfTheSameRule) {
@@ -226,20 +238,15 @@ TEST(Explain, JoinsAlertsOfTheSameRule) {
   EXPECT_EQ(found.occurrences[0].text, "Disk 1 is slow (3 alerts like this)");
 }
 
-TEST(Explain, ListsThirtyFindingsAlsoIfTheCauseOfOneIsNotAmongThem) {
+TEST(Explain, ListsTheCauseAndTheLastOfTooManyEvents) {
   QuietPast quiet;
-  quiet.add(seconds(500), "member_down", "m1", "m1 is down.");
-  for (int i = 0; i < 28; ++i)
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(500));
+  for (int i = 0; i < 60; ++i)
     quiet.add(seconds(450 - i), "alert_firing", fmt::format("Rule{}", i), "Orders are late.");
-  // The lost leader explains the election, which was logged first.
-  quiet.add(seconds(300), "leader_changed", "m2", "The leader changed from m1 to m2 (term 3).")
-      .add(seconds(290), "leader_lost", "prod", "prod has no leader.", {})
-      .add(seconds(280), "leader_lost", "prod", "prod has no leader.", {});
   const auto found = explain(quiet.past());
-  ASSERT_EQ(found.occurrences.size(), 30U);
-  EXPECT_EQ(name_of(first_cause(found).cause), "member");
-  for (const auto& occurrence : found.occurrences)
-    EXPECT_LE(occurrence.explained_by, 30U) << occurrence.text;
+  ASSERT_EQ(found.occurrences.size(), 50U);
+  EXPECT_EQ(found.occurrences.front().rank, 1U);
+  EXPECT_EQ(found.occurrences.back().at, kAsked - seconds(391));
 }
 
 TEST(Explain, IgnoresAlertsAboutLastingConditions) {
@@ -247,98 +254,95 @@ TEST(Explain, IgnoresAlertsAboutLastingConditions) {
   quiet.add(seconds(300), "alert_firing", "KnownBadVersion", "prod runs etcd 3.5.16.", {});
   EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
   quiet.add(seconds(200), "alert_firing", "OrdersLate", "Orders are late.", {});
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "other");
+  EXPECT_EQ(name_of(first_ranked(explain(quiet.past())).cause), "other");
 }
 
-TEST(Explain, ListsAChangedConfigurationOfTheMonitor) {
-  const std::string type = "configuration_changed";
-  const std::string limits =
-      "The configuration of the monitor changed: monitoring.thresholds.max_latency.";
-  const std::string reports = "The configuration of the monitor changed: reports.schedule.";
-  const auto add_alert = [](QuietPast& quiet) {
-    quiet.add(seconds(250), "alert_firing", "ClusterLatency", "Reads of prod are slow.", {});
-  };
-
-  QuietPast lowered;
-  lowered.add(seconds(300), type, std::string(kMonitoringSettings), limits, {})
-      .add(seconds(290), type, "", reports, {});
-  add_alert(lowered);
-  const auto found = explain(lowered.past());
-  EXPECT_EQ(found.occurrences.size(), 3U);
-  EXPECT_EQ(found.summary,
-            "Possible cause: the configuration of the monitor changed: "
-            "monitoring.thresholds.max_latency; then reads of prod are slow.");
-
-  QuietPast unrelated;
-  unrelated.add(seconds(300), type, "", reports, {});
-  add_alert(unrelated);
-  EXPECT_EQ(first_cause(explain(unrelated.past())).event_type, "alert_firing");
-
-  QuietPast quiet;
-  quiet.add(seconds(300), type, "", reports, {});
-  EXPECT_EQ(explain(quiet.past()).summary,
-            "Nothing unusual was found. The only change: the configuration of the monitor changed: "
-            "reports.schedule.");
-
-  // What the members measured does not depend on the monitor.
-  QuietPast slow;
-  slow.add(minutes(5), type, std::string(kMonitoringSettings), limits, {})
-      .set(Metric::kWalFsyncP99, "m1", minutes(4), 0.26);
-  EXPECT_EQ(name_of(first_cause(explain(slow.past())).cause), "disk");
-}
-
-TEST(Explain, BelievesARecordedDiagnosis) {
-  QuietPast quiet;
-  quiet.set(Metric::kPeerRttP99, "m1", minutes(5), 0.9);
-  quiet.add(seconds(250), "cause_found", "cpu", "m1 gets too little CPU. It is slow.", {});
-  EXPECT_THAT(explain(quiet.past()).summary,
-              testing::StartsWith("Most likely root cause: m1 gets too little CPU"));
-}
-
-TEST(Explain, PutsADiagnosisWithItsEvidenceBeforeValuesThatChangedLongBefore) {
-  QuietPast quiet;
-  for (const auto metric : {Metric::kPeerRttP99, Metric::kWalFsyncP99, Metric::kBackendCommitP99})
-    quiet.set(metric, "m1", minutes(10), 9);
-  quiet.set(Metric::kProbeReadP50, "", minutes(10), 9).set(Metric::kErrorRatio, "", minutes(10), 1);
-  quiet.add(seconds(60), "cause_found", "cpu", "m1 gets too little CPU. It answers in 2 s.", {});
-  EXPECT_EQ(explain(quiet.past()).summary,
-            "Most likely root cause: m1 gets too little CPU. It answers in 2 s.");
-}
-
-TEST(Explain, BlamesNeitherCpuNorNetworkWithoutADiagnosis) {
-  for (const auto metric : {Metric::kPeerRttP99, Metric::kScrapeDuration}) {
+TEST(Explain, NeverCallsAnEventACause) {
+  for (const auto& type : needed_events()) {
     QuietPast quiet;
-    quiet.set(metric, "m1", minutes(5), 0.9);
-    EXPECT_THAT(explain(quiet.past()).summary, testing::StartsWith("The cause is not known."));
+    quiet.add(seconds(300), type, "m1", "It happened.")
+        .add(seconds(250), "alert_firing", "HighLatency", "Reads of prod are slow.", {});
+    EXPECT_EQ(explain(quiet.past()).summary,
+              "No cause was diagnosed. The last event: reads of prod are slow.")
+        << type;
   }
 }
 
-TEST(Explain, DoesNotBlameADiskThatWasRepairedBefore) {
+TEST(Explain, ShowsTheRecordedCauseAndTheAlertsThatItExplains) {
   QuietPast quiet;
-  quiet.set(Metric::kWalFsyncP99, "m1", minutes(10), 0.9)
-      .set(Metric::kWalFsyncP99, "m1", minutes(7), 0.003)
-      .add(seconds(570), "cause_found", "disk", "The disk of m1 is slow.", {})
-      .add(seconds(560), "leader_changed", "m2", "The leader changed.");
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("root cause: the disk of m1 is slow"));
-  quiet.add(seconds(60), "leader_changed", "m3", "The leader changed.");
-  EXPECT_EQ(explain(quiet.past()).summary,
-            "The cause is not known. What changed: the leader changed 2 times.");
+  for (const auto metric : {Metric::kPeerRttP99, Metric::kWalFsyncP99})
+    quiet.set(metric, "m1", minutes(10), 9);
+  quiet.add(seconds(200), "benchmark_ended", "write", "Benchmark 1 ended.", {})
+      .alert(seconds(50), "alert_firing", "m1 and m2 cannot reach each other.", "a")
+      .add(seconds(40), "alert_firing", "OrdersLate", "Orders are late.", {});
+  auto& record = quiet.record(CauseKind::kCpu, "m1 gets too little CPU.", seconds(60));
+  record.diagnosis.evidence = {{.text = "It answers in 2 s"}};
+  record.alerts = {"a"};
+  const auto found = explain(quiet.past());
+  EXPECT_EQ(found.summary, "Most likely root cause: m1 gets too little CPU. It answers in 2 s.");
+  EXPECT_EQ(first_ranked(found).text, "diagnosed: m1 gets too little CPU");
+  for (const auto& each : found.occurrences)
+    EXPECT_EQ(each.explained_by, each.text.starts_with("m1 and m2") ? 1U : 0U) << each.text;
+  EXPECT_TRUE(std::ranges::is_sorted(found.occurrences, {}, &Occurrence::at));
 }
 
-TEST(Explain, IgnoresABenchmarkThatWasRefused) {
+TEST(Explain, NeverShowsACauseThatHasEndedAsCurrent) {
   QuietPast quiet;
-  quiet.add(seconds(60), "benchmark_ended", "mixed", "Benchmark 1 failed: permission denied.", {});
-  EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
-  quiet.past().events[0].detail = R"({"started_at": "2026-12-20T03:10:00Z"})";
-  EXPECT_EQ(name_of(first_cause(explain(quiet.past())).cause), "benchmark")
-      << "it ran for a minute";
+  quiet.add(seconds(560), "leader_changed", "m2", "The leader changed.");
+  auto& disk = quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(10), minutes(7));
+  auto found = explain(quiet.past());
+  EXPECT_EQ(found.summary, "Most likely root cause (ended 7 min earlier): the disk of m1 is slow.");
+  EXPECT_EQ(first_ranked(found).text, "diagnosed: the disk of m1 is slow (ended after 3 min)");
+  disk.is_end_known = false;
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("(last seen 7 min earlier)"));
+
+  quiet.add(seconds(60), "leader_changed", "m3", "The leader changed.");
+  found = explain(quiet.past());
+  EXPECT_EQ(found.summary, "No cause was diagnosed. The last event: the leader changed 2 times.");
+  EXPECT_EQ(found.occurrences.size(), 2U);
+  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", seconds(-20));
+  EXPECT_EQ(explain(quiet.past()).summary, "Most likely root cause: m2 has stopped.");
+}
+
+TEST(Explain, PrefersTheCauseOfTheWorstRecentProblem) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kDatabase, "Live keys fill it.", std::chrono::hours(50)).severity =
+      model::Severity::kCritical;
+  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(9));
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
+  quiet.record(CauseKind::kMemberDown, "m3 stopped too.", minutes(5)).severity =
+      model::Severity::kCritical;
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m3 stopped too"));
+}
+
+TEST(Explain, ListsACauseThatComesAndGoesOnce) {
+  QuietPast quiet;
+  for (const int before : {50, 20, 12, 4})
+    quiet.record(CauseKind::kNetwork, "A link is slow.", minutes(before), minutes(before - 2));
+  const auto found = explain(quiet.past());
+  ASSERT_EQ(found.occurrences.size(), 1U);
+  EXPECT_EQ(found.occurrences[0].text, "diagnosed: a link is slow (3 times, now ended)");
+}
+
+TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
+  QuietPast quiet;
+  quiet.set(Metric::kWriteRequestRate, "", minutes(20), 610);
+  quiet.record(CauseKind::kUnknown, "Writes rose to 610 a second. Most go to widgets.", minutes(20),
+               minutes(8));
+  const auto found = explain(quiet.past());
+  EXPECT_EQ(found.summary,
+            "No cause was diagnosed. What changed most: writes rose to 610 a second. Most go to "
+            "widgets (ended after 12 min).");
+  EXPECT_FALSE(first_ranked(found).certainty);
+  EXPECT_EQ(largest_changes(quiet.past(), kAsked - minutes(9)).at(0).text,
+            "Writes rose to 610 a second. Most go to widgets");
 }
 
 TEST(Explain, FindsAnExpiredCertificate) {
   QuietPast quiet;
   quiet.past().certificates = {{"m1", kAsked - minutes(5)}, {"m2", kAsked + minutes(60)}};
   quiet.add(seconds(200), "member_down", "m1", "m1 is unreachable.");
-  EXPECT_EQ(first_cause(explain(quiet.past())).text, "the TLS certificate of m1 expired");
+  EXPECT_EQ(explain(quiet.past()).occurrences.at(0).text, "the TLS certificate of m1 expired");
 }
 
 TEST(Explain, UsesTheStartOfABenchmark) {
@@ -346,7 +350,7 @@ TEST(Explain, UsesTheStartOfABenchmark) {
   quiet.add(seconds(30), "benchmark_ended", "write-heavy", "write-heavy: 900 requests a second",
             {});
   quiet.past().events.back().detail = R"({"started_at":"2026-12-20T03:05:00Z"})";
-  EXPECT_EQ(first_cause(explain(quiet.past())).at, kAsked - minutes(7));
+  EXPECT_EQ(first_ranked(explain(quiet.past())).at, kAsked - minutes(7));
 }
 
 TEST(Explain, SaysWhenTheHistoryBegins) {

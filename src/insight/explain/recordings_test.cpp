@@ -1,4 +1,5 @@
-// Replays incidents of real clusters, which tests/e2e/explain_test.py recorded.
+// Replays incidents of real clusters, which tests/e2e/explain_test.py recorded, without their
+// diagnoses.
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -102,28 +103,31 @@ RecordedPast read_past(const json& recording, seconds after) {
 
 struct IncidentCase {
   const char* incident;
-  std::vector<std::string> causes;  ///< one of them must be in the top two
+  std::vector<std::string> causes;  ///< a finding must concern one of them
 };
 
 class RecordedIncident : public testing::TestWithParam<IncidentCase> {};
 
-TEST_P(RecordedIncident, HasItsCauseInTheTopTwo) {
+TEST_P(RecordedIncident, ListsWhatChangedWithoutConcludingACause) {
   const auto& recording = read_recording(GetParam().incident);
   for (const auto after : {seconds(60), seconds(120)}) {
     const auto found = explain(read_past(recording, after));
     std::string all = found.summary;
-    std::vector<std::string> top;
+    std::vector<std::string> listed;
     for (const auto& occurrence : found.occurrences) {
       all += fmt::format(
           "\n{} {} #{} <- {} {}: {} ({:.0f})", to_rfc3339(occurrence.at).substr(11, 8),
           occurrence.member, occurrence.rank, occurrence.explained_by, name_of(occurrence.cause),
           occurrence.text, occurrence.deviation ? occurrence.deviation->surprise : 0);
-      if (occurrence.rank <= 2) top.emplace_back(name_of(occurrence.cause));
+      EXPECT_FALSE(occurrence.certainty) << occurrence.text;
+      listed.emplace_back(name_of(occurrence.cause));
     }
     SCOPED_TRACE(all);
-    const bool is_found = std::ranges::any_of(GetParam().causes, [&top](const std::string& cause) {
-      return std::ranges::find(top, cause) != top.end();
-    });
+    EXPECT_THAT(found.summary, testing::StartsWith("No cause was diagnosed."));
+    const bool is_found =
+        std::ranges::any_of(GetParam().causes, [&listed](const std::string& cause) {
+          return std::ranges::find(listed, cause) != listed.end();
+        });
     EXPECT_TRUE(is_found) << "asked " << after.count() << " s after the fault began";
   }
 }

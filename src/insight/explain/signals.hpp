@@ -1,4 +1,4 @@
-// insight/explain/signals.hpp: the metrics that show what changed first, and what can cause what.
+// insight/explain/signals.hpp: the metrics in which an explanation looks for changes.
 #pragma once
 
 #include <chrono>
@@ -21,12 +21,13 @@ struct Signal {
 
   model::Metric metric = model::Metric::kUp;
   std::string_view name;     ///< in a sentence: "p99 fsync time"
-  model::CauseKind cause{};  ///< what an unusual value points to
+  model::CauseKind cause{};  ///< what it measures
   ValueUnit unit = ValueUnit::kNumber;
   double least = 0;  ///< a smaller distance from the usual value does not matter
   bool of_members = true;
   Change change = Change::kRise;
   std::chrono::seconds step{10};
+  bool may_climb = false;  ///< clients may raise it gradually: see find_climb()
 };
 std::span<const Signal> signals();
 

@@ -1,9 +1,8 @@
-#include <cmath>
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "insight/incident/cause.hpp"
+#include "alert/engine_state.hpp"
+#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
 #include "insight/incident/times.hpp"
 
@@ -11,7 +10,6 @@ namespace etcdmon::insight {
 namespace {
 
 using namespace std::chrono_literals;
-using model::Metric;
 using testing::ElementsAre;
 
 constexpr WallTime kOutageBegan{1'760'000'000s};
@@ -43,172 +41,83 @@ store::EventLogEntry event(Duration after, std::string type, std::string subject
           .text = std::move(text)};
 }
 
-struct Scene {
-  model::Incident incident = quorum_lost();
-  RecordedPast recorded{.at = kOutageBegan, .from = kOutageBegan - 3h};
-  std::vector<store::EventLogEntry> outages;
-  std::vector<RecordedSeries> of_members;
-  model::Diagnosis diagnosis{};
-  std::optional<model::Alert> alert{};
+using model::CauseKind;
+using model::Certainty;
+using model::RecordedCause;
 
-  // The value falls from 9 GB in the last hour.
-  void set_free_disk(const std::string& member, double last) {
-    RecordedSeries series{.metric = Metric::kDiskFree, .member = member, .step = 60s, .values = {}};
-    series.values.assign(181, 9e9);
-    for (std::size_t i = 120; i < series.values.size(); ++i) series.values[i] = last;
-    of_members.push_back(std::move(series));
-  }
-  model::Diagnosis cause() const {
-    return find_cause({.incident = incident,
-                       .recorded = recorded,
-                       .outages = outages,
-                       .of_members = of_members,
-                       .diagnosis = diagnosis,
-                       .alert = alert});
-  }
-};
-
-TEST(IncidentCause, NamesTheMembersThatAreDown) {
-  Scene scene;
-  scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections."),
-                   event(-24h, "member_down", "m2", "m2 does not answer."),
-                   event(-48h, "member_down", "m1", "m1 does not answer."),
-                   event(-47h, "member_up", "m1", "m1 answers again."),
-                   event(20s, "member_down", "m4", "m4 does not answer.")};
-  const auto cause = scene.cause();
-  EXPECT_EQ(name_of(cause.kind), "member_down");
-  EXPECT_EQ(cause.text, "m3 stopped responding. m2 had stopped responding earlier.");
-  ASSERT_EQ(cause.evidence.size(), 2U);
-  EXPECT_EQ(cause.evidence[0].text, "m3 refuses connections");
-  EXPECT_EQ(cause.evidence[1].at, kOutageBegan - 24h);
+// It explains the lost quorum, unless `alert` is given. Its text is the name of its kind.
+RecordedCause record_of(CauseKind kind, Certainty certainty, Duration since,
+                        std::optional<Duration> until = {}, const std::string& alert = {}) {
+  return {.diagnosis = {.kind = kind, .text = std::string(name_of(kind)), .certainty = certainty},
+          .since = kOutageBegan + since,
+          .until = until ? std::optional(kOutageBegan + *until) : std::nullopt,
+          .alerts = {alert.empty() ? alert::fingerprint("ledger", "QuorumLost", "") : alert}};
 }
 
-TEST(IncidentCause, LeavesOutAMemberThatOnlyTheMonitorCannotReach) {
-  Scene scene;
-  scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections."),
-                   event(-24h, "member_down", "m2", "m2 does not answer.")};
-  scene.of_members.push_back(
-      {.metric = Metric::kStateCode, .member = "m2", .values = std::vector<double>(1080, 3)});
-  EXPECT_EQ(scene.cause().text, "m3 stopped responding.");
+model::Incident diagnosed_outage() {
+  auto incident = quorum_lost();
+  incident.alerts.push_back(alert::fingerprint("ledger", "QuorumLost", ""));
+  return incident;
 }
 
-TEST(IncidentCause, NamesTheFullDiskOfAMemberThatStopped) {
-  Scene scene;
-  scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
-  scene.set_free_disk("m2", 0);
-  scene.set_free_disk("m3", 5e9);
-  EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "its own disk has space";
-  scene.of_members.clear();
-  scene.set_free_disk("m3", 4e6);
-  const auto cause = scene.cause();
-  EXPECT_EQ(name_of(cause.kind), "disk_full");
-  EXPECT_EQ(cause.text, "The disk of m3 was full, so etcd stopped there.");
-  EXPECT_EQ(cause.evidence[0].before, 9e9);
-  EXPECT_EQ(cause.evidence[0].now, 4e6);
-}
-
-TEST(IncidentCause, IsNotKnownFromValuesThatOnlyChanged) {
-  Scene scene;
-  scene.incident.effect.rule = "HighLatency";
-  scene.incident.effect.level = model::Impact::kSlow;
-  RecordedSeries disk{.metric = Metric::kWalFsyncP99, .member = "m1", .step = 10s, .values = {}};
-  for (int i = 0; i < 1080; ++i) disk.values.push_back(i < 1074 ? 0.003 + 0.0001 * (i % 7) : 0.26);
-  scene.recorded.series = {disk};
-  const auto cause = scene.cause();
-  EXPECT_FALSE(cause.is_known());
-  ASSERT_EQ(cause.evidence.size(), 1U);
-  EXPECT_EQ(cause.evidence[0].text, "P99 fsync time of m1");
-  EXPECT_EQ(cause.evidence[0].unit, "seconds");
-  EXPECT_EQ(cause.evidence[0].metric, "wal_fsync_p99_seconds");
-  EXPECT_DOUBLE_EQ(*cause.evidence[0].now, 0.26);
-  scene.diagnosis = {.kind = model::CauseKind::kCpu, .text = "m1 gets too little CPU."};
-  EXPECT_EQ(scene.cause().text, "m1 gets too little CPU.") << "the diagnosis knows better";
-  scene.diagnosis = {};
-  // A disk does not make a certificate expire.
-  scene.incident.effect = {.rule = "CertificateExpiry", .subject = "m1", .since = kOutageBegan};
-  EXPECT_EQ(name_of(scene.cause().kind), "");
-  scene.alert.emplace().detail = "It expires in 9 days.";
-  EXPECT_EQ(scene.cause().text, "It expires in 9 days.");
-}
-
-TEST(IncidentCause, IsNoDiagnosisThatCannotExplainIt) {
-  using enum model::Impact;
+TEST(IncidentCause, IsTheRecordOfItsProblem) {
+  using enum CauseKind;
+  using enum Certainty;
+  auto free_space = record_of(kDatabase, kLikely, 1min);
+  free_space.diagnosis.text = "free space";
   const struct {
-    const char* rule;
-    const char* subject;
-    model::Impact level;
-    bool is_explained;
-  } table[] = {{"HighLatency", "m2", kSlow, true},
-               {"CrashLoop", "m1", kSomeFail, true},
-               {"CrashLoop", "m2", kSomeFail, false},
-               {"AlarmNospace", "m1", kWritesFail, false},
-               {"DataDivergence", "m1", kWrongData, false}};
-  auto disk = event(-20s, "cause_found", "disk", "The disk of m1 is slow.");
-  disk.detail = R"({"member":"m1"})";
+    const char* name;
+    std::vector<RecordedCause> records;
+    const char* expected;
+  } table[] = {
+      {"none", {}, ""},
+      {"of another incident", {record_of(kDisk, kLikely, 0s, {}, "ff")}, ""},
+      {"of an earlier outage", {record_of(kDisk, kLikely, -9min, -4min)}, ""},
+      {"after the problem", {record_of(kDisk, kLikely, 11min)}, ""},
+      {"of another of its alerts", {record_of(kDisk, kLikely, -1min, {}, "0a")}, "disk"},
+      {"its own first",
+       {record_of(kDisk, kLikely, -1min, {}, "0a"), record_of(kMemberDown, kCertain, 0s)},
+       "member_down"},
+      {"the first", {record_of(kDisk, kLikely, 0s, 1min), record_of(kCpu, kLikely, 2min)}, "disk"},
+      {"more evidence", {record_of(kCpu, kPossible, 0s), record_of(kDisk, kLikely, 1min)}, "disk"},
+      {"why it stopped",
+       {record_of(kMemberDown, kCertain, 0s), record_of(kMemory, kLikely, 1min)},
+       "memory"},
+      {"not how it returned",
+       {record_of(kMemberDown, kLikely, 0s, 1min), record_of(kSnapshot, kCertain, 1min)},
+       "member_down"},
+      {"not a symptom", {record_of(kLeader, kLikely, 0s), record_of(kCpu, kPossible, 9s)}, "cpu"},
+      {"the database before its repair",
+       {record_of(kDatabase, kPossible, 0s, 1min), free_space},
+       "database"}};
+  auto incident = diagnosed_outage();
+  incident.effect.until = kOutageBegan + 10min;
   for (const auto& row : table) {
-    Scene scene;
-    scene.incident.effect = {
-        .level = row.level, .rule = row.rule, .subject = row.subject, .since = kOutageBegan};
-    scene.recorded.events = {disk};
-    EXPECT_EQ(scene.cause().is_known(), row.is_explained) << row.rule << ' ' << row.subject;
+    const auto found = recorded_cause_of(incident, row.records);
+    EXPECT_EQ(found ? found->diagnosis.text : "", row.expected) << row.name;
   }
 }
 
-TEST(IncidentCause, IsNotAMemberThatIsDownUnlessThatExplainsIt) {
-  struct Case {
-    const char* rule;
-    const char* subject;
-    const char* text;
-  };
-  for (const auto& [rule, subject, text] :
-       {Case{"QuorumLost", "", "m3 stopped responding."}, Case{"MemberUnreachable", "m3", ""},
-        Case{"HighLatency", "m1", ""}, Case{"AlarmNospace", "m1", ""}}) {
-    Scene scene;
-    scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
-    scene.recorded.events = scene.outages;
-    scene.incident.effect.rule = rule;
-    scene.incident.effect.subject = subject;
-    EXPECT_EQ(scene.cause().text, text) << rule;
-  }
+TEST(IncidentCause, StaysIfTheEventLogHasLostIt) {
+  auto incident = diagnosed_outage();
+  incident.analysis.emplace().cause = record_of(CauseKind::kDisk, Certainty::kLikely, 0s).diagnosis;
+  const std::vector later{record_of(CauseKind::kCpu, Certainty::kLikely, 1min)};
+  EXPECT_EQ(recorded_cause_of(incident, later).value().diagnosis.text, "disk");
 }
 
-TEST(IncidentCause, OneMissingMemberIsOnlyAPossibleCauseOfALostQuorum) {
-  Scene scene;
-  scene.outages = {event(-3s, "member_down", "m3", "m3 refuses connections.")};
-  EXPECT_EQ(name_of(scene.cause().certainty), "possible");
-  scene.outages.push_back(event(-1h, "member_down", "m2", "m2 refuses connections."));
-  EXPECT_EQ(name_of(scene.cause().certainty), "certain");
-}
+TEST(IncidentCause, IsCurrentOnlyWhileItIsFound) {
+  auto incident = diagnosed_outage();
+  std::vector records{record_of(CauseKind::kDisk, Certainty::kLikely, 0s, 1min)};
+  EXPECT_EQ(recorded_cause_of(incident, records).value().until, kOutageBegan + 1min);
+  records.push_back(record_of(CauseKind::kDisk, Certainty::kLikely, 5min));
+  EXPECT_EQ(recorded_cause_of(incident, records).value().until, std::nullopt) << "it has returned";
 
-TEST(IncidentCause, IsTheDiagnosisThatWasRecordedAtItsStart) {
-  Scene scene;
-  scene.incident.effect.rule = "HighLatency";
-  scene.recorded.events = {event(4min, "cause_found", "disk", "The disk of m1 is slow. Evidence.")};
-  EXPECT_FALSE(scene.cause().is_known()) << "it came after the effect";
-  scene.recorded.events[0].at = kOutageBegan + 20s;
-  EXPECT_EQ(scene.cause().text, "The disk of m1 is slow.");
-  EXPECT_TRUE(scene.cause().is_confident());
-  scene.recorded.events[0].at = kOutageBegan - 4min;
-  EXPECT_FALSE(scene.cause().is_known()) << "it may have ended since";
-}
-
-TEST(IncidentCause, OfAMemberIsNotTheDiagnosisOfAnotherOne) {
-  const auto starved = [](Duration after, const std::string& member) {
-    auto found = event(after, "cause_found", "cpu", member + " is not getting enough CPU.");
-    found.detail = R"({"member":")" + member + R"("})";
-    return found;
-  };
-  Scene scene;
-  scene.incident.effect.rule = "MemberFlapping";
-  scene.incident.effect.subject = "m2";
-  scene.recorded.events = {starved(-40s, "m1")};
-  EXPECT_FALSE(scene.cause().is_known());
-  scene.recorded.events.push_back(starved(20s, "m2"));
-  EXPECT_EQ(scene.cause().text, "m2 is not getting enough CPU.");
-}
-
-TEST(IncidentCause, IsUnknownWithoutHistory) {
-  EXPECT_EQ(Scene().cause(), model::Diagnosis{});
+  incident.analysis.emplace();
+  EXPECT_EQ(end_of_cause(incident), std::nullopt);
+  incident.effect.until = kOutageBegan + 9min;
+  EXPECT_EQ(end_of_cause(incident), kOutageBegan + 9min);
+  incident.analysis->cause_until = kOutageBegan + 7min;
+  EXPECT_EQ(end_of_cause(incident), kOutageBegan + 7min);
 }
 
 TEST(IncidentEnd, IsTheLastChangeBeforeIt) {
@@ -341,72 +250,6 @@ TEST(TimeWithoutWrites, IsMeasuredOnlyForOutages) {
   incident = quorum_lost();
   incident.outages.reset();
   EXPECT_EQ(times_of(incident, kOutageBegan + 5min).without_writes, std::nullopt);
-}
-
-TEST(IncidentCause, SaysWhySeveralMembersStoppedResponding) {
-  Scene scene;
-  scene.outages = {event(-3s, "member_down", "m3", "m3 is not responding."),
-                   event(-40s, "member_down", "m2", "m2 is not responding.")};
-  scene.diagnosis = {
-      .kind = model::CauseKind::kCpu, .text = "m3 is not getting enough CPU.", .member = "m3"};
-  const auto cause = scene.cause();
-  EXPECT_EQ(name_of(cause.kind), "cpu");
-  EXPECT_EQ(cause.text, "m3 is not getting enough CPU. m2 had stopped responding earlier.");
-  scene.diagnosis = {
-      .kind = model::CauseKind::kCpu, .text = "m2 is not getting enough CPU.", .member = "m2"};
-  EXPECT_EQ(name_of(scene.cause().kind), "cpu");
-  EXPECT_EQ(scene.cause().text, "m2 is not getting enough CPU. m3 stopped responding later.");
-  scene.diagnosis.member = "m1";
-  EXPECT_EQ(name_of(scene.cause().kind), "member_down") << "m1 has not failed";
-}
-
-TEST(IncidentCause, IsReplacedOnlyByABetterOne) {
-  using enum model::CauseKind;
-  using model::Certainty;
-  using model::Diagnosis;
-  const Diagnosis stopped{.kind = kMemberDown, .certainty = Certainty::kCertain};
-  const Diagnosis starved{.kind = kCpu, .member = "m3"};
-  const Diagnosis first_change{.kind = kLoad,
-                               .evidence = {{.text = "Requests", .at = WallTime(1s)}}};
-  const Diagnosis growth{.kind = kDatabase, .evidence = first_change.evidence};
-  const Diagnosis old_revisions{.kind = kDatabase};
-  const Diagnosis free_space{.kind = kDatabase, .certainty = Certainty::kLikely};
-  const Diagnosis alert_text{.kind = kAlert, .certainty = Certainty::kCertain};
-  const Diagnosis full_disk{.kind = kDiskFull, .certainty = Certainty::kLikely};
-  const struct {
-    const char* name;
-    Diagnosis earlier, later;
-    bool has_ended, is_better;
-  } table[] = {{"the first", {}, first_change, true, true},
-               {"why it stopped", stopped, starved, false, true},
-               {"only that it stopped", starved, stopped, true, false},
-               {"a fact after a guess", first_change, stopped, false, true},
-               {"a guess afterwards", starved, first_change, true, false},
-               {"a guess before the alert resolves", starved, first_change, false, false},
-               {"a better guess", first_change, growth, false, true},
-               {"the text of the alert", starved, alert_text, false, false},
-               {"why the database grew", growth, old_revisions, false, true},
-               {"the database during its repair", old_revisions, free_space, false, false},
-               {"more evidence", starved, full_disk, true, true},
-               {"nothing", starved, {}, false, false}};
-  for (const auto& row : table)
-    EXPECT_EQ(is_better_cause(row.later, row.earlier, row.has_ended), row.is_better) << row.name;
-}
-
-TEST(IncidentCause, IsNeitherAPlanNorAnObservation) {
-  const struct {
-    const char* rule;
-    const char* detail;
-  } table[] = {{"RepairProposed", "Steps: defragment m1."},
-               {"LeaderDisputed", "Only one of them is known to serve linearizable reads."},
-               {"SplitBrain", "Both complete linearizable reads (split brain)."}};
-  for (const auto& [rule, detail] : table) {
-    Scene scene;
-    scene.incident.effect = {.rule = rule, .subject = "", .since = kOutageBegan};
-    scene.alert.emplace().rule = rule;
-    scene.alert->detail = detail;
-    EXPECT_EQ(scene.cause().text, "") << rule;
-  }
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/incident/consequences.hpp"
+#include "base/units.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -34,7 +35,8 @@ constexpr auto kEventTypes = std::to_array<std::string_view>({
     "leader_changed",   "leader_lost",      "maintenance_ended", "maintenance_started",
     "member_added",     "member_down",      "member_promoted",   "member_removed",
     "member_restarted", "member_up",        "repair_ended",      "repair_step",
-    "version_changed",  "cause_found",
+    "version_changed",  "cause_found",      "cause_ended",       "writes_rose",
+    "writes_fell",      "keys_deleted",
 });
 
 std::string_view recovery_text(model::Impact level) {
@@ -51,6 +53,13 @@ std::string_view recovery_text(model::Impact level) {
       return "Members have the same data again.";
   }
   return {};
+}
+
+bool may_end_a_problem(std::string_view type) {
+  constexpr auto kTypes = std::to_array<std::string_view>(
+      {"alarm_cleared", "cluster_restored", "defrag_ended", "member_added", "member_removed",
+       "member_restarted", "member_up", "repair_ended"});
+  return std::ranges::find(kTypes, type) != kTypes.end();
 }
 
 class Timeline {
@@ -203,6 +212,31 @@ std::vector<FirstNotice> first_notices(const Incident& incident,
   for (const auto& [channel, at] : first) notices.push_back({std::string(channel), at});
   std::ranges::stable_sort(notices, {}, &FirstNotice::at);
   return notices;
+}
+
+std::string find_end(const model::Incident& incident,
+                     const std::vector<store::EventLogEntry>& events) {
+  constexpr std::chrono::minutes kBefore{5};
+  constexpr std::chrono::seconds kAfter{5};
+  const auto ended = incident.effect.until ? incident.effect.until : incident.ended_at;
+  if (!ended) return {};
+  const store::EventLogEntry* last = nullptr;
+  const store::EventLogEntry* election = nullptr;
+  for (const auto& event : events) {
+    if (event.at < *ended - kBefore || event.at > *ended + kAfter) continue;
+    // A member that was restarted also answers again.
+    const bool is_later = last == nullptr || event.at > last->at ||
+                          (event.at == last->at && event.type == "member_up");
+    if (may_end_a_problem(event.type) && is_later) last = &event;
+    if (event.type == "leader_changed" && (election == nullptr || event.at > election->at))
+      election = &event;
+  }
+  const auto elected = [election] { return fmt::format("{} was elected.", election->subject); };
+  if (last == nullptr) return election == nullptr ? std::string() : elected();
+  if (election == nullptr || election->at <= last->at) return last->text;
+  const auto later = std::chrono::round<std::chrono::seconds>(election->at - last->at);
+  if (later < std::chrono::seconds(1)) return fmt::format("{} Then {}", last->text, elected());
+  return fmt::format("{} {} later {}", last->text, human_duration(later), elected());
 }
 
 }  // namespace etcdmon::insight

@@ -57,4 +57,9 @@ struct FirstNotice {
 std::vector<FirstNotice> first_notices(const model::Incident& incident,
                                        const std::vector<store::Attempt>& attempts);
 
+/// "ledger-2 is responding again. 14 s later ledger-1 was elected."; empty: no event explains the
+/// end.
+std::string find_end(const model::Incident& incident,
+                     const std::vector<store::EventLogEntry>& events);
+
 }  // namespace etcdmon::insight

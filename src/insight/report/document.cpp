@@ -107,8 +107,10 @@ Section incidents_section(const Report& report) {
     const bool is_critical = incident.severity == model::Severity::kCritical;
     section.rows.push_back(
         {text(minute_text(incident.started)),
-         text(incident.title, fmt::format("{} · {} alert{} · {}", incident.cluster, incident.alerts,
-                                          incident.alerts == 1 ? "" : "s", incident.id)),
+         text(incident.title,
+              fmt::format("{} · {} alert{} · {} · {}", incident.cluster, incident.alerts,
+                          incident.alerts == 1 ? "" : "s", incident.id,
+                          incident.cause.empty() ? "No cause was diagnosed." : incident.cause)),
          text(std::string(name_of(incident.severity)), {},
               is_critical ? Mark::kBad : Mark::kWarning),
          number(time_text(incident.detected)), number(time_text(incident.acknowledged)),

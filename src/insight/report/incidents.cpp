@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <functional>
 
+#include <fmt/format.h>
+
+#include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 #include "insight/report/parts.hpp"
 
@@ -16,6 +19,14 @@ bool is_reported(const model::Incident& incident, const ReportFacts& facts) {
   const bool is_earlier = incident.ended_at && *incident.ended_at < facts.from;
   return is_wanted && !is_earlier && incident.started_at < facts.to &&
          incident.severity != model::Severity::kInfo;
+}
+
+std::string cause_in_report(const model::Incident& incident) {
+  if (!incident.analysis || !incident.analysis->cause.is_known()) return {};
+  const auto& cause = incident.analysis->cause;
+  const bool outlasts_cause = !incident.ended_at && end_of_cause(incident);
+  return fmt::format("{}{}: {}", label_of(cause.certainty), outlasts_cause ? " (ended)" : "",
+                     cause.text);
 }
 
 }  // namespace
@@ -33,7 +44,8 @@ std::vector<IncidentReport> report_incidents(const ReportFacts& facts) {
                        .detected = times.detected,
                        .acknowledged = times.acknowledged,
                        .resolved = times.resolved,
-                       .alerts = incident.alerts.size()});
+                       .alerts = incident.alerts.size(),
+                       .cause = cause_in_report(incident)});
   }
   std::ranges::sort(reports, std::greater(), &IncidentReport::started);
   return reports;

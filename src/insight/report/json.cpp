@@ -46,7 +46,8 @@ Object to_object(const IncidentReport& incident) {
           {"detected_after_seconds", seconds_or_null(incident.detected)},
           {"acknowledged_after_seconds", seconds_or_null(incident.acknowledged)},
           {"resolved_after_seconds", seconds_or_null(incident.resolved)},
-          {"alerts", incident.alerts}};
+          {"alerts", incident.alerts},
+          {"cause", incident.cause.empty() ? Object() : Object(incident.cause)}};
 }
 
 Object to_object(const NoisyRule& rule) {

@@ -47,6 +47,7 @@ struct IncidentReport {
   std::optional<Duration> acknowledged;
   std::optional<Duration> resolved;
   std::size_t alerts = 0;
+  std::string cause{};  ///< "Most likely cause: The disk of m1 is slow."; empty: none was diagnosed
 };
 
 /// A rule whose alerts were frequent.

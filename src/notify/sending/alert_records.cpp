@@ -295,6 +295,8 @@ Json encode(const model::IncidentAnalysis& analysis) {
               {"certainty", name_of(analysis.cause.certainty)},
               {"evidence", std::move(evidence)}}},
             {"ended_by", analysis.ended_by}};
+  if (analysis.cause_since) json["cause_since"] = count_of(*analysis.cause_since);
+  if (analysis.cause_until) json["cause_until"] = count_of(*analysis.cause_until);
   if (const auto& budget = analysis.budget)
     json["budget"] = {{"left_seconds", budget->left_seconds},
                       {"seconds", budget->seconds},
@@ -313,6 +315,10 @@ model::IncidentAnalysis decode_analysis(const Json& json) {
       .budget = {}};
   for (const auto& each : cause.at("evidence"))
     analysis.cause.evidence.push_back(decode_evidence(each));
+  if (const auto at = json.find("cause_since"); at != json.end())
+    analysis.cause_since = time_of(*at);
+  if (const auto at = json.find("cause_until"); at != json.end())
+    analysis.cause_until = time_of(*at);
   if (const auto budget = json.find("budget"); budget != json.end())
     analysis.budget = {.left_seconds = budget->value("left_seconds", 0.0),
                        .seconds = budget->value("seconds", 0.0),

@@ -155,7 +155,9 @@ model::IncidentAnalysis analysis() {
                                   .unit = {},
                                   .at = {}}}},
           .ended_by = "s3 is responding again.",
-          .budget = model::ErrorBudget{.left_seconds = -3, .seconds = 60, .period_seconds = 600}};
+          .budget = model::ErrorBudget{.left_seconds = -3, .seconds = 60, .period_seconds = 600},
+          .cause_since = kThen.wall,
+          .cause_until = kThen.wall + std::chrono::minutes(1)};
 }
 
 TEST(IncidentRecord, IsReadAsItWasWritten) {

@@ -4,11 +4,10 @@
 #include <filesystem>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "model/periods.hpp"
 #include "store/history/memory_history.hpp"
 #include "store/history/open_history.hpp"
+#include "store/recorded_causes.hpp"
 
 namespace etcdmon::store {
 
@@ -33,11 +32,6 @@ HistoryStore::Options log_options(const StorageSettings& settings, const std::st
 }
 
 EventLogEntry to_log_entry(const model::Event& event) {
-  std::string detail;
-  if (!event.caused_by.empty()) {
-    detail = nlohmann::json{{"member", event.caused_by}}.dump(
-        -1, ' ', false, nlohmann::json::error_handler_t::replace);
-  }
   return {.at = event.at,
           .type = std::string(name_of(event.kind)),
           .severity = event.severity,
@@ -45,7 +39,7 @@ EventLogEntry to_log_entry(const model::Event& event) {
           .member = event.member,
           .subject = event.subject,
           .text = event.text,
-          .detail = std::move(detail)};
+          .detail = event.cause ? to_event_detail(*event.cause) : std::string()};
 }
 
 // Null: no metrics are kept.

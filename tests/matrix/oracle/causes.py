@@ -23,8 +23,8 @@ ACCEPTED = {
     "replacement": {"change", "member_down"},
     "planned work": {"change", "member_down"},
 }
-# What the stories fill a database with.
-DATABASE_CONTENT = "Old revisions"
+# What the stories fill a database with, or the writes that do it.
+DATABASE_CONTENT = ("Old revisions", "Writes to")
 # These repeat what was seen.
 SYMPTOMS = {"alert", "latency", "leader", "errors"}
 # A next step that orders a repair claims a cause.

@@ -1,4 +1,4 @@
-// What was unusual before a time, with the root cause if it is known.
+// The causes that were diagnosed around a time, with events and unusual values.
 import { address } from "../address";
 import { query } from "../data/client";
 import { useResource } from "../data/page";
@@ -19,14 +19,13 @@ function chartsOf(cluster: string, { at }: ExplainedFinding): string {
 }
 
 function Finding({ cluster, finding, now }: { cluster: string; finding: ExplainedFinding; now: number }) {
-  const isFirst = finding.rank === 1;
+  const isCause = Boolean(finding.certainty);
   return (
     <li>
       <Moment at={finding.at} now={now} />
-      <Sign tone={isFirst ? "warn" : "info"} />
+      <Sign tone={isCause && !finding.ended_at ? "warn" : "info"} />
       <span>
-        {isFirst ? <b>{finding.text}</b> : finding.text}
-        {isFirst && <span className="second"> · look here first</span>}
+        {isCause ? <b>{finding.text}</b> : finding.text}
         {finding.kind === "metric" && (
           <>
             {" "}

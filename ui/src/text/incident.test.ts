@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { IncidentStory } from "../data/types";
-import { afterText, incidentText } from "./incident";
+import { afterText, currentCause, incidentText } from "./incident";
 import { showInUtc } from "./time";
 
 const STORY = {
@@ -39,6 +39,14 @@ test("after the end, it says what ended it", () => {
     "Resolution: ledger-2 is responding again.",
     "LINK",
   ]);
+});
+
+test("a cause that has ended is not current, although its incident is open", () => {
+  const cause = { kind: "disk", text: "A disk is slow.", certainty: "likely" as const, evidence: [], ended_at: null };
+  expect(currentCause({ likely_cause: cause })).toBe(cause);
+  const story = { ...STORY, likely_cause: { ...cause, ended_at: "2026-12-22T00:51:07Z" } };
+  expect(currentCause(story)).toBeNull();
+  expect(incidentText(story, "LINK", NOW)).toContain("Most likely cause (ended): A disk is slow.");
 });
 
 test.each([

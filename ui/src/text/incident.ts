@@ -27,12 +27,16 @@ const CAUSE_LABELS = { possible: "Possible cause", likely: "Most likely cause", 
 
 export const causeLabel = (cause: IncidentStory["likely_cause"]): string => CAUSE_LABELS[cause?.certainty ?? "certain"];
 
+/** A cause can end before its incident. */
+export const currentCause = ({ likely_cause: cause }: Pick<IncidentStory, "likely_cause">) =>
+  cause?.ended_at ? null : cause;
+
 export function incidentText(incident: IncidentStory, link: string, now: number): string {
   const { acknowledgement, ended_at: ended, likely_cause: cause, next, ended_by: end } = incident;
   const people = acknowledgement ? `${acknowledgement.by} is working on it.` : "Not acknowledged.";
   const lines = [
     firstLine(incident, now),
-    cause && `${causeLabel(cause)}: ${cause.text}`,
+    cause && `${causeLabel(cause)}${cause.ended_at && !ended ? " (ended)" : ""}: ${cause.text}`,
     ended ? end && `Resolution: ${end}` : next && `Next step: ${next.text}`,
     !ended && people,
     link,

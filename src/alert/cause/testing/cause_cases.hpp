@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
 #include "model/testing/states.hpp"
@@ -47,6 +48,7 @@ struct CauseCase {
   std::string_view says = "";  ///< in its text or its evidence
   std::string_view rule = "";  ///< empty: why requests are slow
   std::string_view subject = "";
+  std::function<void(Circumstances&, SteadyTime now)> know{};
 };
 
 inline void expect_causes(const std::vector<CauseCase>& cases) {
@@ -54,12 +56,17 @@ inline void expect_causes(const std::vector<CauseCase>& cases) {
     SCOPED_TRACE(c.name);
     auto scene = scene_of(c.times);
     if (c.change) c.change(scene);
-    const Symptoms symptoms{scene.seen, scene.assessment, scene.members};
+    Circumstances known;
+    if (c.know) c.know(known, scene.assessment.at.steady);
+    const Symptoms symptoms{scene.seen, scene.assessment, scene.members, &known};
     const auto cause = c.rule.empty() ? diagnose(symptoms) : diagnose(symptoms, c.rule, c.subject);
     EXPECT_EQ(summary_of(cause), c.expected);
     EXPECT_EQ(cause.text.ends_with('.') && !cause.evidence.empty(), cause.is_known());
     auto all = cause.text;
     for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
+    if (!cause.is_known()) {
+      for (const auto& change : largest_changes(symptoms)) all += '\n' + change.text;
+    }
     EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
     EXPECT_THAT(all, testing::Not(testing::ContainsRegex("^Either.*Evidence against")));
   }

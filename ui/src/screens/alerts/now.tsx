@@ -19,6 +19,7 @@ import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { byRank, type OpenIncident, openIncidents } from "../../judge/incidents";
 import { againstLimit } from "../../judge/values";
+import { currentCause } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
 import { age, count, UNKNOWN } from "../../text/units";
 
@@ -152,8 +153,9 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
   const channels = namesOf(alerts);
   const unacknowledged = known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
-  const label = known?.likely_cause?.certainty === "possible" ? "possible cause" : "cause";
-  const cause = known?.likely_cause ? `${label}: ${known.likely_cause.text}` : <code>{first.rule}</code>;
+  const current = known && currentCause(known);
+  const label = current?.certainty === "possible" ? "possible cause" : "cause";
+  const cause = current ? `${label}: ${current.text}` : <code>{first.rule}</code>;
   return (
     <>
       <tr className={`row ${marked}`}>

@@ -45,11 +45,15 @@ export function Cause({ story }: { story: IncidentStory }) {
   const [explaining, setExplaining] = useState(false);
   const { likely_cause: cause, cluster, headline, started_at: started } = story;
   const evidence = cause?.evidence ?? story.changes ?? [];
-  const hasEnded = story.ended_at !== null;
+  const none = story.ended_at === null ? "No cause has been diagnosed yet." : "No cause was diagnosed.";
+  const ended = parse(cause?.ended_at ?? null);
   return (
     <div>
-      <h2>{causeLabel(cause)}</h2>
-      <p>{cause ? cause.text : `The cause is not known${hasEnded ? "" : " yet"}.`}</p>
+      <h2>
+        {causeLabel(cause)}
+        {ended !== undefined && <small> ended {moment(ended, now)}</small>}
+      </h2>
+      <p>{cause ? cause.text : `${none}${evidence.length > 0 ? " What changed most:" : ""}`}</p>
       {evidence.length > 0 && (
         <table className="evidence">
           <tbody>

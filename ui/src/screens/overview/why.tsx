@@ -8,6 +8,7 @@ import { Works } from "../../components/works";
 import { useIncidentSummary } from "../../data/incidents";
 import type { Alert } from "../../data/types";
 import { openIncidents } from "../../judge/incidents";
+import { currentCause } from "../../text/incident";
 import { count } from "../../text/units";
 import { Cause } from "../incident/cause";
 
@@ -34,7 +35,7 @@ export function Why({ facts, problems, alerts, links }: Props) {
   const reason = isStopped ? (
     <Works cluster={status.cluster} members={members} />
   ) : (
-    links || (story?.likely_cause ? <Cause story={story} /> : null)
+    links || (story && currentCause(story) ? <Cause story={story} /> : null)
   );
   if (!reason) {
     return (

@@ -1,0 +1,217 @@
+#include "alert/cause/cause_recorder.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "alert/cause/circumstances.hpp"
+#include "alert/cause/diagnosis.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+using model::EventKind;
+using model::RecordedCause;
+
+// How exactly a successor knows when a cause was last seen.
+constexpr std::chrono::seconds kSaveOpenEvery{30};
+// A new monitor needs a minute of values for most diagnoses.
+constexpr std::chrono::seconds kFoundAgainWithin{90};
+// After a longer time without a monitor, the same cause is recorded anew.
+constexpr std::chrono::minutes kLongestUnobserved{5};
+// The detail of an event has a limited size.
+constexpr std::size_t kMostExplainedAlerts = 64;
+
+std::size_t sentences_in(std::string_view text) {
+  std::size_t count = 1;
+  for (auto at = text.find(". "); at != std::string_view::npos; at = text.find(". ", at + 1))
+    ++count;
+  return count;
+}
+
+// The record keeps the evidence from the start of the problem, unless more has become known.
+bool says_more(const model::Diagnosis& later, const model::Diagnosis& earlier) {
+  return std::pair(later.certainty, sentences_in(later.text)) >
+         std::pair(earlier.certainty, sentences_in(earlier.text));
+}
+
+model::Event event_about(const RecordedCause& record, const std::string& cluster, EventKind kind,
+                         std::string text) {
+  return {.kind = kind,
+          .cluster = cluster,
+          .subject = std::string(name_of(record.diagnosis.kind)),
+          .text = std::move(text),
+          .at = record.until.value_or(record.since),
+          .cause = std::make_shared<const RecordedCause>(record)};
+}
+
+model::Event start_event(const RecordedCause& record, const std::string& cluster) {
+  const auto& cause = record.diagnosis;
+  if (!record.is_cause()) return event_about(record, cluster, EventKind::kWritesRose, cause.text);
+  auto text = (cause.is_confident() ? "" : "Possible cause: ") + cause.text;
+  if (!cause.evidence.empty()) text += ' ' + cause.evidence.front().text + '.';
+  return event_about(record, cluster, EventKind::kCauseFound, std::move(text));
+}
+
+model::Event end_event(const RecordedCause& record, const std::string& cluster) {
+  const auto lasted = human_duration(std::max<Duration>(
+      record.until.value_or(record.since) - record.since, std::chrono::seconds(1)));
+  const auto end = record.is_end_known
+                       ? "ended after " + lasted
+                       : fmt::format("had lasted {} when monitoring stopped", lasted);
+  if (!record.is_cause()) {
+    return event_about(record, cluster, EventKind::kWritesFell,
+                       fmt::format("The rise of writes {}. {}", end, record.diagnosis.text));
+  }
+  return event_about(record, cluster, EventKind::kCauseEnded,
+                     fmt::format("This cause {}: {}", end, record.diagnosis.statement()));
+}
+
+}  // namespace
+
+void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis& of_status,
+                         std::vector<model::Event>& events) {
+  const auto now = view.assessment.at;
+  const auto symptoms = symptoms_of(view);
+  found_cause(of_status, nullptr, now);
+  for (const auto& alert : *view.alerts) {
+    if (!alert->cleared_at)
+      found_cause(diagnose(symptoms, alert->rule, alert->subject), alert.get(), now);
+  }
+  if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
+  for (auto entry = entries_.begin(); entry != entries_.end();)
+    entry = advance(*entry, view, events) ? entry + 1 : entries_.erase(entry);
+  publish();
+}
+
+CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, Now now) {
+  auto entry = std::ranges::find_if(entries_, [&diagnosis](const Entry& each) {
+    const auto& known = each.record.diagnosis;
+    return each.may_continue && known.kind == diagnosis.kind &&
+           (!known.is_known() || known.statement() == diagnosis.statement());
+  });
+  if (entry == entries_.end()) {
+    entry = entries_.insert(
+        entry, {.record = {.diagnosis = diagnosis, .since = now.wall}, .first_found = now.steady});
+    note_change(*entry);
+  }
+  if (std::exchange(entry->record.until, std::nullopt)) note_change(*entry);
+  entry->record.is_end_known = true;
+  entry->is_found = true;
+  entry->last_found = now.wall;
+  entry->ends_at = now.steady + kReturnsWithin;
+  return *entry;
+}
+
+void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* alert, Now now) {
+  if (!diagnosis.is_known()) return;
+  auto& entry = found(diagnosis, now);
+  auto& record = entry.record;
+  if (says_more(diagnosis, record.diagnosis)) {
+    record.diagnosis = std::move(diagnosis);
+    note_change(entry);
+  }
+  if (alert == nullptr) return;
+  entry.is_urgent = entry.is_urgent || alert->state == model::AlertState::kFiring;
+  const bool is_new = record.alerts.size() < kMostExplainedAlerts &&
+                      std::ranges::count(record.alerts, alert->id) == 0;
+  if (is_new) record.alerts.push_back(alert->id);
+  if (is_new || alert->severity > record.severity) note_change(entry);
+  record.severity = std::max(record.severity, alert->severity);
+}
+
+void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
+  if (!writes.has_risen || writes.group.empty()) return;
+  // A rise is still reported for some minutes after its end.
+  if (writes.until && std::exchange(ended_rise_, writes.since) == writes.since) return;
+  for (auto& other : entries_) {
+    if (!other.group.empty() && other.group != writes.group) other.may_continue = false;
+  }
+  auto& entry = found({.text = writes.sentence}, now);
+  entry.group = writes.group;
+  // The history of writes has weighed them already, and knows when they rose and fell.
+  entry.is_urgent = true;
+  if (!entry.is_recorded) entry.record.since = std::min(writes.since, now.wall);
+  entry.last_found = std::min(writes.until.value_or(now.wall), now.wall);
+  if (writes.per_second <= entry.peak_writes && !writes.until) return;
+  entry.peak_writes = writes.per_second;
+  entry.record.diagnosis.text = writes.sentence;
+  note_change(entry);
+}
+
+bool CauseRecorder::advance(Entry& entry, const model::ClusterView& view,
+                            std::vector<model::Event>& events) {
+  const auto now = view.assessment.at.steady;
+  if (std::exchange(entry.is_found, false)) {
+    if (!entry.is_recorded && (entry.is_urgent || now - entry.first_found >= kHolds)) {
+      entry.is_recorded = true;
+      events.push_back(start_event(entry.record, view.cluster));
+      note_change(entry);
+    }
+    return true;
+  }
+  const bool is_over = !entry.is_recorded || !entry.may_continue || now >= entry.ends_at;
+  if (is_over || !entry.record.until) note_change(entry);
+  entry.record.until = entry.last_found;
+  if (is_over && entry.is_recorded) events.push_back(end_event(entry.record, view.cluster));
+  return !is_over;
+}
+
+void CauseRecorder::note_change(const Entry& entry) {
+  is_outdated_ = true;
+  is_unsaved_ = is_unsaved_ || entry.is_recorded;
+}
+
+void CauseRecorder::publish() {
+  if (!std::exchange(is_outdated_, false)) return;
+  std::vector<RecordedCause> records;
+  for (const auto& entry : entries_) records.push_back(entry.record);
+  current_ = records.empty()
+                 ? nullptr
+                 : std::make_shared<const std::vector<RecordedCause>>(std::move(records));
+}
+
+void CauseRecorder::end_all(const std::string& cluster, std::vector<model::Event>& events) {
+  for (auto& entry : entries_) {
+    note_change(entry);
+    if (!entry.record.until) entry.record.is_end_known = false;
+    entry.record.until = entry.last_found;
+    if (entry.is_recorded) events.push_back(end_event(entry.record, cluster));
+  }
+  entries_.clear();
+  publish();
+}
+
+std::optional<std::vector<RecordedCause>> CauseRecorder::take_unsaved(SteadyTime now) {
+  const bool is_due =
+      now - saved_at_ >= kSaveOpenEvery && std::ranges::any_of(entries_, &Entry::is_recorded);
+  if (!std::exchange(is_unsaved_, false) && !is_due) return std::nullopt;
+  saved_at_ = now;
+  std::vector<RecordedCause> open;
+  for (const auto& entry : entries_) {
+    if (!entry.is_recorded) continue;
+    auto& record = open.emplace_back(entry.record);
+    if (!record.until) record.is_end_known = false;
+    record.until = entry.last_found;
+  }
+  return open;
+}
+
+void CauseRecorder::restore(std::vector<RecordedCause> saved, Now now) {
+  for (auto& record : saved) {
+    const auto last = record.until.value_or(record.since);
+    entries_.push_back({.record = std::move(record),
+                        .last_found = last,
+                        .ends_at = now.steady + kFoundAgainWithin,
+                        .is_recorded = true,
+                        .may_continue = now.wall - last <= kLongestUnobserved});
+    note_change(entries_.back());
+  }
+  publish();
+}
+
+}  // namespace etcdmon::alert

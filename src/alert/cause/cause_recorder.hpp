@@ -1,0 +1,72 @@
+// alert/cause/cause_recorder.hpp: records each diagnosis with its start and end, for all views of
+// the past.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/cluster_view.hpp"
+#include "model/event.hpp"
+#include "model/recorded_cause.hpp"
+
+namespace etcdmon::alert {
+
+struct LeadingWrites;
+
+/// The diagnoses of one cluster: the one of its status, and those of its alerts.
+///
+/// Threads: one owner.
+class CauseRecorder {
+ public:
+  /// A cause is recorded once it has held for this long, or explains an alert that fires.
+  static constexpr std::chrono::seconds kHolds{10};
+  /// A cause that returns within this time has not ended.
+  static constexpr std::chrono::seconds kReturnsWithin{60};
+
+  /// Call it with each view, once that has its alerts. Adds the starts and ends to `events`, with
+  /// the times at which they happened.
+  void note(const model::ClusterView& view, const model::Diagnosis& of_status,
+            std::vector<model::Event>& events);
+  /// For ClusterView::causes.
+  const model::RecordedCausesPtr& current() const { return current_; }
+  /// Because the cluster is no longer monitored.
+  void end_all(const std::string& cluster, std::vector<model::Event>& events);
+
+  /// What a successor needs for restore(); nullopt: the last result is still good enough.
+  std::optional<std::vector<model::RecordedCause>> take_unsaved(SteadyTime now);
+  /// Each cause continues if it is found again soon. Otherwise it ends when it was last seen.
+  void restore(std::vector<model::RecordedCause> saved, Now now);
+
+ private:
+  struct Entry {
+    model::RecordedCause record{};
+    SteadyTime first_found{};
+    WallTime last_found{};
+    SteadyTime ends_at{};    ///< unless it is found again
+    double peak_writes = 0;  ///< per second, of a rise of writes
+    std::string group{};     ///< that leads it; empty: not known
+    bool is_found = false;   ///< in this step
+    bool is_urgent = false;  ///< it need not hold
+    bool is_recorded = false;
+    bool may_continue = true;  ///< false: what is found now is a new one
+  };
+
+  Entry& found(const model::Diagnosis& diagnosis, Now now);
+  void found_cause(model::Diagnosis diagnosis, const model::Alert* alert, Now now);
+  void found_writes(const LeadingWrites& writes, Now now);
+  /// False: the entry is over.
+  bool advance(Entry& entry, const model::ClusterView& view, std::vector<model::Event>& events);
+  void note_change(const Entry& entry);
+  void publish();
+
+  std::vector<Entry> entries_;
+  model::RecordedCausesPtr current_;
+  bool is_outdated_ = false;  ///< `current_`
+  bool is_unsaved_ = false;
+  SteadyTime saved_at_{};
+  WallTime ended_rise_{};  ///< the start of the last rise of writes that is over
+};
+
+}  // namespace etcdmon::alert

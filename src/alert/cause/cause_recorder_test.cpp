@@ -1,0 +1,169 @@
+#include "alert/cause/cause_recorder.hpp"
+
+#include "alert/cause/testing/cause_cases.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class CauseRecorderTest : public testing::Test {
+ protected:
+  CauseRecorderTest() {
+    auto scene = scene_of(kWell);
+    lose_third(scene, model::Reach::kUnreachable, Cause::kRefused);
+    view_.cluster = "prod";
+    view_.observation = scene.seen;
+    view_.assessment = scene.assessment;
+    view_.members = scene.members;
+  }
+
+  static Now at(Duration time) { return {SteadyTime(1000h) + time, WallTime(1000h) + time}; }
+  static model::Diagnosis disk(model::Certainty certainty = model::Certainty::kLikely) {
+    return {.kind = CauseKind::kDisk,
+            .text = "The disk of m1 is slow.",
+            .certainty = certainty,
+            .evidence = {{.text = "The p90 fsync latency is 0.4 s on m1"}}};
+  }
+  static std::vector<std::string> lines_of(const std::vector<model::Event>& events) {
+    std::vector<std::string> lines;
+    for (const auto& event : events)
+      lines.push_back(
+          fmt::format("{} {}: {}", (event.at - at(0s).wall) / 1s, name_of(event.kind), event.text));
+    return lines;
+  }
+  // One step each second, including both times.
+  std::vector<std::string> run(Duration from, Duration to, const model::Diagnosis& cause = {}) {
+    std::vector<model::Event> events;
+    for (auto time = from; time <= to; time += 1s) {
+      view_.assessment.at = at(time);
+      recorder_.note(view_, cause, events);
+    }
+    return lines_of(events);
+  }
+  void set_alert(model::AlertState state, bool has_cleared = false) {
+    auto alert = std::make_shared<model::Alert>();
+    alert->id = "0a";
+    alert->rule = "MemberUnreachable";
+    alert->subject = "infra3";
+    alert->state = state;
+    if (has_cleared) alert->cleared_at = at(0s).wall;
+    view_.alerts = std::vector<model::AlertPtr>{alert};
+  }
+  void set_writes(double per_second, bool has_risen = true, std::optional<WallTime> until = {}) {
+    view_.circumstances = std::make_shared<const Circumstances>(
+        Circumstances{.recent_writes = {.group = "widgets",
+                                        .sentence = fmt::format("Writes rose to {}.", per_second),
+                                        .per_second = per_second,
+                                        .has_risen = has_risen,
+                                        .since = at(-20s).wall,
+                                        .until = until}});
+  }
+  void restart(Duration saved_at, Duration started_at) {
+    auto saved = recorder_.take_unsaved(at(saved_at).steady);
+    ASSERT_TRUE(saved);
+    recorder_ = {};
+    recorder_.restore(*std::move(saved), at(started_at));
+  }
+  const model::RecordedCause& only_record() const { return recorder_.current()->at(0); }
+
+  model::ClusterView view_;
+  CauseRecorder recorder_;
+};
+
+TEST_F(CauseRecorderTest, RecordsStartAndEndWithTheirOwnTimes) {
+  EXPECT_THAT(run(0s, 9s, disk()), IsEmpty());
+  EXPECT_THAT(
+      run(10s, 120s, disk()),
+      ElementsAre("0 cause_found: The disk of m1 is slow. The p90 fsync latency is 0.4 s on m1."));
+  EXPECT_FALSE(only_record().until);
+  EXPECT_THAT(run(121s, 121s), IsEmpty());
+  EXPECT_EQ(only_record().until, at(120s).wall) << "it is no longer current";
+  EXPECT_THAT(
+      run(122s, 400s),
+      ElementsAre("120 cause_ended: This cause ended after 2 min: The disk of m1 is slow."));
+  EXPECT_EQ(recorder_.current(), nullptr);
+  EXPECT_THAT(recorder_.take_unsaved(at(400s).steady), testing::Optional(IsEmpty()));
+  EXPECT_FALSE(recorder_.take_unsaved(at(900s).steady));
+}
+
+TEST_F(CauseRecorderTest, IgnoresAMomentAndBridgesAGap) {
+  run(0s, 5s, disk());
+  EXPECT_THAT(run(6s, 100s), IsEmpty());
+  EXPECT_FALSE(recorder_.take_unsaved(at(100s).steady));
+  EXPECT_THAT(run(101s, 120s, disk(model::Certainty::kPossible)),
+              ElementsAre(testing::StartsWith("101 cause_found: Possible cause: The disk")));
+  EXPECT_THAT(run(121s, 170s), IsEmpty());
+  EXPECT_THAT(run(171s, 180s, disk()), IsEmpty());
+  const auto published = recorder_.current();
+  run(181s, 200s, disk(model::Certainty::kPossible));
+  EXPECT_EQ(recorder_.current(), published);
+  EXPECT_TRUE(only_record().diagnosis.is_confident());
+  EXPECT_FALSE(only_record().until);
+}
+
+TEST_F(CauseRecorderTest, RecordsTheCauseOfAnAlertWhenItFires) {
+  set_alert(model::AlertState::kPending);
+  EXPECT_THAT(run(0s, 2s), IsEmpty());
+  set_alert(model::AlertState::kFiring);
+  EXPECT_THAT(run(3s, 3s), ElementsAre(testing::StartsWith("0 cause_found: etcd on infra3 has")));
+  EXPECT_THAT(only_record().alerts, ElementsAre("0a"));
+  EXPECT_EQ(only_record().severity, model::Severity::kWarning);
+  set_alert(model::AlertState::kFiring, true);
+  run(4s, 4s);
+  EXPECT_EQ(only_record().until, at(3s).wall);
+}
+
+TEST_F(CauseRecorderTest, RecordsARiseOfWritesWithoutAProblem) {
+  set_writes(40, false);
+  EXPECT_THAT(run(-30s, -1s), IsEmpty());
+  set_writes(200);
+  EXPECT_THAT(run(0s, 10s), ElementsAre("-20 writes_rose: Writes rose to 200."));
+  EXPECT_FALSE(only_record().is_cause());
+  set_writes(600);
+  EXPECT_THAT(run(11s, 50s), IsEmpty());
+  set_writes(300);
+  run(51s, 100s);
+  set_writes(40, false);
+  EXPECT_THAT(run(101s, 200s), ElementsAre("100 writes_fell: The rise of writes ended after 2 min. "
+                                           "Writes rose to 600."));
+}
+
+TEST_F(CauseRecorderTest, RecordsARiseOfWritesOnceThatIsAlreadyOver) {
+  set_writes(500, true, at(-5s).wall);
+  EXPECT_THAT(
+      run(0s, 300s),
+      ElementsAre("-20 writes_rose: Writes rose to 500.",
+                  "-5 writes_fell: The rise of writes ended after 15 s. Writes rose to 500."));
+}
+
+TEST_F(CauseRecorderTest, ContinuesAfterARestart) {
+  run(0s, 60s, disk());
+  restart(60s, 100s);
+  EXPECT_THAT(run(100s, 160s), IsEmpty());
+  EXPECT_FALSE(only_record().is_end_known);
+  EXPECT_THAT(run(161s, 240s, disk()), IsEmpty());
+  EXPECT_THAT(run(241s, 400s), ElementsAre(testing::HasSubstr("ended after 4 min")));
+}
+
+TEST_F(CauseRecorderTest, EndsWhatASuccessorDoesNotFind) {
+  run(0s, 120s, disk());
+  restart(120s, 130s);
+  EXPECT_THAT(run(130s, 300s), ElementsAre("120 cause_ended: This cause had lasted 2 min when "
+                                           "monitoring stopped: The disk of m1 is slow."));
+}
+
+TEST_F(CauseRecorderTest, DoesNotClaimThatACauseLastedWithoutAMonitor) {
+  run(0s, 120s, disk());
+  restart(120s, 3600s);
+  EXPECT_THAT(run(3600s, 3620s, disk()), ElementsAre(testing::StartsWith("120 cause_ended"),
+                                                     testing::StartsWith("3600 cause_found")));
+  std::vector<model::Event> events;
+  recorder_.end_all("prod", events);
+  EXPECT_THAT(lines_of(events), ElementsAre(testing::StartsWith("3620 cause_ended")));
+}
+
+}  // namespace
+}  // namespace etcdmon::alert

@@ -1,0 +1,48 @@
+// alert/cause/circumstances.hpp: evidence for a diagnosis that other modules hold.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "alert/cause/leading_writes.hpp"
+#include "base/clock.hpp"
+
+namespace etcdmon::alert {
+
+/// Work of this monitor that puts load on a cluster.
+enum class OwnWork : std::uint8_t { kBenchmark, kBackup, kRepair };
+
+/// Keys that a module has found, and the sentence that reports them.
+struct ReportedKeys {
+  std::string prefix{};
+  std::string sentence{};  ///< empty: nothing was found
+
+  bool operator==(const ReportedKeys&) const = default;
+};
+
+/// Each part is set through app::ClusterMonitor, and is valid until it is set again. The view of
+/// the cluster carries them, so that all outputs reach the same diagnosis.
+struct Circumstances {
+  /// Of the last minutes: set_leading_writes(). The cause `load` quotes it. While `has_risen`, it
+  /// is also recorded for `explain` and incidents, even if the cluster has no problem.
+  LeadingWrites recent_writes{};
+  /// By bytes, since the last compaction: set_leading_writes(). The causes of a full database and
+  /// their next steps quote it.
+  LeadingWrites retained_writes{};
+  /// The live keys that fill the database: set_filling().
+  ReportedKeys filling{};
+  /// The findings of PrefixGrowth: set_findings().
+  std::vector<ReportedKeys> growing{};
+  /// The finding of KeysDeleted: set_findings(). Empty: there is none.
+  std::string deletion{};
+  /// When the work began that is running now: set_own_work().
+  std::optional<SteadyTime> benchmark_since{};
+  std::optional<SteadyTime> backup_since{};
+  std::optional<SteadyTime> repair_since{};
+
+  bool operator==(const Circumstances&) const = default;
+};
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,222 @@
+#include "alert/cause/testing/cause_cases.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Indicator;
+using model::Metric;
+using model::Reach;
+
+constexpr const char* kWidgetWrites =
+    "Writes rose from 40 to 900 a second. About 90 % go to widgets in the namespace shop.";
+
+// The work rose 30 s ago.
+auto busy_with(Indicator work, double puts = 900) {
+  return [=](Scene& s) {
+    add_rise(s, 1, Indicator::kCpuCores, 0.02, 0.3);
+    add_rise(s, 1, work, 0, 900);
+    s.members[1].recent.failed_heartbeats = 1;
+    s.members[1].values.set(Metric::kPutRate, puts);
+  };
+}
+std::vector<Times> slow_second() {
+  return {{}, {.read = 400, .metrics = 600}, {}};
+}
+auto running_for(std::optional<SteadyTime> Circumstances::* work, Duration time) {
+  return [=](Circumstances& known, SteadyTime now) { known.*work = now - time; };
+}
+void know_widgets(Circumstances& known, SteadyTime /*now*/) {
+  known.recent_writes = {.group = "widgets", .sentence = kWidgetWrites, .has_risen = true};
+  known.retained_writes = {.group = "/jobs/", .sentence = "About 98 % of the data went to /jobs/."};
+}
+
+TEST(Diagnosis, BlamesOwnWorkOnlyWhileItRunsAndItsLoadShows) {
+  const auto benchmark = running_for(&Circumstances::benchmark_since, 40s);
+  const auto backup = running_for(&Circumstances::backup_since, 40s);
+  const auto writes = busy_with(Indicator::kWrites);
+  const auto slow = slow_second();
+  expect_causes({
+      {"a benchmark", slow, writes, "benchmark likely infra2", "began 40 s ago", "", "", benchmark},
+      {"its alert", slow, writes, "benchmark likely infra2", "", "HighLatency", "infra2",
+       benchmark},
+      {"it has ended", slow, writes, "load likely infra2"},
+      {"the load is older", slow, writes, "load likely infra2", "", "", "",
+       running_for(&Circumstances::benchmark_since, 10s)},
+      {"no load shows", {{.sync = 480}, {}, {}}, {}, "disk likely infra1", "", "", "", benchmark},
+      {"nothing is slow", kWell, writes, "", "", "", "", benchmark},
+      {"a member is killed", kWell,
+       [](Scene& s) { lose_third(s, Reach::kUnreachable, Cause::kRefused); },
+       "member_down likely infra3", "", "MemberUnreachable", "infra3", benchmark},
+      {"a backup", slow, busy_with(Indicator::kDownloads), "backup likely infra2", "", "", "",
+       backup},
+      {"another program's backup", slow, busy_with(Indicator::kDownloads), "load likely infra2", "",
+       "", "", benchmark},
+      {"writes during a backup", slow, writes, "load likely infra2", "", "", "", backup},
+      {"a repair", kWell, [](Scene& s) { s.members[0].values.set(Metric::kDefragInflight, 1); },
+       "defragmentation certain infra1", "This monitor is running a repair.", "", "",
+       running_for(&Circumstances::repair_since, 5s)},
+  });
+}
+
+TEST(Diagnosis, SaysWhoseLoadItIsIfEtcdDoes) {
+  const auto slow = slow_second();
+  expect_causes({
+      {"writes", slow, busy_with(Indicator::kWrites), "load likely infra2",
+       "more writes than usual. Writes rose from 40 to 900", "", "", know_widgets},
+      {"reads", slow, busy_with(Indicator::kReads), "load likely infra2",
+       "than usual. etcd does not report which client sends these reads.\n", "", "", know_widgets},
+      {"failed transactions", slow, busy_with(Indicator::kWrites, 40), "load likely infra2",
+       "failed transactions, and etcd does not report which client sends them.\n"},
+      {"logins", slow, busy_with(Indicator::kLogins), "load likely infra2", "than usual.\n", "", "",
+       know_widgets},
+      {"one of two causes",
+       {{.sync = 480}, {}, {}},
+       busy_with(Indicator::kWrites),
+       "disk|load possible infra1",
+       "more writes than usual. Writes rose",
+       "",
+       "",
+       know_widgets},
+  });
+}
+
+TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
+  const auto database = [](double in_use, double keys) {
+    return [=](Scene& s) {
+      auto& values = s.members[0].values;
+      values.set(Metric::kDbSize, 1e9);
+      values.set(Metric::kDbSizeInUse, in_use);
+      values.set(Metric::kKeys, keys);
+      values.set(Metric::kRevision, 1e5);
+      values.set(Metric::kCompactRevision, 0);
+    };
+  };
+  const auto growing = [](Circumstances& known, SteadyTime) {
+    known.growing = {{"/users/", "It grew by 5 MB."}, {"/registry/pods/", "It grew by 110 MB."}};
+  };
+  const auto filling = [](Circumstances& known, SteadyTime) {
+    known.filling = {"/cache/", "/cache/ has about 900 MB."};
+  };
+  const auto deleted = [](Circumstances& known, SteadyTime) {
+    known.deletion = "9,000 keys were deleted.";
+  };
+  expect_causes({
+      {"a growing resource",
+       kWell,
+       {},
+       "database likely ",
+       "Writes to pods are filling the database.\nIt grew by 110 MB",
+       "PrefixGrowth",
+       "/registry/pods/",
+       growing},
+      {"it no longer grows", kWell, {}, "", "", "PrefixGrowth", "/other/", growing},
+      {"only the writes are known",
+       kWell,
+       {},
+       "database possible ",
+       kWidgetWrites,
+       "etcdExcessiveDatabaseGrowth",
+       "infra1",
+       know_widgets},
+      {"no compaction", kWell, {}, "", "", "CompactionStalled", "", growing},
+      {"old revisions", kWell, database(1e9, 10), "database likely ",
+       "Old revisions of keys are filling the database. About 98 % of the data went to /jobs/.",
+       "AlarmNospace", "infra1", know_widgets},
+      {"live keys", kWell, database(1e9, 5e4), "database likely ",
+       "Live keys are filling the database. /cache/ has about 900 MB.", "AlarmNospace", "infra1",
+       filling},
+      {"the counts do not decide", kWell, database(1e9, 5e4), "database likely ",
+       "Writes to /users/", "AlarmNospace", "infra1", growing},
+      {"free space after a deletion", kWell, database(1e8, 10), "database likely ",
+       "free space. 9,000 keys were deleted.", "QuotaSteps", "infra1", deleted},
+      {"the keys are gone", kWell, database(1e8, 10), "database likely ", "free space.\n",
+       "QuotaSteps", "infra1", filling},
+  });
+}
+
+// The members stopped this long ago.
+auto stopped(std::vector<std::pair<std::size_t, Duration>> members, double free_disk = 5e9) {
+  return [members = std::move(members), free_disk](Scene& s) {
+    for (const auto& [i, ago] : members) {
+      s.stop(i);
+      s.assessment.members[i].cause = Cause::kRefused;
+      s.assessment.members[i].since = s.assessment.at.steady - ago;
+    }
+    s.members[2].values.set(Metric::kDiskFree, free_disk);
+  };
+}
+
+TEST(Diagnosis, NamesTheMembersThatAreMissing) {
+  expect_causes({
+      {"two", kWell, stopped({{1, 24h}, {2, 3s}}), "member_down certain infra3",
+       "infra3 stopped responding. infra2 had stopped responding earlier.", "QuorumLost"},
+      {"together", kWell, stopped({{1, 4s}, {2, 3s}}), "member_down certain infra3",
+       "infra2 stopped responding at the same time.", "QuorumLost"},
+      {"one does not suffice", kWell, stopped({{2, 3s}}), "member_down possible infra3", "",
+       "QuorumLost"},
+      {"one of two",
+       {{}, {}},
+       [](Scene& s) {
+         s.stop(1);
+         s.assessment.members[1].cause = Cause::kRefused;
+       },
+       "member_down likely infra2",
+       "etcd on infra2 has stopped",
+       "QuorumLost"},
+      {"one is only out of reach", kWell,
+       [](Scene& s) {
+         stopped({{1, 24h}, {2, 3s}})(s);
+         s.assessment.members[1].state.kind = model::State::kOutOfReach;
+       },
+       "member_down possible infra3", "infra3 stopped responding.\n", "QuorumLost"},
+      {"a full disk", kWell, stopped({{2, 3s}}, 4e6), "disk_full likely infra3",
+       "4 MB are free on the disk of infra3", "MemberUnreachable", "infra3"},
+      {"a full disk, and then another member", kWell, stopped({{1, 3s}, {2, 1h}}, 0),
+       "disk_full likely infra3", "stopped there. infra2 stopped responding later.", "QuorumLost"},
+      {"the full disk of another member", kWell, stopped({{1, 3s}}, 0), "member_down likely infra2",
+       "", "MemberUnreachable", "infra2"},
+      {"slow requests", kWell, stopped({{2, 3s}}), "", "", "HighLatency", "infra1"},
+      {"a full database", kWell, stopped({{2, 3s}}), "", "", "AlarmNospace", "infra1"},
+  });
+}
+
+TEST(Diagnosis, NamesAnExpiredCertificate) {
+  const auto expires = [](Duration in, Cause failure) {
+    return [=](Scene& s) {
+      auto& certificate = s.seen.members[2].certificates.emplace_back();
+      certificate.where = model::CertificateFacts::kClientUrl;
+      certificate.not_after = s.assessment.at.wall + in;
+      lose_third(s, Reach::kUnreachable, failure);
+    };
+  };
+  expect_causes({
+      {"its alert", kWell, expires(-1min, Cause::kNone), "certificate certain infra3",
+       "The TLS certificate of infra3 has expired.", "CertificateExpired", "infra3 client url"},
+      {"TLS fails", kWell, expires(-1min, Cause::kTls), "certificate certain infra3", "",
+       "MemberUnreachable", "infra3"},
+      {"it is valid", kWell, expires(1min, Cause::kTls), "", "", "MemberUnreachable", "infra3"},
+      {"the member was stopped", kWell, expires(-1min, Cause::kRefused),
+       "member_down likely infra3", "", "MemberUnreachable", "infra3"},
+  });
+}
+
+TEST(StatedBy, IsNeitherAPlanNorAnObservation) {
+  const struct {
+    const char* rule;
+    const char* detail;
+    bool is_cause;
+  } table[] = {{"CertificateExpiry", "It expires in 9 days.", true},
+               {"RepairProposed", "Steps: defragment m1.", false},
+               {"LeaderDisputed", "Only one of them is known to serve linearizable reads.", false},
+               {"SplitBrain", "Both complete linearizable reads (split brain).", false}};
+  for (const auto& [rule, detail, is_cause] : table) {
+    model::Alert alert;
+    alert.rule = rule;
+    alert.detail = detail;
+    EXPECT_EQ(stated_by(alert).text, is_cause ? detail : "") << rule;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert

@@ -1,0 +1,19 @@
+// insight/explain/occurrences.hpp: the unusual values and the events of an explanation.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "insight/explain/explain.hpp"
+
+namespace etcdmon::insight {
+
+/// The most unusual first. Members that deviate alike become one occurrence.
+std::vector<Occurrence> find_deviations(const RecordedPast& past, WallTime searched_from);
+/// Of the last kSearched, the oldest first. Repeated events become one occurrence.
+std::vector<Occurrence> find_events(const RecordedPast& past);
+
+/// Sentences as part of another one: "the disk of m1 is slow".
+std::string as_phrase(std::string text);
+
+}  // namespace etcdmon::insight

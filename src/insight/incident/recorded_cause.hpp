@@ -1,0 +1,21 @@
+// insight/incident/recorded_cause.hpp: which of the recorded causes an incident shows.
+#pragma once
+
+#include <optional>
+#include <span>
+
+#include "model/incident.hpp"
+#include "model/recorded_cause.hpp"
+
+namespace etcdmon::insight {
+
+/// Of the records that explain its alerts: the first one of its problem, unless a later one is more
+/// certain or more specific. The cause that is stored with the incident counts as a record, since
+/// the event log may no longer have it. nullopt: nothing was diagnosed. Pure.
+std::optional<model::RecordedCause> recorded_cause_of(
+    const model::Incident& incident, std::span<const model::RecordedCause> records);
+
+/// When the stored cause ended, at the latest with the problem; nullopt: it is current.
+std::optional<WallTime> end_of_cause(const model::Incident& incident);
+
+}  // namespace etcdmon::insight

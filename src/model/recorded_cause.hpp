@@ -1,0 +1,32 @@
+// model/recorded_cause.hpp: a diagnosis with its start and its end.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "model/diagnosis.hpp"
+#include "model/verdict.hpp"
+
+namespace etcdmon::model {
+
+/// A rise of writes that one group of keys leads is recorded in the same way, although it need not
+/// cause a problem. Its diagnosis has no kind, and its text is the sentence about the writes.
+struct RecordedCause {
+  Diagnosis diagnosis{};
+  WallTime since{};
+  std::optional<WallTime> until{};  ///< when it was last found; nullopt: it is found now
+  /// False: it may have lasted beyond `until`. The monitor stopped then, or was release 0.5.0.
+  bool is_end_known = true;
+  std::vector<std::string> alerts{};    ///< ids of those that it explains
+  Severity severity = Severity::kInfo;  ///< the highest of these alerts
+
+  bool is_cause() const { return diagnosis.is_known(); }
+  bool overlaps(WallTime from, WallTime to) const {
+    return since <= to && (!until || *until >= from);
+  }
+  bool operator==(const RecordedCause&) const = default;
+};
+
+}  // namespace etcdmon::model
