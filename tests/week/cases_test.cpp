@@ -137,8 +137,7 @@ const FaultCase kFaultCases[] = {
       "Resolved: s1 of shop is responding again. It was down for 5 min 40 s.",
       "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Warning (2 problems): s2 of shop is down. The cluster still works, but stops if one more "
-      "member fails.",
+      "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min. Not resolved: s2 of "
       "shop is down.",
       "Resolved: s2 of shop is responding again. It was down for 40 min."}},

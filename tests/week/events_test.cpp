@@ -53,16 +53,10 @@ const EventCase kCases[] = {
       "Warning: the database of shop will be full within 4 hours at the current growth rate.",
       "Warning: the database of shop is 75 % full: 1.6 GB of 2.1 GB. It will probably be full in 2 "
       "to 7 hours.",
-      "Acknowledged by ann: the database of shop will be full within 4 hours at the current growth "
-      "rate.",
       "Acknowledged by ann: the database of shop is 80 % full: 1.7 GB of 2.1 GB. It will probably "
       "be full in 2 to 5 hours.",
       "CRITICAL: the database of shop is 85 % full: 1.8 GB of 2.1 GB. It will probably be full in "
       "1 to 4 hours. Ann is working on it.",
-      "Resolved: the cluster shop was compacted. Compaction was overdue for 8 h 1 min. Not "
-      "resolved: The "
-      "database of shop will be full within 4 hours at the current growth rate.",
-      "Resolved: the database of shop is no longer growing fast. It grew too fast for 2 h 21 min.",
       "Resolved: the database of shop has space again: 300 MB of 2.1 GB. It was low on space for 3 "
       "h 9 "
       "min."},

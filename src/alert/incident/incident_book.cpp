@@ -31,6 +31,16 @@ bool is_only_info(Severity known, const model::Alert& alert) {
   return known == Severity::kInfo && alert.severity > Severity::kInfo;
 }
 
+// Of two alerts about a database that fills up, the later stage names the incident, unless it is
+// only an info alert.
+bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severity severity) {
+  const int stage = filling_stage(fact_of(alert.rule, {}));
+  const int other = filling_stage(fact_of(rule, {}));
+  return stage > 0 && other > 0 &&
+         std::pair(alert.severity > Severity::kInfo, stage) >
+             std::pair(severity > Severity::kInfo, other);
+}
+
 // Once the monitor works again, what it finds is a fact about the cluster.
 bool is_trouble_of_monitor(std::string_view rule) {
   const auto* const known = find_rule(rule);
@@ -49,7 +59,12 @@ bool began_in_time(Joins joins, Duration later) {
 
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
-  const auto known = parts_.find(alert.id);
+  auto known = parts_.find(alert.id);
+  if (known != parts_.end() &&
+      !is_open_to(entries_.at(known->second.incident).record.incident, alert)) {
+    forget_part(alert.cluster, known);
+    known = parts_.end();
+  }
   const bool is_new = known == parts_.end();
   const auto earlier = is_new ? Part{} : known->second;
   if (!is_new && !earlier.fires) move_to_open_incident(alert, known->second);
@@ -84,13 +99,36 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
-  // The title is what the cause said when it was news: its later texts may describe the recovery.
-  const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
-  const bool is_news = earlier.incident != incident.id || is_worse;
-  if (is_news && incident.cause == alert.id && !part.hidden) incident.title = alert.summary;
+  if (!part.hidden) name_after(alert, earlier, incident);
   if (state() != before) note_change(incident.id);
   if (is_new) take_consequences(alert, now);
   return entry.record;
+}
+
+// An incident that has ended keeps its headline and its cause, so another problem must not continue
+// it, even if that is a late consequence.
+bool IncidentBook::is_open_to(const model::Incident& incident, const model::Alert& alert) const {
+  if (!incident.ended_at) return true;
+  const auto fact = fact_of(alert.rule, {});
+  const auto cause = parts_.find(incident.cause);
+  return is_same_kind(fact, fact_of(incident.effect.rule, {})) ||
+         (cause != parts_.end() && is_same_kind(fact, fact_of(cause->second.rule, {})));
+}
+
+// The title is what the cause said when it was news: its later texts may describe the recovery.
+void IncidentBook::name_after(const model::Alert& alert, const Part& earlier,
+                              model::Incident& incident) const {
+  const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
+  const bool is_news = earlier.incident != incident.id || is_worse;
+  const auto cause = parts_.find(incident.cause);
+  if (is_news && cause != parts_.end() &&
+      is_closer_to_full(alert, cause->second.rule, cause->second.severity))
+    incident.cause = alert.id;
+  if (incident.cause != alert.id) return;
+  if (!alert.next->title.empty())
+    incident.title = alert.next->title;
+  else if (is_news)
+    incident.title = alert.summary;
 }
 
 void IncidentBook::update(const model::Alert& alert, Now now) {
@@ -102,7 +140,9 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
                                     !incident.effect.until && !stops_writes(alert.rule);
-    if (has_only_new_texts) return;
+    const auto& title = alert.next->title;
+    const bool renames = !title.empty() && incident.cause == alert.id && title != incident.title;
+    if (has_only_new_texts && !renames) return;
   }
   put(alert, now);
 }
@@ -255,9 +295,11 @@ IncidentBook::Parts::iterator IncidentBook::find_same_problem(const model::Alert
     for (const auto& id : ids->second) {
       const auto found = parts_.find(id);
       const auto& part = found->second;
-      if (part.fires && !is_only_info(part.severity, alert) &&
-          belongs_to(fact, fact_of(part.rule, part.subject)))
-        return found;
+      const auto other = fact_of(part.rule, part.subject);
+      // A database passes the limit of an info alert on its way to being full.
+      const bool may_hide = is_only_info(part.severity, alert) &&
+                            (filling_stage(fact) == 0 || filling_stage(other) == 0);
+      if (part.fires && !may_hide && belongs_to(fact, other)) return found;
     }
   }
   return parts_.end();
@@ -272,7 +314,8 @@ IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) 
   // The title must not say that one member flaps if all writes fail.
   const bool is_outage_now = fact_of(alert.rule, {}).topic == Topic::kNoQuorum &&
                              fact_of(part.rule, {}).topic == Topic::kLostMember;
-  const bool names_incident = is_outage_now || explains(alert.rule, part.rule);
+  const bool is_only_notice = alert.severity == Severity::kInfo && part.severity > Severity::kInfo;
+  const bool names_incident = is_outage_now || (explains(alert.rule, part.rule) && !is_only_notice);
   if (cause == id && alert.rule != part.rule && names_incident) cause = alert.id;
   return &entry;
 }
@@ -307,6 +350,7 @@ IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins
           alert.pending_since > *part.until + kAftermath)
         continue;
       auto& entry = entries_.at(part.incident);
+      if (!is_open_to(entry.record.incident, alert)) continue;
       // Another member is missing now.
       if (counts_members && entry.record.incident.ended_at) continue;
       if (best != nullptr && rank(part, entry) <= best_rank) continue;
@@ -395,18 +439,22 @@ void IncidentBook::end_missing(Now now) {
   }
 }
 
+void IncidentBook::forget_part(const std::string& cluster, Parts::iterator part) {
+  const auto same_rule = by_rule_.find({cluster, part->second.rule});
+  if (same_rule != by_rule_.end()) {
+    same_rule->second.erase(part->first);
+    if (same_rule->second.empty()) by_rule_.erase(same_rule);
+  }
+  parts_.erase(part);
+}
+
 void IncidentBook::forget_old(Now now) {
   while (!reopenable_.empty() && reopenable_.begin()->first + kReopens <= now.steady) {
     const auto& incident = entries_.at(reopenable_.begin()->second).record.incident;
     for (const auto& id : incident.alerts) {
       const auto part = parts_.find(id);
-      if (part == parts_.end() || part->second.incident != incident.id) continue;
-      const auto same_rule = by_rule_.find({incident.cluster, part->second.rule});
-      if (same_rule != by_rule_.end()) {
-        same_rule->second.erase(id);
-        if (same_rule->second.empty()) by_rule_.erase(same_rule);
-      }
-      parts_.erase(part);
+      if (part != parts_.end() && part->second.incident == incident.id)
+        forget_part(incident.cluster, part);
     }
     ended_.emplace(*incident.ended_at, incident.id);
     reopenable_.erase(reopenable_.begin());

@@ -35,7 +35,7 @@ struct IncidentRecord {
 /// Pure but for its state. Threads: the loop only.
 class IncidentBook {
  public:
-  /// The same problem, or a consequence, that fires this soon after the end continues the incident.
+  /// The same kind of problem continues an incident if it fires this soon after the end.
   static constexpr std::chrono::minutes kReopens{10};
   /// Checks notice a cause this much later than its first effect.
   static constexpr std::chrono::seconds kNoticed{15};
@@ -106,6 +106,8 @@ class IncidentBook {
   Entry* with_same_problem(const model::Alert& alert);
   Entry* explained_by(const model::Alert& alert, Joins joins);
   Entry* taken_over_by(const model::Alert& alert);
+  bool is_open_to(const model::Incident& incident, const model::Alert& alert) const;
+  void name_after(const model::Alert& alert, const Part& earlier, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
   void move_to_open_incident(const model::Alert& alert, Part& part);
   void move(const std::string& alert_id, Part& part, Entry& to);
@@ -115,6 +117,7 @@ class IncidentBook {
   void count_outage(const model::Alert& alert, Part& part, model::Incident& incident);
   void claim_outages(const model::Alert& alert, model::Incident& incident);
   void end(Entry& entry, Now now);
+  void forget_part(const std::string& cluster, Parts::iterator part);
   void forget_old(Now now);
   void note_change(const std::string& id);
 

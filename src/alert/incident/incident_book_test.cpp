@@ -33,8 +33,8 @@ model::Alert alert_of(const std::string& cluster, const std::string& rule,
 
 struct BookCase {
   const char* name;
-  /// A minute apart: "RULE", "RULE/member", "RULE/member!" (critical) on cluster `shop`; with
-  /// "users:" before it on `users`; "-RULE/member" resolves; "wait" takes ten minutes.
+  /// A minute apart: "RULE", "RULE/member", "RULE/member!" (critical), "RULE?" (info) on `shop`;
+  /// with "users:" before it on `users`; "-RULE/member" resolves; "wait" takes ten minutes.
   const char* steps;
   /// The causes of all incidents with the number of their alerts, oldest first; "+" is open.
   const char* incidents;
@@ -46,7 +46,8 @@ void play(IncidentBook& book, std::string step, Now now) {
   const bool resolves = step.starts_with('-');
   if (resolves) step.erase(0, 1);
   const bool critical = step.ends_with('!');
-  if (critical) step.pop_back();
+  const bool info = step.ends_with('?');
+  if (critical || info) step.pop_back();
   std::string cluster = "shop";
   if (const auto colon = step.find(':'); colon != std::string::npos) {
     cluster = step.substr(0, colon);
@@ -55,7 +56,9 @@ void play(IncidentBook& book, std::string step, Now now) {
   const auto slash = std::min(step.find('/'), step.size());
   const auto subject = slash == step.size() ? std::string() : step.substr(slash + 1);
   const auto alert = alert_of(cluster, step.substr(0, slash), subject,
-                              critical ? Severity::kCritical : Severity::kWarning);
+                              critical ? Severity::kCritical
+                              : info   ? Severity::kInfo
+                                       : Severity::kWarning);
   if (resolves)
     book.resolve(alert, now);
   else
@@ -148,9 +151,34 @@ INSTANTIATE_TEST_SUITE_P(
         BookCase{"AConsequenceThatReturnsStaysWithItsCause",
                  "MemberUnreachable/a QuorumAtRisk MemberUnreachable/b -QuorumAtRisk QuorumAtRisk",
                  "+MemberUnreachable a 2, +MemberUnreachable b 1"},
-        BookCase{"ALateConsequenceReopensIt",
+        BookCase{"ALateConsequenceDoesNotReopenIt",
                  "MemberUnreachable/a -MemberUnreachable/a LeaderChanges",
-                 "+MemberUnreachable a 2"},
+                 "MemberUnreachable a 1, +LeaderChanges  1"},
+        BookCase{"SlowRequestsDoNotReopenAnOutage",
+                 "QuorumLost! -QuorumLost etcdGRPCRequestsSlow/a",
+                 "QuorumLost  1, +etcdGRPCRequestsSlow a 1"},
+        BookCase{"NorIfTheyWerePartOfIt",
+                 "QuorumLost! HighLatency/a -HighLatency/a -QuorumLost HighLatency/a",
+                 "QuorumLost  2, +HighLatency a 1"},
+        BookCase{"OneDeadMemberDoesNotReopenAnOutage",
+                 "MemberUnreachable/a QuorumLost! -QuorumLost -MemberUnreachable/a "
+                 "MemberUnreachable/a",
+                 "QuorumLost  2, +MemberUnreachable a 1"},
+        BookCase{"AnOutageThatReturnsReopensIt", "QuorumLost! -QuorumLost QuorumLost!",
+                 "+QuorumLost  1"},
+        BookCase{"AlsoIfAnotherRuleReportsIt", "QuorumLost! -QuorumLost NoLeader!",
+                 "+QuorumLost  2"},
+        BookCase{"SlownessReturnsOnAnotherMember", "HighLatency/a -HighLatency/a HighLatency/b",
+                 "+HighLatency a 2"},
+        BookCase{"ADatabaseFillsUpPastTheInfoLimit",
+                 "QuotaSteps/a? PrefixGrowth/p QuotaSteps/a! AlarmNospace/a!", "+AlarmNospace a 3"},
+        BookCase{"AnInfoAlertDoesNotNameIt", "PrefixGrowth/p QuotaSteps/a?", "+PrefixGrowth p 2"},
+        BookCase{"UntilItIsAWarning", "PrefixGrowth/p QuotaSteps/a? QuotaSteps/a",
+                 "+QuotaSteps a 2"},
+        BookCase{"ADatabaseThatIsNeverCompactedFillsUp",
+                 "CompactionStalled PrefixGrowth/p etcdExcessiveDatabaseGrowth/a QuotaSteps/a "
+                 "AlarmNospace/a! AlarmActive/a!",
+                 "+AlarmNospace a 6"},
         BookCase{"AfterAWhileItIsAnotherOne",
                  "MemberUnreachable/a -MemberUnreachable/a wait MemberUnreachable/a",
                  "MemberUnreachable a 1, +MemberUnreachable a 1"}),
@@ -358,7 +386,7 @@ TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
     std::chrono::seconds later;
     bool has_resolved;
     std::size_t incidents;
-  } table[] = {{20s, false, 1}, {20s, true, 1}, {200s, false, 2}, {200s, true, 2}};
+  } table[] = {{20s, false, 1}, {20s, true, 2}, {200s, false, 2}, {200s, true, 2}};
   for (const auto& row : table) {
     IncidentBook book;
     const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};

@@ -176,6 +176,24 @@ bool may_hold(const Fact& fact, model::Evidence evidence) {
          !is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom, Topic::kNetwork});
 }
 
+int filling_stage(const Fact& fact) {
+  switch (fact.topic) {
+    case Topic::kGrowth:
+      return 1;
+    case Topic::kLittleSpace:
+      return 2;
+    case Topic::kFullDatabase:
+      return 3;
+    default:
+      return 0;
+  }
+}
+
+bool is_same_kind(const Fact& one, const Fact& other) {
+  if (is_one_of(one.topic, {Topic::kOwn, Topic::kSideEffect})) return one.rule == other.rule;
+  return one.topic == other.topic || (filling_stage(one) > 0 && filling_stage(other) > 0);
+}
+
 bool belongs_to(const Fact& added, const Fact& firing) {
   const auto is_part_of = [](const Fact& outage, const Fact& other) {
     const bool costs_quorum = is_one_of(other.topic, {Topic::kNetwork, Topic::kLostMember});
@@ -183,8 +201,7 @@ bool belongs_to(const Fact& added, const Fact& firing) {
            (is_outage(other) || (outage.topic == Topic::kNoQuorum && costs_quorum));
   };
   if (is_part_of(added, firing) || is_part_of(firing, added)) return true;
-  if (is_one_of(added.topic, {Topic::kLittleSpace, Topic::kGrowth})) return implies(firing, added);
-  return is_same_problem(added, firing);
+  return (filling_stage(added) > 0 && filling_stage(firing) > 0) || is_same_problem(added, firing);
 }
 
 }  // namespace etcdmon::alert

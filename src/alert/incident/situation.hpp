@@ -65,6 +65,10 @@ bool fades_after(const Fact& cause, const Fact& effect);
 /// Whether the fact of an alert that fires can account for others. The slow disk or the cut link
 /// of a member that is down cannot.
 bool may_hold(const Fact& fact, model::Evidence evidence);
+/// How close a database is to being full, from 1 (it grows) to 3 (it is full); 0: another problem.
+int filling_stage(const Fact& fact);
+/// Whether two facts are the same kind of problem, also if they concern different members.
+bool is_same_kind(const Fact& one, const Fact& other);
 /// Whether a new alert must join the incident of one that fires: both report one problem, or one
 /// outage.
 bool belongs_to(const Fact& added, const Fact& firing);

@@ -1,4 +1,6 @@
 // What channels receive about alerts that belong to one incident.
+#include <set>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -553,6 +555,22 @@ TEST(IncidentMessages, WhatBeginsAfterTheEndOfACauseDoesNotFade) {
   scene.run(30s);
   scene.fire("LeaderChanges", "");
   EXPECT_THAT(scene.step(), ElementsAre("slack firing new: LeaderChanges/"));
+}
+
+TEST(FullDatabase, IsOneIncidentThatPagesAgainWhenItGetsWorse) {
+  RouterScene scene;
+  std::set<std::string> incidents;
+  std::set<std::string> pages;
+  for (const auto* const rule : {"CompactionStalled", "QuotaSteps", "AlarmNospace"}) {
+    scene.fire(rule);
+    ASSERT_EQ(scene.run(1min).size(), 1U) << rule;
+    const auto& news = scene.last.notifications.at(0).alerts.front();
+    EXPECT_EQ(news.rule, rule);
+    incidents.insert(news.incident_id);
+    pages.insert(news.page);
+  }
+  EXPECT_EQ(incidents.size(), 1U);
+  EXPECT_EQ(pages.size(), 3U);
 }
 
 }  // namespace

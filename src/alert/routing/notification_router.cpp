@@ -54,7 +54,12 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
   };
   const bool is_same =
       is_emergency(alert.rule, alert.subject) == is_emergency(label("alertname"), label("subject"));
-  return is_same ? std::string() : incident.incident.key + "-2";
+  if (!is_same) return incident.incident.key + "-2";
+  // A database that was not compacted for weeks must not hide that it is nearly full.
+  const auto* const opener = find_rule(label("alertname"));
+  const bool is_filling_now = fact_of(alert.rule, {}).topic == Topic::kLittleSpace &&
+                              opener != nullptr && opener->relations.chain == Chain::kGrowth;
+  return is_filling_now ? incident.incident.key + "-3" : std::string();
 }
 
 // An alert knows only its own outage. Empty unless the incident had others.

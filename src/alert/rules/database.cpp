@@ -215,7 +215,6 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
           .relations = {.yields_to = {"AlarmNospace"},
                         .yields_if = SameFor::kCluster,
                         .chain = Chain::kFullDatabase,
-                        // A database that was not compacted must not hide that it is nearly full.
                         .explains = {{.rules = {"etcdExcessiveDatabaseGrowth", "CompactionStalled",
                                                 "etcdDatabaseHighFragmentationRatio"},
                                       .joins = Joins::kNewEffect}}}};
