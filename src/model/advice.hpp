@@ -10,6 +10,9 @@ struct Advice {
   std::string host;     ///< where to run `command`: a member's name or address; empty: anywhere
   std::string command;  ///< complete, ready to be copied; may have several lines; empty: none
   std::string touches;  ///< what the command changes: "s3 only"; "nothing"
+  /// Replaces the alert's summary in titles if `text` blames another member than the summary names.
+  /// Otherwise empty.
+  std::string title{};
 
   bool operator==(const Advice&) const = default;
 };

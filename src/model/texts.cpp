@@ -1,5 +1,7 @@
 #include "model/texts.hpp"
 
+#include <cctype>
+
 #include <fmt/format.h>
 
 namespace etcdmon::model {
@@ -33,6 +35,17 @@ std::string describe_margin(const QuorumAssessment& quorum) {
     return "The cluster still works, and can lose one more member.";
   return fmt::format("The cluster still works, and can lose {} more members.",
                      quorum.failures_tolerated);
+}
+
+std::size_t find_word(std::string_view text, std::string_view word) {
+  const auto is_in_word = [text](std::size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  auto at = text.find(word);
+  while (at != std::string_view::npos &&
+         ((at > 0 && is_in_word(at - 1)) || is_in_word(at + word.size())))
+    at = text.find(word, at + 1);
+  return at;
 }
 
 }  // namespace etcdmon::model

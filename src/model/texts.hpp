@@ -1,6 +1,7 @@
 // model/texts.hpp: sentences that findings and rules share.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,5 +18,8 @@ std::string describe_lost_quorum(std::string_view cluster, const QuorumAssessmen
 
 /// "The cluster still works, but stops if one more member fails." Empty while quorum is unknown.
 std::string describe_margin(const QuorumAssessment& quorum);
+
+/// Where `word` first occurs as a whole: "shop" is not in "shopping". npos: nowhere.
+std::size_t find_word(std::string_view text, std::string_view word);
 
 }  // namespace etcdmon::model

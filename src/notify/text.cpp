@@ -10,6 +10,7 @@
 
 #include "alert/incident/situation.hpp"
 #include "base/units.hpp"
+#include "model/texts.hpp"
 #include "notify/registry.hpp"
 
 namespace etcdmon::notify {
@@ -39,20 +40,6 @@ std::string upper(std::string_view text) {
   std::ranges::transform(out, out.begin(),
                          [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   return out;
-}
-
-bool is_letter_or_digit(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0;
-}
-
-// Finds `word` only as a whole: "shop" is not in "shopping".
-bool contains_word(std::string_view text, std::string_view word) {
-  for (auto at = text.find(word); at != std::string_view::npos; at = text.find(word, at + 1)) {
-    const auto end = at + word.size();
-    const bool begins = at == 0 || !is_letter_or_digit(text[at - 1]);
-    if (begins && (end == text.size() || !is_letter_or_digit(text[end]))) return true;
-  }
-  return false;
 }
 
 // "a", "a and b", "a, b and 3 more".
@@ -145,9 +132,13 @@ std::vector<MessagePart> digest_parts(const Notification& notification,
   return parts;
 }
 
+bool has_own_title(const NotifiedAlert& alert) {
+  return !alert.resolved && !alert.next.title.empty();
+}
+
 std::string headline_of(std::string_view state, const NotifiedIncident& incident) {
   auto sentence =
-      sentence_of(incident.begins_with_end() ? *incident.alerts.front() : incident.cause());
+      title_of(incident.begins_with_end() ? *incident.alerts.front() : incident.cause());
   // "Resolved after 3 min: …" of a user's rule.
   if (sentence.starts_with(state)) return sentence;
   if (sentence.starts_with("The ")) sentence.front() = 't';
@@ -283,11 +274,16 @@ std::string_view html_colour(Tone tone) {
 
 std::string sentence_of(const NotifiedAlert& alert) {
   auto text = truncated(alert.summary.empty() ? alert.rule : alert.summary, kMaxSummary);
-  if (alert.cluster.empty() || contains_word(text, alert.cluster)) return text;
+  if (alert.cluster.empty() || model::find_word(text, alert.cluster) != std::string_view::npos)
+    return text;
   const bool has_full_stop = text.ends_with('.');
   if (has_full_stop) text.pop_back();
   return fmt::format("{} ({}){}", text, truncated(location_of(alert), kMaxName),
                      has_full_stop ? "." : "");
+}
+
+std::string title_of(const NotifiedAlert& alert) {
+  return has_own_title(alert) ? truncated(alert.next.title, kMaxSummary) : sentence_of(alert);
 }
 
 std::string title(const Notification& notification) {
@@ -330,7 +326,10 @@ MessagePart part_of(const NotifiedIncident& incident, std::string_view external_
   part.next = shortened(cause.next);
   part.runbook = runbook_link(cause, external_url);
   if (part.runbook.size() > kMaxLink) part.runbook.clear();
-  part.detail = truncated(cause.detail, kMaxDetail);
+  // The measurement is not in such a title.
+  auto detail = has_own_title(cause) ? cause.summary : std::string();
+  if (!detail.empty() && !cause.detail.empty()) detail += ' ';
+  part.detail = truncated(detail + cause.detail, kMaxDetail);
   return part;
 }
 
@@ -429,7 +428,7 @@ std::map<std::string, std::string> annotations_of(const NotifiedAlert& alert,
 NotifiedAlert with_texts(NotifiedAlert alert, TextChange change) {
   auto& next = alert.next;
   for (auto* text : {&alert.cluster, &alert.rule, &alert.subject, &alert.summary,
-                     &alert.acknowledged_by, &next.text, &next.host, &next.touches})
+                     &alert.acknowledged_by, &next.text, &next.host, &next.touches, &next.title})
     *text = change(*text);
   for (auto& [name, text] : alert.labels) text = change(text);
   for (auto* text : {&alert.detail, &next.command}) *text = changed_lines(*text, change);

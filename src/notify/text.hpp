@@ -67,6 +67,8 @@ std::string small_print(const MessagePart& part, TimeText time_text = &utc_text)
 
 /// "s3 of shop is down. …"; with the place if the summary does not name the cluster.
 std::string sentence_of(const model::NotifiedAlert& alert);
+/// The same as the title of a message, which must not name another member than the text blames.
+std::string title_of(const model::NotifiedAlert& alert);
 /// "CRITICAL", "Warning", "Info".
 std::string_view label_of(model::Severity severity);
 

@@ -20,6 +20,19 @@ using MessageKind = model::NotificationKind;
 constexpr const char* kDown =
     "s3 of shop is down. The cluster still works, but stops if one more member fails.";
 
+TEST(Text, ATitleNamesTheMemberThatTheStepBlames) {
+  model::Notification notification;
+  auto& alert = notification.alerts.emplace_back();
+  alert.cluster = "shop";
+  alert.rule = "HighLatency";
+  alert.subject = "s3";
+  alert.summary = "s3 of shop is slow: median read latency is 300 ms.";
+  alert.next.title = "Requests to shop are slow. Most likely cause: The disk of s1 is slow.";
+  EXPECT_EQ(title(notification), "Warning: " + alert.next.title);
+  EXPECT_EQ(title_of(alert), alert.next.title);
+  EXPECT_EQ(parts_of(notification, "", 1'000).at(0).detail, alert.summary);
+}
+
 TEST(Text, TitlesAreWhatAPhoneShows) {
   struct Row {
     const char* what;

@@ -74,10 +74,12 @@ Json encode_common(const AnyAlert& alert) {
 }
 
 Json encode(const model::Advice& next) {
-  return {{"text", next.text},
-          {"host", next.host},
-          {"command", next.command},
-          {"touches", next.touches}};
+  Json out{{"text", next.text},
+           {"host", next.host},
+           {"command", next.command},
+           {"touches", next.touches}};
+  if (!next.title.empty()) out["title"] = next.title;
+  return out;
 }
 
 model::Advice decode_advice(const Json& from) {
@@ -86,6 +88,7 @@ model::Advice decode_advice(const Json& from) {
   get(from, "host", next.host);
   get(from, "command", next.command);
   get(from, "touches", next.touches);
+  get(from, "title", next.title);
   return next;
 }
 

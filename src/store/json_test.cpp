@@ -65,7 +65,7 @@ TEST(Json, NotificationsAreReadAsTheyWereWritten) {
   alert.page = "00c0ffee00c0ffff-2";
   alert.incident_id = "00c0ffee00c0ffff-1760000000";
   alert.impact = model::Impact::kWritesFail;
-  alert.next = {"Start s3.", "s3", "systemctl start etcd", "s3 only"};
+  alert.next = {"Start s3.", "s3", "systemctl start etcd", "s3 only", "s3 is the cause."};
   alert.ends_at = WallTime(7s);
   alert.fires_elsewhere = true;
   const auto back = parse_notification(to_json(notification));
@@ -78,6 +78,18 @@ TEST(Json, UnknownAndMissingKeysAreAccepted) {
   ASSERT_TRUE(alert);
   EXPECT_EQ(alert->id, "1");
   EXPECT_EQ(alert->severity, model::Severity::kWarning);
+}
+
+TEST(Json, TheStateOfAMemberKeepsItsReleasedNames) {
+  for (const auto& [state, key] : {std::pair(model::State::kOutOfReach, R"("presence":"works")"),
+                                   {model::State::kUnknown, R"("presence":"unknown")"},
+                                   {model::State::kDown, ""}}) {
+    model::Alert alert;
+    alert.member_state = state;
+    EXPECT_NE(to_json(alert).find(key), std::string::npos);
+    EXPECT_EQ(to_json(alert).find("presence") == std::string::npos, state == model::State::kDown);
+    EXPECT_EQ(parse_alert(std::string("{") + key + "}").value().member_state, state);
+  }
 }
 
 TEST(Json, InvalidUtf8IsReplaced) {

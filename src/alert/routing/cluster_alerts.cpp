@@ -64,8 +64,10 @@ std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAle
     const auto fact = fact_of(*alert);
     if (!is_over(fact, named)) continue;
     named.push_back(fact);
+    // These sentences are part of a title.
+    const auto& title = alert->next.title;
     if (texts.size() < kMostRemaining)
-      texts.push_back("Not resolved: " + first_sentence(alert->summary));
+      texts.push_back("Not resolved: " + (title.empty() ? first_sentence(alert->summary) : title));
   }
   if (const auto more = named.size() - texts.size(); more > 0)
     texts.push_back(

@@ -103,7 +103,7 @@ std::string opsgenie_body(const NotifiedIncident& incident, std::string_view ext
   const auto& cause = incident.cause();
   const auto severity = incident.severity();
   // Opsgenie renders HTML.
-  const auto [message, rest] = split_sentences(without_mentions(sentence_of(cause)), kMaxMessage);
+  const auto [message, rest] = split_sentences(without_mentions(title_of(cause)), kMaxMessage);
   const auto text = without_mentions(plain_text({part_of(incident, external_url)}));
   Json details;
   const auto add = [&details](const char* name, std::string_view value) {

@@ -65,7 +65,7 @@ Json incident_event(const PagerDutyOptions& options, const NotifiedIncident& inc
              {"event_action", action},
              {"dedup_key", truncated(incident.key, kMaxDedupKey)},
              {"payload",
-              {{"summary", truncated(sentence_of(cause), kMaxPagerDutySummary)},
+              {{"summary", truncated(title_of(cause), kMaxPagerDutySummary)},
                {"source", location_of(cause)},
                {"severity", model::name_of(incident.severity())},
                {"timestamp", to_rfc3339(incident.started_at())},

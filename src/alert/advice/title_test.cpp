@@ -1,0 +1,99 @@
+#include "alert/advice/title.hpp"
+
+#include <gtest/gtest.h>
+
+#include "alert/advice/testing/advised_cluster.hpp"
+#include "alert/cause/testing/timed_scene.hpp"
+#include "alert/incident/incident_book.hpp"
+#include "model/texts.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Every rule, about every member, with every kind of cause that the step may name.
+TEST(AlertTitle, NeverNamesAnotherMemberThanTheStepBlames) {
+  const model::Diagnosis causes[] = {
+      {.kind = CauseKind::kDisk,
+       .text = "The disk of s1 is slow.",
+       .certainty = model::Certainty::kLikely,
+       .member = "s1"},
+      {.kind = CauseKind::kDisk,
+       .text = "The disk of s1 has stalled.",
+       .certainty = model::Certainty::kLikely,
+       .member = "s1",
+       .blocks = true},
+      {.kind = CauseKind::kCpu, .text = "s1 is not getting enough CPU.", .member = "s1"}};
+  int replaced = 0;
+  for (const auto& cause : causes) {
+    AdvisedCluster cluster;
+    cluster.facts.cause = cause;
+    for (const auto& rule : catalogue()) {
+      for (const std::string member : {"s1", "s3"}) {
+        SCOPED_TRACE(fmt::format("{} of {}: {}", rule.name, member, cause.text));
+        model::Alert alert;
+        alert.rule = rule.name;
+        alert.subject = member;
+        alert.summary = member + " of shop has a problem.";
+        const auto step = cluster.advice(rule.name, member).text;
+        const auto title = title_for(alert, step, cluster.facts);
+        const bool blames_other = member != "s1" && step.find(cause.text) != std::string::npos;
+        EXPECT_EQ(!title.empty(), blames_other) << title;
+        if (title.empty()) continue;
+        ++replaced;
+        EXPECT_EQ(model::find_word(title, "s3"), std::string::npos) << title;
+        EXPECT_NE(model::find_word(title, "shop"), std::string::npos) << title;
+        EXPECT_TRUE(title.ends_with(cause.text)) << title;
+      }
+    }
+  }
+  EXPECT_GT(replaced, 10);
+}
+
+TEST(AlertTitle, TellsSimilarNamesApart) {
+  AdvisedCluster cluster;
+  cluster["s3"].name = "s1-b";
+  cluster["s2"].name = "s10";
+  cluster.facts.cause = {.kind = CauseKind::kDisk, .text = "Its disk is slow.", .member = "s1"};
+  for (const std::string member : {"s1", "s10", "s1-b"}) {
+    model::Alert alert;
+    alert.summary = member + " of shop is slow.";
+    EXPECT_EQ(title_for(alert, "Its disk is slow. Check it.", cluster.facts).empty(),
+              member == "s1")
+        << member;
+  }
+}
+
+TEST(AlertTitle, MayNameAnyOfTheMembersThatAreBlamed) {
+  const struct {
+    CauseKind kind;
+    const char* cause;
+    bool is_replaced;
+  } table[] = {{CauseKind::kDisk, "The disks of s1 and s3 are slow.", false},
+               {CauseKind::kDisk, "The disks of s1 and s2 are slow.", true},
+               {CauseKind::kLoad, "Clients are keeping s1 busy. Most use s3 too.", true},
+               {CauseKind::kQuota, "s1 has a smaller quota than s3.", true}};
+  for (const auto& row : table) {
+    AdvisedCluster cluster;
+    cluster.facts.cause = {.kind = row.kind, .text = row.cause, .member = "s1"};
+    model::Alert alert;
+    alert.summary = "s3 of shop is slow.";
+    EXPECT_EQ(!title_for(alert, row.cause, cluster.facts).empty(), row.is_replaced) << row.cause;
+  }
+}
+
+TEST(AlertTitle, OfAnIncidentFollowsACauseThatIsFoundLater) {
+  IncidentBook book;
+  const auto title_with = [&book](double sync_of_first) {
+    auto scene = scene_of({{.read = 50, .sync = sync_of_first}, {}, {.read = 300}});
+    book.update(scene.fires("HighLatency", 2min).value_or(model::Alert{}), scene.now);
+    return book.all().at(0)->title;
+  };
+  EXPECT_TRUE(title_with(3).starts_with("infra3 of prod is slow"));
+  EXPECT_EQ(title_with(300),
+            "Requests to prod are slow. Most likely cause: The disk of infra1 is slow.");
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
