@@ -32,6 +32,8 @@ class AlertAdvice {
   model::Advice of(const model::Alert& alert) const;
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
+  /// For a known cause whose problem no alert reports. Needs no update.
+  model::NextStep of(const model::Diagnosis& cause, const RuleInput& input) const;
 
  private:
   AdviceFacts current_facts(const RuleInput& input);

@@ -61,8 +61,10 @@ class Engine {
 
   /// Pending and firing alerts, the most severe first, then by rule and subject.
   const model::AlertList& active();
-  /// For the worst finding or firing alert; nullopt: all is well. `input` is that of the last step.
-  std::optional<model::NextStep> next_step(const RuleInput& input);
+  /// For the worst finding or firing alert, or else for the `cause` that the status shows; nullopt:
+  /// all is well. `input` is that of the last step.
+  std::optional<model::NextStep> next_step(const RuleInput& input,
+                                           const model::Diagnosis& cause = {});
   /// As of the last step, in the same order as events. Valid until the next set_rules().
   std::vector<RuleStatus> status() const;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "alert/engine.hpp"
+#include "alert/headline/cause_problem.hpp"
 
 namespace etcdmon::alert {
 
@@ -39,9 +40,13 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
   }
 }
 
-std::optional<model::NextStep> Engine::next_step(const RuleInput& input) {
+std::optional<model::NextStep> Engine::next_step(const RuleInput& input,
+                                                 const model::Diagnosis& cause) {
   const auto& verdicts = input.assessment.verdicts;
-  const auto severity = verdicts.empty() ? Severity::kInfo : verdicts.front().severity;
+  const auto worst = std::ranges::find_if(verdicts, [&cause](const model::Verdict& verdict) {
+    return !outranks(cause, name_of(verdict.check), verdict.severity);
+  });
+  const auto severity = worst == verdicts.end() ? Severity::kInfo : worst->severity;
   (void)active();  // sorts the records
   for (const auto* const record : published_.order) {
     const auto& alert = record->alert;
@@ -49,13 +54,14 @@ std::optional<model::NextStep> Engine::next_step(const RuleInput& input) {
     // An alert fires for some time after its condition has ended.
     const bool holds =
         record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
-    if (holds && alert.state == AlertState::kFiring && !alert.next->text.empty())
+    if (holds && alert.state == AlertState::kFiring && !alert.next->text.empty() &&
+        !outranks(cause, alert.rule, alert.severity))
       return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
   }
-  if (verdicts.empty()) return std::nullopt;
-  const auto& worst = verdicts.front();
-  return model::NextStep{std::string(model::name_of(worst.check)), worst.subject, worst.severity,
-                         advice_.of(worst, input)};
+  if (worst == verdicts.end())
+    return cause.is_known() ? std::optional(advice_.of(cause, input)) : std::nullopt;
+  return model::NextStep{std::string(model::name_of(worst->check)), worst->subject, worst->severity,
+                         advice_.of(*worst, input)};
 }
 
 void Engine::set_incidents(const IncidentIds& incidents) {

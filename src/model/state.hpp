@@ -36,6 +36,8 @@ struct MemberState {
   Contact contact = Contact::kUntried;
   bool settled = false;  ///< no evidence is pending
   SteadyTime since{};    ///< of `kind`
+  /// Of kStarting: it has taken longer than a start does, so waiting will not help.
+  bool cannot_join = false;
 
   bool operator==(const MemberState&) const = default;
   bool operator==(State other) const { return kind == other; }

@@ -163,5 +163,18 @@ TEST(Advice, AboutFailingConnectionsConsidersAPublishedPort) {
       testing::StartsWith("Check the published port or the tunnel at http://localhost:22379"));
 }
 
+TEST(AdviceOnAStart, IsToWaitOnlyForItsUsualTime) {
+  for (const auto* const rule : {"MemberUnreachable", "QuorumAtRisk"}) {
+    AdvisedCluster cluster;
+    auto& state = cluster.down("s3", Cause::kTimeout)["s3"].state;
+    state.kind = model::State::kStarting;
+    EXPECT_THAT(cluster.advice(rule, "s3").text, testing::StartsWith("Wait, and do not restart"));
+    state.cannot_join = true;
+    EXPECT_THAT(cluster.about(rule, "s3"),
+                testing::AllOf(testing::StartsWith("Read the log of s3, which tells why it cannot"),
+                               testing::HasSubstr("10.0.0.3$ journalctl")));
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -166,7 +166,14 @@ bool is_starting(const AdvisedMember* member) {
   return member->state == model::State::kStarting;
 }
 
-Advice wait_for_start(const AdviceCase& about, const AdvisedMember& member) {
+Advice advise_on_start(const AdviceCase& about, const AdvisedMember& member) {
+  if (member.state.cannot_join) {
+    return explain_log(
+        about.facts, member,
+        fmt::format("Read the log of {}, which tells why it cannot join: often its peers reject "
+                    "its certificate, or it cannot reach them. Do not restart any other member.",
+                    member.name));
+  }
   return explain_log(about.facts, member,
                      fmt::format("Wait, and do not restart {}: it is still starting. If that takes "
                                  "long, check its log to see what it is waiting for.",
@@ -208,7 +215,7 @@ std::string describe_lost_data(const AdviceCase& about, const AdvisedMember& mem
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
-  if (is_starting(&member)) return wait_for_start(about, member);
+  if (is_starting(&member)) return advise_on_start(about, member);
   for (const auto& [subject, fix] : about.facts.endpoint_fixes) {
     if (subject == name) return {.text = fix};
   }
@@ -250,7 +257,7 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
 
 Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
   const auto& facts = about.facts;
-  if (is_starting(&member)) return wait_for_start(about, member);
+  if (is_starting(&member)) return advise_on_start(about, member);
   if (!facts.run_by->has_shell || (member.runs && facts.cause.member == member.name))
     return find_why_member_fails(about);
   auto step = explain_log(
@@ -403,7 +410,7 @@ Advice start_missing_voters(const AdviceCase& about) {
   }
   auto missing = missing_voters_of(facts);
   if (!missing.empty() && std::ranges::all_of(missing, is_starting))
-    return wait_for_start(about, *missing.front());
+    return advise_on_start(about, *missing.front());
   std::erase_if(missing, is_starting);
   if (missing.empty()) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {

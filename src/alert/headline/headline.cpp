@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "alert/cause/diagnosis.hpp"
+#include "alert/headline/cause_problem.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
@@ -81,7 +82,8 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       else if (is_at_risk(cluster))
         problem.kind = kOneMoreFailure;
       problem.is_unproven = state == model::State::kUnknown;
-      problem.is_starting = state == model::State::kStarting;
+      if (state == model::State::kStarting)
+        problem.start = state.cannot_join ? StartProgress::kCannotJoin : StartProgress::kStarting;
       return;
     case kMemberNotServing:
       // Applications wait longer than a pulse does.
@@ -298,6 +300,10 @@ class Problems {
   bool is_proven() const { return first_ && first_->kind <= ProblemKind::kNoLeader; }
   /// Whether requests fail because of the first one.
   bool is_urgent() const { return first_ && first_->kind <= ProblemKind::kMemberNotServing; }
+  bool yield_to(const model::Diagnosis& cause) const {
+    return first_ ? outranks(cause, first_->rule, first_->severity)
+                  : cause.is_known() && !recovered_;
+  }
   Headline headline() const;
 
  private:
@@ -333,7 +339,7 @@ void merge(const Problem& from, Problem& problem) {
   // first failure counts.
   const bool is_later = from.since > problem.since;
   const bool is_first = problem.members.empty() && !from.members.empty();
-  problem.is_starting = from.is_starting && (is_first || problem.is_starting);
+  problem.start = is_first || from.start == problem.start ? from.start : StartProgress::kNone;
   if (is_first || is_later == (level_of(problem) == Impact::kNone)) problem.since = from.since;
   for (const auto& name : from.members) {
     if (std::ranges::find(problem.members, name) == problem.members.end())
@@ -431,21 +437,7 @@ Headline not_known(const ClusterView& cluster) {
   return out;
 }
 
-// The alerts about disks wait for ten minutes, and have higher limits.
-bool has_slow_disk(const ClusterView& cluster) {
-  constexpr double kSlowSyncSeconds = 0.1;
-  const auto is_slow = [](const model::MemberView& member) {
-    return member.recent.syncs && member.recent.syncs->p50 >= kSlowSyncSeconds;
-  };
-  if (std::ranges::none_of(cluster.members, is_slow)) return false;
-  const auto cause = diagnose(symptoms_of(cluster));
-  return cause.kind == CauseKind::kDisk && cause.is_confident();
-}
-
 Headline healthy(const ClusterView& cluster) {
-  if (has_slow_disk(cluster)) {
-    return {.text = "A disk is slow.", .impact = "Writes may be slow.", .tone = Tone::kNotice};
-  }
   if (cluster.assessment.service.impact == Impact::kSlow)
     return {
         .text = "A member is slow.", .impact = std::string(kSomeAreSlow), .tone = Tone::kNotice};
@@ -499,6 +491,10 @@ Headline headline_of(const ClusterView& cluster) {
         Problem{.kind = ProblemKind::kOneMoreFailure, .otherwise = effect_of_others(cluster)});
   if (!assessment.service.reads && !problems.is_proven()) return not_known(cluster);
   if (const auto planned = planned_headline(cluster, problems)) return *planned;
+  if (*assessment.healthy) {
+    const auto cause = diagnose(symptoms_of(cluster));
+    if (problems.yield_to(cause)) return describe_cause(cause);
+  }
   if (!problems.empty()) return problems.headline();
   return *assessment.healthy ? healthy(cluster) : not_known(cluster);
 }

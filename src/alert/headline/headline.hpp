@@ -12,8 +12,8 @@
 
 namespace etcdmon::alert {
 
-/// Of a cluster, from its assessment, its observation and its firing alerts. Info alerts do not
-/// count: they also fire on healthy clusters.
+/// Of a cluster, from its assessment, its observation, its firing alerts and its diagnosis. Info
+/// alerts do not count: they also fire on healthy clusters.
 model::Headline headline_of(const model::ClusterView& cluster);
 
 /// Of an alert in any state. `cluster`: nullptr if it is not known.

@@ -89,9 +89,12 @@ const Texts& texts_of(ProblemKind kind) {
 // What is not proven is not claimed.
 Texts texts_of(const Problem& problem) {
   auto texts = texts_of(problem.kind);
-  if (problem.is_starting) {
+  if (problem.start == StartProgress::kStarting) {
     if (problem.kind == kMemberDown) texts.text = "{number} {are} starting.";
     texts.impact = "{members} {are} not serving requests yet.";
+  } else if (problem.start == StartProgress::kCannotJoin) {
+    if (problem.kind == kMemberDown) texts.text = "{number} cannot join the cluster.";
+    texts.impact = "{members} {are} running, but cannot join the cluster.";
   }
   if (!problem.is_unproven) return texts;
   if (problem.kind == kMemberNotServing) {

@@ -18,6 +18,9 @@ namespace etcdmon::alert {
 inline constexpr std::string_view kApplicationsWork = "Applications work.";
 inline constexpr std::string_view kOthersAffect = "Another problem is affecting applications.";
 
+/// Of members that are not available although their processes run.
+enum class StartProgress : std::uint8_t { kNone, kStarting, kCannotJoin };
+
 struct Problem {
   ProblemKind kind = ProblemKind::kOther;
   std::string_view rule{};           ///< a rule or a check
@@ -32,7 +35,7 @@ struct Problem {
   bool fires = true;                ///< false: its alert is still pending
   /// Its members may only be slow, or may work although the monitor cannot reach them.
   bool is_unproven = false;
-  bool is_starting = false;  ///< all of its members
+  StartProgress start = StartProgress::kNone;  ///< of all of its members
   /// The impact of a problem that applications do not notice; empty: not known.
   std::string_view otherwise = kApplicationsWork;
   /// Of all alerts of its incident, which may have had more impact than this problem.

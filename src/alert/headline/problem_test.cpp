@@ -91,5 +91,16 @@ TEST(Sentences, EndWithAFullStopOrAreCut) {
   EXPECT_EQ(shorten_sentence("Everything is down", 15), "Everything is…");
 }
 
+TEST(StartProgress, TellsAStartFromAFailureToJoin) {
+  Problem problem{.kind = ProblemKind::kMemberDown, .members = {"s3"}};
+  problem.start = StartProgress::kStarting;
+  EXPECT_EQ(describe(problem).text, "One member is starting.");
+  problem.start = StartProgress::kCannotJoin;
+  EXPECT_EQ(describe(problem).text, "One member cannot join the cluster.");
+  problem.kind = ProblemKind::kOneMoreFailure;
+  EXPECT_EQ(describe(problem).impact,
+            "Applications work. s3 is running, but cannot join the cluster.");
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -24,6 +24,10 @@ inline constexpr std::chrono::seconds kStopTakes{10};
 inline constexpr std::chrono::seconds kLongestBackoff{120};
 /// A published port always accepts connections, so that indicates a start for this long at most.
 inline constexpr std::chrono::seconds kSlowStart{30};
+/// A start usually takes less than this, plus kStartPerGigabyte for reading the database. For a
+/// small one it ends before MemberUnreachable fires, whose message then does not advise waiting.
+inline constexpr std::chrono::seconds kUsualStart{45};
+inline constexpr std::chrono::seconds kStartPerGigabyte{30};
 /// A new monitor has no earlier state to keep while it confirms a fault, which may be hours old.
 inline constexpr std::chrono::seconds kFirstProofTakes{20};
 /// Unlike a pulse, a read includes round trips between members, which may be far apart.
@@ -134,5 +138,13 @@ inline constexpr std::chrono::hours kUpgradeTakes{1};
 inline constexpr std::chrono::seconds kWatchesGoneFor{60};
 /// After this time, a smaller number is normal.
 inline constexpr std::chrono::minutes kWatchesUsualFor{10};
+
+// Leaks of clients.
+
+/// Longer than the default metrics interval, so that each count has new pages.
+inline constexpr std::chrono::seconds kBetweenLeakCounts{20};
+/// Growth has ended after a pause between these two, depending on its pace.
+inline constexpr std::chrono::minutes kLeakPause{10};
+inline constexpr std::chrono::hours kLongestLeakPause{2};
 
 }  // namespace etcdmon::collect

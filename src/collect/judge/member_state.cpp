@@ -159,7 +159,7 @@ model::MemberState judge_member(const CheckContext& context, std::size_t subject
   const auto kind = find_state(context, subject, verdicts);
   const auto since = member.state == kind ? member.state.since : context.input.now;
   member.state = {kind, contact_of(member.reach.reach),
-                  !is_evidence_pending(context, subject, kind), since};
+                  !is_evidence_pending(context, subject, kind), since, member.reach.cannot_join};
   return member.state;
 }
 

@@ -81,6 +81,43 @@ TEST(MemberState, IsStartingWhileItReceivesASnapshot) {
               testing::HasSubstr("is receiving a snapshot"));
 }
 
+TEST(MemberState, CannotJoinIfItsStartTakesLongerThanUsual) {
+  const struct {
+    const char* name;
+    int snapshot_seconds;
+    int later_seconds;
+    const char* says;
+  } table[] = {{"an ordinary start", 0, 30, "c of test is still starting."},
+               {"its peers reject it", 0, 70, "c of test is running, but cannot join the cluster."},
+               {"a long transfer", 300, 0, "c of test is starting: it is receiving a snapshot."},
+               {"it reads the snapshot", 300, 30, "c of test is still starting."}};
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    TestCluster cluster(3);
+    cluster.run(40);
+    cluster["c"].mode = Mode::kDead;
+    cluster.run(5);
+    cluster.start("c");
+    cluster["c"].mode = Mode::kBusy;
+    const auto now = cluster.observation.at.steady;
+    auto& connection = cluster.observation.members[2].connection;
+    connection = {.state = model::ConnectionFacts::State::kUp,
+                  .since = now,
+                  .last_up = now,
+                  .last_ended = connection.last_ended,
+                  .connects = connection.connects + 1};
+    cluster["c"].receives_snapshot = true;
+    cluster.run(row.snapshot_seconds);
+    cluster["c"].receives_snapshot = false;
+    cluster.run(row.later_seconds);
+    const auto state = cluster.assessment.members[2].state;
+    EXPECT_EQ(state.kind, State::kStarting);
+    EXPECT_EQ(state.cannot_join, row.later_seconds > 45);
+    EXPECT_THAT(cluster.verdict(model::Check::kMemberUnreachable, "c").summary,
+                testing::StartsWith(row.says));
+  }
+}
+
 TEST(MemberState, AMovedPodHasRestarted) {
   TestCluster cluster(3);
   cluster.run(40);

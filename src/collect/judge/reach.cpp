@@ -394,6 +394,30 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
              .is_starting = true};
 }
 
+// A member that has received a snapshot must still read it.
+void time_starts(const JudgeInput& input, std::span<MemberMemory> members) {
+  constexpr double kGigabyte = 1e9;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    auto& reach = members[i].reach;
+    reach.cannot_join = false;
+    if (!reach.is_starting) {
+      reach.starting_since.reset();
+      continue;
+    }
+    const auto since = receives_snapshot(input, members, members[i].id)
+                           ? input.now
+                           : reach.starting_since.value_or(input.now);
+    reach.starting_since = since;
+    // The member's own size is unknown if it has never answered.
+    std::uint64_t size = 0;
+    for (const auto& subject : input.subjects) {
+      if (const auto& status = subject.facts->status) size = std::max(size, status->db_size);
+    }
+    reach.cannot_join = input.now - since >=
+                        kUsualStart + kStartPerGigabyte * (static_cast<double>(size) / kGigabyte);
+  }
+}
+
 // A published port or a tunnel says nothing about the path behind it.
 void attribute_silence(const JudgeInput& input, std::span<MemberMemory> members) {
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -494,6 +518,7 @@ void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, Monit
     update_memory(input, std::move(found), memory);
   }
   attribute_silence(input, members);
+  time_starts(input, members);
 }
 
 }  // namespace etcdmon::collect

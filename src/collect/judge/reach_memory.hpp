@@ -34,6 +34,9 @@ struct ReachMemory {
   /// Its name is gone or leads to another member, and its peers have lost it: a stopped container.
   bool is_gone = false;
   bool is_starting = false;  ///< a new process accepts connections, but has not answered yet
+  /// While `is_starting`: since when, or since it last received a snapshot.
+  std::optional<SteadyTime> starting_since;
+  bool cannot_join = false;  ///< as in model::MemberState
   bool is_heard = false;  ///< the monitor cannot reach it, but its peers exchange messages with it
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
   /// It is silent, and only the next pages of its peers show whether it works.

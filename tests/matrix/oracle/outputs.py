@@ -18,7 +18,7 @@ NEEDS = {"data": "Members have different data", "history": "One member keeps (re
          "links": "A link between followers is cut"}
 REPEATED_FAILURES = {"CrashLoop", "MemberFlapping"}
 # Headlines.
-SLOW = r"(A member is|A disk is|Reads are|Requests are) slow"
+SLOW = r"(A member is|A disk (is|may be)|Reads are|Requests are|Some requests are) slow"
 FAILING = r".+ (is|are) not responding|New connections to a member are failing"
 DOWN = r"One more failure|.+ down\."
 

@@ -1,0 +1,76 @@
+#include "alert/headline/cause_problem.hpp"
+
+#include <string>
+
+#include "alert/headline/problem.hpp"
+#include "alert/rule.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+struct CauseProblem {
+  std::string_view text;
+  std::string_view impact;
+  std::string_view rule;
+  bool slows_requests = false;
+};
+
+CauseProblem problem_of_cause(const model::Diagnosis& cause) {
+  using enum CauseKind;
+  constexpr std::string_view kSlowRule = "HighLatency";
+  switch (cause.kind) {
+    case kDisk:
+      return {cause.is_confident() ? "A disk is slow." : "A disk may be slow.",
+              "Writes may be slow.", kSlowRule, true};
+    case kDefragmentation:
+      return {"A member is being defragmented.", "Requests to it wait until it has finished.",
+              "Defragmenting", true};
+    case kLeader:
+      return {"The leader keeps changing.", "Writes wait during each election.", "LeaderChanges",
+              true};
+    case kSnapshot:
+      return {"A member is catching up.", kApplicationsWork, kSlowRule};
+    case kMemory:
+      return {"A member keeps restarting.", "Requests to it fail during each restart.",
+              "CrashLoop"};
+    case kQuota:
+      return {"A member is close to its quota.",
+              "Applications work. When its database is full, all writes fail.", "QuotaSteps"};
+    default:
+      return {"Some requests are slow.", "Applications work, but with delays.", kSlowRule, true};
+  }
+}
+
+// It may last for weeks, and applications do not notice it.
+bool is_standing_notice(std::string_view name) {
+  using enum Topic;
+  const auto* const rule = find_rule(name);
+  if (rule == nullptr || rule->meaning.problem != ProblemKind::kOther ||
+      rule->meaning.level != model::Impact::kNone ||
+      (rule->check && definition_of(*rule->check).effect == model::CheckEffect::kUnhealthy))
+    return false;
+  return rule->topic == kOwn || rule->topic == kCertificate || rule->topic == kLittleSpace ||
+         rule->topic == kGrowth;
+}
+
+}  // namespace
+
+model::Headline describe_cause(const model::Diagnosis& cause) {
+  const auto problem = problem_of_cause(cause);
+  return {.text = std::string(problem.text),
+          .impact = std::string(problem.impact),
+          .tone = model::Tone::kNotice};
+}
+
+std::string_view rule_for_cause(const model::Diagnosis& cause) {
+  return problem_of_cause(cause).rule;
+}
+
+bool outranks(const model::Diagnosis& cause, std::string_view rule, model::Severity severity) {
+  if (!cause.is_known() || severity == model::Severity::kCritical) return false;
+  return severity == model::Severity::kInfo ||
+         (problem_of_cause(cause).slows_requests && is_standing_notice(rule));
+}
+
+}  // namespace etcdmon::alert
