@@ -35,6 +35,10 @@ constexpr std::array kNotices = std::to_array<NoticeRow>({
     {model::Check::kGatewayOff,
      {.text = "If a client needs the gateway, set `enable-grpc-gateway: true` on every member, and "
               "restart them one at a time."}},
+    {model::Check::kPossibleLeak,
+     {.text = "Find the client that does not release them: start with those that were deployed "
+              "when the growth began. This command counts the connections of each client.",
+      .command = kConnectionsCommand}},
     {model::Check::kLoadBalancer,
      {.text = "This is not urgent. Configure the members' own addresses as endpoints, so that the "
               "monitor works without the load balancer."}},

@@ -218,6 +218,12 @@ const CheckCase kCheckCases[] = {
      "APISIX, "
      "cannot work there.",
      [](TestCluster& c) { c.observation.members[1].has_gateway = false, c.run(1); }},
+    {Check::kPossibleLeak, "", kInfo,
+     "The number of watchers in test has grown steadily from 0 to 1800 in 2 min.",
+     [](TestCluster& c) {
+       for (int step = 1; step <= 6; ++step) set_watchers(c, 100 * step), c.run(20);
+       c.run(40);
+     }},
     {Check::kMonitorStalled, "", kWarning,
      "This monitor is running too slowly: its last check of test was late by 30 s.",
      [](TestCluster& c) { c.stall(30s); }},
@@ -275,7 +281,7 @@ TEST_P(Checks, FindTheirFaultAgainAfterARestart) {
   constexpr std::array kOver{
       Check::kMonitorStalled,         Check::kMonitorIsolated, Check::kMemberRestarted,
       Check::kMemberListDisagreement, Check::kCrashLoop,       Check::kMemberFlapping,
-      Check::kNewConnectionsFailing};
+      Check::kNewConnectionsFailing,  Check::kPossibleLeak};
   TestCluster cluster(tested.voters, tested.learners);
   cluster.run(31);
   tested.cause(cluster);

@@ -11,6 +11,7 @@
 #include "collect/judge/changes.hpp"
 #include "collect/judge/commit_memory.hpp"
 #include "collect/judge/judge.hpp"
+#include "collect/judge/leak_memory.hpp"
 #include "collect/judge/link_memory.hpp"
 #include "collect/judge/pending_verdicts.hpp"
 #include "collect/judge/reach_memory.hpp"
@@ -227,6 +228,7 @@ struct JudgeState {
   PendingVerdicts pending;
   ClusterMemory cluster;
   WatchMemory watches;
+  LeakMemory leaks;
   model::Service service;
   EventMemory reported;
 };

@@ -117,9 +117,11 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   const auto next_wall = wall + (wall - page_.wall);
   page_.at = at;
   page_.wall = wall;
-  page_.facts = digest_.facts(at, row);
+  auto& facts = page_.facts.emplace(digest_.facts(at, row));
   page_.view = derive_page(digest_, series_, at, options_.rate_window);
   clients_.describe(digest_, row, page_.view);
+  facts.leases = page_.view.values.get(kLeases);
+  facts.client_connections = page_.view.values.get(kClientConnections);
   periods_.on_page(digest_, series_, at);
   auto& recent = page_.view.recent;
   recent = derive_recent(digest_, series_, previous, at, earlier_.baseline);

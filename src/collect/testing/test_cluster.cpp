@@ -269,6 +269,8 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
   page.is_leader = member.leader == member.entry.id;
   page.defrag_inflight = member.defragmenting;
   page.watchers = member.watchers;
+  page.leases = member.leases;
+  page.client_connections = member.connections;
   page.proposals_pending = member.pending_writes;
   page.long_syncs = member.long_syncs;
   for (const auto& other : members_) {

@@ -44,6 +44,8 @@ struct SimMember {
   bool metrics = true;                          ///< /metrics can be read
   bool receives_snapshot = false;
   double watchers = 0;
+  double leases = 0;
+  double connections = 0;
   double pending_writes = 0;
   double long_syncs = 0;
   bool disk_stuck = false;          ///< it receives raft messages, but answers none
