@@ -88,7 +88,7 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
   if (const auto distance = input.assessment.members[reading.member].distance; distance >= 10ms)
     out.detail +=
         fmt::format(" Its own round trip of {} is not included.", human_duration(distance));
-  const auto suitable = limit_for_distance(input.assessment.peers, Seconds(limit));
+  const auto suitable = limit_for_distance(input.assessment, Seconds(limit));
   if (suitable && Seconds(reading.value) < *suitable) {
     out.detail += fmt::format(
         " If the members are far apart by design, set monitoring.thresholds.max_latency to {}ms.",

@@ -219,7 +219,7 @@ std::string thresholds_for_distance(const app::Settings& settings) {
   if (!inspected) return {};
   const auto& view = **inspected;
   const auto usual = settings.monitoring.thresholds.max_latency;
-  const auto limit = alert::limit_for_distance(view.assessment.peers, usual);
+  const auto limit = alert::limit_for_distance(view.assessment, usual);
   // etcd's round trips are a mean since its start, which a past overload may have raised.
   const auto is_slow = [usual](const model::MemberFacts& member) {
     return member.linearizable_read && member.linearizable_read->rtt() > usual / 2;
