@@ -37,6 +37,16 @@ TEST(Distribution, NamesThePodAndItsNamespace) {
   EXPECT_EQ(pods.log({.name = "a", .host = "etcd-1.etcd"}, 5), "kubectl logs etcd-1 --tail 5");
 }
 
+TEST(Distribution, DoesNotTakeTheDefaultsOfEtcdForAComposeService) {
+  const auto& docker = find("docker");
+  for (const auto* const host : {"localhost", "127.0.0.1", "default"}) {
+    const Member member{.name = "default", .host = host};
+    EXPECT_EQ(docker.start(member), R"(docker compose start "${ETCD_SERVICE:-etcd}")");
+    EXPECT_EQ(docker.log(member, 5), R"(docker compose logs --tail 5 "${ETCD_SERVICE:-etcd}")");
+  }
+  EXPECT_EQ(docker.start({.name = "default", .host = "store"}), "docker compose start store");
+}
+
 TEST(Distribution, SaysWhyACommandIsMissing) {
   for (const auto* const each : all()) {
     const bool has_all = (each->start != nullptr || each->status != nullptr) &&

@@ -17,8 +17,15 @@ std::string helper_of(const Container& member) {
   return service_of(member) + "-restore";
 }
 
+// A single member needs no URL with the name of its service, and etcd's default name is "default".
+std::string service_of(const Member& member) {
+  const bool is_default = member.host.empty() || member.host == "default" ||
+                          member.host == "localhost" || member.host.starts_with("127.");
+  return is_default ? R"("${ETCD_SERVICE:-etcd}")" : shell_word(member.host);
+}
+
 std::string compose(std::string_view verb, const Member& member) {
-  return fmt::format("docker compose {} {}", verb, shell_word(member.host));
+  return fmt::format("docker compose {} {}", verb, service_of(member));
 }
 
 std::string compose(std::string_view verb, std::span<const Container> members) {
@@ -90,7 +97,7 @@ const Distribution& docker() {
       .restart = [](const Member& member) { return compose("restart", member); },
       .log =
           [](const Member& member, int lines) {
-            return fmt::format("docker compose logs --tail {} {}", lines, shell_word(member.host));
+            return fmt::format("docker compose logs --tail {} {}", lines, service_of(member));
           },
       .note =
           "Run the command in the directory of the Compose file. Without Compose, leave out "
