@@ -31,6 +31,8 @@ constexpr std::string_view kGzip = "gzip";
 constexpr std::array kStates{State::kPending, State::kRestored, State::kNotVerified,
                              State::kFailed};
 
+constexpr std::array<std::string_view, 4> kProofStates{"", "proven", "not_proven", "failed"};
+
 json seconds_or_null(const std::optional<Duration>& time) {
   return time ? json(std::chrono::duration<double>(*time).count()) : json();
 }
@@ -47,8 +49,26 @@ json to_json(const model::MemberEntry& member) {
           {"learner", member.learner}};
 }
 
+json to_json(const ChangeProof& proof) {
+  if (proof.state == ChangeProof::State::kNone) return {};
+  return {{"state", kProofStates.at(static_cast<std::size_t>(proof.state))},
+          {"first_revision", proof.first},
+          {"last_revision", proof.last},
+          {"why", proof.why.empty() ? json() : json(proof.why)}};
+}
+
+ChangeProof proof_of(const json& value) {
+  const auto state = std::ranges::find(kProofStates, value.at("state").get<std::string>());
+  if (state == kProofStates.end()) return {};
+  return {.state = static_cast<ChangeProof::State>(state - kProofStates.begin()),
+          .first = value.at("first_revision"),
+          .last = value.at("last_revision"),
+          .why = value.at("why").is_string() ? value.at("why").get<std::string>() : std::string()};
+}
+
 json to_json(const Verification& verification) {
   return {{"state", name_of(verification.state)},
+          {"changes", to_json(verification.changes)},
           {"why", verification.why.empty() ? json() : json(verification.why)},
           {"at", verification.at ? json(to_rfc3339(*verification.at)) : json()},
           {"restore_seconds", seconds_or_null(verification.restore_time)}};
@@ -89,6 +109,8 @@ Verification verification_of(const json& value) {
   if (value.at("at").is_string()) out.at = time_of(value.at("at"));
   if (value.at("restore_seconds").is_number())
     out.restore_time = duration_of(value.at("restore_seconds"));
+  if (const auto proof = value.value("changes", json()); proof.is_object())
+    out.changes = proof_of(proof);
   return out;
 }
 
@@ -151,7 +173,22 @@ BackupRecord record_of(const json& value) {
 
 }  // namespace
 
+std::string to_string(const ChangeProof& proof) {
+  using enum ChangeProof::State;
+  if (proof.state == kNone) return {};
+  const auto head = fmt::format("change log, revisions {} to {}", proof.first, proof.last);
+  if (proof.state == kProven) return head + ": proven";
+  return fmt::format("{}: {}: {}", head, proof.has_failed() ? "failed" : "not proven", proof.why);
+}
+
+std::string Verification::failure() const {
+  if (state == State::kFailed || !changes.has_failed()) return why;
+  return fmt::format("revisions {} to {} of the change log cannot be trusted: {}", changes.first,
+                     changes.last, changes.why);
+}
+
 bool Verification::has_failed() const {
+  if (changes.has_failed()) return true;
   if (state != State::kNotVerified) return state == State::kFailed;
   return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd) &&
          !why.starts_with(os::kRestoreTest.name);

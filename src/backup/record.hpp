@@ -14,6 +14,26 @@
 
 namespace etcdmon::backup {
 
+/// Whether the previous backup and the change log lead to the keys of a backup.
+struct ChangeProof {
+  enum class State : std::uint8_t {
+    kNone,  ///< not tried, or there are no such changes
+    kProven,
+    kNotProven,  ///< could not be tried, for example with encryption
+    kFailed,     ///< a segment is damaged or missing, or has other data
+  };
+
+  State state = State::kNone;
+  std::int64_t first = 0;  ///< the revisions that it concerns
+  std::int64_t last = 0;
+  std::string why{};  ///< of kNotProven and kFailed
+
+  bool has_failed() const { return state == State::kFailed; }
+  bool operator==(const ChangeProof&) const = default;
+};
+/// "change log, revisions 5 to 9: proven", "…: not proven: …", "…: failed: …"; empty for kNone.
+std::string to_string(const ChangeProof& proof);
+
 /// The result of restoring a backup.
 struct Verification {
   enum class State : std::uint8_t {
@@ -28,9 +48,13 @@ struct Verification {
   std::optional<WallTime> at{};
   /// From the start of the restore until etcd answered the first read.
   std::optional<Duration> restore_time{};
+  /// Does not affect `state`: the backup itself can be restored without the change log.
+  ChangeProof changes{};
 
-  /// It failed, or was begun and could not be finished. False if it is not set up.
+  /// It or the proof failed, or it was begun and could not be finished. False if it is not set up.
   bool has_failed() const;
+  /// The reason for has_failed().
+  std::string failure() const;
   bool operator==(const Verification&) const = default;
 };
 /// The reasons of kNotVerified that are no failure. The version follows the second one.

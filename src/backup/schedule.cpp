@@ -32,7 +32,7 @@ Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupR
       continue;
     if (!verification.has_failed()) break;
     if (++failures.count == 1)
-      failures.why = "the verification of " + backup.name + " failed: " + verification.why;
+      failures.why = "the verification of " + backup.name + " failed: " + verification.failure();
   }
   return failures;
 }

@@ -11,6 +11,8 @@ model::BackupFacts summarize(const std::vector<BackupRecord>& backups,
     const auto& verification = backup.verification;
     if (!facts.last && backup.is_bad() && facts.trouble.empty())
       facts.trouble = fmt::format("{} cannot be restored: {}", backup.name, verification.why);
+    if (!facts.last && verification.changes.has_failed() && facts.trouble.empty())
+      facts.trouble = verification.failure();
     if (!facts.last && backup.is_usable()) {
       facts.last = backup.taken_at;
       facts.source = location + "/" + backup.file_name();

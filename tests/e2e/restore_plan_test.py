@@ -12,7 +12,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, List, Optional, Tuple
 
 if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
@@ -21,6 +21,7 @@ if os.environ.get("IN_NAMESPACE") != "yes":
 sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
 from driver import etcds  # noqa: E402
 from driver.machine import Http, wait_for  # noqa: E402
+from s3_service import REGION, S3Service  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 SELECTION = sys.argv.pop(1) if sys.argv[1:2] in (["--newest"], ["--nightly"]) else ""
@@ -639,13 +640,13 @@ class InterruptionsNightly(PlanCase):
                 self.assertEqual(self.values("a"), ["new"] * 2)
 
 
-class Secured(PlanCase):
+class SecuredCase(PlanCase):
     scheme = "https"
 
-    def test_a_cluster_with_tls_and_authentication_that_lost_its_disks(self) -> None:
+    def start_secured(self, hosts: List[Host], backup: Optional[Dict[str, Any]] = None) -> Tuple[List[str], List[str]]:
+        """Returns the files of the certificates, and the flags of etcd."""
         tls = self.folder / "tls"
-        new = Host(self, 4)
-        make_certificates(tls, [address for each in [*self.members, new] for address in (each.client, each.peer)])
+        make_certificates(tls, [address for each in hosts for address in (each.client, each.peer)])
         files = [f"{tls}/ca.pem", f"{tls}/member.pem", f"{tls}/member.key"]
         self.login = [f"--cacert={files[0]}", f"--cert={files[1]}", f"--key={files[2]}"]
         flags = ["--client-cert-auth", "--peer-client-cert-auth", "--trusted-ca-file", files[0], "--cert-file", files[1], "--key-file",
@@ -657,8 +658,63 @@ class Secured(PlanCase):
         self.ctl("auth", "enable")
         self.login.append("--user=root:secret")
         (self.folder / "password").write_text("secret")
-        self.write_config(tls={"ca_file": files[0], "cert_file": files[1], "key_file": files[2]}, user="root",
+        self.write_config(backup, tls={"ca_file": files[0], "cert_file": files[1], "key_file": files[2]}, user="root",
                           password_file=str(self.folder / "password"))
+        return files, flags
+
+
+class PointInTimeNightly(SecuredCase):
+    def test_a_cluster_under_load_is_destroyed_and_restored_to_a_minute_before(self) -> None:
+        bucket = S3Service()
+        self.addCleanup(bucket.server.shutdown)
+        key = str(self.folder / "key.txt")
+        self.execute(["age-keygen", "-o", key])
+        self.start_secured(self.members, {
+            "directory": "", "s3": {"bucket": "backups", "endpoint": bucket.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+            "encryption": {"enabled": True, "recipients": [self.execute(["age-keygen", "-y", key]).strip()]}})
+        self.start_monitor()
+        wait_for(lambda: any(name.endswith(".json") for name in bucket.names()), 120, "the first backup")
+        written: List[float] = []  # when the key of each number was sent
+        with subprocess.Popen([MONITOR, "ctl", "shell", f"--endpoints={self.members[0].client_url()}", *self.login], stdin=subprocess.PIPE,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, text=True, bufsize=1) as load:
+            assert load.stdin
+            while not written or time.time() < written[0] + 80:
+                load.stdin.write(f"put /load/{len(written):06} value\n")
+                written.append(time.time())
+                time.sleep(0.02)
+            self.stop_all()
+            load.kill()
+        destroyed = time.time()
+        self.lose_disks()
+
+        # The time is a minute before, however long the commands take.
+        at = time.strftime("--at=%H:%M:%S", time.gmtime(destroyed - 60))
+        self.assertIn("AGE_KEY_FILE", self.failure_of(self.backup_command("restore-plan", at)))
+        self.assertIn("unknown whether they include a mass deletion", "".join(self.backup("restore-plan")["later_changes"]))
+        self.environment["AGE_KEY_FILE"] = key
+        command = self.documented("Restoring to a point in time").splitlines()[:2]
+        printed = self.execute(["bash", "-c", "\n".join(command).replace("--at=10m --scripts=restore", f"{at} --run-with='env ssh' --scripts=restore")])
+        self.finish(re.findall(r"prompts before stopping etcd\):\n  (.*)", printed)[0])
+
+        def restored_until() -> float:
+            keys = self.ctl("get", "/load/", "--prefix", "--keys-only").split()
+            self.assertEqual(keys, [f"/load/{number:06}" for number in range(len(keys))])
+            return written[len(keys) - 1]
+        self.assertAlmostEqual(restored_until(), destroyed - 61.5, delta=1.5)
+
+        # The plan without a time leads to the last stored change. This time, its commands are pasted.
+        wait_for(lambda: self.restores(), 60, "the monitor to follow the restore")
+        first = min(each["name"] for each in self.backup("list")["backups"])
+        offered = self.backup("restore-plan", first)["later_changes"][-1]
+        self.follow(json.loads(self.execute(["bash", "-c", offered])))
+        self.assertGreater(restored_until(), destroyed - 3)
+
+
+class Secured(SecuredCase):
+    def test_a_cluster_with_tls_and_authentication_that_lost_its_disks(self) -> None:
+        tls = self.folder / "tls"
+        new = Host(self, 4)
+        files, flags = self.start_secured([*self.members, new])
         self.backup("now")
         # The token of the monitor gets a raft index that the restored cluster is far from.
         self.execute(["bash", "-c", 'yes "put b 1" | head -n 300 | etcd-monitor ctl shell "$@"', "bash",
@@ -797,7 +853,7 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
     for version in etcds.versions()[-1 if SELECTION == "--newest" else 0:]:
         cases: List[type] = [ScriptsNightly] if SELECTION == "--nightly" else [Plain, Scripts, Secured, Kubernetes]
         if SELECTION == "--nightly" and version.name == etcds.versions()[-1].name:
-            cases.append(InterruptionsNightly)
+            cases += [InterruptionsNightly, PointInTimeNightly]
         for case in cases:
             name = f"{case.__name__}Etcd{version.minor.replace('.', '_')}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (case,), {"version": version})))

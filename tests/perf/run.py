@@ -9,8 +9,8 @@ import argparse
 import sys
 import time
 
-from driver import (alerting, bench, burst, calls, check_perf, control, ctl, dashboards, detection, files, fleet, growth, history, honesty, largest,
-                    parse, previous, report, rules, scraping, status_api)
+from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
+                    largest, parse, previous, report, rules, sampling, scraping, status_api)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -28,11 +28,15 @@ NUMBERS = {
     "growth": (growth.measure, "what 10 and 100 times as many clusters, alerts and dashboards cost"),
     "scraping": (scraping.measure, "CPU of a scrape, against Prometheus"),
     "cost_to_etcd": (scraping.measure_cost_to_etcd, "what a scrape costs etcd, against Prometheus"),
+    "sampling": (sampling.measure, "what sampling the writes costs the member that is read"),
     "history": (history.measure, "what a thousand members cost in SQLite, PostgreSQL and TimescaleDB; questions"),
     "parse": (parse.measure, "reading a page, hot"),
     "calls": (calls.measure, "unary gRPC calls, against h2load"),
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
+    "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
+    "extraction": (extraction.measure, "`backup extract` of 1 GB and a million changes, against etcdutl"),
+    "key_counts": (key_counts.measure, "what ten times the keys cost `ctl du`, prefix sizes and the count of keys"),
     "status_api": (status_api.measure, "CPU of a status request, against nginx"),
     "bench": (bench.measure, "the benchmark's load generator, against h2load"),
     "bench_tls": (bench.measure_tls, "the same over TLS"),

@@ -178,8 +178,8 @@ std::unique_ptr<SegmentStore> open_segment_store(Executor executor, const Backup
   return std::make_unique<SegmentDirectory>(backups / kChangesFolder);
 }
 
-Task<Result<snapshot::Segment>> read_segment(SegmentStore& store, StoredSegment segment,
-                                             std::string key_file) {
+Task<Result<std::string>> fetch_decrypted(SegmentStore& store, StoredSegment segment,
+                                          std::string key_file) {
   const auto file = fmt::format("{}/{}", store.location(), to_string(segment.name));
   if (segment.name.is_encrypted && key_file.empty())
     co_return Error{ErrorCode::kFailedPrecondition, file + " is encrypted", Cause::kLocal};
@@ -187,9 +187,22 @@ Task<Result<snapshot::Segment>> read_segment(SegmentStore& store, StoredSegment 
   if (!bytes) co_return with_context(std::move(bytes).error(), to_string(segment.name));
   if (segment.name.is_encrypted)
     bytes = co_await decrypt_bytes(std::move(key_file), *std::move(bytes));
-  auto read = bytes ? checked_segment(segment.name, *bytes) : bytes.error();
-  if (!read) co_return with_context(std::move(read).error(), file);
-  co_return read;
+  if (!bytes) co_return with_context(std::move(bytes).error(), file);
+  co_return bytes;
+}
+
+Result<snapshot::Segment> check_segment(const std::string& location, const SegmentName& name,
+                                        const Result<std::string>& decrypted) {
+  if (!decrypted) return decrypted.error();
+  auto segment = checked_segment(name, *decrypted);
+  if (segment) return segment;
+  return with_context(std::move(segment).error(), fmt::format("{}/{}", location, to_string(name)));
+}
+
+Task<Result<snapshot::Segment>> read_segment(SegmentStore& store, StoredSegment segment,
+                                             std::string key_file) {
+  const auto decrypted = co_await fetch_decrypted(store, segment, std::move(key_file));
+  co_return check_segment(store.location(), segment.name, decrypted);
 }
 
 }  // namespace etcdmon::backup

@@ -52,5 +52,11 @@ std::unique_ptr<SegmentStore> open_segment_store(Executor executor, const Backup
 /// revisions are not those of its name; those of fetch() and snapshot::Segment::read().
 Task<Result<snapshot::Segment>> read_segment(SegmentStore& store, StoredSegment segment,
                                              std::string key_file);
+/// The two halves of read_segment(). The second one only computes, so any thread may call it.
+/// `location`: of the store.
+Task<Result<std::string>> fetch_decrypted(SegmentStore& store, StoredSegment segment,
+                                          std::string key_file);
+Result<snapshot::Segment> check_segment(const std::string& location, const SegmentName& name,
+                                        const Result<std::string>& decrypted);
 
 }  // namespace etcdmon::backup

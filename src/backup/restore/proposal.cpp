@@ -94,9 +94,11 @@ std::vector<RestoreCandidate> list_candidates(const RestoreSource& source,
     member.state = "surviving member";
     if (!member.revision && survivor->source) member.revision = survivor->source->revision;
   }
-  if (!source.is_survivor && source.backups.empty()) all.push_back(candidate_of(chosen, true));
+  if (!source.is_survivor && (source.backups.empty() || !source.extraction.empty()))
+    all.push_back(candidate_of(chosen, true));
   for (std::size_t i = 0; i < source.backups.size(); ++i) {
-    const bool is_chosen = !source.is_survivor && source.backups[i].name == chosen.name;
+    const bool is_chosen =
+        !source.is_survivor && source.extraction.empty() && source.backups[i].name == chosen.name;
     if (i < kNewestBackups || is_chosen) all.push_back(candidate_of(source.backups[i], is_chosen));
   }
   return all;
@@ -110,6 +112,13 @@ std::string describe_loss(const std::string& cluster, const RestoreSource& sourc
         "Restore {} from the surviving member {}. Only changes after revision {}, which did not "
         "reach that member, will be lost.",
         cluster, record.member, record.revision);
+  }
+  if (!source.extraction.empty()) {
+    return fmt::format("Restore {} to {}. All changes after that will be lost{}.", cluster,
+                       source.extraction,
+                       current.revision > record.revision
+                           ? fmt::format(": the cluster had reached revision {}", current.revision)
+                           : "");
   }
   auto text = fmt::format(
       "Restore {} from {} ({}). All changes after {} will be lost", cluster, record.name,

@@ -20,6 +20,7 @@ struct RestoreSource {
   bool is_survivor = false;  ///< it is a snapshot of CurrentMembers::survivor
   std::vector<std::string> notes{};
   std::vector<BackupRecord> backups{};  ///< all stored ones, the newest first
+  std::string extraction{};  ///< what it was made from with the change log; empty: it was not
 };
 
 /// Whether an error from reading a database is the fault of the file, not of this machine.

@@ -2,14 +2,11 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include "async/subprocess.hpp"
 #include "async/when_all.hpp"
 #include "backup/changes/segment_store.hpp"
 #include "backup/database_file.hpp"
@@ -49,31 +46,6 @@ Result<T> run_for_ctl(Loop& loop, Task<Result<T>> task) {
   return *std::move(result);
 }
 
-std::string age_key_file() {
-  const char* const path = std::getenv("AGE_KEY_FILE");
-  return path == nullptr ? "" : path;
-}
-
-Task<Result<void>> decrypt_for_ctl(const backup::BackupRecord& record, std::string from,
-                                   std::string to) {
-  const auto identity = age_key_file();
-  if (identity.empty()) {
-    std::vector<std::string> keys;
-    for (const auto& key : record.encryption->recipients)
-      keys.push_back(backup::short_name_of(key));
-    co_return Error{ErrorCode::kInvalidArgument,
-                    fmt::format("it is encrypted: set AGE_KEY_FILE to the file with the secret key "
-                                "for {}",
-                                fmt::join(keys, " or "))};
-  }
-  async::Subprocess::Options age{
-      .argv = {"age", "--decrypt", "--identity", identity, "--output", to, "--", from}};
-  const auto done = co_await async::capture(std::move(age), {}, Deadline::max());
-  if (!done) co_return with_context(done.error(), "decrypting it with age");
-  if (done->status.ok()) co_return Result<void>{};
-  co_return Error{ErrorCode::kInvalidArgument, done->err.substr(0, done->err.find('\n'))};
-}
-
 Result<snapshot::MappedFile> map_file(const std::string& path,
                                       const snapshot::UnpackOptions& options = {}) {
   ETCDMON_TRY(auto file, snapshot::map_database(path, options));
@@ -85,7 +57,7 @@ Result<snapshot::MappedFile> map_file(const std::string& path,
 Task<Result<snapshot::MappedFile>> map_decrypted(const backup::BackupRecord& record,
                                                  std::string file, std::string scratch) {
   const auto plain = scratch + "/" + record.name;
-  const auto decrypted = co_await decrypt_for_ctl(record, std::move(file), plain);
+  const auto decrypted = co_await backup::decrypt_backup(record, std::move(file), plain);
   if (!decrypted) co_return with_context(decrypted.error(), record.file_name());
   const snapshot::UnpackOptions options{.directory = std::move(scratch), .max_bytes = record.bytes};
   co_return map_file(plain, options);
@@ -195,7 +167,7 @@ Task<Result<std::vector<Result<snapshot::Segment>>>> read_segments_for_ctl(
     backup::SegmentStore& store, std::span<const backup::StoredSegment> segments) {
   std::vector<Task<Result<snapshot::Segment>>> reads;
   for (const auto& each : segments)
-    reads.push_back(backup::read_segment(store, each, age_key_file()));
+    reads.push_back(backup::read_segment(store, each, backup::age_key_file()));
   auto results = co_await async::when_all(std::move(reads));
   co_return results;
 }
@@ -286,7 +258,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
   Result<std::vector<Result<snapshot::Segment>>> read(
       std::span<const backup::StoredSegment> segments) const override {
     if (!log_) return Error{ErrorCode::kInternal, "the change log was not listed"};
-    const bool lacks_key = age_key_file().empty() &&
+    const bool lacks_key = backup::age_key_file().empty() &&
                            std::ranges::any_of(segments, [](const backup::StoredSegment& each) {
                              return each.name.is_encrypted;
                            });

@@ -85,6 +85,25 @@ std::string unpack_directory(const app::Settings& settings) {
   return other == std::filesystem::temp_directory_path(missing) ? std::string() : other.string();
 }
 
+// After a failure, the disk of the backups may be read-only.
+Result<launcher::ScratchDir> make_fetch_scratch(const BackupRequest& request,
+                                                const backup::BackupStorage& storage,
+                                                std::string parent) {
+  using launcher::ScratchDir;
+  if (parent.empty()) parent = request.settings.backup.scratch_directory;
+  if (parent.empty()) parent = storage.work_directory();
+  if (backup::make_private_directory(parent)) {
+    if (auto made = ScratchDir::make(parent, ScratchDir::Fate::kRemove)) return made;
+  }
+  return ScratchDir::make({}, ScratchDir::Fate::kRemove);
+}
+
+Result<launcher::ScratchDir> make_local_scratch(const app::Settings& settings) {
+  const auto parent = unpack_directory(settings);
+  return launcher::ScratchDir::make(parent.empty() ? os::large_temporary_directory() : parent,
+                                    launcher::ScratchDir::Fate::kRemove);
+}
+
 Result<void> require_decrypted(const std::string& path) {
   if (!path.ends_with(".age")) return {};
   const auto copy = backup::shell_word("/var/tmp/" + std::filesystem::path(path).stem().string());

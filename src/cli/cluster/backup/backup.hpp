@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "app/settings.hpp"
+#include "backup/changes/point_in_time.hpp"
 #include "backup/storage.hpp"
 #include "cli/command/command.hpp"
+#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::cli {
 
@@ -34,6 +36,8 @@ struct BackupRequest {
   PlanRequest plan{};
   backup::Reason reason = backup::Reason::kNone;  ///< `now`
   const StartUp* start_up = nullptr;              ///< of the command
+  std::optional<backup::PointInTime> point{};     ///< `extract` and `restore-plan`
+  std::string file{};                             ///< `extract`
 };
 
 /// Errors: kFailedPrecondition: no place for backups is configured.
@@ -59,12 +63,22 @@ std::optional<backup::Verification> verify_snapshot(const BackupRequest& request
 /// For snapshot::UnpackOptions::directory.
 std::string unpack_directory(const app::Settings& settings);
 
+/// For BackupStorage::fetch(). `parent` empty: the usual place.
+Result<launcher::ScratchDir> make_fetch_scratch(const BackupRequest& request,
+                                                const backup::BackupStorage& storage,
+                                                std::string parent);
+/// For decrypted data: the directory of the backups may be on another machine.
+Result<launcher::ScratchDir> make_local_scratch(const app::Settings& settings);
+
 /// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
 Result<void> require_decrypted(const std::string& path);
 
 Result<Exit> list_backups(const BackupRequest& request);
 Result<Exit> make_backups(const BackupRequest& request);
+/// Returns only if it cannot start; a signal ends the process.
+Result<Exit> capture_changes(const BackupRequest& request);
 Result<Exit> verify_backups(const BackupRequest& request);
+Result<Exit> extract_backup(const BackupRequest& request);
 Result<Exit> print_restore_plan(const BackupRequest& request);
 
 /// Also names why the storage did not work until then.

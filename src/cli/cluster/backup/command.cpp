@@ -1,5 +1,6 @@
 // `backup`: makes, lists and verifies backups of clusters, and plans their restore.
 #include "backup/distribution/distribution.hpp"
+#include "base/moment.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/cluster/backup/plan.hpp"
 #include "cli/commands.hpp"
@@ -56,7 +57,56 @@ struct BackupNowOptions : BackupOptions {
   }
 };
 
-struct PlanOptions : BackupOptions {
+// In milliseconds, so that a printed command means the same time.
+Result<WallTime> past_time(const std::string& text) {
+  ETCDMON_TRY(const auto time, parse_moment(text, SystemClock{}.now().wall));
+  return std::chrono::floor<std::chrono::milliseconds>(time);
+}
+
+struct PointOptions : BackupOptions {
+  Flag<WallTime> at{
+      *this,
+      {"at", "time",
+       fmt::format("Use the change log to get the state at this time. {}", backup::kTimeForms)},
+      past_time};
+  Flag<std::int64_t> revision{
+      *this,
+      {"rev", "revision", "Use the change log to get the state at this revision."},
+      number_in<std::int64_t>(1)};
+
+  bool has_point() const { return at.is_given() || revision.is_given(); }
+
+  void check(Issues& issues) override {
+    if (at.is_given() && revision.is_given())
+      issues.push_back(revision.issue("cannot be used with --at"));
+  }
+
+  void add_to(BackupRequest& request) const override {
+    if (at) request.point = {.time = *at};
+    if (revision) request.point = {.revision = *revision};
+  }
+};
+
+struct ExtractOptions : PointOptions {
+  TextFlag file{*this,
+                {"file", "path",
+                 "The snapshot to create. Default: CLUSTER-TIME-rREVISION.db in the current "
+                 "directory."},
+                nonempty_text};
+
+  void check(Issues& issues) override {
+    PointOptions::check(issues);
+    if (!has_point())
+      issues.push_back(at.issue("specify the state to extract with --at=TIME or --rev=REVISION"));
+  }
+
+  void add_to(BackupRequest& request) const override {
+    PointOptions::add_to(request);
+    request.file = file.text();
+  }
+};
+
+struct PlanOptions : PointOptions {
   Flag<std::uint64_t> bump_revision{
       *this,
       {"bump-revision", "number",
@@ -89,11 +139,13 @@ struct PlanOptions : BackupOptions {
       nonempty_text};
 
   void check(Issues& issues) override {
+    PointOptions::check(issues);
     if (run_with.is_given() && !scripts.is_given())
       issues.push_back(run_with.issue("has no effect without --scripts"));
   }
 
   void add_to(BackupRequest& request) const override {
+    PointOptions::add_to(request);
     request.plan = {.distribution = run_by.text(),
                     .scripts = scripts.text(),
                     .run_with = run_with.is_given() ? *run_with : std::string(),
@@ -115,10 +167,15 @@ Result<Exit> on_backups(const Own& options) {
   options.add_to(request);
   for (const auto& cluster : settings.clusters)
     if (!options.cluster || cluster.name == *options.cluster) request.clusters.push_back(&cluster);
+  if (request.point && os::has_directory(request.backup)) {
+    return usage_error("{} is a path, but --at and --rev need the name of a stored backup",
+                       request.backup);
+  }
   // With a path, `fetch` only unpacks that file.
   const bool needs_one = options.command == "fetch"
                              ? !os::has_directory(request.backup)
-                             : !request.backup.empty() || !request.plan.scripts.empty();
+                             : !request.backup.empty() || !request.plan.scripts.empty() ||
+                                   request.point || options.command == "capture";
   if (const auto one = select_cluster(settings, options.chosen_cluster()); needs_one && !one)
     return one.error();
   return Work(request);
@@ -134,7 +191,10 @@ Command backup_command() {
               "which may be compressed.\nIf it is omitted, `verify` uses the newest backup; "
               "`fetch` and `restore-plan` skip damaged backups, and use one\nthat is still "
               "awaiting verification only if there is no other.\nIf `backup.directory` is "
-              "configured, the monitor takes backups on a schedule.\n\nExit code 0: done; 1: "
+              "configured, the monitor takes backups on a schedule.\nWith --at or --rev, `extract` "
+              "and `restore-plan` add the change log to the newest "
+              "backup before that point, or to\nBACKUP. For encrypted backups, set AGE_KEY_FILE to "
+              "the file with the secret key.\n\nExit code 0: done; 1: "
               "failed; 2: invalid flags, or the result of `verify` is unknown; 130: interrupted.",
           .examples =
               "  etcd-monitor backup now --endpoints=localhost:2379 "
@@ -143,6 +203,9 @@ Command backup_command() {
               "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
               "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
               "--cluster=prod --scripts=restore\n"
+              "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
+              "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
+              "--at=2026-12-20T03:12:00Z --file=prod.db\n"
               "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml >prod.db\n",
           .subcommands = {
               {"list", "", "print the backups, and how much data a restore would lose (RPO)",
@@ -153,12 +216,20 @@ Command backup_command() {
                "backups",
                on_backups<make_backups, BackupNowOptions>,
                {"create"}},
+              {.name = "capture",
+               .action = on_backups<capture_changes>,
+               .about = "Stores all changes of a cluster beside its backups, and prints its state "
+                        "as lines of JSON. The monitor runs this command. SIGHUP stores the "
+                        "received changes now; SIGTERM stores them and exits."},
               {"verify", "[BACKUP]",
                "start a temporary etcd from a backup, and compare the revision, keys and hash",
                on_backups<verify_backups>},
               {"fetch", "[BACKUP]",
                "write an unpacked backup to standard output, for example to get it out of a pod",
                on_backups<fetch_backup>},
+              {"extract", "[BACKUP]",
+               "write the snapshot of a past time or revision, from a backup and the change log",
+               on_backups<extract_backup, ExtractOptions>},
               {"restore-plan",
                "[BACKUP]",
                "print the commands for a restore, or write them as scripts; does not run them",

@@ -33,8 +33,35 @@ struct PlannedRestore {
   std::vector<backup::RestoreCandidate> candidates{};
   std::string summary{};
   backup::RestorePlan plan{};
-  fs::path scripts{};  ///< their directory; empty: none were written
+  fs::path scripts{};                ///< their directory; empty: none were written
+  std::vector<std::string> offer{};  ///< how the change log would lose less
 };
+
+struct RepeatedCommand {
+  std::string text = "etcd-monitor backup restore-plan";
+  bool lacks_password = false;
+};
+
+// The user's command for `backup`, without a password and the flags in `omitted`.
+RepeatedCommand repeat_command(const BackupRequest& request, const std::string& cluster,
+                               const std::string& backup, const Words& omitted) {
+  const auto& given = request.plan.given;
+  const auto is_given = [&given](std::string_view name) {
+    return std::ranges::find(given, name, &config::FlagValue::name) != given.end();
+  };
+  const bool user_may_have_password = !is_given("password") && !is_given("password-file");
+  RepeatedCommand command{.lacks_password = is_given("password")};
+  if (!backup.empty()) command.text += " " + backup::shell_word(backup);
+  for (const auto& [name, value] : given) {
+    const auto shown =
+        name == "user" && user_may_have_password ? value.substr(0, value.find(':')) : value;
+    command.lacks_password = command.lacks_password || shown != value;
+    if (name != "password" && std::ranges::count(omitted, name) == 0)
+      command.text += fmt::format(" --{}={}", name, backup::shell_word(shown));
+  }
+  if (request.clusters.size() > 1) command.text += " --cluster=" + backup::shell_word(cluster);
+  return command;
+}
 
 Result<PlannedRestore> plan_restore(const BackupRequest& request,
                                     const app::ClusterSettings& cluster,
@@ -60,6 +87,10 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
       source, current);
   ETCDMON_TRY(planned.plan, backup::restore_plan(record, options));
   planned.plan.notes = backup::restore_notes(source, current, planned.plan);
+  const auto again = repeat_command(request, cluster.name, {}, {"scripts", "run-with"});
+  planned.offer = offer_less_loss(request, cluster.name, source, again.text, stop);
+  if (!planned.offer.empty() && again.lacks_password)
+    planned.offer.emplace_back("Export the password as ETCD_MONITOR_PASSWORD first.");
   planned.source = std::move(source);
   return planned;
 }
@@ -158,6 +189,7 @@ json to_json(const PlannedRestore& planned) {
           {"documentation", plan.documentation},
           {"rehearsed", plan.is_rehearsed},
           {"notes", plan.notes},
+          {"later_changes", planned.offer},
           {"steps", to_json(plan.steps)},
           {"rollback", to_json(plan.rollback)},
           {"scripts", directory.empty() ? json() : scripts}};
@@ -178,6 +210,8 @@ void print_objects(const std::map<std::string, std::int64_t>& objects) {
 void print_choice(const PlannedRestore& planned) {
   fmt::print("{}\n", printable_line(planned.summary));
   print_objects(planned.source.contents.objects);
+  if (!planned.offer.empty()) fmt::print("\n");
+  for (const auto& line : planned.offer) fmt::print("{}\n", printable_line(line));
   const auto number = [](const std::optional<std::int64_t>& value) {
     return value ? fmt::to_string(*value) : std::string("-");
   };
@@ -208,28 +242,17 @@ std::string unused_directory(const std::string& name) {
 }
 
 // The user's command with --scripts. A password is not repeated, and the script needs it too.
-void print_command_with_scripts(const BackupRequest& request, const std::string& cluster) {
-  std::string command = "etcd-monitor backup restore-plan";
-  if (!request.backup.empty()) command += " " + backup::shell_word(request.backup);
-  const auto& given = request.plan.given;
-  const auto is_given = [&given](std::string_view name) {
-    return std::ranges::find(given, name, &config::FlagValue::name) != given.end();
-  };
-  const bool user_may_have_password = !is_given("password") && !is_given("password-file");
-  bool has_password = is_given("password");
-  for (const auto& [name, value] : given) {
-    const auto shown =
-        name == "user" && user_may_have_password ? value.substr(0, value.find(':')) : value;
-    has_password = has_password || shown != value;
-    if (name != "password") command += fmt::format(" --{}={}", name, backup::shell_word(shown));
-  }
+void print_command_with_scripts(const BackupRequest& request, const PlannedRestore& planned) {
+  const auto& cluster = planned.cluster;
+  auto [command, lacks_password] = repeat_command(request, cluster, request.backup, {"at"});
+  // "10m" would be another time by then.
+  if (request.point && request.point->time) command += " --at=" + to_rfc3339(*request.point->time);
   const bool is_one_of_several = request.clusters.size() > 1;
-  if (is_one_of_several) command += " --cluster=" + backup::shell_word(cluster);
   const auto directory = unused_directory(is_one_of_several ? "restore-" + cluster : "restore");
   fmt::print(
       "\nTo run these steps with a script, which prompts before stopping etcd and can be rolled "
       "back{}:\n  {} --scripts={}\n  {}\n",
-      has_password ? ", export the password as ETCD_MONITOR_PASSWORD and run" : "", command,
+      lacks_password ? ", export the password as ETCD_MONITOR_PASSWORD and run" : "", command,
       backup::shell_word(directory),
       backup::shell_word(fmt::format("{}/{}", directory, backup::kRestoreScript)));
 }
@@ -248,7 +271,7 @@ void print_plan(const BackupRequest& request, const PlannedRestore& planned) {
   print_choice(planned);
   if (!planned.scripts.empty()) return print_scripts(planned.scripts);
   if (backup::check_scriptable(planned.plan)) {
-    print_command_with_scripts(request, planned.cluster);
+    print_command_with_scripts(request, planned);
     fmt::print("\nThe rest of this plan is only needed to run the steps by hand.");
   }
   fmt::print("\n{}", backup::steps_to_paste(planned.plan));

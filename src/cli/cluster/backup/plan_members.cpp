@@ -16,12 +16,6 @@ namespace etcdmon::cli {
 
 namespace {
 
-alert::Invocations invocations_like(const StartUp& start) {
-  std::error_code unknown;
-  return app::invocations_of(start.request, start.loaded,
-                             {.directory = std::filesystem::current_path(unknown).string()});
-}
-
 // With authentication, a member without a quorum may answer nothing, since a login needs one.
 std::optional<backup::Survivor> find_survivor(Loop& loop, const model::ClusterViewPtr& view) {
   if (!backup::lacks_quorum(view->assessment)) return std::nullopt;
@@ -52,6 +46,12 @@ std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::str
 }
 
 }  // namespace
+
+alert::Invocations invocations_like(const StartUp& start) {
+  std::error_code unknown;
+  return app::invocations_of(start.request, start.loaded,
+                             {.directory = std::filesystem::current_path(unknown).string()});
+}
 
 backup::CurrentMembers find_members(const BackupRequest& request,
                                     const app::ClusterSettings& cluster,

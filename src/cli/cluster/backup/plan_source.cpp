@@ -72,7 +72,7 @@ class StoredBackups {
     while (true) {
       auto choice = backup::choose_for_restore(backups, request_.backup);
       if (!choice) return with_context(std::move(choice).error(), storage_.location());
-      ETCDMON_TRY(scratch_, make_scratch(parent));
+      ETCDMON_TRY(scratch_, make_fetch_scratch(request_, storage_, parent));
       auto source = fetch_and_inspect(choice->backup);
       if (source) {
         source->notes = std::move(choice->notes);
@@ -90,16 +90,6 @@ class StoredBackups {
     auto result = run_interruptible(request_.loop, std::move(task), stop_, deadline);
     if (result) return *std::move(result);
     return stop_ ? Error{ErrorCode::kCancelled, "interrupted"} : backup_timed_out(storage_);
-  }
-
-  // After a failure, the disk of the backups may be read-only.
-  Result<ScratchDir> make_scratch(std::string parent) const {
-    if (parent.empty()) parent = request_.settings.backup.scratch_directory;
-    if (parent.empty()) parent = storage_.work_directory();
-    if (backup::make_private_directory(parent)) {
-      if (auto made = ScratchDir::make(parent, ScratchDir::Fate::kRemove)) return made;
-    }
-    return ScratchDir::make({}, ScratchDir::Fate::kRemove);
   }
 
   Result<RestoreSource> fetch_and_inspect(const BackupRecord& record) {
@@ -336,7 +326,10 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
                                             const CurrentMembers& current,
                                             const std::string& directory,
                                             const std::atomic<bool>& stop) {
-  ETCDMON_TRY(auto source, choose_backup_or_survivor(request, cluster, current, directory, stop));
+  ETCDMON_TRY(auto source,
+              request.point
+                  ? extract_restore_source(request, cluster.name, directory, stop)
+                  : choose_backup_or_survivor(request, cluster, current, directory, stop));
   add_v2_data(cluster, current, source);
   return with_unpacked_copy(std::move(source), directory);
 }

@@ -8,6 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "async/run_on.hpp"
+#include "backup/changes/proof.hpp"
+#include "backup/changes/segment_store.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
@@ -17,6 +19,7 @@
 #include "backup/work_directory.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/stored_changes.hpp"
 #include "cli/cluster/backup/test_restore.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
@@ -26,6 +29,7 @@
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
 #include "os/platform.hpp"
+#include "snapshot/bolt_file.hpp"
 
 namespace etcdmon::cli {
 
@@ -80,17 +84,32 @@ Verification compare_encrypted(const BackupRecord& record, const std::string& fi
   return same ? record.verification : backup::judge_storage_error(same.error());
 }
 
-Task<Verification> fetch_and_restore(ChosenBackup& chosen, RestoreTest test, Deadline deadline) {
-  const auto download =
-      launcher::ScratchDir::make(test.scratch_directory, launcher::ScratchDir::Fate::kRemove);
-  if (!download) co_return backup::not_verified(download.error().message);
+// Sets `chosen.file`.
+Task<Verification> fetch_and_restore(ChosenBackup& chosen, RestoreTest test, std::string download,
+                                     Deadline deadline) {
   if (chosen.storage) {
-    auto file = co_await chosen.storage->fetch(chosen.record, download->path().string());
+    auto file = co_await chosen.storage->fetch(chosen.record, std::move(download));
     if (!file) co_return backup::judge_storage_error(file.error());
-    test.file = *std::move(file);
+    test.file = chosen.file = *std::move(file);
   }
   if (chosen.record.encryption) co_return compare_encrypted(chosen.record, test.file);
   co_return co_await restore_and_compare(std::move(test), deadline);
+}
+
+backup::ChangeProof prove_change_log(const BackupRequest& request, const std::string& cluster,
+                                     const ChosenBackup& chosen, const std::atomic<bool>& stop,
+                                     Deadline deadline) {
+  const auto storage = open_backup_storage(request, cluster);
+  const auto file = snapshot::MappedFile::open(chosen.file);
+  if (!storage || !file) return {};
+  StoredChanges changes(request, cluster, **storage, stop, deadline);
+  auto stored = changes.list();
+  if (!stored) {
+    print_warning("{}: the change log was not checked: {}", cluster, stored.error().message);
+    return {};
+  }
+  return backup::prove_changes(*std::move(stored), changes, chosen.record,
+                               chosen.record.encryption ? std::string_view() : file->bytes());
 }
 
 // nullopt: interrupted.
@@ -107,20 +126,29 @@ std::optional<Verification> verify_backup(const BackupRequest& request,
   if (const auto made = backup::make_private_directory(test.scratch_directory); !made)
     return backup::not_verified(made.error().message);
   const auto deadline = std::chrono::steady_clock::now() + request.settings.backup.timeout;
-  auto result =
-      run_interruptible(request.loop, fetch_and_restore(chosen, std::move(test), deadline), stop,
-                        deadline + std::chrono::seconds(10));
+  const auto download =
+      launcher::ScratchDir::make(test.scratch_directory, launcher::ScratchDir::Fate::kRemove);
+  if (!download) return backup::not_verified(download.error().message);
+  auto restoring = fetch_and_restore(chosen, std::move(test), download->path().string(), deadline);
+  auto result = run_interruptible(request.loop, std::move(restoring), stop,
+                                  deadline + std::chrono::seconds(10));
   // A container that stops also ends the restored etcd.
   if (stop && (!result || result->state != State::kRestored)) return std::nullopt;
   if (!result) {
     result = backup::not_verified(chosen.storage ? backup_timed_out(*chosen.storage).message
                                                  : "took longer than `backup.timeout`");
   }
+  if (!is_path(request.backup) && result->state != State::kFailed)
+    result->changes = prove_change_log(request, cluster.name, chosen, stop, deadline);
+  // Otherwise the backup would count as verified, and its proof would not be repeated.
+  if (stop && result->changes.state == backup::ChangeProof::State::kNotProven) return std::nullopt;
+  result->changes = backup::latest_proof(chosen.record.verification.changes, result->changes);
   result->at = SystemClock{}.now().wall;
   return result;
 }
 
 Exit exit_code_of(const Verification& verification) {
+  if (verification.changes.has_failed()) return Exit::kFailed;
   if (verification.state == State::kRestored) return Exit::kOk;
   return verification.state == State::kFailed ? Exit::kFailed : Exit::kUnknown;
 }
@@ -133,6 +161,7 @@ void print_verification(const std::string& cluster, const BackupRecord& record, 
                human_duration(*result.restore_time),
                human_number(static_cast<double>(record.revision)),
                human_number(static_cast<double>(record.keys)));
+  if (const auto proof = to_string(result.changes); !proof.empty()) fmt::print("  {}\n", proof);
   if (record.encryption && was_tested) {
     fmt::print(
         "  The backup was verified before it was encrypted. The stored file is {}.\n"
@@ -142,10 +171,10 @@ void print_verification(const std::string& cluster, const BackupRecord& record, 
 }
 
 // A verification does not copy data or restart members, so its time is not an RTO.
-std::string objectives_text(const std::vector<BackupRecord>& backups, WallTime now) {
-  const auto point = backup::recovery_point(backups, now);
+std::string objectives_text(const backup::BackupsPage& page, WallTime now) {
+  const auto point = backup::recovery_point(page, now);
   if (!point) return "no backup has been verified yet: run `etcd-monitor backup verify`";
-  const auto time = backup::summarize(backups, {}).restore_time;
+  const auto time = backup::summarize(page.backups, {}).restore_time;
   auto text =
       fmt::format("a restore would lose the last {} of changes (RPO)", human_duration(*point));
   if (time) {
@@ -167,7 +196,7 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
   fmt::print("{}: {} backup{} in {}\n", page.cluster, page.backups.size(),
              page.backups.size() == 1 ? "" : "s", page.location);
   if (page.backups.empty()) return;
-  fmt::print("  {}\n\n", objectives_text(page.backups, now));
+  fmt::print("  {}\n\n", objectives_text(page, now));
   std::vector<std::vector<std::string>> rows{
       {"NAME", "AGE", "SIZE", "REVISION", "KEYS", "VERIFICATION"}};
   const bool has_encrypted = std::ranges::any_of(
@@ -184,10 +213,34 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
       rows.back().emplace_back(backup.follows_deletion() ? name_of(backup.reason) : "-");
   }
   fmt::print("{}", columns(std::move(rows)));
+  for (const auto& backup : page.backups) {
+    const auto& proof = backup.verification.changes;
+    const bool is_newest = &backup == &page.backups.front();
+    if (const auto text = to_string(proof); !text.empty() && (is_newest || proof.has_failed()))
+      fmt::print("\nBefore {}: {}\n", backup.name, text);
+  }
   if (page.backups.front().lacks_v2_data.value_or(false))
     fmt::print("\n{}\n", backup::kLacksV2Data);
   for (const auto& loss : backup::find_losses(page.backups))
     fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup, loss.what);
+}
+
+// The backups are listed even if the change log cannot be read.
+backup::ChangeLogStatus read_change_log(const BackupRequest& request,
+                                        const backup::BackupsPage& page,
+                                        const std::atomic<bool>& stop, Deadline deadline) {
+  const auto& settings = request.settings.backup;
+  const auto store =
+      backup::open_segment_store(request.loop.get_executor(), settings, page.cluster);
+  auto segments = run_interruptible(request.loop, store->list(), stop, deadline);
+  if (!segments)
+    segments = Error{ErrorCode::kDeadlineExceeded, "took longer than `backup.timeout`"};
+  const auto coverage =
+      backup::coverage_of(segments->value_or(std::vector<backup::StoredSegment>()), page.backups);
+  auto status = backup::status_of(coverage, page.backups, settings.changes);
+  if (!settings.logs_changes()) backup::set_off(status, settings);
+  if (!*segments) status.why = "cannot be read: " + segments->error().message;
+  return status;
 }
 
 }  // namespace
@@ -219,13 +272,16 @@ Result<Exit> list_backups(const BackupRequest& request) {
       code = backup_failed(cluster->name, backups->error());
       continue;
     }
-    const backup::BackupsPage page{.cluster = cluster->name,
-                                   .location = (*storage)->location(),
-                                   .backups = **std::move(backups)};
+    backup::BackupsPage page{.cluster = cluster->name,
+                             .location = (*storage)->location(),
+                             .backups = **std::move(backups)};
+    page.changes = read_change_log(request, page, interrupt.stop(), deadline);
+    if (interrupt.stop()) return Exit::kInterrupted;
     if (request.json) {
       all.push_back(json::parse(to_json_text(page, now)));
     } else {
       print_backups(page, now);
+      if (const auto log = to_text(page.changes); !log.empty()) fmt::print("\n{}", log);
     }
   }
   if (request.json && !all.empty())
@@ -259,7 +315,9 @@ Result<Exit> verify_backups(const BackupRequest& request) {
     } else {
       record.verification = *result;
     }
-    if (chosen->storage && !keeps_result) {
+    const bool has_new_proof =
+        std::exchange(record.verification.changes, result->changes) != result->changes;
+    if (chosen->storage && (!keeps_result || has_new_proof)) {
       const auto saved = run_on(request.loop, chosen->storage->update(record));
       if (!saved) code = backup_failed(cluster->name, saved.error());
     }

@@ -1,0 +1,43 @@
+// backup/changes/key_balance.hpp: finds mass deletions in the change log, so that a restore does
+// not repeat one unnoticed. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "base/clock.hpp"
+#include "snapshot/segment.hpp"
+
+namespace etcdmon::backup {
+
+struct MassDeletion {
+  WallTime began{};
+  std::int64_t intact_revision = 0;  ///< the last one before it
+  std::int64_t keys = 0;             ///< less those that were created meanwhile
+  std::int64_t keys_before = 0;
+};
+
+/// How the number of keys changed in each second.
+class KeyBalance {
+ public:
+  /// Each revision once, in any order.
+  void add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last);
+  /// The largest fall, if the cluster had `keys` before all revisions. Its threshold is below the
+  /// default of the rule KeysDeleted, since a needless note costs less than a missing one.
+  std::optional<MassDeletion> largest_fall(std::int64_t keys) const;
+
+ private:
+  struct Second {
+    WallTime time{};
+    std::int64_t growth = 0;
+    /// The highest growth within the second, and the last revision with it.
+    std::int64_t peak = 0;
+    std::int64_t peak_revision = 0;
+    std::int64_t low = 0;  ///< the lowest growth after the peak
+  };
+
+  std::map<std::int64_t, Second> seconds_;  ///< by first revision
+};
+
+}  // namespace etcdmon::backup

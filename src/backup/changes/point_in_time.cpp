@@ -1,0 +1,153 @@
+#include "backup/changes/point_in_time.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace etcdmon::backup {
+
+namespace {
+
+std::int64_t first_restorable(const Stretch& stretch) {
+  return stretch.backups.front().revision;
+}
+
+std::string why_not_covered(const Coverage& coverage, const PointInTime& point) {
+  const auto is_after = [&point](WallTime time, std::int64_t revision) {
+    return point.time ? *point.time > time : point.revision > revision;
+  };
+  if (const auto* const newest = coverage.newest();
+      newest && is_after(newest->until, newest->last)) {
+    return fmt::format("it ends at {}{}. For that state, use --rev={}", to_rfc3339(newest->until),
+                       coverage.open_gap ? ", because " + coverage.open_gap->why : "",
+                       newest->last);
+  }
+  std::string why;
+  for (const auto& gap : coverage.gaps) {
+    if (is_after(gap.from, gap.after_revision)) why = "it has a gap there, because " + gap.why;
+  }
+  return why;
+}
+
+}  // namespace
+
+std::string describe_usable(const Coverage& coverage) {
+  std::vector<std::string> spans;
+  for (const auto& stretch : coverage.stretches) {
+    if (!stretch.is_restorable()) continue;
+    spans.push_back(fmt::format("{} to {} (revisions {} to {})", to_rfc3339(stretch.from()),
+                                to_rfc3339(stretch.until), first_restorable(stretch),
+                                stretch.last));
+  }
+  if (spans.empty())
+    return "No stored changes continue a backup, so only the backups themselves can be restored.";
+  return fmt::format("Usable times: {}.", fmt::join(spans, "; "));
+}
+
+Result<const Stretch*> find_stretch(const Coverage& coverage, const PointInTime& point) {
+  const Stretch* found = point.time ? coverage.at(*point.time) : nullptr;
+  for (const auto& stretch : coverage.stretches) {
+    if (!point.time && point.revision <= stretch.last && stretch.base_of(point.revision) != nullptr)
+      found = &stretch;
+  }
+  if (found != nullptr) return found;
+  const auto why = why_not_covered(coverage, point);
+  return Error{
+      ErrorCode::kOutOfRange,
+      fmt::format("the change log does not cover {}{}{}. {}",
+                  point.time ? to_rfc3339(*point.time) : fmt::format("revision {}", point.revision),
+                  why.empty() ? "" : ": ", why, describe_usable(coverage)),
+      Cause::kLocal};
+}
+
+// No revision after the first segment that is complete up to `time` is older. A segment that
+// overlaps it may have received the same revisions earlier.
+TimeSearch::TimeSearch(const Stretch& stretch, WallTime time) : stretch_(stretch), time_(time) {
+  const auto& all = stretch.segments;
+  const auto complete =
+      std::ranges::find_if(all, [time](const auto& each) { return each.name.until >= time; });
+  const auto later = std::find_if(complete, all.end(), [complete](const auto& each) {
+    return each.name.first > complete->name.last;
+  });
+  unread_ = static_cast<std::size_t>(later - all.begin());
+}
+
+const StoredSegment* TimeSearch::next() const {
+  return unread_ == 0 ? nullptr : &stretch_.segments[unread_ - 1];
+}
+
+void TimeSearch::add(const snapshot::Segment& segment) {
+  for (const auto& [stamp, records] : segment.revisions()) {
+    if (stamp.time <= time_) {
+      revision_ = std::max(revision_, stamp.revision);
+    } else if (stamp.revision > revision_) {
+      if (!following_ || following_->revision <= revision_ ||
+          std::tie(stamp.revision, stamp.time) < std::tie(following_->revision, following_->time))
+        following_ = stamp;
+      break;
+    }
+  }
+  // An earlier segment matters only if it has the next revision.
+  const auto& all = stretch_.segments;
+  for (--unread_; unread_ > 0 && all[unread_ - 1].name.last <= revision_;) --unread_;
+}
+
+ResolvedTime TimeSearch::result() const {
+  // A snapshot may have some revisions that arrived at the capture a moment after its time.
+  const bool has_base = stretch_.is_restorable() && time_ >= stretch_.from();
+  ResolvedTime resolved{
+      std::max(revision_, has_base ? first_restorable(stretch_) : stretch_.first - 1)};
+  if (following_ && following_->is_late) {
+    resolved.doubt = fmt::format(
+        "The changes after revision {} were captured late, at {}, so their exact times are "
+        "unknown. They are left out, although some may have been made before {}. Use --rev to "
+        "include them.",
+        resolved.revision, to_rfc3339(following_->time), to_rfc3339(time_));
+  }
+  return resolved;
+}
+
+std::vector<SegmentPart> parts_of(const Stretch& stretch, std::int64_t oldest,
+                                  std::int64_t newest) {
+  std::vector<SegmentPart> parts;
+  if (oldest > newest) return parts;
+  auto next = oldest;
+  for (const auto& segment : stretch.segments_of(oldest, newest)) {
+    parts.push_back({segment, next, std::min(segment.name.last, newest)});
+    next = std::max(next, parts.back().last + 1);
+  }
+  return parts;
+}
+
+OverlapCheck::OverlapCheck(const std::vector<SegmentPart>& parts) {
+  std::int64_t reached = 0;
+  for (const auto& part : parts) {
+    const auto& name = part.segment.name;
+    const auto first = std::max(name.first, shared_.empty() ? 0 : shared_.rbegin()->second + 1);
+    if (const auto last = std::min(name.last, reached); first <= last) shared_[first] = last;
+    reached = std::max(reached, name.last);
+  }
+}
+
+Result<void> OverlapCheck::add(const SegmentName& name, const snapshot::Segment& segment) {
+  names_.push_back(name);
+  for (const auto& [first, last] : shared_) {
+    const auto end = std::min(last, segment.last().revision);
+    for (auto revision = std::max(first, segment.first().revision); revision <= end; ++revision) {
+      const Seen own{std::hash<std::string_view>{}(segment.find(revision)->records),
+                     names_.size() - 1};
+      const auto& other = seen_.try_emplace(revision, own).first->second;
+      if (other.hash == own.hash) continue;
+      return Error{ErrorCode::kDataLoss,
+                   fmt::format("{} and {} have different changes for revision {}", to_string(name),
+                               to_string(names_[other.segment]), revision),
+                   Cause::kLocal};
+    }
+  }
+  return {};
+}
+
+}  // namespace etcdmon::backup
