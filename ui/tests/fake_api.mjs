@@ -752,7 +752,13 @@ function backups(each) {
     members: [],
     kubernetes: true,
     authentication: false,
-    verification: { state, why, at: ago((hours - 1) * HOUR), restore_seconds: state === "restored" ? 42 : null },
+    verification: {
+      state,
+      why,
+      at: ago((hours - 1) * HOUR),
+      restore_seconds: state === "restored" ? 42 : null,
+      changes: null,
+    },
   });
   const isTested = each.kind !== "lost";
   return {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BackupRecord, Backups } from "../data/types";
-import { restoreText, restoreTitle, verificationText } from "./backup";
+import { proofOf, restoreText, restoreTitle, verificationText } from "./backup";
 
 const recordOf = (state: BackupRecord["verification"]["state"]) =>
   ({ verification: { state, why: null, at: null, restore_seconds: null } }) as BackupRecord;
@@ -31,4 +31,13 @@ test("a backup that was not restored in a test is never called good", () => {
   for (const verification of [null, "not verified: needs etcd 3.5"])
     expect(restoreText({ ...backup, verification })).toEqual({ text: "not verified", isVerified: false });
   expect(verificationText({ state: "not_verified", why: "needs etcd 3.5" })).toBe("not verified: needs etcd 3.5");
+});
+
+test("a failed proof of the change log is critical", () => {
+  expect(proofOf({ changes: null })).toBeNull();
+  const changes = { state: "failed", first_revision: 6, last_revision: 30, why: "their files are missing" } as const;
+  expect(proofOf({ changes })).toEqual({
+    tone: "crit",
+    text: "Revisions 6 to 30 of the change log cannot be trusted: their files are missing",
+  });
 });

@@ -24,6 +24,20 @@ export function verificationText({ state, why }: Pick<Verification, "state" | "w
   return why ? `${WORDS[state]}: ${why}` : WORDS[state];
 }
 
+const PROOFS: Record<NonNullable<Verification["changes"]>["state"], { tone: Tone; words: string }> = {
+  proven: { tone: "ok", words: "match it" },
+  not_proven: { tone: "unknown", words: "are not proven" },
+  failed: { tone: "crit", words: "cannot be trusted" },
+};
+
+/** What a backup proves about the change log before it. Monitors up to 0.5.0 do not send `changes`. */
+export function proofOf({ changes }: Pick<Verification, "changes">): { tone: Tone; text: string } | null {
+  if (!changes) return null;
+  const { tone, words } = PROOFS[changes.state];
+  const text = `Revisions ${changes.first_revision} to ${changes.last_revision} of the change log ${words}`;
+  return { tone, text: changes.why ? `${text}: ${changes.why}` : text };
+}
+
 /** The second line of the fact; `isVerified`: the newest backup was restored in a test. */
 export function restoreText(backup: ClusterStatus["backup"]): { text: string; isVerified: boolean } {
   const { restore_seconds: seconds, verification } = backup;

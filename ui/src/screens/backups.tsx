@@ -14,7 +14,7 @@ import { useEvents } from "../data/cluster";
 import { MINUTE, resources, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { BackupRecord, Backups, Deletions } from "../data/types";
-import { restoreTitle, TONES, verificationText } from "../judge/backup";
+import { proofOf, restoreTitle, TONES, verificationText } from "../judge/backup";
 import { since } from "../text/time";
 import { duration, integer, size } from "../text/units";
 import { ChangeLogSection } from "./backups/change_log";
@@ -23,6 +23,7 @@ const PATH = "/api/v1/backups";
 
 function Row({ backup, now }: { backup: BackupRecord; now: number }) {
   const { verification } = backup;
+  const proof = proofOf(verification);
   return (
     <tr>
       <td>
@@ -31,6 +32,12 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
       <td className="wrap">
         <Sign tone={TONES[verification.state]} />
         <Prose text={verificationText(verification)} />
+        {proof && (
+          <div className="second">
+            <Sign tone={proof.tone} />
+            {proof.text}
+          </div>
+        )}
       </td>
       <td className="num">{duration(verification.restore_seconds)}</td>
       <td className="num">{size(backup.bytes)}</td>
@@ -119,7 +126,7 @@ function DeletionList({ cluster, now }: { cluster: string; now: number }) {
       {shown.map((deletion) => (
         <div key={`${deletion.revision} ${deletion.target}`}>
           <p>
-            <Sign tone={deletion.backup ? "ok" : "warn"} />
+            <Sign tone={deletion.backup || deletion.in_change_log ? "ok" : "warn"} />
             <Moment at={deletion.at} now={now} /> · <b>{deletion.summary}</b>
           </p>
           <p className="second">
