@@ -564,6 +564,14 @@ class Compression(BackupCase):
             copy = folder / plan["backup"]["name"]
             self.assertEqual((copy.read_bytes(), copy.stat().st_mode & 0o777), (saved.read_bytes(), 0o600))
 
+        fetched = self.folder / "fetched.db"
+        fetch = [MONITOR, "backup", "fetch", f"--config={self.config}", others / "new.zip"]
+        for code in (0, 2):  # the second time, the file exists
+            done = subprocess.run([*fetch, f"--output={fetched}"], capture_output=True, timeout=60)
+            self.assertEqual((done.returncode, done.stdout), (code, b""), done.stderr)
+            self.assertEqual((fetched.read_bytes(), fetched.stat().st_mode & 0o777), (saved.read_bytes(), 0o600))
+        self.assertTrue(subprocess.check_output([*fetch, "--output=json"], stderr=subprocess.DEVNULL, timeout=60) == saved.read_bytes())
+
     def test_a_recent_file_with_old_data_does_not_displace_a_snapshot(self) -> None:
         others = self.folder / "others"
         others.mkdir()

@@ -37,7 +37,7 @@ struct BackupRequest {
   backup::Reason reason = backup::Reason::kNone;  ///< `now`
   const StartUp* start_up = nullptr;              ///< of the command
   std::optional<backup::PointInTime> point{};     ///< `extract` and `restore-plan`
-  std::string file{};                             ///< `extract`
+  std::string file{};                             ///< `extract` and `fetch`
 };
 
 /// Errors: kFailedPrecondition: no place for backups is configured.

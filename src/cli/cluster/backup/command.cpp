@@ -41,6 +41,20 @@ struct BackupOptions : PrintOptions {
   virtual void add_to(BackupRequest&) const {}
 };
 
+struct FetchOptions : BackupOptions {
+  TextFlag file{*this,
+                {"output", "path",
+                 "The file to create, instead of writing to standard output. Use it in "
+                 "PowerShell, whose redirection can damage the snapshot."},
+                nonempty_text};
+
+  void add_to(BackupRequest& request) const override {
+    // Released programs take the two formats as the value of this flag.
+    const auto path = file.text();
+    if (path != "simple" && path != "json" && path != "-") request.file = path;
+  }
+};
+
 struct BackupNowOptions : BackupOptions {
   Switch no_verify{*this, "no-verify",
                    "Leave verification to the monitor or to `verify`. An encrypted backup is still "
@@ -184,57 +198,59 @@ Result<Exit> on_backups(const Own& options) {
 }  // namespace
 
 Command backup_command() {
-  return {.name = "backup",
-          .summary = "take, verify and list backups; plan a restore",
-          .notes =
-              "BACKUP is a name from `list`, or the path to a snapshot or a member/snap/db file, "
-              "which may be compressed.\nIf it is omitted, `verify` uses the newest backup; "
-              "`fetch` and `restore-plan` skip damaged backups, and use one\nthat is still "
-              "awaiting verification only if there is no other.\nIf `backup.directory` is "
-              "configured, the monitor takes backups on a schedule.\nWith --at or --rev, `extract` "
-              "and `restore-plan` add the change log to the newest "
-              "backup before that point, or to\nBACKUP. For encrypted backups, set AGE_KEY_FILE to "
-              "the file with the secret key.\n\nExit code 0: done; 1: "
-              "failed; 2: invalid flags, or the result of `verify` is unknown; 130: interrupted.",
-          .examples =
-              "  etcd-monitor backup now --endpoints=localhost:2379 "
-              "--backup-directory=/var/backups/etcd\n"
-              "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
-              "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
-              "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
-              "--cluster=prod --scripts=restore\n"
-              "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
-              "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
-              "--at=2026-12-20T03:12:00Z --file=prod.db\n"
-              "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml >prod.db\n",
-          .subcommands = {
-              {"list", "", "print the backups, and how much data a restore would lose (RPO)",
-               on_backups<list_backups>},
-              {"now",
-               "",
-               "take a snapshot from a healthy follower, verify it if possible, and delete expired "
-               "backups",
-               on_backups<make_backups, BackupNowOptions>,
-               {"create"}},
-              {.name = "capture",
-               .action = on_backups<capture_changes>,
-               .about = "Stores all changes of a cluster beside its backups, and prints its state "
-                        "as lines of JSON. The monitor runs this command. SIGHUP stores the "
-                        "received changes now; SIGTERM stores them and exits."},
-              {"verify", "[BACKUP]",
-               "start a temporary etcd from a backup, and compare the revision, keys and hash",
-               on_backups<verify_backups>},
-              {"fetch", "[BACKUP]",
-               "write an unpacked backup to standard output, for example to get it out of a pod",
-               on_backups<fetch_backup>},
-              {"extract", "[BACKUP]",
-               "write the snapshot of a past time or revision, from a backup and the change log",
-               on_backups<extract_backup, ExtractOptions>},
-              {"restore-plan",
-               "[BACKUP]",
-               "print the commands for a restore, or write them as scripts; does not run them",
-               on_backups<print_restore_plan, PlanOptions>,
-               {"restore"}}}};
+  return {
+      .name = "backup",
+      .summary = "take, verify and list backups; plan a restore",
+      .notes =
+          "BACKUP is a name from `list`, or the path to a snapshot or a member/snap/db file, "
+          "which may be compressed.\nIf it is omitted, `verify` uses the newest backup; "
+          "`fetch` and `restore-plan` skip damaged backups, and use one\nthat is still "
+          "awaiting verification only if there is no other.\nIf `backup.directory` is "
+          "configured, the monitor takes backups on a schedule.\nWith --at or --rev, `extract` "
+          "and `restore-plan` add the change log to the newest "
+          "backup before that point, or to\nBACKUP. For encrypted backups, set AGE_KEY_FILE to "
+          "the file with the secret key.\n\nExit code 0: done; 1: "
+          "failed; 2: invalid flags, or the result of `verify` is unknown; 130: interrupted.",
+      .examples =
+          "  etcd-monitor backup now --endpoints=localhost:2379 "
+          "--backup-directory=/var/backups/etcd\n"
+          "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
+          "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
+          "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
+          "--cluster=prod --scripts=restore\n"
+          "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
+          "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
+          "--at=2026-12-20T03:12:00Z --file=prod.db\n"
+          "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --output=prod.db\n",
+      .subcommands = {
+          {"list", "", "print the backups, and how much data a restore would lose (RPO)",
+           on_backups<list_backups>},
+          {"now",
+           "",
+           "take a snapshot from a healthy follower, verify it if possible, and delete expired "
+           "backups",
+           on_backups<make_backups, BackupNowOptions>,
+           {"create"}},
+          {.name = "capture",
+           .action = on_backups<capture_changes>,
+           .about = "Stores all changes of a cluster beside its backups, and prints its state "
+                    "as lines of JSON. The monitor runs this command. SIGHUP stores the "
+                    "received changes now; SIGTERM stores them and exits."},
+          {"verify", "[BACKUP]",
+           "start a temporary etcd from a backup, and compare the revision, keys and hash",
+           on_backups<verify_backups>},
+          {"fetch", "[BACKUP]",
+           "write an unpacked backup to a file or to standard output, for example to get it out of "
+           "a pod",
+           on_backups<fetch_backup, FetchOptions>},
+          {"extract", "[BACKUP]",
+           "write the snapshot of a past time or revision, from a backup and the change log",
+           on_backups<extract_backup, ExtractOptions>},
+          {"restore-plan",
+           "[BACKUP]",
+           "print the commands for a restore, or write them as scripts; does not run them",
+           on_backups<print_restore_plan, PlanOptions>,
+           {"restore"}}}};
 }
 
 }  // namespace etcdmon::cli

@@ -50,7 +50,7 @@ std::vector<std::string> offer_less_loss(const BackupRequest& request, const std
                                          const backup::RestoreSource& source,
                                          const std::string& command, const std::atomic<bool>& stop);
 
-/// `backup fetch`: writes a snapshot to standard output.
+/// `backup fetch`: writes a snapshot to a file or to standard output.
 Result<Exit> fetch_backup(const BackupRequest& request);
 
 }  // namespace etcdmon::cli

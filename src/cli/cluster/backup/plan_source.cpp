@@ -24,6 +24,7 @@
 #include "etcd/snapshot.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "os/paths.hpp"
+#include "os/temporary_file.hpp"
 #include "os/terminal.hpp"
 #include "snapshot/bolt_file.hpp"
 #include "wire/rpc.pb.h"
@@ -296,20 +297,43 @@ Result<RestoreSource> choose_backup_or_survivor(const BackupRequest& request,
   return source;
 }
 
+constexpr std::size_t kFetchedPiece = 1U << 20U;
+
+Result<void> print_snapshot(std::string_view rest, const std::atomic<bool>& stop) {
+  while (!rest.empty() && !stop) {
+    rest.remove_prefix(std::fwrite(rest.data(), 1, std::min(rest.size(), kFetchedPiece), stdout));
+    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+      return Error{ErrorCode::kUnavailable, "cannot write to standard output"};
+  }
+  return {};
+}
+
+// The file appears only when it is complete, and only its owner can read it.
+Result<void> save_snapshot_as(const std::string& path, std::string_view rest,
+                              const std::atomic<bool>& stop) {
+  auto part = os::TemporaryFile::create(path + ".part-");
+  auto error = part ? std::error_code() : part.error();
+  while (!error && !rest.empty() && !stop) {
+    const auto piece = rest.substr(0, kFetchedPiece);
+    error = part->file().write(piece);
+    rest.remove_prefix(piece.size());
+  }
+  if (!error && !stop) error = part->commit(path);
+  if (!error) return {};
+  return Error{ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", path, error.message())};
+}
+
+// `path`: empty for standard output.
 Exit write_fetched(const std::string& cluster, const Result<RestoreSource>& source,
-                   const std::atomic<bool>& stop) {
+                   const std::string& path, const std::atomic<bool>& stop) {
   if (stop) return Exit::kInterrupted;
   if (!source) return backup_failed(cluster, source.error());
   const auto& unpacked = source->contents.unpacked;
   const auto file = snapshot::MappedFile::open(unpacked ? *unpacked : source->file);
   if (!file) return backup_failed(cluster, file.error());
-  constexpr std::size_t kPiece = 1U << 20U;
-  for (auto rest = file->bytes(); !rest.empty() && !stop;) {
-    const auto written = std::fwrite(rest.data(), 1, std::min(rest.size(), kPiece), stdout);
-    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
-      return backup_failed(cluster, {ErrorCode::kUnavailable, "cannot write to standard output"});
-    rest.remove_prefix(written);
-  }
+  const auto written = path.empty() ? print_snapshot(file->bytes(), stop)
+                                    : save_snapshot_as(path, file->bytes(), stop);
+  if (!written) return backup_failed(cluster, written.error());
   if (stop) return Exit::kInterrupted;
   const auto& record = source->contents.record;
   fmt::print(stderr, "{}: wrote {}, with revision {} and {} keys\n", cluster,
@@ -336,20 +360,23 @@ Result<RestoreSource> choose_restore_source(const BackupRequest& request,
 
 Result<Exit> fetch_backup(const BackupRequest& request) {
   const auto& cluster = request.clusters.front()->name;
-  if (os::is_terminal(os::kStdout)) {
+  if (request.file.empty() && os::is_terminal(os::kStdout)) {
     return usage_error(
-        "`fetch` writes a snapshot to standard output. Redirect "
-        "it to a file, and do not use -t with kubectl or docker.");
+        "`fetch` writes a snapshot to standard output. Redirect it to a file, and do not use -t "
+        "with kubectl or docker; or name a file with --output.");
   }
+  if (!request.file.empty() && os::file_status(request.file))
+    return usage_error("{} already exists: name another file with --output", request.file);
   Interrupt interrupt;
   const auto& stop = interrupt.stop();
   if (os::has_directory(request.backup))
-    return write_fetched(
-        "fetch", use_file(request.backup, {unpack_directory(request.settings), &stop}), stop);
+    return write_fetched("fetch",
+                         use_file(request.backup, {unpack_directory(request.settings), &stop}),
+                         request.file, stop);
   const auto storage = open_backup_storage(request, cluster);
   if (!storage) return backup_failed(cluster, storage.error());
   StoredBackups stored(request, **storage, stop);
-  return write_fetched(cluster, stored.fetch_best({}), stop);
+  return write_fetched(cluster, stored.fetch_best({}), request.file, stop);
 }
 
 }  // namespace etcdmon::cli
