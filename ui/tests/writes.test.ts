@@ -81,7 +81,16 @@ test("smaller groups and details are unfolded, and a gap has no cell", async () 
       .locator(".known")
       .evaluate((path: SVGPathElement, x) => path.isPointInFill(new DOMPoint(x, 0.5)), 1000 * (1 - minutesAgo / 60));
   expect([await isPainted(55.1), await isPainted(48.6), await isPainted(40.1)]).toEqual([true, false, true]);
-  await page.getByText("Hatched times were not sampled.").waitFor();
+  await page.getByText("Hatched times have no samples.").waitFor();
+  await page.context().close();
+});
+
+test("the sizes on the Keys page have the rates of the history", async () => {
+  const { page } = await open(KEYS);
+  const rate = (prefix: string) => () =>
+    page.locator(".prefix-table tr", { hasText: prefix }).locator("td").nth(5).innerText();
+  await expect.poll(rate("/registry/leases/"), POLL).toBe("38.0");
+  expect(await rate("/registry/endpointslices/")()).toBe("—");
   await page.context().close();
 });
 

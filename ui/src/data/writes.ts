@@ -24,15 +24,15 @@ export const isoTimes = ({ from, to }: Range) => ({
 const pathOf = (cluster: string, under: string, { from, to }: Times) =>
   query("/api/v1/writes", { cluster, from, to, under: under || null });
 
-export function useWrites(cluster: string, under: string, times: Times, picked: Range | null) {
-  const every = times.to === null ? REFRESH.live : REFRESH.past;
-  const whole = useResource<WriteHistory>(pathOf(cluster, under, times), { every });
+export const useWrites = (cluster: string, under: string, times: Times) =>
+  useResource<WriteHistory>(pathOf(cluster, under, times), { every: times.to === null ? REFRESH.live : REFRESH.past });
+
+export function usePickedWrites(cluster: string, under: string, picked: Range | null) {
   const wanted = picked && picked.to > picked.from ? pathOf(cluster, under, isoTimes(picked)) : null;
   const [settled, setSettled] = useState(wanted);
   useEffect(() => {
     const timer = setTimeout(() => setSettled(wanted), wanted === null ? 0 : SETTLE);
     return () => clearTimeout(timer);
   }, [wanted]);
-  const period = useResource<WriteHistory>(wanted && settled, { every: REFRESH.past });
-  return { whole, period };
+  return useResource<WriteHistory>(wanted && settled, { every: REFRESH.past });
 }

@@ -30,6 +30,12 @@ test("periods are listed newest first, and only a proven one is green", () => {
   expect(rangeOf(LOG, 500_000)).toEqual({ from: 10_000, to: 60_500 });
 });
 
+test("a proof that stopped says how far it got", () => {
+  const [period] = periods([{ ...covered(10, 20, "not_proven", "a file is missing"), proven_until: at(15) }]);
+  expect(period?.tone).toBe("unknown");
+  expect(period?.text).toMatch(/^Covered, proven up to [\d:]+, and not proven after that: a file is missing$/);
+});
+
 test("an open gap lasts until now", () => {
   const open = periods([covered(10, 20, "proven")], [gap(20, null)]);
   expect(rangeOf(open, 500_000).to).toBe(500_000);

@@ -29,8 +29,10 @@ function proofOf({ proof, proven_until, proof_detail }: Covered, now: number): P
   const detail = proof_detail ? `: ${proof_detail}` : "";
   const until = parse(proven_until);
   if (proof === "failed") return { tone: "crit", text: `Verification failed${detail}` };
-  if (proof !== "proven" || until === undefined) return { tone: "unknown", text: `Covered, not proven${detail}` };
-  return { tone: "ok", text: `Covered, proven up to ${moment(until, now)}` };
+  if (until === undefined) return { tone: "unknown", text: `Covered, not proven${detail}` };
+  const proven = `Covered, proven up to ${moment(until, now)}`;
+  if (proof === "proven") return { tone: "ok", text: proven };
+  return { tone: "unknown", text: `${proven}, and not proven after that${detail}` };
 }
 
 /** Covered times and gaps, the newest first. */

@@ -9,7 +9,6 @@ const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow =>
   keys: 1,
   bytes,
   growth,
-  writes: null,
 });
 
 test("prefixes are sorted by size or by growth, and unknown growth comes last", () => {

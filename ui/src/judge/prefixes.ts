@@ -12,7 +12,6 @@ export interface PrefixRow {
   bytes: number;
   /** Bytes a day; null: not known. */
   growth: number | null;
-  writes: number | null;
 }
 
 export interface PrefixUse {
@@ -30,7 +29,6 @@ export function measured(answer: PrefixHistory): PrefixUse {
     keys: each.keys,
     bytes: each.bytes,
     growth: each.growth_bytes_per_day,
-    writes: each.writes_per_second,
   }));
   return { keys: answer.keys ?? 0, bytes: answer.bytes ?? 0, growth: answer.growth_bytes_per_day, rows };
 }
@@ -43,7 +41,6 @@ export function read(answer: Prefixes): PrefixUse {
     keys: each.keys,
     bytes: each.bytes,
     growth: each.growth_bytes_per_day,
-    writes: each.writes_per_second,
   }));
   return { keys: answer.keys, bytes: answer.bytes, growth: null, rows };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { WriteGroup, WriteHistory, WriteRates } from "../data/types";
-import { type Measure, rateAt, rowsIn, stripsOf } from "./writes";
+import { inSteps, type Measure, rateAt, rowsIn, stripsOf, writesBelow } from "./writes";
 
 const ratesOf = (writes: number, bytes = 1): WriteRates => ({
   writes_per_second: writes,
@@ -50,6 +50,38 @@ test.each([
   const rows = rowsIn(answerOf([groupOf("/a/", 9), groupOf("/b/", 1)]), period, "writes");
   expect(rows.find(({ name }) => name === "/a/")).toMatchObject({ rate, before: null });
   expect(rows.filter(({ name }) => name === "/b/")).toHaveLength(1);
+});
+
+const parts = (...names: string[]) => names.map((name, index) => ({ name, writer: null, rates: ratesOf(index + 1) }));
+const LISTED = [
+  groupOf("/shop/", 30, 1, { parts: parts("/shop/carts/", "/shop/orders/") }),
+  groupOf("/registry/pods/", 20, 1, { resource: "pods", parts: parts("a", "b", "c") }),
+  groupOf("/registry/leases/", 5, 1, { resource: "leases" }),
+  groupOf("", 4),
+];
+test.each([
+  ["/shop/", 30, 30],
+  ["/shop/orders/", 2, 2],
+  ["/shop/config/", 0, 0],
+  ["/shop/orders/eu/", null, null],
+  ["/registry/pods/b/", 2, 2],
+  ["/registry/pods/d/", null, null],
+  ["/registry/", 25, null],
+  ["/idle/", 0, null],
+  ["", 4, 4],
+])("%j has %s writes a second, and %s if smaller groups are not listed", (prefix, rate, withOthers) => {
+  expect(writesBelow(answerOf(LISTED), prefix)).toBe(rate);
+  expect(writesBelow(answerOf([...LISTED, groupOf(null, 1)]), prefix)).toBe(withOthers);
+  expect(writesBelow(answerOf([], { total: null }), prefix)).toBeNull();
+});
+
+test("a plain key is shown with its prefix", () => {
+  const [row] = rowsIn(answerOf([groupOf("/shop/", 1, 1, { keys: parts("carts/05") })]), undefined, "writes");
+  expect(row?.details.map(({ name }) => name)).toEqual(["/shop/carts/05"]);
+});
+
+test("a selection is extended to whole steps", () => {
+  expect(inSteps({ from: 70_000, to: 130_000 }, answerOf([]))).toEqual({ from: 60_000, to: 180_000 });
 });
 
 test("strips share one scale, and a step without samples is unknown rather than 0", () => {

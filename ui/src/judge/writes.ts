@@ -41,13 +41,15 @@ function rowOf(group: WriteGroup, measure: Measure, showsKeys: boolean): WriteRo
   });
   const details = (kind: WriteRow["kind"], all: WriteGroup["parts"]) =>
     all.map((each): WriteRow => ({ ...common([kind, each.name], each), kind, prefix: null, details: [] })).sort(byRate);
+  // An object of Kubernetes is known by its namespace and name.
+  const keyPrefix = group.resource === null ? (group.prefix ?? "") : "";
   return {
     ...common([], group),
     kind: "",
     prefix: group.prefix || null,
     details: [
       ...details(group.resource === null ? "prefix" : "namespace", group.parts),
-      ...details("key", showsKeys ? group.keys : []),
+      ...details("key", showsKeys ? group.keys.map((key) => ({ ...key, name: keyPrefix + key.name })) : []),
     ],
   };
 }
@@ -67,6 +69,27 @@ export function rowsIn(whole: WriteHistory, period: WriteHistory | undefined, me
   const rate = period.total === null || period.groups.some(({ prefix }) => prefix === null) ? null : 0;
   const absent = rowsOf(whole, measure).filter(({ id }) => !rows.some((row) => row.id === id));
   return [...rows, ...absent.map((row) => ({ ...row, rate, before: null, writer: null, details: [] }))];
+}
+
+// The monitor lists at most this many parts of a group.
+const LISTED_PARTS = 3;
+
+/** Writes per second below a prefix. Null: unknown, because the history does not list this prefix separately. */
+export function writesBelow(answer: WriteHistory | undefined, prefix: string): number | null {
+  if (!answer?.total) return null;
+  const { groups } = answer;
+  // Keys without a slash have the empty prefix.
+  const outer = groups.find((each) => (each.prefix ? prefix.startsWith(each.prefix) : each.prefix === prefix));
+  if (outer?.prefix === prefix) return outer.rates.writes_per_second;
+  if (outer) {
+    const rest = prefix.slice(outer.prefix?.length);
+    const part = outer.parts.find(({ name }) => (outer.resource === null ? name === prefix : `${name}/` === rest));
+    const wouldBeListed = /^[^/]*\/$/.test(rest) && outer.parts.length < LISTED_PARTS;
+    return part?.rates.writes_per_second ?? (wouldBeListed ? 0 : null);
+  }
+  if (groups.some((each) => each.prefix === null)) return null;
+  const inner = groups.filter((each) => prefix !== "" && each.prefix?.startsWith(prefix));
+  return inner.reduce((sum, { rates }) => sum + rates.writes_per_second, 0);
 }
 
 /** A row's rate in one step of time. */
@@ -96,6 +119,12 @@ export function stripsOf(whole: WriteHistory, period: WriteHistory | undefined, 
 /** Null: nothing was sampled then. */
 export const rateAt = (steps: readonly Step[], time: number): number | null =>
   steps.findLast(({ from, to }) => from <= time && time <= to)?.rate ?? null;
+
+/** The whole steps that a selection touches. */
+export function inSteps({ from, to }: Range, { step_seconds }: WriteHistory): Range {
+  const step = 1000 * step_seconds;
+  return { from: Math.floor(from / step) * step, to: Math.ceil(to / step) * step };
+}
 
 /** The period as the monitor evaluated it: in whole steps. */
 export const periodOf = ({ from, to }: { from: string; to: string }): Range => ({

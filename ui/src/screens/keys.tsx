@@ -14,6 +14,7 @@ import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
 import { MINUTE, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
+import { useWrites } from "../data/writes";
 import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
 import { sentence } from "../text/sentence";
 import { count, duration, size, UNKNOWN } from "../text/units";
@@ -144,11 +145,15 @@ function Source({ history, answer }: { history: PrefixHistory | undefined; answe
   );
 }
 
-function RecentWrites({ cluster, prefix }: { cluster: string; prefix: string }) {
+/** Of the history of writes, in milliseconds. */
+function useWritesLength(cluster: string): number {
   const value = useView().parameters.get("writes");
   const chosen = LENGTHS.find((each) => each.value === value)?.length;
   const fitted = useFittedWindow(chosen ? null : cluster, { length: HOUR, end: null }).length;
-  const length = chosen ?? fitted;
+  return chosen ?? fitted;
+}
+
+function RecentWrites({ cluster, prefix, length }: { cluster: string; prefix: string; length: number }) {
   const now = useNow(Math.max(5000, length / 360));
   const range = useMemo(() => rangeOf({ length, end: null }, now), [length, now]);
   return (
@@ -178,6 +183,8 @@ export function KeysScreen({ cluster }: { cluster: string }) {
   const rights = useRights();
   const may = rights.may("keys", cluster);
   const { use, now, history } = usePrefixes(cluster, prefix, from, may);
+  const length = useWritesLength(cluster);
+  const writes = useWrites(cluster, prefix, timesOf({ length, end: null })).data;
   const outdated = history?.outdated;
   const [title, rest] = titleOf(cluster, use, outdated);
   usePageTitle(`Keys · ${cluster}`);
@@ -212,7 +219,12 @@ export function KeysScreen({ cluster }: { cluster: string }) {
         )}
       </div>
       {use && use.rows.length > 0 && (
-        <PrefixTable use={{ ...use, rows: sorted(use.rows, order) }} canOpen={may} isOutdated={Boolean(outdated)}>
+        <PrefixTable
+          use={{ ...use, rows: sorted(use.rows, order) }}
+          canOpen={may}
+          isOutdated={Boolean(outdated)}
+          writes={writes}
+        >
           <div className="tools">
             <Pick label="Order" choices={ORDERS} value={order} onPick={(sort) => setParameters({ sort }, true)} />
             {!now && (
@@ -227,7 +239,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
           </div>
         </PrefixTable>
       )}
-      <RecentWrites cluster={cluster} prefix={prefix} />
+      <RecentWrites cluster={cluster} prefix={prefix} length={length} />
       {may && <Content key={prefix} cluster={cluster} prefix={prefix} />}
     </>
   );

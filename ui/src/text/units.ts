@@ -41,6 +41,11 @@ export function number(value: number | null | undefined, count = 3): string {
   return value === null || value === undefined ? UNKNOWN : digits(value, count);
 }
 
+/** Per second; the unit is in the heading. A rare event is not rounded to 0. */
+export function rate(value: number | null): string {
+  return value !== null && value > 0 && value < 0.01 ? "< 0.01" : number(value);
+}
+
 export function integer(value: number | null | undefined): string {
   return value === null || value === undefined ? UNKNOWN : String(Math.round(value));
 }

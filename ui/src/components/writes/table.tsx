@@ -9,7 +9,7 @@ import { useRights } from "../../data/rights";
 import type { WriteHistory } from "../../data/types";
 import { type Measure, periodOf, rateAt, rowsIn, stripsOf, type WriteRow } from "../../judge/writes";
 import { minute, span } from "../../text/time";
-import { number, size, UNKNOWN } from "../../text/units";
+import { rate, size, UNKNOWN } from "../../text/units";
 import { Fold } from "../fold";
 import { Link } from "../link";
 import { Name } from "../name";
@@ -17,9 +17,9 @@ import { Name } from "../name";
 const FIRST_ROWS = 6;
 const NAME_ROOM = 44;
 
-function rateText(rate: number | null, measure: Measure): string {
-  if (measure === "bytes") return rate !== null && rate > 0 && rate < 1 ? "< 1 B" : size(rate);
-  return rate !== null && rate > 0 && rate < 0.01 ? "< 0.01" : number(rate);
+function rateText(value: number | null, measure: Measure): string {
+  if (measure === "writes") return rate(value);
+  return value !== null && value > 0 && value < 1 ? "< 1 B" : size(value);
 }
 
 interface NameProps {

@@ -6,8 +6,8 @@ import { ChartArea, type Selection, useSelection } from "../../charts/selection"
 import { Problem, query } from "../../data/client";
 import { MINUTE, useNow } from "../../data/page";
 import type { WriteHistory } from "../../data/types";
-import { isoTimes, type Times, useWrites } from "../../data/writes";
-import { periodOf } from "../../judge/writes";
+import { isoTimes, type Times, usePickedWrites, useWrites } from "../../data/writes";
+import { inSteps, periodOf } from "../../judge/writes";
 import { printable } from "../../text/names";
 import { sentence } from "../../text/sentence";
 import { span } from "../../text/time";
@@ -61,7 +61,7 @@ function Notes({ shown, hasGaps, now }: { shown: WriteHistory; hasGaps: boolean;
     <p className="note">
       {shown.note}
       {hasRows && before && ` “Before” is ${span(before.from, before.to, now)}.`}
-      {hasGaps && " Hatched times were not sampled."}
+      {hasGaps && " Hatched times have no samples."}
       {hasRows && !shown.shows_keys && (
         <Prose text=" Single keys are shown only with `api.keys: true` and the permission “keys”." />
       )}
@@ -82,10 +82,12 @@ interface Props {
 
 /** Inside a ChartArea, whose cursor and selection it shares. */
 export function Writes({ cluster, times, range, under = "", selection, children }: Props & { selection: Selection }) {
-  const { cursor, picked } = selection;
+  const { cursor } = selection;
   const now = useNow(MINUTE);
   const measure = useView().parameters.get("measure") === "bytes" ? "bytes" : "writes";
-  const { whole, period } = useWrites(cluster, under, times, picked);
+  const whole = useWrites(cluster, under, times);
+  const picked = selection.picked && whole.data ? inSteps(selection.picked, whole.data) : null;
+  const period = usePickedWrites(cluster, under, picked);
   const selected = period.data && periodOf(period.data);
   const clear = ({ currentTarget }: MouseEvent) => {
     // The button disappears, and would take the focus with it.
@@ -130,12 +132,19 @@ export function Writes({ cluster, times, range, under = "", selection, children 
                 </p>
               )}
               <Unreadable problem={period.problem} name="The selected period" />
-              {shown.summary && <p>{printable(shown.summary)}</p>}
+              {/* The summary is about the whole cluster. */}
+              {shown.summary && !under && <p>{printable(shown.summary)}</p>}
               {shown.groups.length === 0 && <p className="second">{emptyText(shown)}</p>}
               {all.groups.length > 0 && (
                 <WriteTable whole={all} period={period.data} {...{ cluster, measure, range, cursor, picked, now }} />
               )}
-              {shown.total && <Notes shown={shown} hasGaps={all.groups.length > 0 && all.gaps.length > 0} now={now} />}
+              {shown.total && (
+                <Notes
+                  shown={shown}
+                  hasGaps={all.groups.some(({ rates }) => rates.writes_over_time.includes(null))}
+                  now={now}
+                />
+              )}
               {shown.other_load && <OtherLoad load={shown.other_load} />}
             </>
           );

@@ -13,7 +13,7 @@ import { age, count, exact, size, UNKNOWN } from "../../text/units";
 import { PointInTime } from "./point_in_time";
 
 const FIRST_PERIODS = 5;
-const COVERED_SHADE = 4;
+const COVERED_SHADE = 8;
 
 const Fact = ({ name, note, children }: { name: string; note: string; children: ReactNode }) => (
   <div>

@@ -1,8 +1,10 @@
 // How much each prefix takes, how fast it grows, and how often it is written.
 import type { ReactNode } from "react";
 import { Link } from "../../components/link";
+import type { WriteHistory } from "../../data/types";
 import type { PrefixRow, PrefixUse } from "../../judge/prefixes";
-import { integer, number, percent, size, UNKNOWN } from "../../text/units";
+import { writesBelow } from "../../judge/writes";
+import { integer, percent, rate, size, UNKNOWN } from "../../text/units";
 
 // Narrower blocks have no room for their name.
 const MIN_NAMED = 0.07;
@@ -44,7 +46,12 @@ export function growthText(bytes: number | null | undefined): string {
   return `${bytes > 0 ? "+" : "−"}${size(Math.abs(bytes))}`;
 }
 
-function Row({ row, use, largest, canOpen }: { row: PrefixRow; use: PrefixUse; largest: number; canOpen: boolean }) {
+type RowProps = Pick<Props, "use" | "canOpen" | "writes"> & { row: PrefixRow; largest: number };
+
+function Row({ row, use, largest, canOpen, writes }: RowProps) {
+  // Such a row has only the keys that the longer prefixes leave.
+  const isRemainder = use.rows.some((each) => each !== row && row.prefix && each.prefix?.startsWith(row.prefix));
+  const written = (row.prefix === null && row.key !== "") || isRemainder ? null : writesBelow(writes, row.key);
   return (
     <tr>
       <td className="wrap">
@@ -65,7 +72,7 @@ function Row({ row, use, largest, canOpen }: { row: PrefixRow; use: PrefixUse; l
       <td className="num">{size(row.bytes)}</td>
       <td className="num">{percent(row.bytes, use.bytes)}</td>
       <td className="num">{growthText(row.growth)}</td>
-      <td className="num">{number(row.writes, 2)}</td>
+      <td className="num">{rate(written)}</td>
       <td className="num">{integer(row.keys)}</td>
       <td className="num">{size(row.keys ? row.bytes / row.keys : null)}</td>
     </tr>
@@ -77,11 +84,12 @@ interface Props {
   /** A prefix can be read from etcd. */
   canOpen: boolean;
   isOutdated: boolean;
+  writes: WriteHistory | undefined;
   /** Where the values come from. */
   children: ReactNode;
 }
 
-export function PrefixTable({ use, canOpen, isOutdated, children }: Props) {
+export function PrefixTable({ use, canOpen, isOutdated, writes, children }: Props) {
   const largest = Math.max(1, ...use.rows.map((each) => each.bytes));
   return (
     <section className={isOutdated ? "section outdated" : "section"}>
@@ -95,14 +103,16 @@ export function PrefixTable({ use, canOpen, isOutdated, children }: Props) {
             <th className="num">Size</th>
             <th className="num">Share</th>
             <th className="num">Daily growth</th>
-            <th className="num">Writes/s</th>
+            <th className="num" title="Estimated average in the range of the table of writes">
+              Writes/s
+            </th>
             <th className="num">Keys</th>
             <th className="num">Average size</th>
           </tr>
         </thead>
         <tbody>
           {use.rows.map((row) => (
-            <Row key={row.key} {...{ row, use, largest, canOpen }} />
+            <Row key={row.key} {...{ row, use, largest, canOpen, writes }} />
           ))}
         </tbody>
       </table>
