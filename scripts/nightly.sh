@@ -160,6 +160,7 @@ run_part() {
       scripts/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/matrix/deletions_test.py "$program"
+      /usr/bin/python3 -B tests/matrix/writes_test.py "$program"
       ;;
     hosts)
       scripts/install-deps.sh --package # for systemd
