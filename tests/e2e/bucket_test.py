@@ -90,7 +90,7 @@ class Credentials(BucketCase):
                 done = self.run_backup("list", **variables)
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertEqual(json.loads(done.stdout)["backups"], [])
-        self.assertEqual(self.service.issued, 3, "of a web identity, a container and an instance")
+        self.assertEqual(self.service.issued, 2 * 3, "for the backups and the change log, of a web identity, a container and an instance")
 
     def test_without_credentials_no_service_is_asked(self) -> None:
         del self.s3["access_key"], self.s3["secret_key"]
@@ -122,7 +122,7 @@ class Credentials(BucketCase):
         self.service.objects.update({f"prod/{name}.json": b"{}" for name in ("a b", "a&b", "a+b", "a?b#c", "ä%41")})
         done = self.run_backup("list")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
-        self.assertEqual(len(self.service.requests), 3 + 5, "three pages, and each object")
+        self.assertEqual(len(self.service.requests), 3 + 5 + 1, "three pages, each object, and the list of the change log")
 
     def test_a_service_that_does_not_answer_is_named(self) -> None:
         self.service.delay = 60

@@ -124,6 +124,11 @@ class Restarts(CaptureCase):
 
         os.kill(self.capture_pid(), signal.SIGKILL)
         self.await_covered(self.put("after the kill"))
+        # As during a failover, two captures store the same revisions.
+        with Program([MONITOR, "backup", "capture", f"--config={self.config}"], self.folder / "second.log", read_stdout=True) as second:
+            self.assertTrue(second.wait_line(lambda line: '"capturing"' in line, 0, PATIENCE))
+            both = self.put("both")
+        self.await_covered(both)
         self.monitor.stop()
         rotated = self.put("secret", b"rotated")
         self.ctl("del", "secret")

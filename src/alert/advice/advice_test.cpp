@@ -439,6 +439,9 @@ const std::vector<StepCase> kSteps = {
      "now` retries immediately.\n"
      "$ \n"
      "()"},
+    {"ChangeLogStalled", "", as_it_is,
+     "Fix the cause named in the alert before etcd compacts its history. The capture then catches "
+     "up automatically.\n$ \n()"},
     {"PrefixGrowth", "", as_it_is,
      "Find out which part of it is growing, and stop the client that writes there. Deleting keys "
      "by hand can "

@@ -113,6 +113,12 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); }, "The last 2 backups of prod failed: no space.",
      "Backups of prod are no longer failing. They failed for 30 min."},
+    {"ChangeLogStalled",
+     [](Scene& s) {
+       s.reported["ChangeLogStalled"] = {{.summary = "The change log of prod has stalled: full."}};
+     },
+     [](Scene& s) { s.reported.clear(); }, "The change log of prod has stalled: full.",
+     "The change log of prod is no longer stalled. It stalled for 30 min."},
     {"BenchmarkRegression", [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; },
      [](Scene& s) { s.benchmark = {0, ""}; },
      "The scheduled benchmark of prod is 52 % worse than before: P99 6.12 ms, was 4.03 ms.",

@@ -50,11 +50,6 @@ template <class T>
 std::optional<double> number(T value) {
   return static_cast<double>(value);
 }
-template <class T>
-std::optional<double> number(const std::optional<T>& value) {
-  if (!value) return std::nullopt;
-  return static_cast<double>(*value);
-}
 std::optional<double> number(Duration time) {
   return rest::seconds(time);
 }
@@ -62,13 +57,12 @@ std::optional<double> number(WallTime time) {
   return rest::seconds(time.time_since_epoch());
 }
 template <class T>
-std::optional<double> of_change_log(const ClusterView& view, T model::ChangeLogFacts::* field) {
-  return view.changes ? number((*view.changes).*field) : std::nullopt;
+std::optional<double> number(const std::optional<T>& value) {
+  return value ? number(*value) : std::nullopt;
 }
 template <class T>
-std::optional<double> of_change_log(const ClusterView& view,
-                                    std::optional<T> model::ChangeLogFacts::* field) {
-  return view.changes && (*view.changes).*field ? number(*((*view.changes).*field)) : std::nullopt;
+std::optional<double> of_change_log(const ClusterView& view, T model::ChangeLogFacts::* field) {
+  return view.changes ? number((*view.changes).*field) : std::nullopt;
 }
 std::optional<double> if_known(const ClusterView& view, int QuorumAssessment::* field) {
   const auto& quorum = view.assessment.quorum;
@@ -155,10 +149,7 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
      [](const ClusterView& v) { return v.metrics.db_growth_rate; }},
     {"etcdmon_cluster_last_backup_timestamp_seconds",
      "Time of the last valid backup, as a Unix timestamp; absent if it is unknown.", Kind::kGauge,
-     [](const ClusterView& v) {
-       return v.backup.last ? std::optional(rest::seconds(v.backup.last->time_since_epoch()))
-                            : std::nullopt;
-     }},
+     [](const ClusterView& v) { return number(v.backup.last); }},
     {"etcdmon_cluster_change_log_whole",
      "1 if changes are being stored and continue a backup; absent if the change log is off.",
      Kind::kGauge,

@@ -58,7 +58,9 @@ Task<bool> Capture::finish(Deadline deadline) {
   if (!watch_) co_return true;
   co_await watch_->settle(steady_time() + (deadline - steady_time()) / 3);
   recorder_->close_segment(steady_time());
+  // Listing and deleting can wait for the next start.
   stored_.next_listing = SteadyTime::max();
+  stored_.expired.clear();
   storage_work_.set();
   while (!spool_.is_drained() && steady_time() < deadline) co_await async::sleep_for(10ms);
   report();

@@ -240,7 +240,8 @@ Task<> ChangeWatch::receive(Session& session, std::int64_t start) {
       parts_.on_change();
     }
     if (response->events().empty()) continue;
-    const auto recorded = co_await record(session, batch_of(*response));
+    auto batch = batch_of(*response);
+    const auto recorded = co_await record(session, std::move(batch));
     if (!recorded) session.end(recorded.error());
   }
 }

@@ -221,6 +221,8 @@ Command backup_command() {
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
           "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
           "--at=2026-12-20T03:12:00Z --file=prod.db\n"
+          "  etcd-monitor backup extract --backup-directory=/var/backups/etcd --cluster-name=prod "
+          "--rev=48211\n"
           "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --output=prod.db\n",
       .subcommands = {
           {"list", "", "print the backups, and how much data a restore would lose (RPO)",
@@ -232,9 +234,10 @@ Command backup_command() {
            on_backups<make_backups, BackupNowOptions>,
            {"create"}},
           {.name = "capture",
+           .summary = "store all changes beside the backups; the monitor runs this command",
            .action = on_backups<capture_changes>,
            .about = "Stores all changes of a cluster beside its backups, and prints its state "
-                    "as lines of JSON. The monitor runs this command. SIGHUP stores the "
+                    "as lines of JSON.\nThe monitor runs this command. SIGHUP stores the "
                     "received changes now; SIGTERM stores them and exits."},
           {"verify", "[BACKUP]",
            "start a temporary etcd from a backup, and compare the revision, keys and hash",
@@ -243,9 +246,20 @@ Command backup_command() {
            "write an unpacked backup to a file or to standard output, for example to get it out of "
            "a pod",
            on_backups<fetch_backup, FetchOptions>},
-          {"extract", "[BACKUP]",
-           "write the snapshot of a past time or revision, from a backup and the change log",
-           on_backups<extract_backup, ExtractOptions>},
+          {.name = "extract",
+           .arguments = "[BACKUP]",
+           .summary =
+               "write the snapshot of a past time or revision, from a backup and the change log",
+           .action = on_backups<extract_backup, ExtractOptions>,
+           .notes = "It adds the changes to the newest backup before that point, or to BACKUP, a "
+                    "name from `list`.\n"
+                    "Users, roles and members are those of that backup. `list` shows the covered "
+                    "times.\n"
+                    "For encrypted backups, set AGE_KEY_FILE to the file with the secret key. The "
+                    "result is not encrypted.\n\n"
+                    "Exit code 0: done; 1: the point is not covered, a file is unusable, or the "
+                    "snapshot cannot be written; "
+                    "2: invalid flags;\n130: interrupted. Only a complete snapshot is written."},
           {"restore-plan",
            "[BACKUP]",
            "print the commands for a restore, or write them as scripts; does not run them",
