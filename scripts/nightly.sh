@@ -22,7 +22,7 @@ calibration   the twenty metrics against independent measurements, on etcd 3.4 t
 explain       the diagnosis of real incidents
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
-deletions     a deleted namespace is saved on real Kubernetes, and ordinary churn is not reported
+deletions     a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
 hosts         restores and rollbacks under real systemd and a real Docker engine
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6

@@ -10,16 +10,16 @@ namespace {
 
 using namespace std::string_literals;
 
-// Encodes fields as the API server does. Only for lengths and numbers below 16384.
+// Encodes fields as the API server does.
 std::string varint(std::size_t value) {
   if (value < 128) return {static_cast<char>(value)};
-  return {static_cast<char>((value & 127U) | 128U), static_cast<char>(value >> 7U)};
+  return static_cast<char>((value & 127U) | 128U) + varint(value >> 7U);
 }
 std::string text(unsigned field, const std::string& bytes) {
   return varint(field << 3U | 2U) + varint(bytes.size()) + bytes;
 }
 std::string number(int field, int value) {
-  return {static_cast<char>(field << 3), static_cast<char>(value)};
+  return static_cast<char>(field << 3) + varint(static_cast<std::size_t>(value));
 }
 std::string object(const std::string& version, const std::string& kind, const std::string& raw) {
   return "k8s\0"s + text(1, text(1, version) + text(2, kind)) + text(2, raw) + text(3, "") +

@@ -153,7 +153,7 @@ class HistoryNightly(WritesCase):
         self.storm("/service/heartbeat/a", 10, 15, clients=1, pause=0.1)
         while self.storm("/jobs/report/1", 100_000, 1, clients=1):
             self.storm("/service/heartbeat/a", 10, 4, clients=1, pause=0.1)
-        self.wait("an incident", lambda: any("/jobs/report/" in text and "NOSPACE" in text for text in self.incidents()))
+        self.wait("an incident", lambda: any("/jobs/report/" in text and "is full" in text for text in self.incidents()))
         self.wait("the next step", lambda: "went to /jobs/report/" in self.printed("status"))
         self.compact()
         time.sleep(25)

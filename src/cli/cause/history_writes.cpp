@@ -1,6 +1,7 @@
 #include "cli/cause/history_writes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <vector>
 
@@ -55,6 +56,14 @@ std::vector<std::string> write_cells(const std::string& name, const json& rates,
       writer};
 }
 
+// Its namespaces and keys would only make the table long.
+bool is_minor_group(const json& rates, const json& total) {
+  return std::ranges::all_of(
+      std::array{"writes_per_second", "bytes_per_second"}, [&](const char* name) {
+        return 20 * rates.at(name).get<double>() < total.at(name).get<double>();
+      });
+}
+
 std::string writes_table(const json& page) {
   std::vector<std::vector<std::string>> rows{
       {"RESOURCE OR PREFIX", "WRITES/S", "BEFORE", "DATA", "MOSTLY BY"}};
@@ -62,8 +71,10 @@ std::string writes_table(const json& page) {
     rows.push_back(write_cells(before_name + writes_field(row, "name"), row.at("rates"),
                                writes_field(row, "writer", "-")));
   };
+  const bool shows_all_groups = writes_field(page, "under").empty();
   for (const auto& group : page.at("groups")) {
     add("", group);
+    if (shows_all_groups && is_minor_group(group.at("rates"), page.at("total"))) continue;
     const bool is_resource = group.at("resource").is_string();
     for (const auto& part : group.at("parts")) add(is_resource ? "  namespace " : "  ", part);
     for (const auto& key : group.at("keys"))

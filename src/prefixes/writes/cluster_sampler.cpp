@@ -193,7 +193,7 @@ void ClusterSampler::maintain(const model::ClusterView& view) {
   if (const auto requests =
           elapsed < kLongestUnsampled ? other_requests_of(view, elapsed.count()) : std::nullopt)
     log_.add(now.wall, *requests);
-  evidence_.review(view, now);
+  evidence_.review(view, now, schedule_.pending_for() >= 2 * budget_.interval());
 }
 
 }  // namespace etcdmon::prefixes

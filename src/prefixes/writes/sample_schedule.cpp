@@ -10,7 +10,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kLongestPending = 60s;
 // With etcd's default limit of requests, only the deletion of a huge range is larger. etcd would
 // hold up writes while it reads that.
 constexpr double kLargestRevision = 4e6;

@@ -41,6 +41,7 @@ class SampleSchedule {
  public:
   static constexpr std::int64_t kMaxRevisions = 100;
   static constexpr double kMaxBytes = 1e6;
+  static constexpr std::chrono::seconds kLongestPending{60};
 
   struct Pulse {
     Now at{};

@@ -50,6 +50,12 @@ void WriteEvidence::add(const model::ClusterView& view) {
 }
 
 void WriteEvidence::add(const ReadPlan& plan, const WriteEstimate& estimate) {
+  // Without writes, a sample is never overdue. With many, it is taken early.
+  if (plan.pending == 0) {
+    has_rise_ended_ = has_rise_ended_ || recent_.has_risen;
+  } else if (plan.to - plan.from < SampleSchedule::kLongestPending) {
+    has_rise_ended_ = false;
+  }
   if (!first_samples_) return;
   const auto minutes = log_.recent();
   if (minutes.empty() || plan.to - minutes.front().start > kFirstMinutes) {
@@ -64,10 +70,14 @@ void WriteEvidence::add(const ReadPlan& plan, const WriteEstimate& estimate) {
 void WriteEvidence::update(const model::ClusterView& view, Now now) {
   updated_at_ = now.steady;
   follow_growth(view, now.wall);
-  report(find_recent(now.wall), find_retained(view, now.wall));
+  auto recent = find_recent(now.wall);
+  has_rise_ended_ = has_rise_ended_ && recent.has_risen;
+  report(has_rise_ended_ ? alert::LeadingWrites() : std::move(recent),
+         find_retained(view, now.wall));
 }
 
-void WriteEvidence::review(const model::ClusterView& view, Now now) {
+void WriteEvidence::review(const model::ClusterView& view, Now now, bool has_slowed) {
+  if (has_slowed && recent_.has_risen) has_rise_ended_ = true;
   const bool is_outdated = !recent_.group.empty() && now.steady - updated_at_ > 90s;
   if (is_outdated || recent_.has_risen || growth_ || !retained_.group.empty() ||
       is_nearly_full(view) || is_rapid(sizes_.growth().bytes, view))

@@ -32,7 +32,8 @@ class WriteEvidence {
   /// After a sample with writes.
   void update(const model::ClusterView& view, Now now);
   /// Every few seconds: what was reported may have ended. Cheap unless something is unusual.
-  void review(const model::ClusterView& view, Now now);
+  /// `has_slowed`: the next sample is overdue, because much less is written than before.
+  void review(const model::ClusterView& view, Now now, bool has_slowed);
   /// Withdraws everything, because sampling was disabled.
   void clear();
 
@@ -63,6 +64,7 @@ class WriteEvidence {
   alert::LeadingWrites recent_{};
   alert::LeadingWrites retained_{};
   SteadyTime updated_at_{};
+  bool has_rise_ended_ = false;  ///< which the minutes show only later
 };
 
 }  // namespace etcdmon::prefixes
