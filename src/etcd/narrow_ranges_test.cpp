@@ -97,34 +97,51 @@ TEST(NarrowRanges, HaveEveryKeyOnceAndFewOthers) {
   }
 }
 
+constexpr std::int64_t kPage = 500;
+
+FakeMember read_in_pages(const KeysCase& c) {
+  std::vector<std::string> keys;
+  for (int i = 0; i < c.count; ++i) keys.push_back(c.key(i));
+  FakeMember member(std::move(keys));
+  std::vector<std::string> read;
+  PageBound bound;
+  for (std::optional range = KeyRange::all(); range;) {
+    const auto page = member.read(*range, kPage);
+    for (const auto& kv : page.kvs()) read.push_back(kv.key());
+    range = bound.after({.first = page.more() ? page.kvs(0).key() : "",
+                         .last = read.back(),
+                         .keys = page.kvs_size(),
+                         .limit = kPage,
+                         .count = page.count(),
+                         .more = page.more()},
+                        KeyRange::all().end);
+  }
+  EXPECT_TRUE(read == member.keys());
+  return member;
+}
+
+TEST(PageBound, TenTimesTheKeysCostAMemberAboutTenTimesAsMuch) {
+  const auto number = [](int i) { return fmt::format("/app/items/{:08}", i); };
+  EXPECT_LE(read_in_pages({"Many", 100'000, number}).walked,
+            11 * read_in_pages({"Few", 10'000, number}).walked);
+}
+
 TEST(PageBound, AMemberWalksOverEachKeyOnlyAFewTimes) {
-  constexpr std::int64_t kPage = 500;
   const KeysCase cases[] = {
       {"Numbers", 50'000, [](int i) { return fmt::format("/app/items/{:08}", i); }},
       {"Hashes", 50'000, mixed_hash},
       {"Nested", 50'000, [](int i) { return fmt::format("/pods/team-{}/web-{}", i % 40, i); }},
       {"Binary", 65'536,
        [](int i) { return "\xff"s + static_cast<char>(i >> 8) + static_cast<char>(i); }},
+      {"UnlikeSiblings", 50'000,
+       [](int i) {
+         return i < 25'000 ? fmt::format("/a/long/common/prefix/{:08}", i)
+                           : fmt::format("/b/{}/name", mixed_hash(i));
+       }},
   };
   for (const auto& c : cases) {
     SCOPED_TRACE(c.name);
-    std::vector<std::string> keys;
-    for (int i = 0; i < c.count; ++i) keys.push_back(c.key(i));
-    FakeMember member(std::move(keys));
-    std::vector<std::string> read;
-    PageBound bound;
-    for (std::optional range = KeyRange::all(); range;) {
-      const auto page = member.read(*range, kPage);
-      for (const auto& kv : page.kvs()) read.push_back(kv.key());
-      range = bound.after({.first = page.more() ? page.kvs(0).key() : "",
-                           .last = read.back(),
-                           .keys = page.kvs_size(),
-                           .limit = kPage,
-                           .count = page.count(),
-                           .more = page.more()},
-                          KeyRange::all().end);
-    }
-    EXPECT_TRUE(read == member.keys());
+    const auto member = read_in_pages(c);
     EXPECT_LE(member.requests, std::int64_t{5} * c.count / kPage);
     EXPECT_LE(member.walked, 8 * c.count) << "with a fixed end: 50 times";
   }

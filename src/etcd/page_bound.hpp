@@ -1,6 +1,7 @@
 // etcd/page_bound.hpp: guesses where the next page of a range ends.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -40,11 +41,17 @@ class PageBound {
               std::int64_t remaining);
   /// The last `keys` before end() were read, in a page with room for `page_keys`.
   void advance(std::int64_t keys, std::int64_t page_keys);
+  /// Nothing was left before end(), so the next keys differ in an earlier byte.
+  void leave_prefix();
   void step_from(std::string key);
 
   std::string end_;
   int stride_ = 1;         ///< is added to the last byte
   bool was_full_ = false;  ///< the keys before end() needed several pages
+  std::string first_end_;  ///< of the first page of the last prefix that had many; empty: none
+  int first_stride_ = 1;   ///< in that prefix
+  std::int64_t keys_since_first_ = 0;  ///< read since the first page of a prefix
+  std::size_t sibling_size_ = 0;  ///< of the prefix of end() if the rest is from `first_end_`; or 0
 };
 
 }  // namespace etcdmon::etcd
