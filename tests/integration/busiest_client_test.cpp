@@ -53,6 +53,7 @@ TEST(BusiestClient, IsFoundByItsPresentTraffic) {
   std::array writer{ClientConnection(listener, "127.0.0.3"),
                     ClientConnection(listener, "127.0.0.3")};
   ClientConnection watcher(listener, "127.0.0.4");
+  ClientConnection lister(listener, "127.0.0.5");
   transfer(idle.member, idle.client, 10'000);
   transfer(idle.client, idle.member, 10'000);
 
@@ -70,12 +71,15 @@ TEST(BusiestClient, IsFoundByItsPresentTraffic) {
   while (requests.wait_for(50ms) != std::future_status::ready) {
     for (auto& each : writer) transfer(each.client, each.member, 5);
     transfer(watcher.member, watcher.client, 20);
+    transfer(lister.member, lister.client, 200);
   }
   const auto by_requests = requests.get();
-  EXPECT_THAT(by_requests,
-              ContainsRegex("^127.0.0.3 sends [1-9][0-9]+ B/s, receives 0 B/s, connections: 2\n"));
+  EXPECT_THAT(
+      by_requests,
+      ContainsRegex("^127.0.0.5 sends 0 B/s, receives [1-9][0-9]+ B/s, connections: 1\n"
+                    "127.0.0.3 sends [1-9][0-9]+ B/s, receives 0 B/s, connections: 2\n127.0.0.4 "));
   EXPECT_THAT(by_requests, ContainsRegex("127.0.0.2 sends 0 B/s, receives 0 B/s, connections: 1"));
-  EXPECT_THAT(reads.get(), ContainsRegex("^127.0.0.4 sends 0 B/s, receives [1-9][0-9]+ B/s"));
+  EXPECT_THAT(reads.get(), ContainsRegex("^127.0.0.5 [^\n]*\n127.0.0.4 "));
 }
 
 }  // namespace
