@@ -49,7 +49,7 @@ TEST_F(CountScheduleTest, CountsAgainWhenTheSizeHasChangedMuch) {
     const char* outdated;
   } table[] = {
       {"Similar", {1'000, 50 * kMegabyte}, {1'400, 70 * kMegabyte}, ""},
-      {"Grown", {1'000, 50 * kMegabyte}, {1'000, 80 * kMegabyte}, "grown from 50"},
+      {"Grown", {1'000, 50 * kMegabyte}, {1'000, 80 * kMegabyte}, "grown from 52 MB to 84 MB"},
       {"ByATenthOfTheQuota", {1'000, 700 * kMegabyte}, {1'000, 810 * kMegabyte}, "grown"},
       {"Compacted", {1'000, 500 * kMegabyte}, {1'000, 35 * kMegabyte}, ""},
       {"SmallerValues", {1'000, 50 * kMegabyte}, {1'000, 10 * kMegabyte}, "shrunk to 10"},

@@ -192,10 +192,12 @@ class Contract(MonitorCase):
                 query = urllib.parse.urlencode(self.query(operation))
                 answer = self.ask(method, f"{self.with_id(path)}?{query}", body)
                 refused = path in LOGIN_ROUTES + REPAIR_ROUTES or (method == "post" and path in TURNED_OFF)
+                # A count of the keys waits for a benchmark or a fault to end; key_count_test.py tests when.
+                refused |= path == "/api/v1/kv/prefixes/count" and answer[0] == 409
                 self.assertEqual(answer[0] // 100, 4 if refused else 2, answer)
                 self.check(operation, answer)
                 if answer[0] in (201, 202) and method == "post":
-                    self.made[path] = json.loads(answer[2])["id"]
+                    self.made[path] = json.loads(answer[2]).get("id")
 
     def test_only_channels_that_accepted_a_message_are_notified(self) -> None:
         def notified() -> List[List[str]]:

@@ -234,6 +234,8 @@ class Logins(FleetCase):
             return [(each["who"], each["what"], each["status"]) for each in entries]
         self.wait("the logins in the one audit log", lambda: {("ann", "login", 401), ("ann", "login", 200), ("ann", "POST", 201)} <= set(audit()))
         self.assertEqual(audit().count(("ann", "POST", 201)), 1)
+        self.wait("a count of the keys", lambda: self.b.send("POST", "/api/v1/kv/prefixes/count?cluster=prod", "", cookie=cookie)[0] == 202)
+        self.wait("its entry in the audit log", lambda: ("ann", "POST", 202) in audit())
 
         self.a.kill()
         self.wait("the standby to watch", self.b.watches, 30)

@@ -96,13 +96,17 @@ class KeyCount(unittest.TestCase):
         self.assertNotIn("outdated", self.printed())
 
         self.ctl("txn", stdin="\n" + "".join(f"put /shop/carts/{number} full\n" for number in range(120)) + "\n\n")
+        self.wait("another count", lambda: self.usage()["keys"] == 121)
+
+        # Now the backoff is 30 s.
+        self.ctl("del", "--prefix", "/shop/carts/")
         self.wait("an outdated count", lambda: self.usage()["outdated"])
         self.cluster.kill("m2")
         self.wait("a refusal", lambda: self.api("cluster/status")["healthy"] is False)
         status, reason = self.count_now()
         self.assertEqual(status, 409)
         self.assertRegex(reason, "the keys cannot be counted now: .*(m2|quorum|leader)")
-        self.assertIn("This count is outdated: the number of keys has changed from 1 to 121.", self.printed())
+        self.assertIn("This count is outdated: the number of keys has changed from 121 to 1.", self.printed())
 
 
 if __name__ == "__main__":
