@@ -179,11 +179,11 @@ class DamagedLog(PastCase):
             path.rename(path.with_name(re.sub(r"(-r\d+)-\d{8}T\d\d", rf"\1-21000101T{hour:02}", path.name)))
         [broken] = [path for path in self.segments() if int(re.findall(r"-r(\d+)-r", path.name)[0]) <= deleted[3]][-1:]
         broken.write_bytes(b"damaged")
-        for words, key in ((["/gone/", f"--deletion={deleted[0]}"], "/gone/0"), (["/gone/", "--yes"], "/gone/4")):
+        for words, key in ((["/gone/0", f"--deletion={deleted[0]}"], "/gone/0"), (["/gone/4"], "/gone/4")):
             done = self.run_ctl("undelete", *words, "-w=json", CONFIG)
             self.assertEqual((done.returncode, json.loads(done.stdout)["keys"]), (0, [key]), done)
             self.assertNotRegex(done.stderr, f"{broken.name}|compacted")
-        self.ctl("undelete", "/gone/", f"--deletion={deleted[3]}", CONFIG, code=1, says=broken.name)
+        self.ctl("undelete", "/gone/3", f"--deletion={deleted[3]}", CONFIG, code=1, says=broken.name)
 
     def test_ignores_the_log_of_another_history(self) -> None:
         self.cluster = etcds.Cluster(self.version, self.folder, members=1)
@@ -348,6 +348,8 @@ class Nightly(InterruptedRevert):
 
     def test_waits_for_the_open_segment(self) -> None:
         self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "8s"})
+        self.put({"/k": "stored"})
+        self.moment()
         self.put({"/k": "good"})
         time.sleep(1)
         self.assertEqual(self.value_at("0s", "/k", says="Waiting for the monitor"), "good")

@@ -309,9 +309,12 @@ Task<Result<SharedDatabase>> HistoryReader::state_at_time(etcd::MemberConnection
                                   "from {}: specify r{} for it",
                                   to_rfc3339(time), to_rfc3339(end->time), end->revision)};
     }
-    if (is_first)
-      options_.note(
-          "Waiting for the monitor to store the latest changes, which takes up to a minute.");
+    if (is_first) {
+      options_.note(fmt::format(
+          "Waiting for the monitor to store the latest changes, which takes up to a minute. The "
+          "newest stored state is r{}, from {}.",
+          end->revision, to_rfc3339(end->time)));
+    }
     co_await async::sleep_for(kListInterval);
   }
 }

@@ -119,7 +119,10 @@ class DeletionSearcher {
     if (history_.newest().compact_revision() == 0) return false;
     if (!has_match()) return true;
     if (wrong_ || question_.revision != 0) return false;
-    if (question_.deletion != 0) return may_begin_earlier(newest_match());
+    if (question_.deletion != 0) {
+      const auto& log = history_.part_at(newest_match().first).file->log;
+      return newest_match().first <= log.base().revision() && may_begin_earlier(newest_match());
+    }
     if (question_.purpose == Purpose::kList || !has_latest()) return true;
     // With the change log, backups would only add older deletions to choose from.
     return question_.purpose == Purpose::kChoose && !is_self_contained() &&
