@@ -20,6 +20,7 @@ std::string deletions_json(const std::string& cluster, const DeletionSource& sou
         .member("prefixes", each.prefixes)
         .member("summary", each.summary)
         .member_or_null("backup", each.backup)
+        .member("in_change_log", each.in_change_log)
         .member("recovery", each.recovery)
         .member("command", each.command)
         .end_object();

@@ -21,6 +21,7 @@ struct ListedDeletion {
   std::vector<std::string> prefixes{};
   std::string summary{};
   std::string backup{};
+  bool in_change_log = false;
   std::string recovery{};
   std::string command{};
 };
