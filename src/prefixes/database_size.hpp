@@ -4,8 +4,6 @@
 #include <cstdint>
 #include <optional>
 
-#include <nlohmann/json_fwd.hpp>
-
 namespace etcdmon::prefixes {
 
 struct DatabaseSize {
@@ -15,10 +13,5 @@ struct DatabaseSize {
 
   bool operator==(const DatabaseSize&) const = default;
 };
-
-nlohmann::json encode_size(const DatabaseSize& size);
-/// Of the member "database" of a saved record. Records of release 0.5.0 do not have it.
-/// Errors: throws if it is damaged.
-DatabaseSize decode_size(const nlohmann::json& record);
 
 }  // namespace etcdmon::prefixes

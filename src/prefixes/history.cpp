@@ -7,6 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "prefixes/detail/saved_size.hpp"
+
 namespace etcdmon::prefixes {
 
 namespace {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
+#include "prefixes/detail/saved_size.hpp"
 
 namespace etcdmon::prefixes {
 
