@@ -158,6 +158,8 @@ void show_all_features(app::Settings& settings, const std::string& folder,
   backup.scratch_directory = folder;
   backup.interval = std::chrono::minutes(10);
   backup.keep_count = 6;
+  // `ctl revert` waits until the change log has the time that it is given.
+  backup.changes.interval = std::chrono::seconds(5);
   if (etcd_program.has_parent_path())
     backup.verify.etcd_dir = {etcd_program.parent_path().string()};
 }
