@@ -77,7 +77,7 @@ test("the commands of the Backups page get an overwritten key back", async () =>
   await form.getByLabel("Key or prefix").fill("/config/mode");
   expect(await form.getByRole("status").innerText()).toBe("");
   const [get, revert, restore] = await form.locator("code").allInnerTexts();
-  const env = { ...process.env, PATH: `${dirname(Monitor.binary)}:${process.env.PATH}` };
+  const env = { ...process.env, XDG_STATE_HOME: folder, PATH: `${dirname(Monitor.binary)}:${process.env.PATH}` };
   const run = (command = "") => execSync(command, { cwd: folder, env, shell: "bash", encoding: "utf8" });
   expect(run(get)).toBe("/config/mode\nold\n");
   expect(run(restore)).toContain("restore.sh");
