@@ -15,7 +15,9 @@ const UNKNOWN_STATE: State = ["Unknown."];
 
 function leaderState({ has_leader, leader, leader_changes }: ClusterStatus): State {
   const changes = `${count(leader_changes, "leader change")} since monitoring started.`;
-  return has_leader ? [`${leader} is the leader. ${changes}`] : [`No leader. ${changes}`, "crit"];
+  return has_leader
+    ? [`${leader ?? "An unknown member"} is the leader. ${changes}`]
+    : [`No leader. ${changes}`, "crit"];
 }
 
 function quorumState({ has_quorum, available, voters, quorum_size }: ClusterStatus): State {
