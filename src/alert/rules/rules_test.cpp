@@ -240,8 +240,10 @@ const std::vector<Case> kHealth = {
     {"NoKeysAreDeleted", "KeysDeleted", [](Scene&) {}, kSilent},
     {"ChangesAreStored", "ChangeLogStalled", [](Scene&) {}, kSilent},
     {"ChangesAreNotStored", "ChangeLogStalled",
-     [](Scene& s) { s.reported["ChangeLogStalled"] = {{.summary = "It has stalled."}}; }, kWarn,
-     2min},
+     [](Scene& s) {
+       s.reported["ChangeLogStalled"] = {{.summary = "The log of prod has stalled."}};
+     },
+     kWarn, 2min},
     {"BackupsWork", "BackupFailing", [](Scene&) {}, kSilent},
     {"BenchmarksGotWorse", "BenchmarkRegression",
      [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; }, kWarn, 1s},

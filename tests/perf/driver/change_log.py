@@ -73,8 +73,8 @@ def measure(quick: bool) -> Section:
             if cluster.leader() != leader or count(cluster, watched, "etcd_debugging_mvcc_watcher_total") != 1:
                 raise OSError("the leader or the watched member has changed")
     ratio = ratios(costs["watched follower"], costs["other follower"])
-    section.row("CPU of the watched follower, against the other one", f"≤ {GOAL}", ratio.text(), ratio.median <= GOAL)
-    section.table("CPU for each write, µs", ["process", ""], [[part, Spread(each).text(0)] for part, each in costs.items()])
+    section.row("CPU of the watched follower, against the other one", f"≤ {GOAL}", ratio.text(3), ratio.median <= GOAL)
+    section.table("CPU for each write, µs", ["process", ""], [[part, Spread(each).text(3)] for part, each in costs.items()])
     section.table("The capture's process", ["", "CPU, % of a core", *(f"{kind}, MB" for kind in memory)], [
         ["idle", f"{100 * idle:.2f}", *(f"{each:.1f}" for each in idle_memory.values())],
         ["under load", f"{Spread(costs['capture']).median * RATE / 1e4:.1f}", *(f"{each:.1f}" for each in memory.values())]])
