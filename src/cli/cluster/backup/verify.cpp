@@ -213,12 +213,6 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
       rows.back().emplace_back(backup.follows_deletion() ? name_of(backup.reason) : "-");
   }
   fmt::print("{}", columns(std::move(rows)));
-  for (const auto& backup : page.backups) {
-    const auto& proof = backup.verification.changes;
-    const bool is_newest = &backup == &page.backups.front();
-    if (const auto text = to_string(proof); !text.empty() && (is_newest || proof.has_failed()))
-      fmt::print("\nBefore {}: {}\n", backup.name, text);
-  }
   if (page.backups.front().lacks_v2_data.value_or(false))
     fmt::print("\n{}\n", backup::kLacksV2Data);
   for (const auto& loss : backup::find_losses(page.backups))
