@@ -80,4 +80,4 @@ class RecordedCauses(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(warnings="ignore")

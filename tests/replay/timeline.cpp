@@ -1,6 +1,7 @@
 #include "replay/timeline.hpp"
 
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -61,6 +62,19 @@ void Timeline::add(const model::ClusterView& view) {
   add_changes(at, "alert", std::move(alerts), "resolved");
   add_sentence(at, "cause", cause_text(view));
   add_sentence(at, "headline", headline_text(view));
+  add_record(view);
+}
+
+// What `explain` and incidents show later.
+void Timeline::add_record(const model::ClusterView& view) {
+  std::vector<model::Event> events;
+  recorder_.note(view, alert::diagnose(alert::symptoms_of(view)), events);
+  for (const auto& event : events) {
+    const auto& cause = event.cause->diagnosis;
+    add_line(view.observation.at.wall, "record",
+             fmt::format("{} [{:.1f}], {}: {}", event.cause->until ? "until" : "since",
+                         seconds_of(event.at), name_of(cause.certainty), cause.text));
+  }
 }
 
 void Timeline::add_line(WallTime at, std::string_view topic, std::string_view text) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "alert/cause/cause_recorder.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::replay {
@@ -23,12 +24,14 @@ class Timeline {
 
   void add_changes(WallTime at, const std::string& topic, States states, std::string_view gone);
   void add_sentence(WallTime at, const std::string& topic, const std::string& text);
+  void add_record(const model::ClusterView& view);
   std::string headline_text(const model::ClusterView& view) const;
   double seconds_of(WallTime at) const;
 
   std::optional<WallTime> began_;
   std::map<std::string, States> states_;
   std::map<std::string, std::string> sentences_;
+  alert::CauseRecorder recorder_;
   std::string text_;
 };
 

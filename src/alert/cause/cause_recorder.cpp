@@ -58,15 +58,19 @@ model::Event start_event(const RecordedCause& record, const std::string& cluster
 }
 
 model::Event end_event(const RecordedCause& record, const std::string& cluster) {
+  // The history of writes has whole minutes, so a duration would be too exact.
+  if (!record.is_cause()) {
+    return event_about(
+        record, cluster, EventKind::kWritesFell,
+        fmt::format("This rise {}: {}",
+                    record.is_end_known ? "is over" : "lasted until monitoring stopped",
+                    record.diagnosis.text));
+  }
   const auto lasted = human_duration(std::max<Duration>(
       record.until.value_or(record.since) - record.since, std::chrono::seconds(1)));
   const auto end = record.is_end_known
                        ? "ended after " + lasted
                        : fmt::format("had lasted {} when monitoring stopped", lasted);
-  if (!record.is_cause()) {
-    return event_about(record, cluster, EventKind::kWritesFell,
-                       fmt::format("The rise of writes {}. {}", end, record.diagnosis.text));
-  }
   return event_about(record, cluster, EventKind::kCauseEnded,
                      fmt::format("This cause {}: {}", end, record.diagnosis.statement()));
 }
@@ -116,7 +120,12 @@ void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* 
     note_change(entry);
   }
   if (alert == nullptr) return;
-  entry.is_urgent = entry.is_urgent || alert->state == model::AlertState::kFiring;
+  // While a problem ends, its diagnosis may change for a moment.
+  const auto explains_alert = [alert](const Entry& each) {
+    return each.is_recorded && std::ranges::count(each.record.alerts, alert->id) > 0;
+  };
+  if (alert->state == model::AlertState::kFiring && std::ranges::none_of(entries_, explains_alert))
+    entry.is_urgent = true;
   const bool is_new = record.alerts.size() < kMostExplainedAlerts &&
                       std::ranges::count(record.alerts, alert->id) == 0;
   if (is_new) record.alerts.push_back(alert->id);

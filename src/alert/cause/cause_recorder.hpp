@@ -20,7 +20,8 @@ struct LeadingWrites;
 /// Threads: one owner.
 class CauseRecorder {
  public:
-  /// A cause is recorded once it has held for this long, or explains an alert that fires.
+  /// A cause is recorded once it has held for this long, or is the first to explain an alert
+  /// that fires.
   static constexpr std::chrono::seconds kHolds{10};
   /// A cause that returns within this time has not ended.
   static constexpr std::chrono::seconds kReturnsWithin{60};

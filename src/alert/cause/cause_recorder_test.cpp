@@ -116,6 +116,15 @@ TEST_F(CauseRecorderTest, RecordsTheCauseOfAnAlertWhenItFires) {
   EXPECT_EQ(only_record().until, at(3s).wall);
 }
 
+TEST_F(CauseRecorderTest, LetsASecondCauseOfAnAlertHoldFirst) {
+  set_alert(model::AlertState::kFiring);
+  run(0s, 20s);
+  view_.members[2].values.set(model::Metric::kDiskFree, 0);
+  EXPECT_THAT(run(21s, 30s), IsEmpty());
+  EXPECT_THAT(run(31s, 31s),
+              ElementsAre(testing::StartsWith("21 cause_found: The disk of infra3")));
+}
+
 TEST_F(CauseRecorderTest, RecordsARiseOfWritesWithoutAProblem) {
   set_writes(40, false);
   EXPECT_THAT(run(-30s, -1s), IsEmpty());
@@ -127,16 +136,14 @@ TEST_F(CauseRecorderTest, RecordsARiseOfWritesWithoutAProblem) {
   set_writes(300);
   run(51s, 100s);
   set_writes(40, false);
-  EXPECT_THAT(run(101s, 200s), ElementsAre("100 writes_fell: The rise of writes ended after 2 min. "
-                                           "Writes rose to 600."));
+  EXPECT_THAT(run(101s, 200s),
+              ElementsAre("100 writes_fell: This rise is over: Writes rose to 600."));
 }
 
 TEST_F(CauseRecorderTest, RecordsARiseOfWritesOnceThatIsAlreadyOver) {
   set_writes(500, true, at(-5s).wall);
-  EXPECT_THAT(
-      run(0s, 300s),
-      ElementsAre("-20 writes_rose: Writes rose to 500.",
-                  "-5 writes_fell: The rise of writes ended after 15 s. Writes rose to 500."));
+  EXPECT_THAT(run(0s, 300s), ElementsAre("-20 writes_rose: Writes rose to 500.",
+                                         "-5 writes_fell: This rise is over: Writes rose to 500."));
 }
 
 TEST_F(CauseRecorderTest, ContinuesAfterARestart) {

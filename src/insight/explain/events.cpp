@@ -187,8 +187,8 @@ void add_expired_certificates(const RecordedPast& past, std::vector<Occurrence>&
 std::string as_phrase(std::string text) {
   if (text.ends_with('.')) text.pop_back();
   // Other first words may be names.
-  for (const std::string_view word :
-       {"The ", "Reads ", "Writes ", "Network ", "Clients ", "A ", "Either ", "Old ", "Live "}) {
+  for (const std::string_view word : {"The ", "Reads ", "Writes ", "Written ", "Network ",
+                                      "Clients ", "A ", "Either ", "Old ", "Live "}) {
     if (text.starts_with(word)) text.front() = static_cast<char>(text.front() - 'A' + 'a');
   }
   return text;

@@ -116,6 +116,9 @@ Occurrence occurrence_of(const Listed& listed) {
   if (record.is_cause()) text.insert(0, cause.is_confident() ? "diagnosed: " : "possible cause: ");
   if (times > 1)
     text += fmt::format(" ({} times{})", times, record.until ? ", now ended" : "");
+  else if (record.until && record.is_end_known && !record.is_cause())
+    text += fmt::format(" (ended within {})",
+                        rough_duration(std::chrono::ceil<minutes>(*record.until - record.since)));
   else if (record.until && record.is_end_known)
     text += fmt::format(" (ended after {})", rough_duration(*record.until - record.since));
   else if (record.until)
@@ -130,9 +133,9 @@ Occurrence occurrence_of(const Listed& listed) {
           .alerts = record.alerts};
 }
 
-// `main` first, and the rises of writes last.
+// `main` first, and the rises of writes last: of those, the nearest to `at` first.
 std::vector<Occurrence> list_records(const std::vector<RecordedCause>& records,
-                                     const RecordedCause* main) {
+                                     const RecordedCause* main, WallTime at) {
   std::vector<Listed> listed;
   for (const auto& record : records) {
     const auto same =
@@ -148,10 +151,15 @@ std::vector<Occurrence> list_records(const std::vector<RecordedCause>& records,
     joined.diagnosis.certainty = std::max(joined.diagnosis.certainty, record.diagnosis.certainty);
     joined.alerts.insert(joined.alerts.end(), record.alerts.begin(), record.alerts.end());
   }
-  std::ranges::stable_sort(listed, {}, [main](const Listed& one) {
+  std::ranges::stable_sort(listed, {}, [main, at](const Listed& one) {
     const bool is_main =
         main != nullptr && one.record.diagnosis.statement() == main->diagnosis.statement();
-    return std::pair(!is_main, !one.record.is_cause());
+    const auto& record = one.record;
+    const auto nearest =
+        std::clamp(at, record.since, std::max(record.since, record.until.value_or(at)));
+    const auto distance = std::chrono::abs(at - nearest);
+    return std::tuple(!is_main, !record.is_cause(),
+                      record.is_cause() ? WallTime::duration() : distance);
   });
   std::vector<Occurrence> occurrences;
   std::ranges::transform(listed, std::back_inserter(occurrences), &occurrence_of);
@@ -270,7 +278,7 @@ Explanation explain(const RecordedPast& past) {
   const auto records = records_around(past);
   auto events = find_events(past);
   const auto* const main = main_cause(past, records, last_problem(past, events));
-  auto& all = out.occurrences = list_records(records, main);
+  auto& all = out.occurrences = list_records(records, main, past.at);
   std::ranges::move(find_deviations(past, out.searched_from), std::back_inserter(all));
   // Of too many events, the last ones are listed.
   const auto room = kMostFindings - std::min(kMostFindings, all.size());

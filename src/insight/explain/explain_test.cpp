@@ -327,12 +327,13 @@ TEST(Explain, ListsACauseThatComesAndGoesOnce) {
 TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
   QuietPast quiet;
   quiet.set(Metric::kWriteRequestRate, "", minutes(20), 610);
+  quiet.record(CauseKind::kUnknown, "Writes rose to 90 a second.", minutes(28), minutes(25));
   quiet.record(CauseKind::kUnknown, "Writes rose to 610 a second. Most go to widgets.", minutes(20),
                minutes(8));
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.summary,
             "No cause was diagnosed. What changed most: writes rose to 610 a second. Most go to "
-            "widgets (ended after 12 min).");
+            "widgets (ended within 12 min).");
   EXPECT_FALSE(first_ranked(found).certainty);
   EXPECT_EQ(largest_changes(quiet.past(), kAsked - minutes(9)).at(0).text,
             "Writes rose to 610 a second. Most go to widgets");
