@@ -51,6 +51,17 @@ bool lacks_backup(const NoticedDeletion& deletion, std::span<const BackupRecord>
   });
 }
 
+// The log ends with the oldest backup. If that is sooner than asked for, a deletion needs a backup
+// of its own, which outlasts the others.
+bool relies_on_log(const backup::BackupSettings& settings) {
+  if (settings.on_deletion.enabled.has_value()) return !*settings.on_deletion.enabled;
+  const auto retention = settings.retention();
+  if (retention.keep_count == 0) return true;
+  const Duration recent = settings.interval * static_cast<std::int64_t>(retention.keep_count);
+  const Duration daily = std::chrono::days(retention.keep_daily);
+  return std::max(recent, daily) >= settings.changes.keep_for;
+}
+
 bool is_being_logged(const NoticedDeletion& deletion, const BackupState& backups, WallTime now) {
   return backups.logged_since && *backups.logged_since <= deletion.intact_revision &&
          now - deletion.until < backups.settings.changes.interval + kLoggedWithin;
@@ -106,7 +117,7 @@ bool is_logged(const NoticedDeletion& deletion, const BackupState& backups) {
 }
 
 bool is_saved(const NoticedDeletion& deletion, const BackupState& backups) {
-  if (backups.settings.on_deletion.enabled != true && is_logged(deletion, backups)) return true;
+  if (relies_on_log(backups.settings) && is_logged(deletion, backups)) return true;
   return std::ranges::any_of(backups.records, [&](const BackupRecord& record) {
     return suffices(record, deletion) && record.is_usable() &&
            record.compact_revision <= deletion.intact_revision;
@@ -120,8 +131,8 @@ Reason due_backup(const DeletionLog& log, const BackupState& backups, std::int64
     return Reason::kNone;
   auto due = Reason::kNone;
   for (const auto& deletion : log.deletions) {
-    const bool is_fallback = !settings.on_deletion.enabled.has_value();
-    if (is_fallback && (is_logged(deletion, backups) || is_being_logged(deletion, backups, now)))
+    if (relies_on_log(settings) &&
+        (is_logged(deletion, backups) || is_being_logged(deletion, backups, now)))
       continue;
     const bool was_just_tried = std::ranges::any_of(log.attempts, [&](const auto& attempt) {
       return attempt.is_mass == deletion.is_mass() && attempt.at >= deletion.until &&

@@ -85,6 +85,11 @@ TEST(Recovery, SavesOnceAndSaysWhatIsLeft) {
          a.log_changes();
        },
        kMassDeletion, "are saved in the change log"},
+      {[](Accident& a) {
+         a.settings.keep_count = 3;
+         a.log_changes();
+       },
+       kMassDeletion, "are saved in the change log"},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(&row - table);
