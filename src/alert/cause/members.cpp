@@ -174,8 +174,8 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
           "The other members still receive its messages");
   } else if (judged.cause == Cause::kRefused) {
     add_stopped_process(patient, member, candidates);
-  } else if (is_silent && was_silent &&
-             !patient.assessment().has_verdict(model::Check::kMonitorIsolated)) {
+  } else if (is_silent && was_silent && judged.state == model::State::kDown) {
+    // Its peers have lost it too. Otherwise, the monitor itself may be cut off.
     const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
     add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
