@@ -192,13 +192,23 @@ Result<bool> ChangeLogReader::visit_needed(std::span<const backup::StoredSegment
 
 void ChangeLogReader::add_times(const backup::Stretch& stretch, const snapshot::Segment& segment,
                                 std::span<const std::int64_t> revisions) {
+  // `history` asks for one revision at a time, so a call must not visit the whole segment.
+  const auto first = segment.first().revision;
+  const auto begin = std::ranges::lower_bound(revisions, first);
+  const auto end = std::ranges::upper_bound(revisions, segment.last().revision);
+  if (begin == end) return;
+  const auto all = segment.revisions().begin();
+  const std::span wanted(all + (*begin - first), all + (*std::prev(end) - first + 1));
+
   // A change that arrived late was made after the last time up to which the log was complete.
-  WallTime complete{};
-  if (segment.first().is_late) {
+  auto on_time = all + (*begin - first);
+  while (on_time != all && on_time->stamp.is_late) --on_time;
+  auto complete = on_time->stamp.is_late ? WallTime() : on_time->stamp.time;
+  if (on_time->stamp.is_late) {
     for (const auto& each : stretch.segments)
-      if (each.name.last < segment.first().revision) complete = std::max(complete, each.name.until);
+      if (each.name.last < first) complete = std::max(complete, each.name.until);
   }
-  for (const auto& each : segment.revisions()) {
+  for (const auto& each : wanted) {
     if (!each.stamp.is_late) complete = each.stamp.time;
     if (std::ranges::binary_search(revisions, each.stamp.revision))
       times_.add_logged(each.stamp.revision, {complete, each.stamp.time});

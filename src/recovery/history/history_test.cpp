@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "recovery/history/change_filter.hpp"
+#include "recovery/history/change_log_reader.hpp"
 #include "recovery/history/change_spool.hpp"
 #include "recovery/history/history_reader.hpp"
 #include "recovery/history/stored_object.hpp"
@@ -103,6 +104,60 @@ TEST(RevisionTimes, PreferTheChangeLog) {
     const auto time = times.of(each.revision).value_or(ChangeTime());
     EXPECT_EQ(time.earliest, at(each.earliest)) << each.revision;
     EXPECT_EQ(time.latest, at(each.latest)) << each.revision;
+  }
+}
+
+// Returns the same segment for each name.
+class MonitorWithOneSegment final : public MonitorData {
+ public:
+  explicit MonitorWithOneSegment(snapshot::Segment segment) : segment_(std::move(segment)) {}
+
+  std::string flags() const override { return {}; }
+  bool sets_flag(std::string_view) const override { return false; }
+  Result<snapshot::MappedFile> map(const std::string& name) const override {
+    return Error{ErrorCode::kNotFound, name};
+  }
+  Result<std::optional<StoredFiles>> list() const override { return std::nullopt; }
+  Result<std::vector<Result<snapshot::Segment>>> read(
+      std::span<const backup::StoredSegment> segments) const override {
+    return std::vector<Result<snapshot::Segment>>(segments.size(), segment_);
+  }
+  void add_observed_times(RevisionTimes&) const override {}
+
+ private:
+  snapshot::Segment segment_;
+};
+
+TEST(ChangeLogReader, ReadsTimesOneByOneInLinearTime) {
+  constexpr std::int64_t kLast = 100'000;
+  const auto at = [](std::int64_t seconds) { return WallTime(std::chrono::seconds(seconds)); };
+  snapshot::SegmentWriter writer({.chain = "chain"});
+  const snapshot::KeyEntry change{.key = "k", .is_deletion = true};
+  for (std::int64_t revision = 10; revision <= kLast; ++revision) {
+    const bool is_late = revision <= 11 || revision == 20 || revision == 21;
+    ASSERT_TRUE(writer.add_revision({revision, at(revision), is_late}, {&change, 1}));
+  }
+  const MonitorWithOneSegment monitor(snapshot::Segment::read(std::move(writer).finish()).value());
+  StoredFiles files;
+  files.segments.push_back({.name = {.first = 2, .last = 9, .until = at(5)}});
+  files.segments.push_back({.name = {.first = 10, .last = kLast, .until = at(kLast)}});
+  RevisionTimes times(at(2 * kLast));
+  ChangeLogReader reader(monitor, std::move(files), times, {});
+
+  // Visiting the whole segment for each revision would take ten billion steps.
+  const auto deadline = std::chrono::steady_clock::now() + 30s;
+  for (std::int64_t revision = 11; revision <= kLast; ++revision) {
+    ASSERT_TRUE(reader.read_times({&revision, 1}));
+    ASSERT_TRUE(std::chrono::steady_clock::now() < deadline) << revision;
+  }
+  EXPECT_FALSE(times.is_logged(10));
+  const struct {
+    std::int64_t revision, earliest;
+  } cases[] = {{11, 5}, {12, 12}, {20, 19}, {21, 19}, {22, 22}, {kLast, kLast}};
+  for (const auto& each : cases) {
+    const auto time = times.of(each.revision).value_or(ChangeTime());
+    EXPECT_EQ(time.earliest, at(each.earliest)) << each.revision;
+    EXPECT_EQ(time.latest, at(each.revision)) << each.revision;
   }
 }
 
