@@ -30,7 +30,8 @@ constexpr std::array kEverSmallerLimits =
                                        {.groups = 0, .parts = 0, .keys = 0, .writers = 0}});
 
 // Writes nested arrays, in which a name is its position in a list at the end:
-//   period  [start, length, seconds, read, missed, revision, [requests], [load], [group…]]
+//   period  [start, length, seconds, read, missed, revision, [requests], [load], [group…],
+//            seconds, writes and bytes of each slice…]
 //   group   [row, [row of a part…], [row of a key…]]
 //   row     [name, load, name of a writer, its load, …]
 //   load    writes, deletes, bytes
@@ -115,7 +116,12 @@ class PeriodEncoder {
       out_ += "],";
     }
     close_list();
-    out_ += "],";
+    out_ += ',';
+    for (const auto& [seconds, load] : period.slices) {
+      for (const double value : {seconds, load.writes, load.bytes}) append_number(value);
+    }
+    close_list();
+    out_ += ',';
   }
 
   std::string out_{};
@@ -156,6 +162,10 @@ WritePeriod decode_period(const nlohmann::json& values, const StoredNames& names
     for (const auto& key : stored.at(2)) group.keys.insert(decode_row(key, names));
     period.tally.groups.emplace(std::move(prefix), std::move(group));
   }
+  for (std::size_t i = 9; i < values.size(); i += 3)
+    period.slices.push_back(
+        {values.at(i).get<double>(),
+         {.writes = values.at(i + 1).get<double>(), .bytes = values.at(i + 2).get<double>()}});
   return period;
 }
 

@@ -22,6 +22,15 @@ struct OtherRequests {
   double failed_transactions = 0;  ///< and read-only ones
 };
 
+/// A few seconds of a minute.
+struct WriteSlice {
+  static constexpr std::chrono::seconds kLength{5};
+  static constexpr std::size_t kPerMinute = std::chrono::minutes(1) / kLength;
+
+  double seconds = 0;  ///< that samples cover
+  WriteLoad load{};    ///< of all keys; deletions are not told apart
+};
+
 struct WritePeriod {
   WallMinute start{};
   std::chrono::minutes length{1};
@@ -31,6 +40,9 @@ struct WritePeriod {
   double missed_bytes = 0;  ///< see ByteCheck
   std::int64_t last_revision = 0;
   OtherRequests requests{};
+  /// They show when the rate changed within a minute. Empty for hours and sums, and for a complete
+  /// minute with an even rate.
+  std::vector<WriteSlice> slices{};
 
   WallMinute end() const { return start + length; }
   double rate(WriteMeasure measure) const {
@@ -38,7 +50,7 @@ struct WritePeriod {
   }
   /// False if the estimated bytes and those that etcd has counted differ twofold.
   bool is_plausible() const;
-  /// Keeps `start` and `length`.
+  /// Keeps `start`, `length` and `slices`.
   void add(const WritePeriod& other);
 };
 

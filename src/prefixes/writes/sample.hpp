@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <vector>
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
@@ -28,6 +29,8 @@ struct WriteEstimate {
   WriteTally tally{};
   double read_writes = 0;  ///< the writes that it is estimated from
   double put_bytes = 0;    ///< the bytes without those of deletions, as etcd counts them
+  /// `tally` by the minutes of the plan; empty if the plan has only one.
+  std::vector<WriteTally> minutes{};
 };
 
 /// Pure. `read` has the events from `plan.first` on; those after `plan.last` are ignored.

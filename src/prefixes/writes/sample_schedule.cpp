@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <ranges>
+#include <span>
+#include <utility>
 
 namespace etcdmon::prefixes {
 
@@ -16,6 +18,8 @@ constexpr double kLargestRevision = 4e6;
 // Less growth may be the database's own bookkeeping.
 constexpr double kTellingGrowth = 256e3;
 constexpr double kSimilarSize = 0.25;
+// A pulse with this many times the revisions or bytes of any earlier one has found a burst.
+constexpr double kBurstFactor = 4;
 
 }  // namespace
 
@@ -28,10 +32,10 @@ void SampleSchedule::add(const Pulse& pulse) {
   const double growth = pulse.in_use > 0 && last_->in_use > 0 ? pulse.in_use - last_->in_use : 0;
   const Progress progress{.revisions = static_cast<double>(pulse.revision - last_->revision),
                           .bytes = std::max(0.0, growth)};
+  const WallTime from = pulse.at.wall - (pulse.at.steady - last_->at.steady);
   last_ = pulse;
   if (progress.revisions > 0) {
-    steps_.push_back({progress, std::chrono::floor<std::chrono::minutes>(pulse.at.wall),
-                      pulse.revision, growth < 0});
+    steps_.push_back({progress, from, pulse.at.wall, pulse.revision, growth < 0});
   } else if (has_pending()) {
     // The size follows the revision, at the next commit of the database.
     steps_.back().bytes += progress.bytes;
@@ -117,6 +121,38 @@ void SampleSchedule::choose_revisions(ReadPlan& plan, double revision_size) cons
   plan.similar = std::min<std::int64_t>(plan.pending, std::llround(count * similar / similar_read));
 }
 
+std::vector<ReadPlan::MinuteShare> SampleSchedule::minute_shares() const {
+  std::vector<ReadPlan::MinuteShare> minutes;
+  std::vector<Progress> peaks;
+  for (auto begin = steps_.begin(); begin != steps_.end();) {
+    const auto start = std::chrono::floor<std::chrono::minutes>(begin->to);
+    const auto end = std::find_if(begin, steps_.end(), [start](const Step& step) {
+      return std::chrono::floor<std::chrono::minutes>(step.to) != start;
+    });
+    const std::span<const Step> steps(std::exchange(begin, end), end);
+    Progress sum;
+    auto& peak = peaks.emplace_back();
+    for (const auto& step : steps) {
+      sum = {sum.revisions + step.revisions, sum.bytes + step.bytes};
+      peak = {std::max(peak.revisions, step.revisions), std::max(peak.bytes, step.bytes)};
+    }
+    minutes.push_back({start, sum.revisions / pending_.revisions, steps.back().revision});
+    for (const auto& step : steps) {
+      const double share = step.revisions / sum.revisions;
+      minutes.back().pulses.push_back(
+          {step.from, step.to, share,
+           sum.bytes >= kTellingGrowth ? step.bytes / sum.bytes : share});
+    }
+  }
+  for (std::size_t i = 0; i + 1 < minutes.size(); ++i) {
+    const auto& newest = peaks.back();
+    minutes[i].precedes_burst =
+        newest.revisions >= kBurstFactor * peaks[i].revisions ||
+        newest.bytes >= std::max(kTellingGrowth, kBurstFactor * peaks[i].bytes);
+  }
+  return minutes;
+}
+
 ReadPlan SampleSchedule::take(double revision_size, std::int64_t compacted) {
   ReadPlan plan{.from = last_->at.wall - pending_for(),
                 .to = last_->at.wall,
@@ -124,12 +160,7 @@ ReadPlan SampleSchedule::take(double revision_size, std::int64_t compacted) {
                 .last = last_->revision};
   choose_revisions(plan, revision_size);
   plan.first = std::max(plan.first, compacted + 1);
-  for (const auto& step : steps_) {
-    if (plan.minutes.empty() || plan.minutes.back().minute != step.minute)
-      plan.minutes.push_back({.minute = step.minute});
-    plan.minutes.back().share += step.revisions / pending_.revisions;
-    plan.minutes.back().last_revision = step.revision;
-  }
+  plan.minutes = minute_shares();
   skip();
   return plan;
 }

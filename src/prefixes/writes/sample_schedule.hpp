@@ -16,10 +16,20 @@ using WallMinute = std::chrono::sys_time<std::chrono::minutes>;
 
 /// One read, which stands for all revisions since the previous one.
 struct ReadPlan {
+  /// The time between two pulses, with its shares of what the read attributes to a minute.
+  struct PulseShare {
+    WallTime from{};
+    WallTime to{};
+    double writes = 0;
+    double bytes = 0;
+  };
   struct MinuteShare {
     WallMinute minute{};
     double share = 0;  ///< of the revisions
     std::int64_t last_revision = 0;
+    /// A burst began after this minute, so the newest revisions do not stand for its revisions.
+    bool precedes_burst = false;
+    std::vector<PulseShare> pulses{};
   };
 
   WallTime from{};
@@ -70,13 +80,15 @@ class SampleSchedule {
   };
   /// A pulse that found new revisions.
   struct Step : Progress {
-    WallMinute minute{};
+    WallTime from{};
+    WallTime to{};
     std::int64_t revision = 0;
     bool has_shrunk = false;  ///< a compaction hides the size of the revisions
   };
 
   void count_recent(SteadyTime now, const Progress& progress);
   void choose_revisions(ReadPlan& plan, double revision_size) const;
+  std::vector<ReadPlan::MinuteShare> minute_shares() const;
 
   std::optional<Pulse> last_{};
   SteadyTime started_{};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <iterator>
 #include <utility>
 
@@ -26,6 +27,36 @@ WritePeriod hour_sum(std::span<const WritePeriod> minutes) {
   sum.start = std::chrono::floor<std::chrono::hours>(sum.start);
   sum.length = 1h;
   return sum;
+}
+
+WriteSlice& slice_at(WritePeriod& minute, std::size_t position) {
+  minute.slices.resize(WriteSlice::kPerMinute);
+  return minute.slices.at(position);
+}
+
+// Calls `visit` with the minute, the position and the covered seconds of each slice in a time.
+template <class Visit>
+void for_each_slice(WallTime from, WallTime to, const Visit& visit) {
+  while (from < to) {
+    const auto minute = std::chrono::floor<std::chrono::minutes>(from);
+    const auto position = (from - minute) / WriteSlice::kLength;
+    const auto end = std::min<WallTime>(to, minute + (position + 1) * WriteSlice::kLength);
+    visit(minute, static_cast<std::size_t>(position),
+          std::chrono::duration<double>(end - from).count());
+    from = end;
+  }
+}
+
+// No slice differs from the average by a quarter, or by a rate that would be worth mentioning.
+bool has_even_rate(const WritePeriod& minute) {
+  const auto is_even = [&minute](WriteMeasure measure, double negligible) {
+    const double rate = minute.rate(measure);
+    return std::ranges::all_of(minute.slices, [&](const WriteSlice& slice) {
+      return std::abs(slice.load.*measure - rate * slice.seconds) <=
+             (rate / 4 + negligible) * slice.seconds;
+    });
+  };
+  return is_even(&WriteLoad::writes, 5) && is_even(&WriteLoad::bytes, 50e3);
 }
 
 bool is_expired(std::string_view key, WallTime now) {
@@ -56,8 +87,9 @@ WritePeriod& WriteLog::minute_at(WallMinute start) {
   if (found != minutes_.end() && found->start == start) return *found;
   // Samples are at most a minute late, so the minute before the previous one is complete.
   if (found - minutes_.begin() >= 2) {
-    auto& complete = std::prev(found, 2)->tally;
-    if (!complete.groups.empty()) complete = complete.largest({});
+    auto& complete = *std::prev(found, 2);
+    if (!complete.tally.groups.empty()) complete.tally = complete.tally.largest({});
+    if (has_even_rate(complete)) complete.slices = std::vector<WriteSlice>();
   }
   return *minutes_.insert(found, WritePeriod{.start = start});
 }
@@ -74,28 +106,44 @@ Task<Result<void>> WriteLog::restore(WallTime now) {
   const auto saved = co_await load_saved(hour - 1h, hour, 1min);
   if (!saved) co_return saved.error();
   const auto changed = changed_;
-  for (const auto& minute : *saved) minute_at(minute.start).add(minute);
+  for (const auto& earlier : *saved) {
+    auto& minute = minute_at(earlier.start);
+    minute.add(earlier);
+    for (std::size_t i = 0; i < std::min(earlier.slices.size(), WriteSlice::kPerMinute); ++i) {
+      slice_at(minute, i).seconds += earlier.slices[i].seconds;
+      slice_at(minute, i).load.add(earlier.slices[i].load);
+    }
+  }
   changed_ = changed;
   is_restored_ = true;
   co_return Result<void>();
 }
 
 void WriteLog::add(const ReadPlan& plan, const WriteEstimate& estimate, bool keeps_keys) {
-  for (auto start = std::chrono::floor<std::chrono::minutes>(plan.from); start < plan.to;
-       start += 1min) {
-    const std::chrono::duration<double> covered =
-        std::min<WallTime>(plan.to, start + 1min) - std::max<WallTime>(plan.from, start);
-    minute_at(start).seconds += covered.count();
-  }
+  for_each_slice(plan.from, plan.to, [this](WallMinute start, std::size_t slice, double seconds) {
+    auto& minute = minute_at(start);
+    minute.seconds += seconds;
+    slice_at(minute, slice).seconds += seconds;
+  });
   if (plan.minutes.empty()) return;
   auto limits = kOpenMinute;
   if (!keeps_keys) limits.keys = 0;
-  const auto tally = estimate.tally.largest(limits);
-  for (const auto& [start, share, last_revision] : plan.minutes) {
-    auto& minute = minute_at(start);
-    minute.tally.add(tally, share);
-    minute.read_writes += share * estimate.read_writes;
-    minute.last_revision = last_revision;
+  for (std::size_t i = 0; i < plan.minutes.size(); ++i) {
+    const auto& part = plan.minutes[i];
+    const auto& tally = estimate.minutes.empty() ? estimate.tally : estimate.minutes.at(i);
+    auto& minute = minute_at(part.minute);
+    minute.tally.add(tally.largest(limits));
+    minute.read_writes += part.share * estimate.read_writes;
+    minute.last_revision = part.last_revision;
+    for (const auto& pulse : part.pulses) {
+      const WriteLoad load{.writes = pulse.writes * tally.total.writes,
+                           .bytes = pulse.bytes * tally.total.bytes};
+      const std::chrono::duration<double> length = pulse.to - pulse.from;
+      for_each_slice(pulse.from, pulse.to,
+                     [&](WallMinute start, std::size_t slice, double seconds) {
+                       slice_at(minute_at(start), slice).load.add(load, seconds / length.count());
+                     });
+    }
   }
   has_unsaved_writes_ = true;
 }

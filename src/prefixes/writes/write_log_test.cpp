@@ -102,6 +102,7 @@ TEST_F(WriteLogTest, ContinuesAfterARestartAndKeepsHoursLongerThanMinutes) {
   ASSERT_EQ(minutes_.size(), 2U);
   EXPECT_EQ(minutes_[0].start, kNow - 5h);
   EXPECT_EQ(minutes_[1].seconds, 60);
+  EXPECT_EQ(minutes_[1].slices.at(0).seconds, 10) << "of both runs";
   EXPECT_EQ(minutes_[1].tally.groups.at("/tokens/").load.writes, 600);
   ASSERT_EQ(hours_.size(), 3U);
   EXPECT_EQ(hours_[0].start, kNow - 72h);
