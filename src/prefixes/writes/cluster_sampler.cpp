@@ -144,7 +144,7 @@ void ClusterSampler::sample_if_due(const model::ClusterView& view,
   if (!schedule_.has_pending()) {
     const auto idle = schedule_.take(0, 0);
     log_.add(idle, {}, false);
-    evidence_.add(idle, {});
+    evidence_.add(idle);
     return;
   }
   if (now - member.status->received > kFreshStatus) return;
@@ -164,7 +164,7 @@ Task<> ClusterSampler::sample(ReadPlan plan, MemberId member, std::string endpoi
   is_busy_ = false;
   if (!estimate || !parts_.settings.samples_writes()) co_return;
   log_.add(plan, *estimate, parts_.keeps_keys);
-  evidence_.add(plan, *estimate);
+  evidence_.add(plan);
   check_.add_sample(plan.last - plan.pending, plan.last, estimate->put_bytes);
   while (const auto difference = check_.take())
     log_.add_missed_bytes(difference->at, difference->missed_bytes);

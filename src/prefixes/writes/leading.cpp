@@ -5,13 +5,13 @@
 #include <cmath>
 #include <functional>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 
 #include "base/calendar.hpp"
 #include "base/key_prefix.hpp"
 #include "base/units.hpp"
+#include "prefixes/writes/rise.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -20,11 +20,6 @@ namespace {
 using namespace std::chrono_literals;
 using Periods = std::span<const WritePeriod>;
 
-// A rise multiplies the usual rate by at least this.
-constexpr double kRiseFactor = 2;
-constexpr std::size_t kUsualPeriods = 15;
-// The rate of a shorter time is too random to be called usual.
-constexpr double kLeastUsualSeconds = 5;
 // A namespace or a longer prefix is named if it has this much of its group.
 constexpr double kMostOfGroup = 0.8;
 // Sampled writes explain a size if they have this much of it.
@@ -32,130 +27,9 @@ constexpr double kExplainingShare = 0.25;
 // What a revision takes in the database besides its key and value.
 constexpr double kRevisionOverhead = 100;
 
-/// The smallest rise that is worth a sentence.
-struct LeastRise {
-  double per_second = 0;
-  double sum = 0;
-};
 constexpr LeastRise kLeastWrites{10, 300};
 constexpr LeastRise kLeastBytes{100e3, 5e6};
 constexpr LeastRise kLeastRequests{50, 1'500};
-
-struct RatePoint {
-  const WritePeriod* period = nullptr;
-  double amount = 0;
-  double seconds = 0;
-
-  double rate() const { return amount / seconds; }
-};
-using RatePoints = std::vector<RatePoint>;
-
-double mean_rate(std::span<const RatePoint> points) {
-  RatePoint sum;
-  for (const auto& point : points) {
-    sum.amount += point.amount;
-    sum.seconds += point.seconds;
-  }
-  return sum.seconds > 0 ? sum.rate() : 0;
-}
-
-double seconds_of(std::span<const RatePoint> points) {
-  double seconds = 0;
-  for (const auto& point : points) seconds += point.seconds;
-  return seconds;
-}
-
-WritePeriod sum_of_points(const RatePoints& points) {
-  WritePeriod sum;
-  for (const auto& point : points) sum.add(*point.period);
-  return sum;
-}
-
-RatePoints write_rates(Periods periods, WriteMeasure measure) {
-  RatePoints points;
-  for (const auto& period : periods) {
-    if (period.seconds > 0)
-      points.push_back({&period, period.tally.total.*measure, period.seconds});
-  }
-  return points;
-}
-
-RatePoints request_rates(Periods periods, double OtherRequests::* const count) {
-  RatePoints points;
-  for (const auto& period : periods) {
-    const auto& requests = period.requests;
-    if (requests.seconds > 0)
-      points.push_back({&period, std::max(0.0, requests.*count), requests.seconds});
-  }
-  return points;
-}
-
-struct RateRise {
-  RatePoints during{};
-  RatePoints usual{};
-  double rate = 0;
-  double usual_rate = 0;
-  bool has_start = true;  ///< false: nothing was sampled before it, so `usual` follows it
-  bool has_ended = false;
-
-  double factor(const LeastRise& least) const { return rate / (usual_rate + least.per_second); }
-};
-
-// The positions around `peak` whose rates are at least `least`. A short gap does not end them.
-std::pair<std::size_t, std::size_t> run_around(const RatePoints& points, std::size_t peak,
-                                               double least) {
-  const auto is_near = [&points](std::size_t i) {
-    const auto& earlier = *points[i - 1].period;
-    return points[i].period->start - earlier.end() <= 2 * earlier.length;
-  };
-  auto begin = peak;
-  auto end = peak + 1;
-  while (begin > 0 && points[begin - 1].rate() >= least && is_near(begin)) --begin;
-  while (end < points.size() && points[end].rate() >= least && is_near(end)) ++end;
-  return {begin, end};
-}
-
-RatePoints points_beside(std::span<const RatePoint> points, std::size_t begin, std::size_t end) {
-  const auto beside = begin > 0 ? points.first(begin).last(std::min(begin, kUsualPeriods))
-                                : points.subspan(end, std::min(points.size() - end, kUsualPeriods));
-  return {beside.begin(), beside.end()};
-}
-
-// The time around the highest rate since `from`, if that rate is unusual.
-std::optional<RateRise> find_rise(const RatePoints& points, WallMinute from,
-                                  const LeastRise& least) {
-  std::optional<std::size_t> peak;
-  // A burst in the few seconds that a period covers must not outrank a storm.
-  const auto height = [&points](std::size_t i) {
-    return points[i].amount / std::max(points[i].seconds, 30.0);
-  };
-  for (std::size_t i = 0; i < points.size(); ++i) {
-    if (points[i].period->end() > from && (!peak || height(i) > height(*peak))) peak = i;
-  }
-  if (!peak) return std::nullopt;
-  const double half = points[*peak].rate() / 2;
-  auto [begin, end] = run_around(points, *peak, half);
-  auto usual = points_beside(points, begin, end);
-  if (usual.empty()) return std::nullopt;
-  // The periods in which the rise began and ended have only a part of it.
-  std::ranges::sort(usual, {}, &RatePoint::rate);
-  const double unusual = kRiseFactor * usual[(usual.size() - 1) / 2].rate() + least.per_second;
-  if (points[*peak].rate() < unusual) return std::nullopt;
-  std::tie(begin, end) = run_around(points, *peak, std::min(half, unusual));
-  const auto during = std::span(points).subspan(begin, end - begin);
-  RateRise rise{.during = {during.begin(), during.end()},
-                .usual = points_beside(points, begin, end),
-                .has_start = begin > 0,
-                .has_ended = end < points.size()};
-  rise.rate = during.size() > 2
-                  ? std::max(mean_rate(during.subspan(1, during.size() - 2)), mean_rate(during))
-                  : std::ranges::max(during, {}, &RatePoint::rate).rate();
-  rise.usual_rate = mean_rate(rise.usual);
-  const bool is_large = rise.rate >= kRiseFactor * rise.usual_rate + least.per_second &&
-                        (mean_rate(during) - rise.usual_rate) * seconds_of(during) >= least.sum;
-  if (!is_large || seconds_of(rise.usual) < kLeastUsualSeconds) return std::nullopt;
-  return rise;
-}
 
 /// A group, or the part of it that has nearly all of its load.
 struct NamedKeys {
@@ -190,12 +64,13 @@ NamedKeys name_keys(const std::string& prefix, const WriteGroup& group, const Wr
 }
 
 // The keys with over half of what `written` has more than `usual`, which may be empty.
+// `unattributed`: a usual amount whose keys are unknown, so that it may belong to any group.
 std::optional<NamedKeys> find_majority(const WritePeriod& written, const WritePeriod& usual,
-                                       WriteMeasure measure) {
+                                       WriteMeasure measure, double unattributed = 0) {
   if (!written.is_plausible()) return std::nullopt;
   WriteTally expected;
   if (usual.seconds > 0) expected.add(usual.tally, written.seconds / usual.seconds);
-  const double half = (written.tally.total.*measure - expected.total.*measure) / 2;
+  const double half = (written.tally.total.*measure - expected.total.*measure + unattributed) / 2;
   for (const auto& [prefix, group] : written.tally.groups) {
     const auto& before = expected.groups[prefix];
     if (half > 0 && group.load.*measure - before.load.*measure > half)
@@ -204,8 +79,9 @@ std::optional<NamedKeys> find_majority(const WritePeriod& written, const WritePe
   return std::nullopt;
 }
 
-std::string minute_text(WallMinute time, WallTime now) {
-  const std::chrono::local_seconds utc(time.time_since_epoch());
+std::string minute_text(WallTime time, WallTime now) {
+  const std::chrono::local_seconds utc(
+      std::chrono::floor<std::chrono::minutes>(time).time_since_epoch());
   return calendar_text(utc, now - time < 20h ? "%H:%M" : "%Y-%m-%d %H:%M");
 }
 
@@ -222,14 +98,16 @@ std::string rise_text(std::string_view subject, const RateRise& rise, bool is_by
     return is_bytes ? human_bytes(static_cast<std::uint64_t>(two_digits(rate)))
                     : human_number(two_digits(rate));
   };
-  const auto start = minute_text(rise.during.front().period->start, now);
-  const auto end = minute_text(rise.during.back().period->end(), now);
+  const auto rate = (rise.is_lower_bound ? "at least " : "") + amount(rise.rate);
+  const auto start = minute_text(rise.since, now);
+  const auto end = rise.until ? minute_text(std::min(*rise.until, now), now) : start;
   if (!rise.has_start)
-    return fmt::format("{} reached {} a second from {} to {} UTC, and then fell to {}.", subject,
-                       amount(rise.rate), start, end, amount(rise.usual_rate));
+    return fmt::format("{} reached {} a second {} UTC, and then fell to {}.", subject, rate,
+                       end == start ? "at " + start : fmt::format("from {} to {}", start, end),
+                       amount(rise.usual_rate));
+  const auto ending = end == start ? ", for less than a minute" : ", until " + end;
   return fmt::format("{} rose from {} to {} a second at {} UTC{}.", subject,
-                     amount(rise.usual_rate), amount(rise.rate), start,
-                     rise.has_ended ? fmt::format(", until {}", end) : "");
+                     amount(rise.usual_rate), rate, start, rise.until ? ending : "");
 }
 
 // "About 90 %"
@@ -248,22 +126,23 @@ std::string keys_text(const NamedKeys& keys) {
 }
 
 alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, WallTime now) {
-  const auto written = sum_of_points(rise.during);
-  const auto usual = sum_of_points(rise.usual);
-  const auto keys = find_majority(written, usual, measure);
+  const auto written = sum_of(rise.during);
+  const auto usual = sum_of(rise.usual);
+  const auto keys = find_majority(written, usual, measure,
+                                  usual.seconds > 0 ? 0 : rise.usual_rate * written.seconds);
   if (!keys) return {};
   const bool is_bytes = measure == &WriteLoad::bytes;
-  return {.group = group_title(keys->prefix),
-          .sentence = fmt::format(
-              "{} {} of {} went to {}.",
-              rise_text(is_bytes ? "Written data" : "Writes", rise, is_bytes, now),
-              share_text(*keys, written, measure), is_bytes ? "it" : "them", keys_text(*keys)),
-          .per_second = two_digits(is_bytes ? written.rate(&WriteLoad::writes) : rise.rate),
-          .before_per_second = two_digits(usual.rate(&WriteLoad::writes)),
-          .has_risen = true,
-          .since = rise.during.front().period->start,
-          .until = rise.has_ended ? std::optional<WallTime>(rise.during.back().period->end())
-                                  : std::nullopt};
+  return {
+      .group = group_title(keys->prefix),
+      .sentence = fmt::format("{} {} of {} went to {}.",
+                              rise_text(is_bytes ? "Written data" : "Writes", rise, is_bytes, now),
+                              share_text(*keys, written, measure), is_bytes ? "it" : "them",
+                              keys_text(*keys)),
+      .per_second = two_digits(is_bytes ? written.rate(&WriteLoad::writes) : rise.rate),
+      .before_per_second = two_digits(is_bytes ? usual.rate(&WriteLoad::writes) : rise.usual_rate),
+      .has_risen = true,
+      .since = rise.since,
+      .until = rise.until ? std::optional(std::min(*rise.until, now)) : std::nullopt};
 }
 
 alert::LeadingWrites describe_majority(const NamedKeys& keys, const WritePeriod& written,
@@ -290,8 +169,8 @@ std::string group_title(std::string_view prefix) {
 }
 
 alert::LeadingWrites find_leading_writes(Periods periods, WallMinute from, WallTime now) {
-  const auto writes = find_rise(write_rates(periods, &WriteLoad::writes), from, kLeastWrites);
-  const auto bytes = find_rise(write_rates(periods, &WriteLoad::bytes), from, kLeastBytes);
+  const auto writes = find_rise(periods, &WriteLoad::writes, from, kLeastWrites);
+  const auto bytes = find_rise(periods, &WriteLoad::bytes, from, kLeastBytes);
   // People think in writes, unless the values have become much larger.
   if (bytes && (!writes || bytes->factor(kLeastBytes) > 2 * writes->factor(kLeastWrites)))
     return describe_rise(*bytes, &WriteLoad::bytes, now);
@@ -334,15 +213,15 @@ std::optional<alert::RapidGrowth> find_growing_group(const WritePeriod& written,
 }
 
 std::optional<OtherRise> find_other_rise(Periods periods, WallMinute from, WallTime now) {
-  const auto writes = find_rise(write_rates(periods, &WriteLoad::writes), from, kLeastWrites);
+  const auto writes = find_rise(periods, &WriteLoad::writes, from, kLeastWrites);
   double largest = writes ? writes->rate - writes->usual_rate : 0;
   std::optional<OtherRise> found;
   for (const auto kind : {OtherRise::Kind::kReads, OtherRise::Kind::kFailedTransactions}) {
     const bool is_reads = kind == OtherRise::Kind::kReads;
     const auto count = is_reads ? &OtherRequests::reads : &OtherRequests::failed_transactions;
-    const auto rise = find_rise(request_rates(periods, count), from, kLeastRequests);
+    const auto rise = find_rise(periods, count, from, kLeastRequests);
     // A client that reads each key before it writes it is named by its writes.
-    if (!rise || rise->rate - rise->usual_rate <= (found ? 1 : kRiseFactor) * largest) continue;
+    if (!rise || rise->rate - rise->usual_rate <= (found ? 1 : 2) * largest) continue;
     largest = rise->rate - rise->usual_rate;
     const auto* const subject = is_reads ? "Reads" : "Failed or read-only transactions";
     found = {kind, rise_text(subject, *rise, false, now) +

@@ -74,6 +74,19 @@ TEST(LeadingWrites, NameTheKeysWithOverHalfOfTheWritesOrOfTheirRise) {
       storm.sentence.starts_with("Writes rose from 40 to 610 a second at 2026-03-02 03:12"));
 }
 
+TEST(LeadingWrites, ARiseWithinTheCurrentMinuteEndsInIt) {
+  WriteMinutes minutes(1);
+  auto& minute = minutes.write(0, 1, 4'550.0 / 60, "/a/x").all[0];
+  minute.seconds = 40;
+  for (const double rate : {2, 2, 300, 300, 300, 2, 2, 2})
+    minute.slices.push_back({5, {.writes = 5 * rate}});
+  const auto found = find_leading_writes(minutes.all, kThree, kThree + 41s);
+  EXPECT_EQ(found.sentence,
+            "Writes rose from 2 to 300 a second at 03:00 UTC, for less than a minute. Nearly all "
+            "of them went to /a/.");
+  EXPECT_EQ(found.until, WallTime(kThree + 25s));
+}
+
 TEST(LeadingWrites, AHeartbeatIsNotBlamedForADatabaseThatBurstsHaveFilled) {
   WriteMinutes minutes(30);
   minutes.write(0, 30, 5, "/service/heartbeat/a").write(10, 12, 2, "/jobs/report/1", "", 400'000);

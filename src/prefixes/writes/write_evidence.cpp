@@ -16,7 +16,8 @@ using namespace std::chrono_literals;
 
 // A minute with less of it sampled does not yet show what is happening.
 constexpr double kTellingSeconds = 10;
-constexpr auto kFirstMinutes = 10min;
+// The first report of a rise becomes an event. After this time, a whole slice shows the rate.
+constexpr auto kMeasuringTime = 2 * WriteSlice::kLength + 1s;
 
 bool is_rapid(double bytes, const model::ClusterView& view) {
   const auto quota = static_cast<double>(view.metrics.db_quota.value_or(0));
@@ -49,22 +50,13 @@ void WriteEvidence::add(const model::ClusterView& view) {
     sizes_.add(view.observation.at.steady, static_cast<double>(*in_use));
 }
 
-void WriteEvidence::add(const ReadPlan& plan, const WriteEstimate& estimate) {
+void WriteEvidence::add(const ReadPlan& plan) {
   // Without writes, a sample is never overdue. With many, it is taken early.
   if (plan.pending == 0) {
     has_rise_ended_ = has_rise_ended_ || recent_.has_risen;
   } else if (plan.to - plan.from < SampleSchedule::kLongestPending) {
     has_rise_ended_ = false;
   }
-  if (!first_samples_) return;
-  const auto minutes = log_.recent();
-  if (minutes.empty() || plan.to - minutes.front().start > kFirstMinutes) {
-    first_samples_.reset();
-    return;
-  }
-  first_samples_->push_back({.start = std::chrono::floor<std::chrono::minutes>(plan.to),
-                             .seconds = std::chrono::duration<double>(plan.to - plan.from).count(),
-                             .tally = estimate.tally.largest({.keys = 0})});
 }
 
 void WriteEvidence::update(const model::ClusterView& view, Now now) {
@@ -72,6 +64,14 @@ void WriteEvidence::update(const model::ClusterView& view, Now now) {
   follow_growth(view, now.wall);
   auto recent = find_recent(now.wall);
   has_rise_ended_ = has_rise_ended_ && recent.has_risen;
+  if (recent.has_risen && !recent.until && !recent_.has_risen && !has_rise_ended_) {
+    if (!rise_found_at_) rise_found_at_ = now;
+    if (now.steady - rise_found_at_->steady < kMeasuringTime) {
+      report(recent_, find_retained(view, now.wall));
+      return;
+    }
+  }
+  rise_found_at_.reset();
   report(has_rise_ended_ ? alert::LeadingWrites() : std::move(recent),
          find_retained(view, now.wall));
 }
@@ -79,13 +79,14 @@ void WriteEvidence::update(const model::ClusterView& view, Now now) {
 void WriteEvidence::review(const model::ClusterView& view, Now now, bool has_slowed) {
   if (has_slowed && recent_.has_risen) has_rise_ended_ = true;
   const bool is_outdated = !recent_.group.empty() && now.steady - updated_at_ > 90s;
-  if (is_outdated || recent_.has_risen || growth_ || !retained_.group.empty() ||
+  if (is_outdated || recent_.has_risen || rise_found_at_ || growth_ || !retained_.group.empty() ||
       is_nearly_full(view) || is_rapid(sizes_.growth().bytes, view))
     update(view, now);
 }
 
 void WriteEvidence::clear() {
   if (std::exchange(growth_, std::nullopt)) parts_.on_rapid_growth(cluster_, std::nullopt);
+  rise_found_at_.reset();
   report({}, {});
 }
 
@@ -108,12 +109,13 @@ alert::LeadingWrites WriteEvidence::find_recent(WallTime now) const {
     writes += minute->tally.total.writes;
     from = minute->start;
   }
-  if (writes == 0) return {};
-  auto found = find_leading_writes(minutes, from, now);
-  if (found.has_risen || found.group.empty() || !first_samples_) return found;
-  // If a storm begins in the first minute of the history, no earlier minute shows what is usual.
-  auto early = find_leading_writes(*first_samples_, from, now);
-  return early.has_risen && early.group == found.group ? early : found;
+  // A short burst may have ended, in the previous minute, before it was reported.
+  if (rise_found_at_) {
+    from = std::min(from, std::chrono::floor<std::chrono::minutes>(rise_found_at_->wall - 1s));
+  } else if (writes == 0) {
+    return {};
+  }
+  return find_leading_writes(minutes, from, now);
 }
 
 alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view, WallTime now) {

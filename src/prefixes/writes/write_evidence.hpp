@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "alert/rules/prefix_growth.hpp"
 #include "async/task_scope.hpp"
@@ -28,7 +27,7 @@ class WriteEvidence {
   /// Each view, to follow the size of the database.
   void add(const model::ClusterView& view);
   /// Each sample, also one without writes.
-  void add(const ReadPlan& plan, const WriteEstimate& estimate);
+  void add(const ReadPlan& plan);
   /// After a sample with writes.
   void update(const model::ClusterView& view, Now now);
   /// Every few seconds: what was reported may have ended. Cheap unless something is unusual.
@@ -57,8 +56,7 @@ class WriteEvidence {
   const WriteLog& log_;
   async::TaskScope& scope_;
   DatabaseSizes sizes_{};
-  /// One period for each sample of the first minutes; nullopt: they are over.
-  std::optional<std::vector<WritePeriod>> first_samples_{std::in_place};
+  std::optional<Now> rise_found_at_{};          ///< of a rise that is not reported yet
   std::optional<alert::RapidGrowth> growth_{};  ///< while it lasts
   OlderWrites older_{};
   alert::LeadingWrites recent_{};
