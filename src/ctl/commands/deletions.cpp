@@ -85,7 +85,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
                    fmt::format("the list ends at revision {}, because the cluster cannot be read",
                                history.newest().revision())};
   }
-  if (reader.is_complete()) co_return Exit{};
+  if (!reader.has_failed()) co_return Exit{};
   co_return Exit{ExitCode::kError,
                  "the list may be incomplete, because a backup or a segment could not be read"};
 }

@@ -315,7 +315,7 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
             fmt::format("the list ends at revision {}, because the cluster cannot be read",
                         reader.history().newest().revision())};
   }
-  if (!reader.is_complete()) {
+  if (reader.has_failed()) {
     return {ExitCode::kError,
             "the list may be incomplete, because a backup or a segment could not be read"};
   }

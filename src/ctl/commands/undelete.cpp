@@ -456,7 +456,8 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
     source.selection = recovery::select_deleted(source.target, source.deleted, *chosen);
   }
   const auto exit = co_await undelete_from(context, request, source, printer);
-  if (exit.code != ExitCode::kOk || !may_miss_newer_deletion(source)) co_return exit;
+  if (exit.code != ExitCode::kOk || !source.reader.has_failed() || !may_miss_newer_deletion(source))
+    co_return exit;
   co_return Exit{ExitCode::kError,
                  "the result may be incomplete, because a backup or a segment could not be read"};
 }

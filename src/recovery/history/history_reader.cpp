@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/encryption.hpp"
 #include "base/moment.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
@@ -168,7 +169,11 @@ Result<void> HistoryReader::list_stored() {
   if (!files && files.error().code == ErrorCode::kCancelled) return files.error();
   stored_.is_configured = !files || files->has_value();
   if (!files) report_problem("the backups cannot be listed: " + files.error().message);
+  stored_.is_accessible = files.has_value();
   if (!files || !*files) return {};
+  const auto is_encrypted = [](const auto& record) { return record.encryption.has_value(); };
+  if (backup::age_key_file().empty() && std::ranges::any_of((*files)->backups, is_encrypted))
+    stored_.is_accessible = false;
   stored_.segment_interval = (*files)->segment_interval;
   const Notes problem = [this](std::string_view clause) { report_problem(clause); };
   stored_.log = std::make_unique<ChangeLogReader>(monitor_, **std::move(files), times_,

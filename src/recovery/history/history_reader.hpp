@@ -44,6 +44,9 @@ class HistoryReader {
   const RevisionTimes& times() const { return times_; }
   /// False: a file that the question needs could not be read.
   bool is_complete() const { return problems_ == 0; }
+  /// The opposite, but not if the user has no access to the files at all, for example without their
+  /// key. Commands then only warn, since they worked without these files in released versions.
+  bool has_failed() const { return problems_ > 0 && stored_.is_accessible; }
   /// Whether it has found a configuration with backups.
   bool has_stored_files() const { return stored_.is_configured; }
 
@@ -102,6 +105,7 @@ class HistoryReader {
   struct Stored {
     bool is_listed = false;
     bool is_configured = false;
+    bool is_accessible = true;
     std::optional<Duration> segment_interval{};
     std::unique_ptr<ChangeLogReader> log{};
     std::set<std::string> read_backups{};
