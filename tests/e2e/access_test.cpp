@@ -138,8 +138,9 @@ TEST_F(Access, NothingIsReadableWithoutPermission) {
   for (std::size_t i = 0; i < routes.size(); ++i) {
     const auto& [method, path] = routes[i];
     SCOPED_TRACE(testing::Message() << method << ' ' << path);
-    const bool for_admins =
-        path == "/api/v1/audit" || path == "/api/v1/config" || path.starts_with("/api/v1/kv");
+    // Starting a count does not return any key.
+    const bool shows_keys = path.starts_with("/api/v1/kv") && path != "/api/v1/kv/prefixes/count";
+    const bool for_admins = path == "/api/v1/audit" || path == "/api/v1/config" || shows_keys;
     EXPECT_EQ(statuses["no token"][i], "401");
     EXPECT_EQ(statuses["unknown token"][i], "401");
     EXPECT_EQ(statuses["none"][i], "403");

@@ -175,9 +175,11 @@ class PlanCase(unittest.TestCase):
     def write_config(self, backup: Optional[Dict[str, Any]] = None, **cluster: Any) -> None:
         self.config = self.folder / "config.yaml"
         endpoints = [each.client_url() for each in self.members]
+        # For its change log, the monitor would take a newer backup than the one that a test has prepared.
+        backup = {"changes": {"enabled": False}, **(backup or {})}
         self.config.write_text(json.dumps({
             "clusters": [{"name": "prod", "endpoints": endpoints, **cluster}, {"name": "other", "endpoints": ["10.1.0.99:2379"]}],
-            "backup": {"directory": str(self.folder / "backups"), **(backup or {})}, "api": {"host": "127.0.0.1", "port": 8080},
+            "backup": {"directory": str(self.folder / "backups"), **backup}, "api": {"host": "127.0.0.1", "port": 8080},
             "storage": {"directory": str(self.folder / "state")}}))
 
     def start(self, *flags: str) -> None:
@@ -670,7 +672,7 @@ class PointInTimeNightly(SecuredCase):
         key = str(self.folder / "key.txt")
         self.execute(["age-keygen", "-o", key])
         self.start_secured(self.members, {
-            "directory": "", "s3": {"bucket": "backups", "endpoint": bucket.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+            "changes": {}, "directory": "", "s3": {"bucket": "backups", "endpoint": bucket.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
             "encryption": {"enabled": True, "recipients": [self.execute(["age-keygen", "-y", key]).strip()]}})
         self.start_monitor()
         wait_for(lambda: any(name.endswith(".json") for name in bucket.names()), 120, "the first backup")
