@@ -120,7 +120,7 @@ void SchemaComparison::compare_values(const json& recorded, const json& today, D
   if (direction == Direction::kAnswered) return;
   const auto name = path.substr(path.rfind('/') + 1);
   if (recorded.contains("default") && !new_defaults_.contains(name) &&
-      recorded["default"] != member(today, "default"))
+      !new_defaults_.contains(path) && recorded["default"] != member(today, "default"))
     differences_.push_back(fmt::format("{}: default {} instead of {}", path,
                                        member(today, "default").dump(),
                                        recorded["default"].dump()));

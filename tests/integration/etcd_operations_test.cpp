@@ -533,9 +533,10 @@ TEST_P(EtcdOperations, ASnapshotIsWhatEtcdctlAccepts) {
   const auto saved = etcd(save_snapshot(etcd.connection(), pool, {.path = dir.file("s.db")}));
   ASSERT_TRUE(saved) << saved.error().message;
   EXPECT_EQ(saved->bytes, std::filesystem::file_size(dir.file("s.db")));
-  EXPECT_TRUE(check_database_file(dir.file("s.db")));
+  EXPECT_TRUE(snapshot::check_database_file(dir.file("s.db")));
   const auto bytes = dir.read("s.db");
-  const auto shorter = check_database_file(dir.write("cut.db", std::string_view(bytes).substr(1)));
+  const auto shorter =
+      snapshot::check_database_file(dir.write("cut.db", std::string_view(bytes).substr(1)));
   ASSERT_FALSE(shorter);
   EXPECT_EQ(shorter.error().code, ErrorCode::kDataLoss);
   const auto status = kit::run_command(

@@ -96,7 +96,7 @@ struct PointOptions : BackupOptions {
   }
 
   void add_to(BackupRequest& request) const override {
-    if (at) request.point = {.time = *at};
+    if (at) request.point = {.time = WallTime(*at)};
     if (revision) request.point = {.revision = *revision};
   }
 };
