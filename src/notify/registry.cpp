@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <concepts>
 #include <string>
-#include <type_traits>
 
 #include <fmt/format.h>
 
@@ -17,6 +17,13 @@ struct Text {
   char characters[N]{};
   consteval Text(const char (&text)[N]) { std::copy_n(text, N, characters); }  // NOLINT
 };
+
+template <class Options>
+ChannelDependencies with_ca_file(ChannelDependencies dependencies, const Options& options) {
+  if constexpr (std::derived_from<Options, HttpServiceOptions>)
+    dependencies.ca_file = options.ca_file;
+  return dependencies;
+}
 
 template <Text Name, Audience For, Text Doc, auto Member, auto Make>
 constexpr ChannelRow row() {
@@ -32,11 +39,7 @@ constexpr ChannelRow row() {
           [](const ChannelOptions& options) { return (options.*Member).warnings(); },
           [](const ChannelOptions& options) { return (options.*Member).takes_updates(); },
           [](const ChannelOptions& options, const ChannelDependencies& dependencies) {
-            auto own = dependencies;
-            if constexpr (std::is_convertible_v<decltype(&(options.*Member)),
-                                                const HttpServiceOptions*>)
-              own.ca_file = (options.*Member).ca_file;
-            return Make(options.*Member, own);
+            return Make(options.*Member, with_ca_file(dependencies, options.*Member));
           }};
 }
 

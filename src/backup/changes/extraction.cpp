@@ -98,7 +98,7 @@ class Extractor {
     Result<void> outcome;
     for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
       const auto segment = files_.read(part->segment);
-      const auto usable =
+      auto usable =
           segment ? overlaps.add(part->segment.name, *segment) : Result<void>(segment.error());
       if (!usable && usable.error().code != ErrorCode::kDataLoss) return usable;
       if (!usable) outcome = discard(part->segment, usable.error());

@@ -198,7 +198,7 @@ std::string one_line(const json& value) {
 
 std::string proof_text(const CoveredTime& covered) {
   if (covered.proof == "failed") return "PROOF FAILED for " + covered.proof_detail;
-  const auto proven =
+  auto proven =
       covered.proven_until
           ? "proven until " +
                 to_rfc3339(std::chrono::floor<std::chrono::seconds>(*covered.proven_until))
