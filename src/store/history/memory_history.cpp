@@ -195,8 +195,8 @@ class MemoryEvents {
  private:
   using ById = std::map<std::int64_t, EventLogEntry>;
 
-  static const EventLogEntry& entry_of(const EventLogEntry& event) { return event; }
-  static const EventLogEntry& entry_of(const EventLogEntry* event) { return *event; }
+  static const EventLogEntry* address_of(const EventLogEntry& event) { return &event; }
+  static const EventLogEntry* address_of(const EventLogEntry* event) { return event; }
 
   // Adds up to `query.limit` events.
   template <class Map>
@@ -206,7 +206,7 @@ class MemoryEvents {
     std::size_t added = 0;
     for (auto each = std::make_reverse_iterator(events.lower_bound(end));
          each != events.rend() && each->first >= first && added < query.limit; ++each) {
-      const auto& event = entry_of(each->second);
+      const auto& event = *address_of(each->second);
       if (!matches(query, event)) continue;
       auto& detail = found.emplace_back(event).detail;
       if (detail.size() > query.max_detail) detail.clear();
