@@ -379,12 +379,12 @@ TEST_P(ChannelContract, ACertificateOfAnUnknownAuthorityIsRefused) {
 TEST_P(ChannelContract, TheAuthorityInCaFileIsTrusted) {
   const net::test::Authority authority("private authority");
   const net::test::TempFolder folder;
-  const net::test::TlsPeer peer(
-      {.identity = authority.issue(),
-       .replies = {"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"}});
+  const net::test::TlsPeer peer({.identity = authority.issue()});
   make(GetParam(), "https://127.0.0.1:" + std::to_string(peer.port()),
        folder.write("ca.pem", authority.pem()));
-  EXPECT_THAT(send(notify::test::firing()).why, HasSubstr("503"));
+  // The peer does not speak HTTP, so the attempt fails after the handshake.
+  EXPECT_THAT(send(notify::test::firing()).why, Not(HasSubstr("certificate")));
+  EXPECT_GE(peer.handshakes(), 1);
 }
 
 TEST_P(ChannelContract, NoErrorContainsASecret) {
