@@ -11,7 +11,7 @@ RUN scripts/install-deps.sh --build \
 COPY . .
 RUN cmake --preset release -DETCDMON_TESTS=OFF \
     && cmake --build --preset release --target runtime_packages \
-    && scripts/image-root.sh build/release /image
+    && scripts/package/image-root.sh build/release /image
 
 FROM scratch AS minimal
 COPY --from=compile /image /

@@ -42,8 +42,8 @@ PRESETS = $(patsubst $(shell dpkg --print-architecture),release,$(PLATFORMS))
 build-all: have-build  ## Build the program for Linux, Windows and macOS; PLATFORMS="amd64 arm64 windows macos"
 	@$(if $(APT),,$(error Building for other platforms needs Debian's packages. Use "make build" for this system))
 	@$(if $(filter-out release,$(PRESETS)),$(call need,--cross))
-	$(if $(filter arm64,$(PRESETS)),scripts/arm64-sysroot.sh)
-	set -e; for preset in $(filter macos,$(PRESETS)) $(filter windows,$(PRESETS)); do JOBS=$(JOBS) scripts/sysroot.sh $$preset; done
+	$(if $(filter arm64,$(PRESETS)),scripts/cross/arm64-sysroot.sh)
+	set -e; for preset in $(filter macos,$(PRESETS)) $(filter windows,$(PRESETS)); do JOBS=$(JOBS) scripts/cross/sysroot.sh $$preset; done
 	set -e; for preset in $(PRESETS); do JOBS=$(JOBS) scripts/build.sh $$preset etcd-monitor; done
 
 build-windows:  ## Build bin/etcd-monitor.exe
@@ -56,25 +56,25 @@ build-taskmaster:  ## Build bin/task-master, which turns a requirements document
 test:  ## Run the unit tests, and the main jobs on real etcd; with PRESET or TESTS, the same as test-all
 ifeq ($(PRESET)$(value TESTS),)
 	@$(call need,--build --unit)
-	JOBS=$(JOBS) $(WITH)scripts/quick-test.sh $(QUICK)
+	JOBS=$(JOBS) $(WITH)scripts/test/quick-test.sh $(QUICK)
 else
 test: test-all
 endif
 
 test-all: have-test  ## Run all but the nightly tests, as root, with etcd 3.4 and 3.5; PRESET=release, TESTS="-L unit"
-	scripts/test.sh $(or $(PRESET),release) $(TESTS)
+	scripts/test/test.sh $(or $(PRESET),release) $(TESTS)
 
 coverage: have-test  ## Line coverage of src/; fails below 80 %
-	scripts/coverage.sh 80
+	scripts/test/coverage.sh 80
 
 lint:  ## Layers, coroutines, sizes, words, shell, Python, TypeScript and format
-	scripts/lint.sh
+	scripts/lint/lint.sh
 
 fmt:  ## Format the C++ files
-	scripts/format.sh
+	scripts/lint/format.sh
 
 tidy:  ## clang-tidy over everything
-	scripts/tidy.sh --all
+	scripts/lint/tidy.sh --all
 
 run: build  ## Build and run, with ARGS="--endpoints=..."
 	bin/etcd-monitor $(ARGS)
@@ -89,21 +89,21 @@ demo: have-build  ## Install what is missing, build, and start three local etcd 
 
 benchmark: build  ## The product's benchmark on three local etcd members, with ARGS="write --clients=100"
 	@$(need_etcd)
-	$(WITH)scripts/benchmark.sh $(ARGS)
+	$(WITH)scripts/test/benchmark.sh $(ARGS)
 
 perf: have-test  ## Measure: writes docs/development/performance.md
-	scripts/perf.sh
+	scripts/test/perf.sh
 
 fuzz: have-test  ## Each fuzzer for SECONDS=60
-	scripts/fuzz.sh $(or $(SECONDS),60)
+	scripts/test/fuzz.sh $(or $(SECONDS),60)
 
 matrix: have-test build  ## Every story on every deployment, as root, for hours; ARGS="--help"
 	@$(call need,--matrix)
-	scripts/get-etcd-3.5.sh
+	scripts/fetch/get-etcd-3.5.sh
 	tests/matrix/run.py $(ARGS)
 
-nightly:  ## What is too slow for every change; PARTS="tsan coverage", see scripts/nightly.sh --list
-	scripts/nightly.sh $(PARTS)
+nightly:  ## What is too slow for every change; PARTS="tsan coverage", see scripts/test/nightly.sh --list
+	scripts/test/nightly.sh $(PARTS)
 
 # The C++ libraries for other programs.
 LIBRARIES = $(if $(filter Linux,$(shell uname)),etcdmon etcdmon_client_library)
@@ -119,10 +119,10 @@ uninstall:  ## Remove what install put there
 package: have-build  ## Build the Debian packages: build/etcd-monitor_VERSION_ARCHITECTURE.deb and those of the C++ library
 	@$(call need,--package)
 	JOBS=$(JOBS) scripts/build.sh release runtime_packages $(LIBRARIES)
-	scripts/package.sh deb build/release
+	scripts/package/package.sh deb build/release
 
 dist: build-all  ## Build an archive for each of PLATFORMS, with checksums
-	scripts/package.sh archive $(PRESETS:%=build/%)
+	scripts/package/package.sh archive $(PRESETS:%=build/%)
 
 clean:  ## Remove what was built
 	rm -rf build bin

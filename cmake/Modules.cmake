@@ -171,7 +171,7 @@ function(etcdmon_test name)
     set_tests_properties(${name}.Nightly PROPERTIES LABELS "integration;nightly" TIMEOUT 1800 PROCESSORS 2)
     return()
   endif()
-  # Every other case is one ctest entry, and mostly waits for what its cluster does. scripts/ctest.sh hands out seven shares a core.
+  # Every other case is one ctest entry, and mostly waits for what its cluster does. scripts/test/ctest.sh hands out seven shares a core.
   if(arg_LABEL MATCHES "^(ctl|chaos|e2e)$")
     gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_FILTER "*Nightly*" TEST_LIST ${name}_NIGHTLY
                          PROPERTIES LABELS nightly TIMEOUT 900 PROCESSORS 4)

@@ -1,5 +1,5 @@
-# The archives that scripts/sysroot.sh builds, under the names that Libraries.cmake finds on other systems.
-set(ETCDMON_NOTICES ${ETCDMON_SYSROOT}/notices CACHE INTERNAL "For scripts/third-party.sh")
+# The archives that scripts/cross/sysroot.sh builds, under the names that Libraries.cmake finds on other systems.
+set(ETCDMON_NOTICES ${ETCDMON_SYSROOT}/notices CACHE INTERNAL "For scripts/package/third-party.sh")
 
 # etcdmon_import(TARGET [NAME ...]): TARGET stands for the archives libNAME.a. The toolchain file adds the folder of all headers.
 function(etcdmon_import target)

@@ -1,4 +1,4 @@
-# Builds for arm64 on another machine: clang with the headers and libraries that scripts/arm64-sysroot.sh unpacks.
+# Builds for arm64 on another machine: clang with the headers and libraries that scripts/cross/arm64-sysroot.sh unpacks.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 get_filename_component(CMAKE_SYSROOT ${CMAKE_CURRENT_LIST_DIR}/../.deps/arm64 ABSOLUTE)

@@ -3,8 +3,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-scripts/get-debian.sh .deps/systemd-host openssh-client openssh-server sudo libwrap0 libnsl2
-scripts/get-debian.sh .deps/docker-host docker.io containerd crun tini busybox-static libyajl2 libdevmapper1.02.1
+scripts/fetch/get-debian.sh .deps/systemd-host openssh-client openssh-server sudo libwrap0 libnsl2
+scripts/fetch/get-debian.sh .deps/docker-host docker.io containerd crun tini busybox-static libyajl2 libdevmapper1.02.1
 scripts/get-conda.sh .deps/compose docker-compose=5.5.1 >/dev/null
-scripts/get-debian.sh .deps/etcd-3.4 etcd-server etcd-client
-scripts/get-etcd-3.5.sh
+scripts/fetch/get-debian.sh .deps/etcd-3.4 etcd-server etcd-client
+scripts/fetch/get-etcd-3.5.sh

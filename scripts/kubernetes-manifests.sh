@@ -4,7 +4,7 @@
 # kubernetes-manifests.sh --update: writes the files in deploy/kubernetes again. Their first line has their flags.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-helm=$(scripts/get-helm.sh)
+helm=$(scripts/fetch/get-helm.sh)
 render() {
   echo "# scripts/kubernetes-manifests.sh${*:+ $*}"
   # Without the labels that tell Helm what it manages, and the empty lines that some versions print before `---`.

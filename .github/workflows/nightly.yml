@@ -1,4 +1,4 @@
-# What is too slow for every change: the parts of scripts/nightly.sh, and the test matrix.
+# What is too slow for every change: the parts of scripts/test/nightly.sh, and the test matrix.
 name: Nightly
 on:
   schedule: [{cron: "17 2 * * *"}]
@@ -16,7 +16,7 @@ jobs:
         with: {persist-credentials: false}
       - id: list
         shell: bash
-        run: scripts/nightly.sh --list | jq -Rrn '"parts=\([inputs | split(" ")[0]])"' >>"$GITHUB_OUTPUT"
+        run: scripts/test/nightly.sh --list | jq -Rrn '"parts=\([inputs | split(" ")[0]])"' >>"$GITHUB_OUTPUT"
 
   part:
     name: ${{ matrix.part }}
@@ -32,7 +32,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false} # the downgrade builds earlier releases
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
-      - run: .github/in-debian env CI=true scripts/nightly.sh "$PART"
+      - run: .github/in-debian env CI=true scripts/test/nightly.sh "$PART"
         env:
           PART: ${{ matrix.part }}
       - if: ${{ !cancelled() }}
@@ -61,7 +61,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
-      - run: scripts/get-etcd.sh .deps/etcd "$VERSION"
+      - run: scripts/fetch/get-etcd.sh .deps/etcd "$VERSION"
         env:
           VERSION: ${{ matrix.etcd }}
       - run: >-

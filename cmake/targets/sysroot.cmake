@@ -1,7 +1,7 @@
-# The common part of the toolchain files: clang with the options of ETCDMON_TARGET.cfg, and the libraries that scripts/sysroot.sh builds.
+# The common part of the toolchain files: clang with the options of ETCDMON_TARGET.cfg, and the libraries that scripts/cross/sysroot.sh builds.
 get_filename_component(ETCDMON_SYSROOT ${CMAKE_CURRENT_LIST_DIR}/../../.deps/${ETCDMON_TARGET} REALPATH)
 if(NOT EXISTS ${ETCDMON_SYSROOT}/system)
-  message(FATAL_ERROR "${ETCDMON_SYSROOT} is missing: run scripts/sysroot.sh ${ETCDMON_TARGET}")
+  message(FATAL_ERROR "${ETCDMON_SYSROOT} is missing: run scripts/cross/sysroot.sh ${ETCDMON_TARGET}")
 endif()
 set(CMAKE_C_COMPILER clang-19)
 set(CMAKE_CXX_COMPILER clang++-19)

@@ -98,7 +98,7 @@ TEST(Catalogue, EveryResolvedAlertHasAHeadlineOfItsRule) {
 }
 
 TEST(Catalogue, IsInTheDocumentation) {
-  constexpr auto* kHint = "scripts/rule_tables.py PROGRAM writes the tables";
+  constexpr auto* kHint = "scripts/generate/rule_tables.py PROGRAM writes the tables";
   const auto docs = std::filesystem::path(testing_folders::source()) / "docs";
   for (const auto& [page, table] :
        {std::pair("runbooks/README.md", rule_table()), std::pair("rules.md", precedence_table())}) {

@@ -11,7 +11,7 @@ etcdmon_contains(etcd-monitor yaml-cpp re2 protobuf-lite snappy sqlite3 hiredis 
                  absl_throw_delegate absl_raw_logging_internal absl_log_severity absl_base absl_spinlock_wait)
 get_property(loaded GLOBAL PROPERTY ETCDMON_LOADED_LIBRARIES)
 add_custom_target(runtime_packages
-  COMMAND ${PROJECT_SOURCE_DIR}/scripts/runtime-packages.sh $<TARGET_FILE:etcd-monitor> ${loaded} > ${PROJECT_BINARY_DIR}/runtime-packages
+  COMMAND ${PROJECT_SOURCE_DIR}/scripts/package/runtime-packages.sh $<TARGET_FILE:etcd-monitor> ${loaded} > ${PROJECT_BINARY_DIR}/runtime-packages
   DEPENDS etcd-monitor
   COMMENT "Writing ${PROJECT_BINARY_DIR}/runtime-packages"
   VERBATIM)

@@ -130,7 +130,7 @@ TEST(KnownMessages, AreMatchedInTheirContext) {
 }
 
 TEST(KnownMessages, AreInTheirRunbooks) {
-  constexpr auto* kRemedy = " is missing; run scripts/log_messages.py PROGRAM";
+  constexpr auto* kRemedy = " is missing; run scripts/generate/log_messages.py PROGRAM";
   for (const auto& message : known_messages()) {
     const auto name = fmt::format("`{}`", boost::algorithm::trim_copy(std::string(message.name())));
     if (message.runbook.empty()) continue;

@@ -18,7 +18,7 @@ etcdmon_test(e2e_test
 add_dependencies(e2e_test etcd-monitor etcdmon etcdmon_client_library) # InstalledLibrary installs them
 
 # Debian's own Python has the packages that install-deps.sh installs; PATH may find another one first.
-add_test(NAME NodeTools COMMAND ${PROJECT_SOURCE_DIR}/scripts/node-tools.sh ${PROJECT_BINARY_DIR}/node)
+add_test(NAME NodeTools COMMAND ${PROJECT_SOURCE_DIR}/scripts/fetch/node-tools.sh ${PROJECT_BINARY_DIR}/node)
 set_tests_properties(NodeTools PROPERTIES FIXTURES_SETUP node_tools LABELS e2e TIMEOUT 600)
 add_test(NAME Contract COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/contract_test.py
          $<TARGET_FILE:etcd-monitor> ${PROJECT_BINARY_DIR}/node)
@@ -138,7 +138,7 @@ foreach(part Credentials Uploads SeaweedFsNightly)
   set_tests_properties(Bucket.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
 set_tests_properties(Bucket.Uploads Bucket.SeaweedFsNightly PROPERTIES LABELS nightly TIMEOUT 900)
-add_test(NAME Bucket.GetSeaweedFs COMMAND ${PROJECT_SOURCE_DIR}/scripts/get-seaweedfs.sh)
+add_test(NAME Bucket.GetSeaweedFs COMMAND ${PROJECT_SOURCE_DIR}/scripts/fetch/get-seaweedfs.sh)
 set_tests_properties(Bucket.GetSeaweedFs PROPERTIES FIXTURES_SETUP seaweedfs LABELS nightly TIMEOUT 600)
 set_tests_properties(Bucket.SeaweedFsNightly PROPERTIES FIXTURES_REQUIRED seaweedfs PROCESSORS 2)
 
@@ -169,6 +169,6 @@ foreach(part rolling_restart other_losses)
   add_test(NAME Maintenance.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/maintenance_test.py $<TARGET_FILE:etcd-monitor> -k ${part})
   set_tests_properties(Maintenance.${part} PROPERTIES LABELS e2e TIMEOUT 240)
 endforeach()
-# $ETCDMON_FAULTS_MINUTES has its duration; scripts/nightly.sh sets it.
+# $ETCDMON_FAULTS_MINUTES has its duration; scripts/test/nightly.sh sets it.
 add_test(NAME Repairs.RandomFaults COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/random_faults_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Repairs.RandomFaults PROPERTIES LABELS nightly TIMEOUT 4800 PROCESSORS 2 COST 4000)

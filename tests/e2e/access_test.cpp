@@ -328,7 +328,7 @@ class OidcAccess : public Access {
   void SetUp() override {
     const auto modules = testing_folders::source() + "/.deps/oidc/node_modules";
     if (!kit::has_program("node") || !std::filesystem::exists(modules))
-      GTEST_SKIP() << "skipped: no OIDC issuer; scripts/get-test-issuer.sh fetches it";
+      GTEST_SKIP() << "skipped: no OIDC issuer; scripts/fetch/get-test-issuer.sh fetches it";
     authority_.emplace(dir_.path());
     const auto files = authority_->server();
     issuer_.emplace(

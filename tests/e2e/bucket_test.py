@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """bucket_test.py ETCD_MONITOR [TEST...]: backups in a bucket, with every source of credentials. Needs root.
-SeaweedFsNightly needs scripts/get-seaweedfs.sh.
+SeaweedFsNightly needs scripts/fetch/get-seaweedfs.sh.
 
 All of it runs in a network namespace that has only a loopback interface, so that no request can reach a service of the machine."""
 

@@ -63,7 +63,7 @@ class NightlyDowngrade : public ReleaseTest {
  protected:
   void SetUp() override {
     if (!std::filesystem::exists(released_program_))
-      GTEST_SKIP() << released_program_ << " does not exist: run scripts/get-released.sh "
+      GTEST_SKIP() << released_program_ << " does not exist: run scripts/fetch/get-released.sh "
                    << GetParam();
     webhook_.when("/hook", FakeHttpServer::Reply{.status = 503});
   }
@@ -187,7 +187,7 @@ TEST_P(NightlyDowngrade, TheReleaseReadsPostgresqlAndRedis) {
   expect_all_read(today, {{kAlerts, kUpdated}, {"/api/v1/events", {}}});
 }
 
-// The releases whose program scripts/get-released.sh can build.
+// The releases whose program scripts/fetch/get-released.sh can build.
 INSTANTIATE_TEST_SUITE_P(Releases, NightlyDowngrade, testing::ValuesIn(versions_with("commit.txt")),
                          VersionName());
 

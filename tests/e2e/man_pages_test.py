@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 PROGRAM = sys.argv.pop(1)
-SCRIPT = Path(__file__).parents[2] / "scripts/man_pages.py"
+SCRIPT = Path(__file__).parents[2] / "scripts/package/man_pages.py"
 
 
 def output(*arguments):

@@ -88,7 +88,7 @@ TIMELINES = {
 
 def build_renderer(modules, bundle):
     # @grafana/prometheus names peers that only its query editor needs.
-    subprocess.run([ROOT / "scripts" / "node-tools.sh", modules, HERE, "--legacy-peer-deps"], check=True)
+    subprocess.run([ROOT / "scripts/fetch/node-tools.sh", modules, HERE, "--legacy-peer-deps"], check=True)
     subprocess.run([tool("esbuild"), HERE / "render.mjs", "--bundle", "--platform=node", "--main-fields=module,main", "--loader:.css=empty",
                     "--external:@grafana/assistant", f"--alias:@grafana/runtime={HERE / 'runtime.cjs'}", "--log-level=error", f"--outfile={bundle}"],
                    env={**os.environ, "NODE_PATH": str(modules / "node_modules")}, check=True)

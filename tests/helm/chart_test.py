@@ -15,7 +15,7 @@ import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CHART = ROOT / "deploy/helm/etcd-monitor"
-sys.path[:0] = [str(ROOT / "scripts"), str(ROOT / "tests/helm")]
+sys.path[:0] = [str(ROOT / "scripts/generate"), str(ROOT / "tests/helm")]
 import helm_schema  # noqa: E402
 import object_types  # noqa: E402
 
@@ -60,7 +60,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(set(helm_schema.CHOICES["distribution"]) - {"none"} - tested, set())
 
     def test_the_schema_is_current(self):
-        self.assertEqual((CHART / "values.schema.json").read_text(), helm_schema.text(PROGRAM), "run scripts/helm_schema.py PROGRAM")
+        self.assertEqual((CHART / "values.schema.json").read_text(), helm_schema.text(PROGRAM), "run scripts/generate/helm_schema.py PROGRAM")
 
     def test_the_plain_manifests_are_current(self):
         for path in (ROOT / "deploy/kubernetes").iterdir():

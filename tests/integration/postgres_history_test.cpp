@@ -31,7 +31,7 @@ std::unique_ptr<HistoryBackend> make_history(std::string schema = next_schema())
   return *make_postgres_history({.url = server().url(), .schema = std::move(schema)});
 }
 
-// scripts/with-timescaledb.sh runs the same contract with TimescaleDB, which is not in Debian 12.
+// scripts/test/with-timescaledb.sh runs the same contract with TimescaleDB, which Debian 12 lacks.
 std::vector<NamedHistory> databases() {
   std::vector<NamedHistory> all = {{"Partitions", [] { return make_history(); }}};
   if (const char* timescale = std::getenv("ETCDMON_TIMESCALE")) {

@@ -40,7 +40,7 @@ std::vector<EtcdVersion> further_versions() {
   if (folders.empty()) {
     throw std::runtime_error(
         fmt::format("ETCDMON_ETCD_DIR={} has no subfolders: use the absolute path of a folder that "
-                    "scripts/get-etcd.sh has filled",
+                    "scripts/fetch/get-etcd.sh has filled",
                     parent));
   }
   std::ranges::sort(folders);

@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-SCRIPTS = HERE.parent.parent / "scripts"
+SCRIPTS = HERE.parent.parent / "scripts/lint"
 RULES = {
     "layers": {"layer", "detail", "heavy-header", "relative", "layers-file", "system-header", "platform"},
     "coroutines": {"await-with-lambda", "await-with-aggregate", "lambda-coroutine", "await-in-condition",

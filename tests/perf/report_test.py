@@ -16,13 +16,13 @@ PAGE = """\
 
 How.
 
-Version 0.1.0, measured 2026-12-20 on 2 cores with `scripts/perf.sh detection`, 1.0 minutes.
+Version 0.1.0, measured 2026-12-20 on 2 cores with `scripts/test/perf.sh detection`, 1.0 minutes.
 
 ## Fleet
 
 How.
 
-Version 0.3.0, measured 2026-12-23 on 2 cores with `scripts/perf.sh fleet`, 2.0 minutes.
+Version 0.3.0, measured 2026-12-23 on 2 cores with `scripts/test/perf.sh fleet`, 2.0 minutes.
 
 | what | measured | goal |
 |---|---|---|

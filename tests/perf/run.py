@@ -2,7 +2,7 @@
 """run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes docs/development/performance.md.
 
 Without a NUMBER all are taken, in about two hours. The page keeps the results of the others. The programs must be
-built: scripts/perf.sh does that first.
+built: scripts/test/perf.sh does that first.
 """
 
 import argparse

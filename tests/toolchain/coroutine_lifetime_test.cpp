@@ -1,6 +1,6 @@
 // The coroutine shapes that this program relies on, each with an object that counts its own lives.
-// g++ 12 destroys some temporaries of a co_await expression twice (scripts/check_coroutines.py bans
-// those shapes); here stands what is used instead, so that a compiler change that breaks it is
+// g++ 12 destroys some temporaries of a co_await expression twice (scripts/lint/check_coroutines.py
+// bans those shapes); here stands what is used instead, so that a compiler change that breaks it is
 // noticed. AddressSanitizer sees what the counting cannot.
 #include <array>
 #include <memory>

@@ -1,4 +1,4 @@
-"""scripts/retry_tests.py with real ctest."""
+"""scripts/test/retry_tests.py with real ctest."""
 
 import shutil
 import subprocess
@@ -13,16 +13,16 @@ class Retries(unittest.TestCase):
     def gate(self, first_runs, label, earlier):
         """Each test runs its command the first time, and passes the second time."""
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for folder in ("scripts", "build/release"):
+        for folder in ("scripts/test", "build/release"):
             (root / folder).mkdir(parents=True)
         for name in ("retry_tests.py", "check_skips.py"):
-            shutil.copy(ROOT / "scripts" / name, root / "scripts")
-        shutil.copy(ROOT / "scripts/ctest.sh", root / "scripts/test.sh")
+            shutil.copy(ROOT / "scripts/test" / name, root / "scripts/test")
+        shutil.copy(ROOT / "scripts/test/ctest.sh", root / "scripts/test/test.sh")
         (root / "build/release/CTestTestfile.cmake").write_text("".join(
             f"add_test(a/t{n} sh -c [=[mkdir {n} || exit 0; ulimit -c 0; {command}]=])\nset_tests_properties(a/t{n} PROPERTIES LABELS {label})\n"
             for n, command in enumerate(first_runs)))
         (root / "retried").write_text("cell\n" * earlier)
-        return subprocess.run([root / "scripts/retry_tests.py", root / "retried", "release", "-L", label], capture_output=True, text=True)
+        return subprocess.run([root / "scripts/test/retry_tests.py", root / "retried", "release", "-L", label], capture_output=True, text=True)
 
     def test_what_is_retried(self):
         for first_runs, label, earlier, error in (

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-CHECK = Path(__file__).resolve().parents[3] / "scripts/check_scripts.py"
+CHECK = Path(__file__).resolve().parents[3] / "scripts/lint/check_scripts.py"
 UNQUOTED = "#!/bin/sh\nls $1\n"
 UNTYPED = "def f(x):\n    return x\n"
 
@@ -32,10 +32,10 @@ class Scripts(unittest.TestCase):
         self.assertEqual(self.check(files), (1, set(files)))
 
     def test_all_python_gets_pyflakes(self):
-        files = {"tests/new.py": "import os\n", "scripts/man_pages.py": "import os\n"}
+        files = {"tests/new.py": "import os\n", "scripts/package/man_pages.py": "import os\n"}
         self.assertEqual(self.check(files), (1, set(files)))
 
     def test_exemptions(self):
-        files = {"scripts/fuzz.sh": UNQUOTED, "scripts/man_pages.py": UNTYPED, "tests/new.py": UNTYPED, ".gitignore": "/build/\n",
+        files = {"scripts/test/fuzz.sh": UNQUOTED, "scripts/package/man_pages.py": UNTYPED, "tests/new.py": UNTYPED, ".gitignore": "/build/\n",
                  "build/generated.sh": UNQUOTED}
         self.assertEqual(self.check(files), (0, set()))

@@ -1,4 +1,4 @@
-"""scripts/test.sh and check_skips.py, with real ctest, GoogleTest and unittest."""
+"""scripts/test/test.sh and check_skips.py, with real ctest, GoogleTest and unittest."""
 
 import os
 import shutil
@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "scripts"))
+sys.path.insert(0, str(ROOT / "scripts/test"))
 import check_skips
 
 CASES = """
@@ -56,10 +56,11 @@ class Skips(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.root = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        (cls.root / "scripts").mkdir()
+        for folder in ("scripts/test", "scripts/fetch"):
+            (cls.root / folder).mkdir(parents=True)
         for name in ("test.sh", "ctest.sh", "check_skips.py"):
-            shutil.copy(ROOT / "scripts" / name, cls.root / "scripts")
-        for name in ("build.sh", "get-etcd-3.5.sh", "get-test-issuer.sh", "get-conda.sh"):
+            shutil.copy(ROOT / "scripts/test" / name, cls.root / "scripts/test")
+        for name in ("build.sh", "fetch/get-etcd-3.5.sh", "fetch/get-test-issuer.sh", "get-conda.sh"):
             (cls.root / "scripts" / name).symlink_to(shutil.which("true"))
         subprocess.run(["clang++-19", "-x", "c++", "-", "-lgtest_main", "-lgtest", "-o", cls.root / "cases"], input=CASES, text=True, check=True)
         (cls.root / "cases.py").write_text(PYTHON)
@@ -70,7 +71,7 @@ class Skips(unittest.TestCase):
 
     def run_tests(self, names, preset="release", ci="true"):
         """Whether the run passed, and the lines that report skips."""
-        done = subprocess.run([self.root / "scripts/test.sh", preset, "-R", f"^({names})$"], env={**os.environ, "CI": ci},
+        done = subprocess.run([self.root / "scripts/test/test.sh", preset, "-R", f"^({names})$"], env={**os.environ, "CI": ci},
                               capture_output=True, text=True)
         return done.returncode == 0, [line for line in done.stdout.splitlines() if line.startswith("skipped")]
 

@@ -1,4 +1,4 @@
-"""scripts/tidy.sh with the project's .clang-tidy and the real clang-tidy, on a small repository."""
+"""scripts/lint/tidy.sh with the project's .clang-tidy and the real clang-tidy, on a small repository."""
 
 import json
 import os
@@ -34,9 +34,9 @@ class Tidy(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="with space "))).resolve()
         for name, text in FILES.items():
             self.append(name, text)
-        (self.root / "scripts").mkdir()
-        for name in ("tidy.sh", "tidy.py", "compile_commands.py", "cpp_source.py", "with-large-heap.sh"):
-            shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
+        (self.root / "scripts/lint").mkdir(parents=True)
+        for name in ("lint/tidy.sh", "lint/tidy.py", "lint/compile_commands.py", "lint/cpp_source.py", "with-large-heap.sh"):
+            shutil.copy(ROOT / "scripts" / name, self.root / "scripts" / name)
         shutil.copy(ROOT / ".clang-tidy", self.root)
         self.append("build/release/unity_a.cxx", f'#include "{self.root}/src/a/a.cpp"\n#include "{self.root}/src/a/second.cpp"\n')
         self.configure()
@@ -67,7 +67,7 @@ class Tidy(unittest.TestCase):
     def tidy(self, argument, **variables):
         """The exit code, and the units that were read."""
         environment = {name: value for name, value in os.environ.items() if not name.startswith("TIDY_")}
-        done = subprocess.run([self.root / "scripts/tidy.sh", argument], cwd=self.root, env={**environment, "XDG_CACHE_HOME": f"{self.root}/build", **variables},
+        done = subprocess.run([self.root / "scripts/lint/tidy.sh", argument], cwd=self.root, env={**environment, "XDG_CACHE_HOME": f"{self.root}/build", **variables},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.output = done.stdout
         self.assertNotIn("Traceback", self.output)

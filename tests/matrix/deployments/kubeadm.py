@@ -177,7 +177,7 @@ class Kubeadm(Deployment):
 
     @classmethod
     def prepare(cls, cells):
-        run(SOURCE / "scripts/get-kubernetes.sh", timeout=1800)
+        run(SOURCE / "scripts/fetch/get-kubernetes.sh", timeout=1800)
         for store in {store.folder: store for store in map(ImageStore, cells)}.values():
             store.build()
 

@@ -32,7 +32,7 @@ def further_folders() -> List[str]:
         return []
     folders = sorted(str(path) for path in Path(parent).absolute().glob("*") if path.is_dir())
     if not folders:
-        raise Missing(f"ETCDMON_ETCD_DIR={parent} has no subfolders: use the absolute path of a folder that scripts/get-etcd.sh has filled")
+        raise Missing(f"ETCDMON_ETCD_DIR={parent} has no subfolders: use the absolute path of a folder that scripts/fetch/get-etcd.sh has filled")
     for folder in folders:
         if not os.access(os.path.join(folder, "etcd"), os.X_OK):
             raise Missing(f"ETCDMON_ETCD_DIR: no etcd in {folder}")
@@ -40,7 +40,7 @@ def further_folders() -> List[str]:
 
 
 def installed() -> List[Version]:
-    """One etcd of each minor version, oldest first: from $ETCDMON_ETCD_DIR, the system, and scripts/get-etcd-3.5.sh."""
+    """One etcd of each minor version, oldest first: from $ETCDMON_ETCD_DIR, the system, and scripts/fetch/get-etcd-3.5.sh."""
     found: Dict[str, Version] = {}
     for folder in [*further_folders(), "/usr/bin", str(ROOT / ".deps/etcd-3.5/usr/bin"), "/opt/etcd-3.5/usr/bin"]:
         if os.access(os.path.join(folder, "etcd"), os.X_OK):

@@ -37,11 +37,11 @@ def cpu_seconds(postmaster: int) -> float:
 
 
 class Timescale:
-    """One as scripts/with-timescaledb.sh has it, for as long as its command reads."""
+    """One as scripts/test/with-timescaledb.sh has it, for as long as its command reads."""
 
     def __init__(self):
         self.script = subprocess.Popen(
-            [ROOT / "scripts/with-timescaledb.sh", "sh", "-c", 'echo "$ETCDMON_TIMESCALE $ETCDMON_TIMESCALE_PID"; exec cat'],
+            [ROOT / "scripts/test/with-timescaledb.sh", "sh", "-c", 'echo "$ETCDMON_TIMESCALE $ETCDMON_TIMESCALE_PID"; exec cat'],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         said = "with-timescaledb.sh ended"
         for line in self.script.stdout:

@@ -102,7 +102,7 @@ def headline_of(section: Section, row: Row) -> Optional[str]:
 
 def section_text(section: Section, date: str, where: str, version: str) -> str:
     lines = [f"## {section.title}", "", section.method, "",
-             f"Version {version}, measured {date} on {where} with `scripts/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
+             f"Version {version}, measured {date} on {where} with `scripts/test/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
     goals = [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows if not headline_of(section, row)]
     if goals:
         lines += [""] + markdown_table(["what", "measured", "goal"], goals)

@@ -2,6 +2,6 @@
 
 from rig.versions import SOURCE
 
-# scripts/get-kubernetes.sh fills these folders.
+# scripts/fetch/get-kubernetes.sh fills these folders.
 PROGRAMS = SOURCE / ".deps/kubernetes/bin"
 RUNTIME = SOURCE / ".deps/container-runtime"

@@ -32,7 +32,7 @@ def install(node, image, config, folders):
     node.file(STATE).mkdir()
     node.run("kubectl create --validate=false --filename=-", stdin=json.dumps(namespace) + json.dumps(volume(node)))
     node.run(f"kubectl --namespace={NAMESPACE} create secret generic etcd-client --from-file={CERTIFICATES}")
-    # Downloading the OpenAPI schema takes seconds of CPU. scripts/check-helm.sh validates the chart.
+    # Downloading the OpenAPI schema takes seconds of CPU. scripts/test/check-helm.sh validates the chart.
     node.run(f"helm install {RELEASE} {CHART} --namespace={NAMESPACE} --disable-openapi-validation --values=-", stdin=json.dumps(values))
 
 

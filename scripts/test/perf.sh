@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# perf.sh [--quick] [NUMBER...]: builds the release preset and takes the measurements of tests/perf one after another,
+#   nothing beside them. Prints each number against its goal and writes docs/development/performance.md. About two hours for all.
+# NAB=DIR perf.sh: prints only the score of the anomaly detector on the Numenta Anomaly Benchmark in DIR.
+set -euo pipefail
+[ -z "${NAB:-}" ] || NAB=$(realpath -- "$NAB")
+cd "$(dirname "$0")/../.."
+if [ -n "${NAB:-}" ]; then
+  scripts/build.sh release etcd-monitor
+  exec python3 tests/perf/nab.py "$NAB"
+fi
+echo "The score of the anomaly detector is not measured: get https://github.com/numenta/NAB, then use make perf NAB=DIR"
+scripts/fetch/get-etcd-3.5.sh
+scripts/build.sh release etcd-monitor perf_programs
+exec python3 tests/perf/run.py "$@"
