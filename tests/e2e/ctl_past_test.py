@@ -227,8 +227,7 @@ class SecuredLog(PastCase):
         for key, says in (("", "set AGE_KEY_FILE"), ("other.key", "cannot be read")):
             self.environment["AGE_KEY_FILE"] = key
             for words in (["get", SECRET, f"--at={moment}"], ["history", SECRET], ["deletions"], ["undelete", "namespace/shop", "--yes"]):
-                # As in released versions, a list does not fail for want of the key.
-                self.ctl(*words, CONFIG, code=0 if words == ["deletions"] and not key else 1, says=says)
+                self.ctl(*words, CONFIG, code=1, says=says)
         self.environment["AGE_KEY_FILE"] = "age.key"
         self.assertEqual(self.value_at(moment, SECRET), before[SECRET])
         [deletion] = [each for each in self.listed() if each["name"]]

@@ -85,7 +85,9 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
                    fmt::format("the list ends at revision {}, because the cluster cannot be read",
                                history.newest().revision())};
   }
-  if (!reader.has_failed()) co_return Exit{};
+  // Without a compaction, the cluster itself has all deletions.
+  const bool needs_files = history.newest().compact_revision() > 0;
+  if (needs_files ? reader.is_complete() : !reader.has_failed()) co_return Exit{};
   co_return Exit{ExitCode::kError,
                  "the list may be incomplete, because a backup or a segment could not be read"};
 }
