@@ -2,7 +2,7 @@
 """render_test.py FOLDER [DASHBOARDS]: checks what the Grafana dashboards show before and after faults.
 
 Prometheus evaluates the queries, and Grafana's own libraries turn the results into texts and colours. They are installed from npm into FOLDER.
-DASHBOARDS is deploy/grafana/dashboards by default."""
+DASHBOARDS is the folder of the committed dashboards by default."""
 
 import json
 import os
@@ -20,6 +20,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 sys.path[:0] = [str(ROOT / "tests" / "perf"), str(ROOT / "deploy" / "grafana")]
 from driver.machine import Http, Program, free_port, tool, wait_for  # noqa: E402
+from generate import DASHBOARDS  # noqa: E402
 from panels import CRITICAL, GREY, INFO, OK, WARNING  # noqa: E402
 
 PLAIN = "#ccccdc"  # the text colour of Grafana's default theme
@@ -184,5 +185,5 @@ if __name__ == "__main__":
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     Dashboards.modules = Path(sys.argv[1]).resolve()
-    Dashboards.dashboards = Path(sys.argv[2]) if len(sys.argv) == 3 else ROOT / "deploy" / "grafana" / "dashboards"
+    Dashboards.dashboards = Path(sys.argv[2]) if len(sys.argv) == 3 else DASHBOARDS
     unittest.main(argv=sys.argv[:1])
