@@ -9,6 +9,7 @@
 #include "app/daemon/objectives.hpp"
 #include "app/daemon/reports.hpp"
 #include "app/state_database.hpp"
+#include "app/state_directory.hpp"
 #include "prefixes/growth_findings.hpp"
 #include "prefixes/key_counter.hpp"
 #include "prefixes/writes/write_history.hpp"
@@ -54,6 +55,7 @@ std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts&
       .resolver = clusters.resolver(),
       .store = parts.state.store(),
       .writer = parts.state.writer(),
+      .has_state_file = parts.state.path() != kInMemory,
       .observer =
           [&clusters](const std::string& cluster, MemberId member) {
             auto* const monitor = clusters.find(cluster);

@@ -42,12 +42,12 @@ std::optional<OtherRequests> other_requests_of(const model::ClusterView& view, d
 }  // namespace
 
 ClusterSampler::ClusterSampler(const std::string& cluster, const SamplerParts& parts,
-                               ReadBudget& budget)
+                               ReadBudget& budget, const MemoryBudget& memory)
     : cluster_(cluster),
       parts_(parts),
       budget_(budget),
       scope_(parts.executor, parts.logger),
-      log_(cluster, parts.store, parts.writer, parts.logger),
+      log_(cluster, parts.store, parts.writer, memory, parts.logger),
       evidence_(cluster, parts, log_, scope_),
       reader_(cluster, parts),
       // The clusters do not all save at the same moment.

@@ -22,7 +22,8 @@ namespace etcdmon::prefixes {
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
 class ClusterSampler {
  public:
-  ClusterSampler(const std::string& cluster, const SamplerParts& parts, ReadBudget& budget);
+  ClusterSampler(const std::string& cluster, const SamplerParts& parts, ReadBudget& budget,
+                 const MemoryBudget& memory);
 
   void add(const model::ClusterView& view);
   /// After a change of the settings.

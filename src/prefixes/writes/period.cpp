@@ -1,7 +1,6 @@
 #include "prefixes/writes/period.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <iterator>
 #include <map>
@@ -20,14 +19,6 @@ namespace {
 constexpr int kPeriodsFormat = 1;
 // A smaller difference may come from aligning samples and pages.
 constexpr double kToleratedBytes = 64e3;
-
-constexpr std::array kEverSmallerLimits =
-    std::to_array<WriteTally::Limits>({{},
-                                       {.groups = 6, .parts = 2, .keys = 2, .writers = 1},
-                                       {.groups = 4, .parts = 1, .keys = 1, .writers = 1},
-                                       {.groups = 2, .parts = 1, .keys = 0, .writers = 1},
-                                       {.groups = 1, .parts = 0, .keys = 0, .writers = 0},
-                                       {.groups = 0, .parts = 0, .keys = 0, .writers = 0}});
 
 // Writes nested arrays, in which a name is its position in a list at the end:
 //   period  [start, length, seconds, read, missed, revision, [requests], [load], [group…],
@@ -181,12 +172,19 @@ bool WritePeriod::is_plausible() const {
 void WritePeriod::add(const WritePeriod& other) {
   seconds += other.seconds;
   tally.add(other.tally);
+  other.packed.add_to(tally);
   read_writes += other.read_writes;
   missed_bytes += other.missed_bytes;
   last_revision = std::max(last_revision, other.last_revision);
   requests.seconds += other.requests.seconds;
   requests.reads += other.requests.reads;
   requests.failed_transactions += other.requests.failed_transactions;
+}
+
+std::vector<WritePeriod> unpack(std::span<const WritePeriod> periods) {
+  std::vector<WritePeriod> copies(periods.begin(), periods.end());
+  for (auto& copy : copies) std::exchange(copy.packed, {}).add_to(copy.tally);
+  return copies;
 }
 
 WritePeriod sum_of(std::span<const WritePeriod> periods) {
@@ -198,9 +196,10 @@ WritePeriod sum_of(std::span<const WritePeriod> periods) {
 }
 
 std::string encode_periods(std::span<const WritePeriod> periods) {
+  const auto unpacked = unpack(periods);
   std::string record;
   for (const auto& limits : kEverSmallerLimits) {
-    record = PeriodEncoder().encode(periods, limits);
+    record = PeriodEncoder().encode(unpacked, limits);
     if (record.size() <= kMaxWriteRecord) break;
   }
   return record;

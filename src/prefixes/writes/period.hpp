@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "prefixes/writes/packed_groups.hpp"
 #include "prefixes/writes/sample_schedule.hpp"
 #include "prefixes/writes/tally.hpp"
 
@@ -43,6 +44,9 @@ struct WritePeriod {
   /// They show when the rate changed within a minute. Empty for hours and sums, and for a complete
   /// minute with an even rate.
   std::vector<WriteSlice> slices{};
+  /// Groups that are included in the total of `tally`, but not in its rows. Only the minutes of a
+  /// WriteLog have them; the functions in this file read them.
+  PackedGroups packed{};
 
   WallMinute end() const { return start + length; }
   double rate(WriteMeasure measure) const {
@@ -56,6 +60,9 @@ struct WritePeriod {
 
 /// One period from the start of the first to the end of the last.
 WritePeriod sum_of(std::span<const WritePeriod> periods);
+
+/// Copies whose tallies have all groups.
+std::vector<WritePeriod> unpack(std::span<const WritePeriod> periods);
 
 inline constexpr std::size_t kMaxWriteRecord = 32U << 10U;
 

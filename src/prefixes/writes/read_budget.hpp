@@ -27,7 +27,7 @@ class ReadBudget {
   /// Between the reads of a steady cluster. Steady clusters leave most of the budget to storms.
   Duration interval() const {
     return std::clamp<Duration>(clusters_ * std::chrono::milliseconds(300),
-                                std::chrono::seconds(10), std::chrono::seconds(60));
+                                std::chrono::seconds(15), std::chrono::seconds(60));
   }
   /// Between two saves of a cluster's history.
   Duration save_interval() const {

@@ -27,6 +27,7 @@ struct SamplerParts {
   net::Resolver& resolver;
   store::StateStore& store;
   store::StateWriter& writer;
+  bool has_state_file = true;  ///< false: `store` is in memory
   /// Keeps the samples out of the member's metrics. May return null.
   std::function<std::shared_ptr<etcd::WatchObserver>(const std::string& cluster, MemberId)>
       observer;

@@ -61,7 +61,7 @@ class SimulatedSampling {
     const Now now{SteadyTime(elapsed_), WallTime(elapsed_)};
     schedule_.add({.at = now, .revision = std::ssize(revisions_), .in_use = in_use_});
     if (elapsed_ % 10s == 3s) check_.add({now.wall, std::ssize(revisions_), put_bytes_});
-    if (schedule_.is_due(10s)) read(schedule_.take(check_.revision_size(), 0));
+    if (schedule_.is_due(ReadBudget().interval())) read(schedule_.take(check_.revision_size(), 0));
     while (const auto difference = check_.take()) sum.missed_bytes += difference->missed_bytes;
   }
 
@@ -191,7 +191,7 @@ TEST(ReadBudget, LimitsRunningReadsAndReadsPerSecond) {
   while (budget.try_start(now + 500ms)) ++more;
   EXPECT_EQ(more, 6);
   EXPECT_TRUE(budget.try_start(now + 1s));
-  EXPECT_EQ(budget.interval(), 10s);
+  EXPECT_EQ(budget.interval(), 15s);
   budget.set_clusters(200);
   EXPECT_EQ(budget.interval(), 60s);
 }

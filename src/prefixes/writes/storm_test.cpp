@@ -10,6 +10,7 @@
 #include "api/testing/views.hpp"
 #include "prefixes/testing/write_minutes.hpp"
 #include "prefixes/writes/leading.hpp"
+#include "prefixes/writes/read_budget.hpp"
 #include "prefixes/writes/write_evidence.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
@@ -41,7 +42,7 @@ class SampledShop : public api::ConnectionSource {
 
   std::span<const WritePeriod> minutes() const { return log_.recent(); }
   double writes(std::size_t minute, const std::string& group) const {
-    auto groups = minutes()[minute].tally.groups;
+    auto groups = unpack(minutes())[minute].tally.groups;
     return groups[group].load.writes;
   }
   std::string summary() const {
@@ -66,9 +67,10 @@ class SampledShop : public api::ConnectionSource {
   }
 
   void pulse() {
-    if (second_ % 10 == 0) evidence_.review(view_, now(), schedule_.pending_for() >= 20s);
+    if (second_ % 10 == 0)
+      evidence_.review(view_, now(), schedule_.pending_for() >= 2 * ReadBudget().interval());
     schedule_.add({.at = now(), .revision = std::ssize(revisions_)});
-    if (!schedule_.is_due(10s)) return;
+    if (!schedule_.is_due(ReadBudget().interval())) return;
     const auto plan = schedule_.take(0, 0);
     const auto estimate = estimate_writes(plan, read(plan), writers_);
     log_.add(plan, estimate, false);
@@ -120,7 +122,8 @@ class SampledShop : public api::ConnectionSource {
       .on_rapid_growth = {},
       .logger = Logger{}};
   async::TaskScope scope_{loop_.get_executor(), Logger{}};
-  WriteLog log_{"prod", *store_, writer_, Logger{}};
+  MemoryBudget memory_;
+  WriteLog log_{"prod", *store_, writer_, memory_, Logger{}};
   WriteEvidence evidence_{"prod", parts_, log_, scope_};
   model::ClusterView view_;
   SampleSchedule schedule_;

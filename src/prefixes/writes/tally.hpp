@@ -1,6 +1,7 @@
 // prefixes/writes/tally.hpp: counts writes by group, namespace, key and writer. Pure.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -77,5 +78,14 @@ struct WriteTally {
   /// Only the largest rows, with names that are printable and at most kMaxNameBytes long.
   WriteTally largest(const Limits& limits) const;
 };
+
+/// Tried in turn until the rows fit into a limited space.
+inline constexpr std::array kEverSmallerLimits =
+    std::to_array<WriteTally::Limits>({{},
+                                       {.groups = 6, .parts = 2, .keys = 2, .writers = 1},
+                                       {.groups = 4, .parts = 1, .keys = 1, .writers = 1},
+                                       {.groups = 2, .parts = 1, .keys = 0, .writers = 1},
+                                       {.groups = 1, .parts = 0, .keys = 0, .writers = 0},
+                                       {.groups = 0, .parts = 0, .keys = 0, .writers = 0}});
 
 }  // namespace etcdmon::prefixes

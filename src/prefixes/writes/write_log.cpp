@@ -59,7 +59,7 @@ bool has_even_rate(const WritePeriod& minute) {
   return is_even(&WriteLoad::writes, 5) && is_even(&WriteLoad::bytes, 50e3);
 }
 
-bool is_expired(std::string_view key, WallTime now) {
+bool is_expired(std::string_view key, WallTime now, std::chrono::hours longest) {
   if (key.size() < kHourDigits) return false;
   const auto digits = key.substr(key.size() - kHourDigits);
   key.remove_suffix(kHourDigits);
@@ -67,14 +67,20 @@ bool is_expired(std::string_view key, WallTime now) {
   if (std::from_chars(digits.data(), digits.data() + digits.size(), hour).ec != std::errc())
     return false;
   const auto age = std::chrono::floor<std::chrono::hours>(now).time_since_epoch().count() - hour;
-  return age > (key.ends_with(kMinutesFolder) ? kWriteMinutesKept : kWriteHoursKept).count();
+  return age >
+         std::min(longest, key.ends_with(kMinutesFolder) ? kWriteMinutesKept : kWriteHoursKept)
+             .count();
 }
 
 }  // namespace
 
 WriteLog::WriteLog(std::string cluster, store::StateStore& store, store::StateWriter& writer,
-                   Logger logger)
-    : cluster_(std::move(cluster)), store_(store), writer_(writer), logger_(std::move(logger)) {}
+                   const MemoryBudget& budget, Logger logger)
+    : cluster_(std::move(cluster)),
+      store_(store),
+      writer_(writer),
+      budget_(budget),
+      logger_(std::move(logger)) {}
 
 std::string WriteLog::key_of(Hour hour, std::chrono::minutes length) const {
   return fmt::format("{}{}{:0{}}", cluster_, length == 1min ? kMinutesFolder : kHoursFolder,
@@ -86,12 +92,18 @@ WritePeriod& WriteLog::minute_at(WallMinute start) {
   const auto found = std::ranges::lower_bound(minutes_, start, {}, &WritePeriod::start);
   if (found != minutes_.end() && found->start == start) return *found;
   // Samples are at most a minute late, so the minute before the previous one is complete.
-  if (found - minutes_.begin() >= 2) {
-    auto& complete = *std::prev(found, 2);
-    if (!complete.tally.groups.empty()) complete.tally = complete.tally.largest({});
-    if (has_even_rate(complete)) complete.slices = std::vector<WriteSlice>();
-  }
+  if (found - minutes_.begin() >= 2) pack(*std::prev(found, 2));
   return *minutes_.insert(found, WritePeriod{.start = start});
+}
+
+void WriteLog::pack(WritePeriod& minute) {
+  if (has_even_rate(minute)) minute.slices = std::vector<WriteSlice>();
+  if (minute.tally.groups.empty()) return;
+  const auto hour = std::chrono::floor<std::chrono::hours>(minute.start);
+  if (std::exchange(names_hour_, hour) != hour || !names_) names_ = std::make_shared<std::string>();
+  minute.packed.add_to(minute.tally);
+  minute.packed = PackedGroups(minute.tally, names_, budget_.minute_bytes());
+  minute.tally.groups.clear();
 }
 
 std::span<const WritePeriod> WriteLog::minutes_of(Hour hour) const {
@@ -159,6 +171,7 @@ void WriteLog::add(WallTime at, const OtherRequests& requests) {
 }
 
 void WriteLog::save(WallTime now) {
+  if (budget_.saved_for() == 0h) changed_.clear();
   // While state.db cannot be written, changes would pile up in the writer.
   if (is_restored_ && !writer_.failure()) {
     store::Change change;
@@ -211,7 +224,7 @@ Task<Result<std::vector<WritePeriod>>> WriteLog::load(WallMinute from, WallMinut
   for (auto rest = recent(); !rest.empty();) {
     const auto minutes = minutes_of(floor<std::chrono::hours>(rest.front().start));
     if (length == 1min) {
-      periods->insert(periods->end(), minutes.begin(), minutes.end());
+      std::ranges::move(unpack(minutes), std::back_inserter(*periods));
     } else {
       periods->push_back(hour_sum(minutes));
     }
@@ -224,13 +237,15 @@ Task<Result<std::vector<WritePeriod>>> WriteLog::load(WallMinute from, WallMinut
   co_return periods;
 }
 
-Task<Result<void>> delete_expired_writes(store::StateStore& store, store::StateWriter& writer) {
+Task<Result<void>> delete_expired_writes(store::StateStore& store, store::StateWriter& writer,
+                                         const MemoryBudget& budget) {
   auto keys = co_await store.keys(store::Kind::kWrites);
   if (!keys) co_return keys.error();
   const auto now = writer.retention_time();
   store::Change change;
   for (auto& key : *keys) {
-    if (is_expired(key, now)) change.remove.push_back({store::Kind::kWrites, std::move(key)});
+    if (is_expired(key, now, budget.saved_for()))
+      change.remove.push_back({store::Kind::kWrites, std::move(key)});
   }
   if (!change.empty()) writer.add(std::move(change));
   co_return Result<void>();

@@ -55,6 +55,27 @@ TEST(WritePeriods, AreStoredExactlyUnlessTheRecordIsTooLarge) {
     EXPECT_FALSE(decode_periods(damaged)) << damaged;
 }
 
+TEST(PackedGroups, KeepTheLargestRowsThatFit) {
+  WriteMinutes minutes(1);
+  for (int i = 0; i < 6; ++i)
+    minutes.write(0, 1, 10 + i, fmt::format("/app{}/part/key", i), fmt::format("writer{}", i));
+  const auto all = minutes.all[0].tally.largest({});
+  const auto names = std::make_shared<std::string>();
+  const auto repack = [&](std::size_t max_bytes) {
+    WriteTally tally;
+    PackedGroups(all, names, max_bytes).add_to(tally);
+    return tally.groups;
+  };
+  const auto few = repack(200);
+  EXPECT_LT(few.size(), all.groups.size());
+  EXPECT_EQ(few.at("/app5/").writer(), "writer5");
+  EXPECT_EQ(repack(10'000), all.groups);
+  const auto first_names = *names;
+  EXPECT_EQ(repack(10'000), all.groups);
+  EXPECT_EQ(*names, first_names);
+  EXPECT_TRUE(repack(0).empty());
+}
+
 class WriteLogTest : public testing::Test {
  protected:
   static void add_sample(WriteLog& log, WallMinute minute, bool keeps_keys) {
@@ -67,7 +88,7 @@ class WriteLogTest : public testing::Test {
   Task<> sample_once(WallMinute minute, bool keeps_keys) {
     store::StateWriter writer(loop_.get_executor(), *store_, {}, Logger{});
     writer.start([] {});
-    WriteLog log("prod", *store_, writer, Logger{});
+    WriteLog log("prod", *store_, writer, memory_, Logger{});
     add_sample(log, minute, keeps_keys);
     log.save(minute);  // too early: it would replace what was saved before
     const auto restored = co_await log.restore(minute);
@@ -75,7 +96,7 @@ class WriteLogTest : public testing::Test {
     log.save(minute);
     const auto saved = co_await writer.saved(std::chrono::steady_clock::now() + 10s);
     EXPECT_TRUE(saved);
-    const auto deleted = co_await delete_expired_writes(*store_, writer);
+    const auto deleted = co_await delete_expired_writes(*store_, writer, memory_);
     EXPECT_TRUE(deleted);
     co_await writer.flush(std::chrono::steady_clock::now() + 10s);
     auto minutes = co_await log.load(kNow - 40 * 24h, kNow + 1h, 1min);
@@ -92,6 +113,7 @@ class WriteLogTest : public testing::Test {
   static inline const WallMinute kNow =
       std::chrono::floor<std::chrono::hours>(SystemClock{}.now().wall);
   Loop loop_;
+  MemoryBudget memory_;
   std::unique_ptr<store::StateStore> store_ = store::StateStore::open({.path = ":memory:"}).value();
   std::vector<WritePeriod> minutes_;
   std::vector<WritePeriod> hours_;
@@ -107,6 +129,32 @@ TEST_F(WriteLogTest, ContinuesAfterARestartAndKeepsHoursLongerThanMinutes) {
   ASSERT_EQ(hours_.size(), 3U);
   EXPECT_EQ(hours_[0].start, kNow - 72h);
   EXPECT_EQ(hours_[0].rate(&WriteLoad::writes), 10);
+}
+
+TEST_F(WriteLogTest, KeepsFewerHoursOfManyClustersWithoutAStateDirectory) {
+  struct Case {
+    std::size_t clusters;
+    std::size_t hours;
+  };
+  for (const auto& [clusters, hours] : {Case{1, 4}, Case{20, 3}, Case{200, 1}}) {
+    store_ = store::StateStore::open({.path = ":memory:"}).value();
+    memory_ = MemoryBudget(false);
+    memory_.set_clusters(clusters);
+    for (const auto age : {30h, 20h, 8h, 3h, 0h}) run_at(kNow - age);
+    EXPECT_EQ(minutes_.size(), hours) << clusters;
+    EXPECT_EQ(hours_.size(), hours) << clusters;
+  }
+}
+
+TEST_F(WriteLogTest, ShowsThePackedGroupsOfCompleteMinutes) {
+  store::StateWriter writer(loop_.get_executor(), *store_, {}, Logger{});
+  WriteLog log("prod", *store_, writer, memory_, Logger{});
+  for (const auto minute : {0min, 1min, 2min, 3min, 0min}) add_sample(log, kNow + minute, true);
+  EXPECT_TRUE(log.recent()[1].tally.groups.empty());
+  EXPECT_EQ(sum_of(log.recent()).tally.groups.at("/tokens/").load.writes, 1'500);
+  const auto minutes = async::test::run(loop_, log.load(kNow, kNow + 1h, 1min)).value();
+  EXPECT_EQ(minutes.at(0).tally.groups.at("/tokens/").load.writes, 600) << "with a late sample";
+  EXPECT_EQ(minutes.at(1).tally.groups, minutes.at(3).tally.groups);
 }
 
 TEST_F(WriteLogTest, StoresWholeKeysOnlyIfTheyMayBeRead) {

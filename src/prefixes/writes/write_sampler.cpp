@@ -8,17 +8,20 @@
 namespace etcdmon::prefixes {
 
 WriteSampler::WriteSampler(SamplerParts parts)
-    : parts_(std::move(parts)), scope_(parts_.executor, parts_.logger) {}
+    : parts_(std::move(parts)),
+      memory_(parts_.has_state_file),
+      scope_(parts_.executor, parts_.logger) {}
 
 WriteSampler::~WriteSampler() = default;
 
 void WriteSampler::reload() {
   if (scope_.size() == 0) scope_.spawn("retention of writes", delete_expired());
   budget_.set_clusters(parts_.views.clusters().size());
+  memory_.set_clusters(parts_.views.clusters().size());
   for (const auto& [name, cluster] : clusters_) cluster->reload();
   for (const auto& name : parts_.views.clusters()) {
     if (!clusters_.contains(name))
-      clusters_.emplace(name, std::make_shared<ClusterSampler>(name, parts_, budget_));
+      clusters_.emplace(name, std::make_shared<ClusterSampler>(name, parts_, budget_, memory_));
   }
 }
 
@@ -26,11 +29,11 @@ Task<> WriteSampler::delete_expired() {
   using namespace std::chrono_literals;
   co_await async::sleep_for(1min);
   while (true) {
-    const auto deleted = co_await delete_expired_writes(parts_.store, parts_.writer);
+    const auto deleted = co_await delete_expired_writes(parts_.store, parts_.writer, memory_);
     if (!deleted)
       parts_.logger.warn("old records of the history of writes cannot be deleted",
                          {{"why", deleted.error().message}});
-    co_await async::sleep_for(3h);
+    co_await async::sleep_for(1h);
   }
 }
 

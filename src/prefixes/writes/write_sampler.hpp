@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "async/task_scope.hpp"
+#include "prefixes/writes/memory_budget.hpp"
 #include "prefixes/writes/read_budget.hpp"
 #include "prefixes/writes/sampler_parts.hpp"
 #include "prefixes/writes/write_source.hpp"
@@ -42,6 +43,7 @@ class WriteSampler final : public WriteSource {
 
   SamplerParts parts_;
   ReadBudget budget_{};
+  MemoryBudget memory_;
   /// By name. Shared with the requests that read a history.
   std::map<std::string, std::shared_ptr<ClusterSampler>, std::less<>> clusters_{};
   async::TaskScope scope_;
