@@ -80,11 +80,11 @@ model::Event end_event(const RecordedCause& record, const std::string& cluster) 
 void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis& of_status,
                          std::vector<model::Event>& events) {
   const auto now = view.assessment.at;
-  const auto symptoms = symptoms_of(view);
+  RuleDiagnoses diagnoses(symptoms_of(view));
   found_cause(of_status, nullptr, now);
   for (const auto& alert : *view.alerts) {
     if (!alert->cleared_at)
-      found_cause(diagnose(symptoms, alert->rule, alert->subject), alert.get(), now);
+      found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), now);
   }
   if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
   for (auto entry = entries_.begin(); entry != entries_.end();)

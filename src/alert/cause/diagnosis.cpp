@@ -190,18 +190,23 @@ Diagnosis diagnose(const Symptoms& symptoms) {
 }
 
 Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_view subject) {
+  return RuleDiagnoses(symptoms).of(rule, subject);
+}
+
+Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   const auto* const known = find_rule(rule);
   if (known == nullptr || !can_be_diagnosed(*known)) return {};
-  const Patient patient(symptoms);
+  const Patient patient(symptoms_);
   const auto topic = known->topic;
   const auto member = member_of(patient, subject);
-  auto of_requests = diagnose_requests(symptoms);
-  for (auto& stated : stated_causes(symptoms)) {
+  if (!shared_) shared_ = Shared{diagnose_requests(symptoms_), stated_causes(symptoms_)};
+  const auto& of_requests = shared_->of_requests;
+  for (const auto& stated : shared_->stated) {
     if (!of_requests.blocks && explains_topic(stated, topic, member ? patient.name(*member) : ""))
-      return std::move(stated);
+      return stated;
   }
   auto cause = explains_rule(of_requests, patient, *known, member)
-                   ? std::move(of_requests)
+                   ? of_requests
                    : choose(candidates_for_rule(patient, *known, subject));
   if (cause.blocks || (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers)) return cause;
   return with_missing_members(patient, std::move(cause), topic == Topic::kNoQuorum);

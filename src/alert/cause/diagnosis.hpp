@@ -1,6 +1,7 @@
 // alert/cause/diagnosis.hpp: the one place that decides what causes a problem of a cluster.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -40,6 +41,23 @@ model::Diagnosis diagnose(const Symptoms& symptoms);
 /// Why a built-in rule finds its problem. Unknown if nothing more is known than the alert says.
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,
                           std::string_view subject);
+
+/// Gives the same results for several rules, and weighs only once what they have in common.
+class RuleDiagnoses {
+ public:
+  explicit RuleDiagnoses(const Symptoms& symptoms) : symptoms_(symptoms) {}
+
+  model::Diagnosis of(std::string_view rule, std::string_view subject);
+
+ private:
+  struct Shared {
+    model::Diagnosis of_requests;
+    std::vector<model::Diagnosis> stated;
+  };
+
+  Symptoms symptoms_;
+  std::optional<Shared> shared_{};
+};
 
 /// The cause that an alert states itself, such as the error of a backup. Unknown if its detail only
 /// says what was observed.

@@ -80,9 +80,6 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
                                                                       : std::nullopt;
   });
   if (!links || patient.slow_answer(links->member)) return;
-  bool has_effect = false;
-  for (std::size_t i = 0; i < patient.size(); ++i) has_effect |= patient.reads_slowly(i);
-  if (!has_effect) return;
   const auto name = patient.name(links->member);
   auto& found = links->stands_out(kDetourIsFaster)
                     ? add_candidate(candidates, CauseKind::kNetwork, name,
@@ -128,6 +125,9 @@ void add_slow_path(const Patient& patient, Candidates& candidates) {
 }  // namespace
 
 void add_slow_network(const Patient& patient, Candidates& candidates) {
+  bool has_effect = false;
+  for (std::size_t i = 0; i < patient.size(); ++i) has_effect |= patient.reads_slowly(i);
+  if (!has_effect) return;
   for (std::size_t a = 0; a < patient.size(); ++a) {
     for (std::size_t b = a + 1; b < patient.size(); ++b) add_slow_link(patient, a, b, candidates);
   }
