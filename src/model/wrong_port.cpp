@@ -25,6 +25,7 @@ Error WrongPort::as_error() const {
 }
 
 std::optional<WrongPort> wrong_port_in(std::string_view message) {
+  if (message.empty()) return std::nullopt;
   WrongPort port;
   if (const auto at = message.find(kBeforeClientUrl); at != std::string_view::npos)
     port.client_url = message.substr(at + kBeforeClientUrl.size());

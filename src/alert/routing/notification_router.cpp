@@ -543,12 +543,18 @@ void NotificationRouter::restore(Saved saved, Now now) {
   for (const auto& ack : saved.acknowledgements) acknowledgements_.restore(ack);
 }
 
+std::vector<std::string> NotificationRouter::firing_ids() const {
+  std::vector<std::string> ids;
+  ids.reserve(firing_.size());
+  for (const auto& [id, firing] : firing_) ids.push_back(id);
+  std::ranges::sort(ids);
+  return ids;
+}
+
 void NotificationRouter::resolve_missing(const std::set<std::string>& active, Now now) {
-  std::vector<std::string> missing;
-  for (const auto& [id, firing] : firing_) {
-    if (!active.contains(id)) missing.push_back(id);
+  for (const auto& id : firing_ids()) {
+    if (!active.contains(id)) resolve(id, now);
   }
-  for (const auto& id : missing) resolve(id, now);
   incidents_.end_missing(now);
 }
 
@@ -557,7 +563,8 @@ void NotificationRouter::reload(RoutingOptions options, Now now) {
   routes_.clear();
   index(options_.root, routes_);
   inhibitor_ = Inhibitor(options_.inhibit);
-  for (auto& [id, firing] : firing_) {
+  for (const auto& id : firing_ids()) {
+    const auto& firing = firing_.at(id);
     inhibitor_.add(id, *firing.alert.labels);
     const AlertEvent event{AlertEvent::What::kFiring, firing.alert, now.wall};
     handle(event, now);

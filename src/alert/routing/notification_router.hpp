@@ -3,11 +3,13 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -129,6 +131,12 @@ class NotificationRouter {
   const RoutingOptions& options() const { return options_; }
 
  private:
+  struct IdHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+
+  /// Sorted.
+  std::vector<std::string> firing_ids() const;
   struct FiringAlert {
     model::Alert alert;            ///< with its highest severity
     std::set<std::string> groups;  ///< keys
@@ -167,9 +175,10 @@ class NotificationRouter {
   RoutingOptions options_;
   std::map<std::string, const Route*> routes_;  ///< by name
   Inhibitor inhibitor_;
-  std::map<std::string, FiringAlert, std::less<>> firing_;  ///< by alert id
-  std::set<std::string> pending_;                           ///< alert ids
-  std::map<std::string, NotificationGroup> groups_;         ///< by key
+  /// By alert id. Each step of each cluster looks up its alerts.
+  std::unordered_map<std::string, FiringAlert, IdHash, std::equal_to<>> firing_;
+  std::set<std::string> pending_;                    ///< alert ids
+  std::map<std::string, NotificationGroup> groups_;  ///< by key
   /// Keys of the groups with built-in alerts, by cluster.
   std::map<std::string, std::set<std::string>> groups_by_cluster_;
   std::set<std::pair<SteadyTime, std::string>> due_;  ///< times and group keys

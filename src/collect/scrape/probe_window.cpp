@@ -67,6 +67,7 @@ void ProbeWindow::add(Duration took, SteadyTime ended) {
   times_.push_back(std::max(ms_of(ended), times_.empty() ? 0U : times_.back()));
   buckets_.push_back(static_cast<std::uint16_t>(LogLinearBuckets::index_of(nanoseconds)));
   stale_ = true;
+  short_ = {};
 }
 
 void ProbeWindow::drop_old(SteadyTime now) {
@@ -112,9 +113,14 @@ std::optional<SteadyTime> ProbeWindow::last_at() const {
 }
 
 std::optional<double> ProbeWindow::short_quantile(SteadyTime now, double share) const {
-  const auto probes = std::span(buckets_).subspan(first_from(now - kShortWindow));
-  if (probes.empty()) return std::nullopt;
-  return quantile(probes, share);
+  if (share == short_.share && now >= short_.from && now <= short_.until) return short_.seconds;
+  const auto first = first_from(now - kShortWindow);
+  short_ = {.share = share, .from = now, .until = SteadyTime::max()};
+  if (first < times_.size()) {
+    short_.seconds = quantile(std::span(buckets_).subspan(first), share);
+    short_.until = base_ + milliseconds(times_[first]) + kShortWindow;
+  }
+  return short_.seconds;
 }
 
 void ProbeWindow::count(SteadyTime from, SteadyTime to, model::Timed timed,

@@ -58,6 +58,14 @@ class ProbeWindow {
   static constexpr Duration kRefresh = std::chrono::seconds(5);
   static constexpr std::size_t kCheap = 128;
 
+  /// The last result of short_quantile(), which each step asks for.
+  struct ShortQuantile {
+    double share = 0;
+    std::optional<double> seconds{};
+    SteadyTime from = SteadyTime::max();
+    SteadyTime until{};  ///< unless there is a new probe: then the oldest leaves
+  };
+
   void drop_old(SteadyTime now);
   std::uint32_t ms_of(SteadyTime at) const;
   /// The index of the first sample in a window that begins at `from`.
@@ -71,6 +79,7 @@ class ProbeWindow {
   mutable SteadyTime computed_at_;
   mutable SteadyTime valid_until_;  ///< unless there is a new probe: then the oldest leaves
   mutable bool stale_ = true;
+  mutable ShortQuantile short_{};
 };
 
 }  // namespace etcdmon::collect

@@ -71,7 +71,10 @@ TEST(ProbeWindow, TheShortQuantileCoversTheLastMinute) {
   EXPECT_NEAR(*window.short_quantile(at(90s), 0.5), 0.12, 0.0012);
   EXPECT_NEAR(*window.short_quantile(at(90s), 0.75), 0.50, 0.005);
   EXPECT_NEAR(*window.short_quantile(at(59s), 0.5), 0.10, 0.5);
+  EXPECT_NEAR(*window.short_quantile(at(141s), 0.5), 0.50, 0.005);
   EXPECT_EQ(window.short_quantile(at(151s), 0.5), std::nullopt);
+  window.add(30ms, at(151s));
+  EXPECT_NEAR(*window.short_quantile(at(151s), 0.5), 0.03, 0.0003);
 }
 
 TEST(ProbeWindow, KeepsTenMinutesOfProbes) {
