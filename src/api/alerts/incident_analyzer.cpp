@@ -188,7 +188,10 @@ Task<> IncidentAnalyzer::update_cause(const Incident& incident, model::IncidentA
   const auto alert = co_await first_alert(incident);
   if (auto stated = alert ? alert::stated_by(*alert) : model::Diagnosis(); stated.is_known()) {
     analysis.cause = std::move(stated);
-  } else if (may_show_in_values(incident.effect)) {
+  } else if (may_show_in_values(incident.effect) && !progress_[incident.id].has_final_values) {
+    // An alert that waits for ten minutes needs only one look.
+    progress_[incident.id].has_final_values =
+        sources_.clock.now().wall - incident.effect.since >= kAnalyzedAfter.back();
     auto changes = co_await largest_changes(incident);
     if (!changes.empty()) analysis.cause.evidence = std::move(changes);
   }

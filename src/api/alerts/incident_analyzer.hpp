@@ -51,8 +51,9 @@ class IncidentAnalyzer {
     std::string rule;       ///< of the problem: another one has another cause
     std::size_t times = 0;  ///< since the problem began
     std::optional<WallTime> ended;
-    bool has_new_problem = false;  ///< `rule` has changed since the last analysis
-    bool is_scheduled = false;     ///< the analysis is not only due to other recorded causes
+    bool has_new_problem = false;   ///< `rule` has changed since the last analysis
+    bool is_scheduled = false;      ///< the analysis is not only due to other recorded causes
+    bool has_final_values = false;  ///< the history will show no more about the start
   };
 
   bool have_causes_changed() const;
