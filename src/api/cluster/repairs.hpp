@@ -49,6 +49,7 @@ class RepairService {
   virtual ~RepairService() = default;
 
   virtual std::vector<ClusterRepairs> repairs() const = 0;
+  virtual bool is_repairing(std::string_view cluster) const = 0;
   /// Starts a repair that was proposed. Errors: kNotFound; kFailedPrecondition: it is not waiting
   /// for an approval.
   virtual Result<repair::Plan> approve(std::string_view id, RepairDecision decision) = 0;

@@ -19,6 +19,7 @@ repair::Plan plan_of(std::string cluster, std::string id) {
 }
 
 struct FakeRepairs final : RepairService {
+  bool is_repairing(std::string_view) const override { return false; }
   std::vector<ClusterRepairs> all{{.cluster = "prod",
                                    .mode = repair::Mode::kApprove,
                                    .waiting_for = "it waits",

@@ -51,11 +51,7 @@ bool ClusterAccess::is_benchmarked(const std::string& cluster) const {
 }
 
 bool ClusterAccess::is_repaired(const std::string& cluster) const {
-  if (workers_.repairs == nullptr) return false;
-  return std::ranges::any_of(workers_.repairs->repairs(), [&](const api::ClusterRepairs& each) {
-    const auto& current = each.memory.current;
-    return each.cluster == cluster && current && current->state == repair::Plan::State::kRunning;
-  });
+  return workers_.repairs != nullptr && workers_.repairs->is_repairing(cluster);
 }
 
 // A member that is defragmented waits for the end of its snapshots.

@@ -23,7 +23,8 @@ struct FakeBenchmarks final : api::BenchmarkRunner {
 };
 
 struct FakeRepairs final : api::RepairService {
-  std::vector<api::ClusterRepairs> repairs() const override { return {repaired}; }
+  std::vector<api::ClusterRepairs> repairs() const override { return {}; }
+  bool is_repairing(std::string_view cluster) const override { return cluster == repaired; }
   Result<repair::Plan> approve(std::string_view, api::RepairDecision) override { return {}; }
   Result<repair::Plan> reject(std::string_view, api::RepairDecision) override { return {}; }
   Result<repair::Plan> move_leader(std::string_view, std::string_view, std::string, bool) override {
@@ -41,7 +42,7 @@ struct FakeRepairs final : api::RepairService {
   repair::StopState stop_state() const override { return stop; }
   repair::StopState stop{};
 
-  api::ClusterRepairs repaired{.cluster = "prod"};
+  std::string repaired;
 };
 
 class ClusterAccessTest : public testing::Test {
@@ -91,7 +92,7 @@ TEST_F(ClusterAccessTest, FindsTheWorkOfOtherParts) {
 
   benchmarks.run.state = api::BenchmarkRun::State::kFinished;
   EXPECT_EQ(access_.work_in_progress("prod"), "");
-  repairs.repaired.memory.current = repair::Plan{.state = repair::Plan::State::kRunning};
+  repairs.repaired = "prod";
   EXPECT_EQ(access_.work_in_progress("prod"), "a repair is running");
   EXPECT_EQ(access_.work_besides_repairs("prod"), "") << "a repair does not wait for itself";
 }

@@ -125,6 +125,13 @@ std::vector<api::ClusterRepairs> Repairs::repairs() const {
   return all;
 }
 
+bool Repairs::is_repairing(std::string_view name) const {
+  const auto* const cluster = find(name);
+  if (cluster == nullptr) return false;
+  const auto& current = cluster->loop().memory().current;
+  return current && current->state == Plan::State::kRunning;
+}
+
 Result<Plan> Repairs::decide(Request request) {
   for (const auto& cluster : clusters_)
     if (cluster->loop().memory().find(request.id) != nullptr)

@@ -55,6 +55,7 @@ class Repairs final : public api::RepairService {
   void look_at_database(const model::ClusterView& view);
 
   std::vector<api::ClusterRepairs> repairs() const override;
+  bool is_repairing(std::string_view cluster) const override;
   Result<repair::Plan> approve(std::string_view id, api::RepairDecision decision) override;
   Result<repair::Plan> reject(std::string_view id, api::RepairDecision decision) override;
   Result<repair::Plan> move_leader(std::string_view cluster, std::string_view member,
