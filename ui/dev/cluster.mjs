@@ -36,7 +36,7 @@ export async function waitFor(check, what, seconds = 30) {
   throw new Error(`${what}: not within ${seconds} s`);
 }
 
-class Program {
+export class Program {
   constructor(command, args, log) {
     const out = openSync(log, "a");
     this.child = spawn(command, args, {
