@@ -22,7 +22,7 @@ build  mold                                           fast linker
 build  ccache                                         rebuilds without compiling again
 build  pkg-config                                     finds libraries that have no CMake package
 build  git                                            version in the binary, changed files in the lints
-build  python3                                        writes the dashboard into the program, and runs the lints
+build  python3                                        generates C++ sources, and runs the lints
 build  libboost1.81-dev|libboost1.83-dev|libboost-dev coroutines and sockets (Asio), HTTP parser (Beast)
 build  libnghttp2-dev                                 HTTP/2 framing below our gRPC layer
 build  libprotobuf-dev                                encoding of etcd's messages

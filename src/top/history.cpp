@@ -1,24 +1,18 @@
 #include "top/detail/history.hpp"
 
 #include <algorithm>
-
-#include "base/rfc3339.hpp"
-#include "top/detail/fields.hpp"
+#include <tuple>
 
 namespace etcdmon::top {
 
 namespace {
 
-using nlohmann::json;
-
 // A point of the API is a list: its time, the average, and more.
-Series points_in(const json& series) {
+Series points_in(const openapi::HistorySeries& series) {
   Series out;
-  for (const auto& point : list_in(series, "points")) {
-    if (!point.is_array() || point.size() < 2 || !point[0].is_string() || !point[1].is_number())
-      continue;
-    const auto at = parse_rfc3339(point[0].get_ref<const std::string&>());
-    if (at) out.push_back({*at, point[1].get<double>()});
+  for (const auto& point : series.points) {
+    const auto& [at, average] = std::tie(std::get<0>(point), std::get<1>(point));
+    if (at && average) out.push_back({*at, *average});
   }
   return out;
 }
@@ -37,32 +31,31 @@ const MetricSeries& History::of(std::string_view metric) const {
   return found == metrics.end() ? kNone : found->second;
 }
 
-void History::add(const std::string& metric, const json& answer) {
+void History::add(const std::string& metric, const openapi::MetricHistory& answer) {
   MetricSeries all;
-  for (const auto& series : list_in(answer, "series")) {
-    if (field_in(series, "member_id").is_null()) {
+  for (const auto& series : answer.series) {
+    if (!series.member_id) {
       all.cluster = points_in(series);
     } else {
-      all.members[text_in(series, "member")] = points_in(series);
+      all.members[series.member] = points_in(series);
     }
   }
   metrics[metric] = std::move(all);
-  in_memory_since = time_in(answer, "history_since");
-  if (const auto seconds = number_in(answer, "step_seconds"))
+  in_memory_since = answer.history_since;
+  if (const auto seconds = answer.step_seconds)
     step = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(*seconds));
 }
 
-void History::record(const json& current, Duration keep) {
-  const auto at = time_in(current, "timestamp");
+void History::record(const openapi::CurrentMetrics& current, Duration keep) {
+  const auto& at = current.timestamp;
   if (!at || *at - recorded < step * 9 / 10) return;
   recorded = *at;
   for (const auto name : kChartMetrics) {
     const auto key = std::string(name);
     auto& all = metrics[key];
-    append(all.cluster, *at, number_in(field_in(current, "totals"), key.c_str()), keep);
-    for (const auto& member : list_in(current, "members"))
-      append(all.members[text_in(member, "name")], *at,
-             number_in(field_in(member, "metrics"), key.c_str()), keep);
+    append(all.cluster, *at, current.totals[key], keep);
+    for (const auto& member : current.members)
+      append(all.members[member.name], *at, member.metrics[key], keep);
   }
 }
 

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "openapi/testing/from_json.hpp"
+
 namespace etcdmon::top {
 namespace {
 

@@ -8,13 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "top/detail/fields.hpp"
-
 namespace etcdmon::top {
 
 namespace {
 
-using nlohmann::json;
 using std::chrono::steady_clock;
 
 // The dashboard has the same limits.
@@ -25,16 +22,16 @@ constexpr std::chrono::seconds kShortestHistoryInterval{10};
 constexpr std::chrono::hours kKeepOwnHistory{24};
 
 // The id of the worst one; of several, the newest. Empty: there is none.
-std::string open_incident(const json& incidents) {
+std::string open_incident(const openapi::Incidents& incidents) {
   constexpr std::array<std::string_view, 3> kSeverities{"info", "warning", "critical"};
   std::string id;
   std::ptrdiff_t worst = -1;
-  for (const auto& incident : list_in(incidents, "incidents")) {
-    const auto severity = std::ranges::find(kSeverities, text_in(incident, "severity"));
+  for (const auto& incident : incidents.incidents) {
+    const auto severity = std::ranges::find(kSeverities, incident.severity);
     const auto rank = severity - kSeverities.begin();
-    if (!text_in(incident, "ended_at").empty() || rank <= worst) continue;
+    if (incident.ended_at || rank <= worst) continue;
     worst = rank;
-    id = text_in(incident, "id");
+    id = incident.id;
   }
   return id;
 }
@@ -64,49 +61,50 @@ std::string notable_types() {
 
 std::optional<double> Answers::age(SteadyTime now) const {
   if (now - answered >= kStaleAfter) return seconds_of(now - answered);
-  const bool has_pulse = flag_in(field_in(pages->status, "monitor"), "pulse_on") == true;
+  const bool has_pulse = pages->status.monitor.pulse_on == true;
   if (has_pulse && now - evaluated >= kLateAfter) return seconds_of(now - evaluated);
   return std::nullopt;
 }
 
 bool Answers::is_settled() const {
-  return text_in(pages->status, "state") != "unknown" &&
-         !field_in(pages->status, "last_check").is_null();
+  return pages->status.state != "unknown" && pages->status.last_check;
 }
 
-json Poller::optional_page(const PageRequest& request) const {
-  auto answer = fetch_(request);
-  return answer ? std::move(*answer) : json();
+template <class Page>
+Page Poller::optional_page(const PageRequest& request) const {
+  return openapi::read_result<Page>(fetch_(request)).value_or(Page());
 }
 
 Result<Pages> Poller::request_pages(const Choice& choice) {
   Pages pages;
-  ETCDMON_TRY(pages.clusters, fetch_({.page = "clusters"}));
-  pages.monitors = optional_page({.page = "monitors"});
+  ETCDMON_TRY(pages.clusters,
+              openapi::read_result<openapi::Clusters>(fetch_({.page = "clusters"})));
+  pages.monitors = optional_page<openapi::Monitors>({.page = "monitors"});
   auto cluster = choice.cluster;
-  const auto& clusters = list_in(pages.clusters, "clusters");
-  if (cluster.empty() && !clusters.empty()) cluster = clusters.front().value("name", "");
-  ETCDMON_TRY(pages.status, fetch_({.page = "cluster/status", .cluster = cluster}));
-  const auto page = [&](const char* name) {
-    return optional_page({.page = name, .cluster = cluster});
+  const auto& clusters = pages.clusters.clusters;
+  if (cluster.empty() && !clusters.empty()) cluster = clusters.front().name;
+  ETCDMON_TRY(pages.status, openapi::read_result<openapi::ClusterStatus>(
+                                fetch_({.page = "cluster/status", .cluster = cluster})));
+  const auto request = [&]<class Page>(Page& page, const char* name) {
+    page = optional_page<Page>({.page = name, .cluster = cluster});
   };
-  pages.members = page("cluster/members");
-  pages.leader = page("cluster/leader");
-  pages.peers = page("cluster/peers");
-  pages.metrics = page("metrics/current");
-  pages.limits = page("metrics/limits");
-  pages.alerts = page("alerts");
-  if (!list_in(pages.alerts, "alerts").empty()) {
-    pages.acknowledgements = optional_page({.page = "alerts/acks"});
-    pages.incidents = page("incidents");
+  request(pages.members, "cluster/members");
+  request(pages.leader, "cluster/leader");
+  request(pages.peers, "cluster/peers");
+  request(pages.metrics, "metrics/current");
+  request(pages.limits, "metrics/limits");
+  request(pages.alerts, "alerts");
+  if (!pages.alerts.alerts.empty()) {
+    pages.acknowledgements = optional_page<openapi::Acknowledgements>({.page = "alerts/acks"});
+    request(pages.incidents, "incidents");
   }
   if (const auto id = open_incident(pages.incidents); !id.empty())
-    pages.incident = optional_page({.page = "incidents/" + id});
-  pages.maintenance = page("maintenance");
-  pages.events =
-      optional_page({.page = "events",
-                     .cluster = cluster,
-                     .parameters = fmt::format("from=24h&limit=200&type={}", notable_types())});
+    pages.incident = optional_page<openapi::IncidentStory>({.page = "incidents/" + id});
+  request(pages.maintenance, "maintenance");
+  pages.events = optional_page<openapi::Events>(
+      {.page = "events",
+       .cluster = cluster,
+       .parameters = fmt::format("from=24h&limit=200&type={}", notable_types())});
   request_history(choice, cluster, pages);
   return pages;
 }
@@ -120,7 +118,7 @@ void Poller::request_history(const Choice& choice, const std::string& cluster, P
   }
   for (const auto metric : kChartMetrics) {
     const auto name = std::string(metric);
-    const auto answer =
+    auto answer =
         fetch_({.page = "metrics/history",
                 .cluster = cluster,
                 .parameters = fmt::format("metric={}&from={}s", name, choice.range.count())});
@@ -131,7 +129,7 @@ void Poller::request_history(const Choice& choice, const std::string& cluster, P
         pages.history.record(pages.metrics, kKeepOwnHistory);
       return;
     }
-    pages.history.add(name, *answer);
+    pages.history.add(name, openapi::read<openapi::MetricHistory>(*std::move(answer)));
   }
   history_due_ = now + std::max(kShortestHistoryInterval, choice.range / 240);
 }
@@ -150,8 +148,7 @@ Result<void> Poller::refresh() {
     return pages.error();
   }
   const bool same =
-      field_in(pages->status, "timestamp") == field_in(latest_.pages->status, "timestamp") &&
-      answered_choice_ == choice;
+      pages->status.timestamp == latest_.pages->status.timestamp && answered_choice_ == choice;
   answered_choice_ = choice;
   if (!same) latest_.evaluated = now;
   latest_.answered = now;

@@ -11,13 +11,16 @@ namespace etcdmon::top {
 ClusterData cluster_data(const Pages& pages);
 
 /// The clusters with problems come first.
-std::vector<ClusterRow> cluster_rows(const nlohmann::json& clusters);
+std::vector<ClusterRow> cluster_rows(const openapi::Clusters& clusters);
 
 /// kNone for information.
 Tone tone_of_severity(const std::string& severity);
 
-/// Whether the member (of /cluster/members) does not work at all.
-bool is_down(const nlohmann::json& member);
+/// Whether the member does not work at all.
+bool is_down(const openapi::Member& member);
+
+/// The metric that stands for read latency: p99, or the median while the probes are too few.
+const char* read_latency_metric(const openapi::CurrentMetrics& current);
 
 /// The members, sorted by name: infra2 before infra10.
 std::vector<MemberRow> member_rows(const Pages& pages);

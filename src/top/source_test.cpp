@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "openapi/testing/from_json.hpp"
 #include "top/detail/poller.hpp"
 #include "top/last_hour.hpp"
 #include "top/testing/scenes.hpp"
@@ -21,20 +22,20 @@ TEST(ClusterFacts, SayWhenTheDatabaseIsFullIfThatIsSoon) {
   for (const auto& row : {Row{"2026-01-05T14:00:00Z", "80 % of quota, full in 2 to 4 hours"},
                           Row{"2026-02-05T14:00:00Z", "80 % of quota"}}) {
     Pages pages;
-    pages.status = {{"timestamp", "2026-01-05T12:00:00Z"}};
-    pages.metrics = {
-        {"db_size", 80},
-        {"db_quota", 100},
-        {"db_full_at", {{"earliest", row.earliest}, {"text", "full in 2 to 4 hours"}}}};
+    pages.status = json{{"timestamp", "2026-01-05T12:00:00Z"}};
+    pages.metrics =
+        json{{"db_size", 80},
+             {"db_quota", 100},
+             {"db_full_at", {{"earliest", row.earliest}, {"text", "full in 2 to 4 hours"}}}};
     EXPECT_EQ(cluster_data(pages).facts.database, row.text);
   }
 }
 
 TEST(ClusterFacts, DoNotTakeUnknownAlertsForNone) {
   Pages pages;
-  pages.status = {{"alarms", json::array()}};
+  pages.status = json{{"alarms", json::array()}};
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, alerts unknown");
-  pages.alerts = {{"alerts", json::array()}};
+  pages.alerts = json{{"alerts", json::array()}};
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, no alerts");
 }
 
@@ -74,19 +75,21 @@ TEST(ClusterData, HasTheHeadlineOfTheMonitor) {
   testing_scenes::use_utc();
   Pages pages;
   EXPECT_EQ(cluster_data(pages).headline.text, "Status unknown.");
-  pages.status = {{"state", "unhealthy"}};
+  json status = {{"state", "unhealthy"}};
+  pages.status = status;
   EXPECT_EQ(cluster_data(pages).headline.text, "The state is unhealthy.") << "of release 0.2.0";
-  pages.status["timestamp"] = "2026-01-05T12:00:00Z";
-  pages.status["headline"] = {{"text", "Quorum is lost."},
-                              {"impact", "All writes have failed since {since}."},
-                              {"tone", "critical"},
-                              {"since", "2026-01-05T11:48:07Z"},
-                              {"until", nullptr}};
+  status["timestamp"] = "2026-01-05T12:00:00Z";
+  status["headline"] = {{"text", "Quorum is lost."},
+                        {"impact", "All writes have failed since {since}."},
+                        {"tone", "critical"},
+                        {"since", "2026-01-05T11:48:07Z"},
+                        {"until", nullptr}};
+  pages.status = status;
   const auto headline = cluster_data(pages).headline;
   EXPECT_EQ(headline.text, "Quorum is lost.");
   EXPECT_EQ(headline.impact, "All writes have failed since 11:48.");
   EXPECT_EQ(headline.tone, model::Tone::kCritical);
-  const auto rows = cluster_rows({{"clusters", {pages.status}}});
+  const auto rows = cluster_rows(json{{"clusters", {status}}});
   ASSERT_EQ(rows.size(), 1U);
   EXPECT_EQ(rows[0].text, "Quorum is lost. All writes have failed since 11:48.");
   EXPECT_EQ(rows[0].tone, Tone::kCritical);
@@ -100,11 +103,11 @@ TEST(ClusterRows, HaveThoseFirstThatCanLoseTheFewestMembers) {
                           {"headline", {{"text", ""}, {"impact", ""}, {"tone", tone}}}};
   };
   const auto rows =
-      cluster_rows({{"clusters",
-                     {cluster("well-10", "ok", 2), cluster("well-9", "ok", 0),
-                      cluster("certificate", "notice", 0), cluster("slow", "warning", 1),
-                      cluster("at-risk", "warning", 0), cluster("silent", "unknown", 1),
-                      cluster("full", "critical", 0), cluster("lost", "critical", 0, false)}}});
+      cluster_rows(json{{"clusters",
+                         {cluster("well-10", "ok", 2), cluster("well-9", "ok", 0),
+                          cluster("certificate", "notice", 0), cluster("slow", "warning", 1),
+                          cluster("at-risk", "warning", 0), cluster("silent", "unknown", 1),
+                          cluster("full", "critical", 0), cluster("lost", "critical", 0, false)}}});
   std::vector<std::string> names;
   for (const auto& row : rows) names.push_back(row.name);
   EXPECT_THAT(names, testing::ElementsAre("lost", "full", "silent", "at-risk", "slow",
@@ -116,15 +119,15 @@ TEST(MonitorsOfTheFleet, AreNamedIfThereAreSeveral) {
     return nlohmann::json{{"name", name}, {"state", state}};
   };
   Pages pages;
-  pages.monitors = {{"monitors", {monitor("mon-1", "active")}}, {"problem", nullptr}};
+  pages.monitors = json{{"monitors", {monitor("mon-1", "active")}}, {"problem", nullptr}};
   EXPECT_EQ(cluster_data(pages).facts.monitors, "");
   for (const auto& [state, text] : {std::pair("standby", "mon-1 active, mon-2 standby"),
                                     std::pair("not ready", "mon-1 active, mon-2 not ready"),
                                     std::pair("no answer", "mon-1 active, mon-2 not responding")}) {
-    pages.monitors["monitors"] = {monitor("mon-1", "active"), monitor("mon-2", state)};
+    pages.monitors = json{{"monitors", {monitor("mon-1", "active"), monitor("mon-2", state)}}};
     EXPECT_EQ(cluster_data(pages).facts.monitors, text);
   }
-  pages.monitors["problem"] = "PostgreSQL does not answer.";
+  pages.monitors.problem = "PostgreSQL does not answer.";
   EXPECT_EQ(cluster_data(pages).facts.monitors, "PostgreSQL does not answer.");
 }
 
@@ -132,11 +135,11 @@ TEST(IncidentOfTheCluster, HasTheWordsOfItsPeople) {
   testing_scenes::use_utc();
   Pages pages;
   EXPECT_FALSE(cluster_data(pages).incident.is_known);
-  pages.alerts = {{"alerts", json::array()}};
+  pages.alerts = json{{"alerts", json::array()}};
   EXPECT_TRUE(cluster_data(pages).incident.is_known);
   EXPECT_EQ(cluster_data(pages).incident.id, "");
-  pages.status = {{"timestamp", "2026-03-02T14:20:00Z"}};
-  pages.incident = {
+  pages.status = json{{"timestamp", "2026-03-02T14:20:00Z"}};
+  pages.incident = json{
       {"id", "9f3b-1772"},
       {"headline",
        {{"text", "Quorum is lost."},
@@ -163,7 +166,7 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
   testing_scenes::use_utc();
   Pages pages;
   EXPECT_FALSE(cluster_data(pages).maintenance.is_known);
-  pages.maintenance = {{"maintenance", json::array()}};
+  pages.maintenance = json{{"maintenance", json::array()}};
   EXPECT_TRUE(cluster_data(pages).maintenance.is_known);
   EXPECT_TRUE(cluster_data(pages).maintenance.members.empty());
   const json member{{"name", "m1"},
@@ -171,8 +174,8 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
                     {"state", "catches_up"},
                     {"down_seconds", 72.5},
                     {"behind", 18'204}};
-  pages.status = {{"timestamp", "2026-03-02T14:20:00Z"}};
-  pages.maintenance["maintenance"] = {
+  pages.status = json{{"timestamp", "2026-03-02T14:20:00Z"}};
+  const json maintenance = {
       {{"state", "ended"}, {"members", {member, member}}},
       {{"state", "running"},
        {"by", "ann"},
@@ -182,6 +185,7 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
        {"members", {member}},
        {"headline", {{"text", "Stop no other member."}, {"impact", "m1 has not caught up yet."}}},
        {"steps", {{{"text", "Wait until m1 has caught up."}}}}}};
+  pages.maintenance = json{{"maintenance", maintenance}};
   const auto found = cluster_data(pages).maintenance;
   EXPECT_EQ(found.about, "by ann until 15:05: new disks. 0 of 1 members done.");
   ASSERT_EQ(found.members.size(), 1U);
@@ -194,10 +198,10 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
 
 TEST(MemberRows, AreNotGreenWithoutALeader) {
   Pages pages;
-  pages.members = {{"members", {{{"name", "m1"}, {"reach", "reachable"}}}}};
+  pages.members = json{{"members", {{{"name", "m1"}, {"reach", "reachable"}}}}};
   for (const auto& [has_leader, state, tone] : {std::tuple(true, "reachable", Tone::kGood),
                                                 std::tuple(false, "no leader", Tone::kWarning)}) {
-    pages.status = {{"has_leader", has_leader}};
+    pages.status = json{{"has_leader", has_leader}};
     EXPECT_EQ(member_rows(pages).at(0).state, state);
     EXPECT_EQ(member_rows(pages).at(0).tone, tone);
   }
@@ -207,7 +211,7 @@ TEST(MemberRows, ShowTheStateBeforeTheReach) {
   for (const auto& [state, word] :
        {std::pair("out_of_reach", "no path"), {"starting", "starting"}, {"down", "hung"}}) {
     Pages pages;
-    pages.members = {{"members", {{{"state", state}, {"reach", "hung"}}}}};
+    pages.members = json{{"members", {{{"state", state}, {"reach", "hung"}}}}};
     EXPECT_EQ(member_rows(pages).at(0).state, word);
   }
 }
@@ -228,14 +232,14 @@ TEST(MemberRows, HaveTheWorstLimitThatEachMetricExceeds) {
                {R"({"fsync": 2, "size": 80, "quota": 100})",
                 {{"fsync", Tone::kCritical}, {"size", Tone::kWarning}}}};
   for (const auto& [metrics, above] : table) {
-    pages.metrics = {{"members", {{{"id_hex", "1"}, {"metrics", json::parse(metrics)}}}}};
+    pages.metrics = json{{"members", {{{"id_hex", "1"}, {"metrics", json::parse(metrics)}}}}};
     EXPECT_EQ(member_rows(pages).at(0).above_limit, above) << metrics;
   }
 }
 
 TEST(ClusterData, HasNoBackticksInSentences) {
   Pages pages;
-  pages.status = {{"next", {{"text", "Run `alerts test`."}, {"command", "echo `date`"}}}};
+  pages.status = json{{"next", {{"text", "Run `alerts test`."}, {"command", "echo `date`"}}}};
   EXPECT_EQ(cluster_data(pages).next.text, R"(Run "alerts test".)");
   EXPECT_EQ(cluster_data(pages).next.command, "echo `date`");
 }

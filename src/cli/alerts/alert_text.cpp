@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "alert/runbook_reference.hpp"
-#include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "promql/label_matcher.hpp"
 
@@ -14,16 +13,15 @@ namespace etcdmon::cli {
 
 using nlohmann::json;
 
-std::string alerts_text(const nlohmann::json& alerts, WallTime now) {
+std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now) {
   if (alerts.empty()) return "no alerts are pending or firing\n";
   std::vector<std::vector<std::string>> rows = {
       {"ID", "SEVERITY", "STATE", "SINCE", "CLUSTER", "RULE"}};
-  for (const auto& alert : alerts) {
-    const bool fires = json_text_of(alert, "state") == "firing";
-    rows.push_back(
-        {json_text_of(alert, "id"), json_text_of(alert, "severity"), json_text_of(alert, "state"),
-         relative_time(json_text_of(alert, fires ? "firing_since" : "pending_since"), now),
-         json_text_of(alert, "cluster"), json_text_of(alert, "rule")});
+  for (const auto& handled : alerts) {
+    const auto& alert = handled.alert;
+    const auto& since = alert.state == "firing" ? alert.firing_since : alert.pending_since;
+    rows.push_back({alert.id, alert.severity, alert.state, relative_time(since, now), alert.cluster,
+                    alert.rule});
   }
   const auto lines = columns(rows);
   std::string out;
@@ -33,70 +31,71 @@ std::string alerts_text(const nlohmann::json& alerts, WallTime now) {
     out += lines.substr(begin, end - begin);
     begin = end;
     if (row == 0) continue;
-    const auto& alert = alerts[row - 1];
-    out += fmt::format("    {}\n", json_text_of(alert, "summary"));
-    if (const auto by = json_text_of(alert, "acknowledged_by"); !by.empty())
-      out += fmt::format("    acknowledged by {}\n", by);
-    if (const auto by = json_text_of(alert, "silenced_by"); !by.empty())
-      out += fmt::format("    muted by silence {}\n", by);
+    const auto& [alert, acknowledged_by, silenced_by] = alerts[row - 1];
+    out += fmt::format("    {}\n", alert.summary);
+    if (acknowledged_by) out += fmt::format("    acknowledged by {}\n", *acknowledged_by);
+    if (silenced_by) out += fmt::format("    muted by silence {}\n", *silenced_by);
   }
   return out;
 }
 
-std::string story_text(const nlohmann::json& story, WallTime now, const TimeZone& zone) {
-  const auto& alert = story["alert"];
-  auto out =
-      fmt::format("{}  {} {} on {}\n", json_text_of(alert, "id"), json_text_of(alert, "severity"),
-                  json_text_of(alert, "rule"), json_text_of(alert, "cluster"));
+std::string story_text(const openapi::AlertStory& story, WallTime now, const TimeZone& zone) {
+  const auto& alert = story.alert;
+  auto out = fmt::format("{}  {} {} on {}\n", alert.id, alert.severity, alert.rule, alert.cluster);
   const auto line = [&out](std::string_view name, const std::string& text) {
     if (!text.empty()) out += fmt::format("{:<10}{}\n", name, text);
   };
-  line("state", json_text_of(alert, "state"));
-  line("subject", json_text_of(alert, "subject"));
-  line("summary", json_text_of(alert, "summary"));
-  line("detail", json_text_of(alert, "detail"));
-  line("runbook", alert::runbook_reference(json_text_of(alert, "runbook")));
-  line("muted by", json_text_of(story, "muted_by"));
-  const auto& acknowledged = story["acknowledgement"];
-  if (acknowledged.is_object())
-    line("acked", fmt::format("by {}, {}", json_text_of(acknowledged, "by"),
-                              relative_time(json_text_of(acknowledged, "at"), now)));
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& step : story["transitions"])
-    rows.push_back({json_text_of(step, "at"), json_text_of(step, "what"),
-                    json_text_of(step, "severity"), json_text_of(step, "summary")});
-  for (const auto& delivery : story["deliveries"]) {
-    const auto why = json_text_of(delivery, "why");
-    rows.push_back(
-        {json_text_of(delivery, "at"), "-> " + json_text_of(delivery, "channel"),
-         json_text_of(delivery, "result"),
-         why.empty() ? fmt::format("in {} ms", json_text_of(delivery, "took_ms")) : why});
+  line("state", alert.state);
+  line("subject", alert.subject);
+  line("summary", alert.summary);
+  line("detail", alert.detail);
+  line("runbook", alert::runbook_reference(alert.runbook));
+  line("muted by", story.muted_by);
+  if (const auto& acknowledged = story.acknowledgement)
+    line("acked", fmt::format("by {}, {}", acknowledged.by, relative_time(acknowledged.at, now)));
+  std::multimap<openapi::Time, std::vector<std::string>> events;
+  for (const auto& step : story.transitions)
+    events.insert(
+        {step.at, {timeline_time(step.at, zone), step.what, step.severity, step.summary}});
+  for (const auto& delivery : story.deliveries) {
+    const auto took = fmt::format("in {} ms", exact_number(delivery.took_ms, "?"));
+    events.insert({delivery.at,
+                   {timeline_time(delivery.at, zone), "-> " + delivery.channel, delivery.result,
+                    delivery.why.empty() ? took : delivery.why}});
   }
-  // Times in RFC 3339 are in order as texts, but for the Z behind them.
-  std::ranges::stable_sort(
-      rows, {}, [](const auto& row) { return row.front().substr(0, row.front().find('Z')); });
-  for (auto& row : rows) row.front() = timeline_time(row.front(), zone);
+  std::vector<std::vector<std::string>> rows;
+  for (auto& [at, row] : events) rows.push_back(std::move(row));
   return out + "\n" + columns(rows);
 }
 
-void add_handling(json& alerts, const json& acknowledged, const json& silences) {
+void add_handling(std::vector<HandledAlert>& alerts, const openapi::Acknowledgements& acknowledged,
+                  const openapi::Silences& silences) {
   std::map<std::string, std::string> acknowledged_by;
-  for (const auto& each : acknowledged.value("acknowledgements", json::array()))
-    acknowledged_by[json_text_of(each, "alert_id")] = json_text_of(each, "by");
+  for (const auto& each : acknowledged.acknowledgements) acknowledged_by[each.alert_id] = each.by;
   std::map<std::string, std::vector<promql::LabelMatcher>> active;
-  for (const auto& silence : silences.value("silences", json::array())) {
-    auto matchers = promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
-    if (json_text_of(silence, "state") == "active" && matchers)
-      active.emplace(json_text_of(silence, "id"), *std::move(matchers));
+  for (const auto& silence : silences.silences) {
+    auto matchers = promql::parse_matchers(silence.matchers);
+    if (silence.state == "active" && matchers && !matchers->empty())
+      active.emplace(silence.id, *std::move(matchers));
   }
   for (auto& one : alerts) {
-    const auto user = acknowledged_by.find(json_text_of(one, "id"));
-    one["acknowledged_by"] = user == acknowledged_by.end() ? json() : json(user->second);
-    const auto labels = one.value("labels", promql::Labels());
-    const auto silence = std::ranges::find_if(
-        active, [&](const auto& entry) { return promql::all_match(entry.second, labels); });
-    one["silenced_by"] = silence == active.end() ? json() : json(silence->first);
+    const auto user = acknowledged_by.find(one.alert.id);
+    if (user != acknowledged_by.end()) one.acknowledged_by = user->second;
+    const auto silence = std::ranges::find_if(active, [&](const auto& entry) {
+      return promql::all_match(entry.second, one.alert.labels.entries);
+    });
+    if (silence != active.end()) one.silenced_by = silence->first;
   }
+}
+
+json alerts_document(const std::vector<HandledAlert>& alerts) {
+  auto list = json::array();
+  for (const auto& [alert, acknowledged_by, silenced_by] : alerts) {
+    list.push_back(alert.document());
+    list.back()["acknowledged_by"] = acknowledged_by ? json(*acknowledged_by) : json();
+    list.back()["silenced_by"] = silenced_by ? json(*silenced_by) : json();
+  }
+  return {{"alerts", std::move(list)}};
 }
 
 }  // namespace etcdmon::cli

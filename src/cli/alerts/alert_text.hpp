@@ -1,25 +1,35 @@
 // cli/alerts/alert_text.hpp: alerts as text.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include "base/clock.hpp"
 #include "base/time_zone.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
-/// Adds `acknowledged_by` and `silenced_by` to each alert; null if there is no acknowledgement or
-/// silence.
-void add_handling(nlohmann::json& alerts, const nlohmann::json& acknowledged,
-                  const nlohmann::json& silences);
+struct HandledAlert {
+  openapi::ListedAlert alert;
+  std::optional<std::string> acknowledged_by{};
+  std::optional<std::string> silenced_by{};  ///< the id of the silence
+};
+
+void add_handling(std::vector<HandledAlert>& alerts, const openapi::Acknowledgements& acknowledged,
+                  const openapi::Silences& silences);
+
+/// For `alerts list -o json`: the monitor's documents, with `acknowledged_by` and `silenced_by`.
+nlohmann::json alerts_document(const std::vector<HandledAlert>& alerts);
 
 /// The output of `alerts list`: one line for each alert, followed by its summary and
 /// acknowledgement, the most severe first.
-std::string alerts_text(const nlohmann::json& alerts, WallTime now);
+std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now);
 
 /// The output of `alerts show`: the current state, then the events, the oldest first.
-std::string story_text(const nlohmann::json& story, WallTime now, const TimeZone& zone);
+std::string story_text(const openapi::AlertStory& story, WallTime now, const TimeZone& zone);
 
 }  // namespace etcdmon::cli

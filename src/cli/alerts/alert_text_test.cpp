@@ -6,6 +6,7 @@
 #include "base/rfc3339.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_client.hpp"
+#include "openapi/testing/from_json.hpp"
 
 namespace etcdmon::cli {
 namespace {
@@ -14,6 +15,12 @@ using nlohmann::json;
 using testing::HasSubstr;
 
 const WallTime kAlertsNow = *parse_rfc3339("2026-03-02T03:22:47Z");
+
+std::vector<HandledAlert> unhandled(const json& alerts) {
+  std::vector<HandledAlert> out;
+  for (const auto& alert : alerts) out.push_back({openapi::read<openapi::ListedAlert>(alert)});
+  return out;
+}
 
 TEST(Columns, AreAsWideAsTheirWidestCell) {
   EXPECT_EQ(columns({{"ID", "BY"}, {"42", "ānna"}, {"long one", ""}}),
@@ -76,18 +83,19 @@ TEST(AlertsText, HasALineAndASummaryEach) {
                         {"summary", "slow"},
                         {"pending_since", "2026-03-02T03:12:44Z"},
                         {"firing_since", nullptr}}};
-  EXPECT_EQ(alerts_text(alerts, kAlertsNow),
+  EXPECT_EQ(alerts_text(unhandled(alerts), kAlertsNow),
             "ID                SEVERITY  STATE    SINCE       CLUSTER  RULE\n"
             "9f3b7a12c04d5e66  critical  firing   10 min ago  prod     NoLeader\n"
             "    no leader for 3 s\n"
             "1                 info      pending  10 min ago  prod     FsyncSlow\n"
             "    slow\n");
-  EXPECT_EQ(alerts_text(json::array(), kAlertsNow), "no alerts are pending or firing\n");
+  EXPECT_EQ(alerts_text({}, kAlertsNow), "no alerts are pending or firing\n");
 }
 
 TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
-  json alerts = {{{"id", "1"}, {"labels", {{"alertname", "NoLeader"}, {"cluster", "prod"}}}},
-                 {{"id", "2"}, {"labels", {{"alertname", "FsyncSlow"}, {"cluster", "prod"}}}}};
+  const json listed = {
+      {{"id", "1"}, {"labels", {{"alertname", "NoLeader"}, {"cluster", "prod"}}}},
+      {{"id", "2"}, {"labels", {{"alertname", "FsyncSlow"}, {"cluster", "prod"}}}}};
   const json acknowledged = {{"acknowledgements", {{{"alert_id", "1"}, {"by", "ann"}}}}};
   const auto silence = [](const char* id, const char* state, const char* matcher) {
     return json{{"id", id}, {"state", state}, {"matchers", json::array({matcher})}};
@@ -95,12 +103,14 @@ TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
   const json silences = {
       {"silences",
        {silence("a", "active", "rule=FsyncSlow"), silence("b", "expired", "cluster=prod")}}};
-  add_handling(alerts, acknowledged, silences);
+  auto handled = unhandled(listed);
+  add_handling(handled, acknowledged, silences);
+  auto alerts = alerts_document(handled)["alerts"];
   EXPECT_EQ(alerts[0]["acknowledged_by"], "ann");
   EXPECT_EQ(alerts[0]["silenced_by"], nullptr);
   EXPECT_EQ(alerts[1]["acknowledged_by"], nullptr);
   EXPECT_EQ(alerts[1]["silenced_by"], "a");
-  EXPECT_THAT(alerts_text(alerts, kAlertsNow),
+  EXPECT_THAT(alerts_text(handled, kAlertsNow),
               testing::AllOf(HasSubstr("acknowledged by ann"), HasSubstr("muted by silence a")));
 }
 

@@ -14,8 +14,6 @@ namespace etcdmon::cli {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr std::array<std::string_view, 2> kStates = {"pending", "firing"};
 
 struct AlertListOptions : QueryOptions {
@@ -39,21 +37,22 @@ std::ptrdiff_t rank(std::string_view severity) {
 }
 
 struct ListedAlerts {
-  json shown = json::array();
+  std::vector<HandledAlert> shown;
   std::size_t less_severe = 0;  ///< match all filters but --severity
 };
 
 Result<ListedAlerts> all_alerts(const MonitorClient& monitor, const AlertListOptions& options) {
-  ETCDMON_TRY(auto answer, monitor.get(with_parameters("/api/v1/alerts", {&options.cluster})));
+  ETCDMON_TRY(auto answer,
+              monitor.get<openapi::Alerts>(with_parameters("/api/v1/alerts", {&options.cluster})));
   const auto& severity = options.severity.text();
   const auto& rule = options.rule.text();
   const auto& state = options.state.text();
   ListedAlerts all;
-  for (auto& alert : answer["alerts"]) {
-    if (!rule.empty() && json_text_of(alert, "rule") != rule) continue;
-    if (!state.empty() && json_text_of(alert, "state") != state) continue;
-    if (severity.empty() || rank(json_text_of(alert, "severity")) >= rank(severity))
-      all.shown.push_back(std::move(alert));
+  for (auto& alert : answer.alerts) {
+    if (!rule.empty() && alert.rule != rule) continue;
+    if (!state.empty() && alert.state != state) continue;
+    if (severity.empty() || rank(alert.severity) >= rank(severity))
+      all.shown.push_back({std::move(alert)});
     else
       ++all.less_severe;
   }
@@ -64,8 +63,9 @@ Result<ListedAlerts> alerts_with_handling(const MonitorClient& monitor,
                                           const AlertListOptions& options) {
   ETCDMON_TRY(auto alerts, all_alerts(monitor, options));
   if (alerts.shown.empty()) return alerts;
-  ETCDMON_TRY(const auto acknowledged, monitor.get("/api/v1/alerts/acks"));
-  ETCDMON_TRY(const auto silences, monitor.get("/api/v1/silences"));
+  ETCDMON_TRY(const auto acknowledged,
+              monitor.get<openapi::Acknowledgements>("/api/v1/alerts/acks"));
+  ETCDMON_TRY(const auto silences, monitor.get<openapi::Silences>("/api/v1/silences"));
   add_handling(alerts.shown, acknowledged, silences);
   return alerts;
 }
@@ -78,7 +78,7 @@ Result<Exit> list_alerts(const MonitorClient& monitor, const AlertListOptions& o
       return with_context(rule.error(), "--rule");
   }
   if (options.output.is_json()) {
-    print_as_json({{"alerts", alerts}});
+    print_as_json(alerts_document(alerts));
   } else {
     fmt::print("{}", alerts_text(alerts, SystemClock{}.now().wall));
     if (listed.less_severe > 0) {
@@ -89,43 +89,41 @@ Result<Exit> list_alerts(const MonitorClient& monitor, const AlertListOptions& o
     }
   }
   const auto& limit = options.fail_on.text();
-  const bool found = !limit.empty() && std::ranges::any_of(alerts, [&](const json& alert) {
-    return json_text_of(alert, "state") == "firing" &&
-           rank(json_text_of(alert, "severity")) >= rank(limit);
+  const bool found = !limit.empty() && std::ranges::any_of(alerts, [&](const HandledAlert& each) {
+    return each.alert.state == "firing" && rank(each.alert.severity) >= rank(limit);
   });
   return found ? Exit::kFound : Exit::kOk;
 }
 
 Result<Exit> list_alert_history(const MonitorClient& monitor, const AlertHistoryOptions& options) {
-  ETCDMON_TRY(const auto answer, get_filtered(monitor, "/api/v1/alerts/history",
-                                              {&options.cluster, &options.alert, &options.from,
-                                               &options.to, &options.limit}));
-  if (options.output.is_json()) {
-    print_as_json(answer);
-    return Exit::kOk;
-  }
+  ETCDMON_TRY(const auto path, with_filters(monitor, "/api/v1/alerts/history",
+                                            {&options.cluster, &options.alert, &options.from,
+                                             &options.to, &options.limit}));
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::AlertHistory>(path));
   std::vector<std::vector<std::string>> rows = {
       {"WHEN", "WHAT", "SEVERITY", "CLUSTER", "RULE", "SUMMARY"}};
-  for (const auto& event : answer["history"]) {
-    const auto& alert = event["alert"];
-    rows.push_back({relative_time_of(event, "at"), json_text_of(event, "what"),
-                    json_text_of(alert, "severity"), json_text_of(alert, "cluster"),
-                    json_text_of(alert, "rule"), json_text_of(alert, "summary")});
+  for (const auto& event : answer.history) {
+    const auto& alert = event.alert;
+    rows.push_back({relative_time(event.at), event.what, alert.severity, alert.cluster, alert.rule,
+                    alert.summary});
   }
-  fmt::print("{}", rows.size() > 1 ? columns(rows) : "no matching alerts in the history\n");
-  return Exit::kOk;
+  return print_table(options, answer.document(), rows, "no matching alerts in the history");
 }
 
 Result<Exit> list_acknowledgements(const MonitorClient& monitor, const QueryOptions& options) {
-  constexpr std::array kShown = {Column{"ALERT", "alert_id"}, Column{"BY", "by"},
-                                 Column{"WHEN", "at", kTime}, Column{"ENDS", "until", kTime},
-                                 Column{"COMMENT", "comment"}};
-  return print_table(options, monitor.get("/api/v1/alerts/acks"), "acknowledgements", kShown,
-                     "no alerts are acknowledged");
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Acknowledgements>("/api/v1/alerts/acks"));
+  std::vector<std::vector<std::string>> rows = {{"ALERT", "BY", "WHEN", "ENDS", "COMMENT"}};
+  for (const auto& each : answer.acknowledgements)
+    rows.push_back(
+        {each.alert_id, each.by, relative_time(each.at), relative_time(each.until), each.comment});
+  return print_table(options, answer.document(), rows, "no alerts are acknowledged");
 }
 
 Result<Exit> show_alerts(const MonitorClient& monitor, const QueryOptions& options) {
-  return show_each(monitor, options, "alerts", story_text);
+  return show_each(monitor, options, "alerts", [](const nlohmann::json& story) {
+    return story_text(openapi::read<openapi::AlertStory>(story), SystemClock{}.now().wall,
+                      TimeZone::local());
+  });
 }
 
 Result<Exit> acknowledge_alerts(const MonitorClient& monitor, const HandlingOptions& options) {

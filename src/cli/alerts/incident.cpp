@@ -2,7 +2,7 @@
 #include "cli/alerts/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/incident_text.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
@@ -16,20 +16,17 @@ struct IncidentListOptions : PeriodOptions {
 };
 
 Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOptions& options) {
-  constexpr std::array kShown = {Column{"ID", "id"}, Column{"BEGAN", "began_at", kTime},
-                                 Column{"ENDED", "ended_at", kTime}, Column{"CLUSTER", "cluster"},
-                                 Column{"INCIDENT", "headline"}};
-  auto answer = get_filtered(
-      monitor, "/api/v1/incidents",
-      {&options.cluster, &options.severity, &options.from, &options.to, &options.limit});
-  if (answer && !options.output.is_json()) {
-    for (auto& incident : (*answer)["incidents"]) {
-      incident["headline"] = headline_text(incident, SystemClock{}.now().wall);
-      incident.emplace("began_at",
-                       json_text_of(incident, "started_at"));  // for monitors up to 0.3.0
-    }
+  ETCDMON_TRY(const auto path, with_filters(monitor, "/api/v1/incidents",
+                                            {&options.cluster, &options.severity, &options.from,
+                                             &options.to, &options.limit}));
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Incidents>(path));
+  std::vector<std::vector<std::string>> rows = {{"ID", "BEGAN", "ENDED", "CLUSTER", "INCIDENT"}};
+  for (const auto& each : answer.incidents) {
+    // Monitors up to 0.3.0 send only `started_at`.
+    rows.push_back({each.id, relative_time(each.began_at ? each.began_at : each.started_at),
+                    relative_time(each.ended_at), each.cluster, headline_text(each.headline)});
   }
-  return print_table(options, answer, "incidents", kShown, "no matching incidents");
+  return print_table(options, answer.document(), rows, "no matching incidents");
 }
 
 Result<Exit> add_note(const MonitorClient& monitor, const NoteOptions& options) {
@@ -42,7 +39,10 @@ Result<Exit> add_note(const MonitorClient& monitor, const NoteOptions& options) 
 }
 
 Result<Exit> show_incidents(const MonitorClient& monitor, const QueryOptions& options) {
-  return show_each(monitor, options, "incidents", incident_text);
+  return show_each(monitor, options, "incidents", [](const json& story) {
+    return incident_text(openapi::read<openapi::IncidentStory>(story), SystemClock{}.now().wall,
+                         TimeZone::local());
+  });
 }
 
 Result<Exit> acknowledge_incidents(const MonitorClient& monitor, const HandlingOptions& options) {

@@ -2,17 +2,19 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <fmt/ranges.h>
+
 #include "api/alerts/alerting.hpp"
 #include "async/run_on.hpp"
 #include "base/units.hpp"
 #include "cli/alerts/requests.hpp"
-#include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "net/outbound_transport.hpp"
 #include "notify/registry.hpp"
 #include "notify/test_message.hpp"
 #include "notify/text.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -31,46 +33,51 @@ struct ChannelTestOptions : PrintOptions {
 };
 
 Result<Exit> list_channels(const MonitorClient& monitor, const QueryOptions& options) {
-  constexpr std::array kShown = {Column{"CHANNEL", "channel"},
-                                 Column{"DELIVERED", "delivered"},
-                                 Column{"FAILED", "failed_attempts"},
-                                 Column{"DEAD", "dead_letters"},
-                                 Column{"LAST", "last_delivered", kTime},
-                                 Column{"FAILING SINCE", "failing_since", kTime},
-                                 Column{"LAST ERROR", "last_error"}};
-  const auto answer = monitor.get("/api/v1/alerts/channels");
-  auto code = print_table(options, answer, "channels", kShown, "no channels are enabled");
-  const auto state = answer ? answer->value("state_db", json()) : json();
-  if (state.is_object() && !options.output.is_json())
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Channels>("/api/v1/alerts/channels"));
+  std::vector<std::vector<std::string>> rows = {
+      {"CHANNEL", "DELIVERED", "FAILED", "DEAD", "LAST", "FAILING SINCE", "LAST ERROR"}};
+  for (const auto& each : answer.channels)
+    rows.push_back({each.channel, exact_number(each.delivered), exact_number(each.failed_attempts),
+                    exact_number(each.dead_letters), relative_time(each.last_delivered),
+                    relative_time(each.failing_since), each.last_error});
+  const auto code = print_table(options, answer.document(), rows, "no channels are enabled");
+  if (answer.state_db && !options.output.is_json())
     fmt::print(
         "\nWrites to state.db have been failing since {}: {}. Notifications are being sent from "
         "memory; changes will be lost if the monitor restarts.\n",
-        timeline_time(json_text_of(state, "failing_since")), json_text_of(state, "why"));
+        timeline_time(answer.state_db.failing_since), answer.state_db.why);
   return code;
 }
 
 Result<Exit> list_deliveries(const MonitorClient& monitor, const DeliveryOptions& options) {
-  constexpr std::array kShown = {Column{"WHEN", "at", kTime},  Column{"CHANNEL", "channel"},
-                                 Column{"ATTEMPT", "attempt"}, Column{"RESULT", "result"},
-                                 Column{"STATUS", "status"},   Column{"MS", "took_ms"},
-                                 Column{"ALERTS", "alerts"},   Column{"REASON", "why"}};
   const auto& limit = options.limit.text();
   const auto path =
       "/api/v1/alerts/deliveries?limit=" + (limit.empty() ? "100" : url_escape(limit));
-  return print_table(options, get_filtered(monitor, path, {&options.alert}), "deliveries", kShown,
-                     "no notifications have been sent yet");
+  ETCDMON_TRY(const auto filtered, with_filters(monitor, path, {&options.alert}));
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Deliveries>(filtered));
+  std::vector<std::vector<std::string>> rows = {
+      {"WHEN", "CHANNEL", "ATTEMPT", "RESULT", "STATUS", "MS", "ALERTS", "REASON"}};
+  for (const auto& each : answer.deliveries)
+    rows.push_back({relative_time(each.at), each.channel, exact_number(each.attempt), each.result,
+                    exact_number(each.status), exact_number(each.took_ms),
+                    fmt::to_string(fmt::join(each.alerts, ",")), each.why});
+  return print_table(options, answer.document(), rows, "no notifications have been sent yet");
+}
+
+Result<openapi::DeadLetters> read_dead_letters(const MonitorClient& monitor,
+                                               const std::string& cursor = {}) {
+  return monitor.get<openapi::DeadLetters>(
+      fmt::format("{}?limit=1000{}{}", kDeadLetters, cursor.empty() ? "" : "&cursor=", cursor));
 }
 
 Result<Exit> list_dead_letters(const MonitorClient& monitor, const QueryOptions& options) {
-  constexpr std::array kShown = {Column{"ID", "id"},
-                                 Column{"CHANNEL", "channel"},
-                                 Column{"SEVERITY", "severity"},
-                                 Column{"STATUS", "status"},
-                                 Column{"FAILED", "died_at", kTime},
-                                 Column{"ATTEMPTS", "attempts"},
-                                 Column{"REASON", "why"}};
-  return print_table(options, monitor.get(std::string(kDeadLetters) + "?limit=1000"),
-                     "dead_letters", kShown, "the dead-letter queue is empty");
+  ETCDMON_TRY(const auto answer, read_dead_letters(monitor));
+  std::vector<std::vector<std::string>> rows = {
+      {"ID", "CHANNEL", "SEVERITY", "STATUS", "FAILED", "ATTEMPTS", "REASON"}};
+  for (const auto& each : answer.dead_letters)
+    rows.push_back({each.id, each.channel, each.severity, each.status, relative_time(each.died_at),
+                    exact_number(each.attempts), each.why});
+  return print_table(options, answer.document(), rows, "the dead-letter queue is empty");
 }
 
 // "all" stands for each one that there is.
@@ -81,10 +88,9 @@ Result<std::vector<std::string>> letters_named(const MonitorClient& monitor,
   ids.clear();
   std::string cursor;
   do {
-    ETCDMON_TRY(auto answer, monitor.get(fmt::format("{}?limit=1000{}", kDeadLetters, cursor)));
-    for (const auto& letter : answer["dead_letters"]) ids.push_back(json_text_of(letter, "id"));
-    const auto next = answer.value("next_cursor", json());
-    cursor = next.is_string() ? "&cursor=" + next.get<std::string>() : std::string();
+    ETCDMON_TRY(const auto answer, read_dead_letters(monitor, cursor));
+    for (const auto& letter : answer.dead_letters) ids.push_back(letter.id);
+    cursor = answer.next_cursor;
   } while (!cursor.empty());
   // The oldest first, as they were to be sent.
   std::ranges::reverse(ids);

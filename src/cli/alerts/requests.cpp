@@ -5,11 +5,13 @@
 #include <fmt/ranges.h>
 
 #include "alert/rules/about_monitor.hpp"
+#include "base/printable_text.hpp"
 #include "cli/command/login_name.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -19,8 +21,8 @@ namespace {
 
 // The API filters by complete ids only. An id that matches nothing is left as it is.
 Result<std::string> whole_alert_id(const MonitorClient& monitor, const std::string& given) {
-  const auto story = monitor.get("/api/v1/alerts/" + url_escape(given));
-  if (story) return json_text_of(story->value("alert", json()), "id");
+  const auto story = monitor.get<openapi::AlertStory>("/api/v1/alerts/" + url_escape(given));
+  if (story) return story->alert.id;
   if (story.error().code == ErrorCode::kNotFound) return given;
   return with_context(story.error(), "--alert");
 }
@@ -68,10 +70,9 @@ json body_with_reason(const HandlingOptions& options, const char* who) {
 
 Result<void> check_rule_name(const MonitorClient& monitor, const std::string& rule) {
   if (rule.empty() || alert::is_about_monitor(rule)) return {};
-  ETCDMON_TRY(const auto answer, monitor.get("/api/v1/rules"));
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::Rules>("/api/v1/rules"));
   std::vector<std::string> known;
-  for (const auto& each : answer.value("rules", json::array()))
-    known.push_back(json_text_of(each, "name"));
+  for (const auto& each : answer.rules) known.push_back(each.name);
   if (std::ranges::find(known, rule) != known.end()) return {};
   const auto meant = config::closest(rule, known);
   return Error{ErrorCode::kInvalidArgument,
@@ -81,8 +82,8 @@ Result<void> check_rule_name(const MonitorClient& monitor, const std::string& ru
                Cause::kLocal};
 }
 
-Result<json> get_filtered(const MonitorClient& monitor, std::string path,
-                          std::initializer_list<const TextFlag*> flags) {
+Result<std::string> with_filters(const MonitorClient& monitor, std::string path,
+                                 std::initializer_list<const TextFlag*> flags) {
   for (const auto* const flag : flags) {
     auto value = flag->text();
     if (value.empty()) continue;
@@ -91,7 +92,7 @@ Result<json> get_filtered(const MonitorClient& monitor, std::string path,
     }
     path = with_parameter(path, flag->name(), value);
   }
-  return monitor.get(path);
+  return path;
 }
 
 Exit change_each(const QueryOptions& options, const Words& ids, std::string_view changed,
@@ -104,50 +105,26 @@ Exit change_each(const QueryOptions& options, const Words& ids, std::string_view
 Exit acknowledge_each(const MonitorClient& monitor, const HandlingOptions& options,
                       std::string_view kind) {
   const auto body = body_with_reason(options, "by");
-  const auto changed = fmt::format("acknowledged by {}", json_text_of(body, "by"));
+  const auto changed = fmt::format("acknowledged by {}", printable_line(options.author()));
   return change_each(options, options.arguments, changed, [&](const std::string& id) {
     return monitor.post(fmt::format("/api/v1/{}/{}/ack", kind, url_escape(id)), body);
   });
 }
 
 Exit show_each(const MonitorClient& monitor, const QueryOptions& options, std::string_view kind,
-               std::string (*to_text)(const json&, WallTime, const TimeZone&)) {
+               std::string (*to_text)(const json& answer)) {
   const auto ask = [&](const std::string& id) {
     return monitor.get(fmt::format("/api/v1/{}/{}", kind, url_escape(id)));
   };
   return for_each_id(options.arguments, ask, [&](const std::string&, const json& story) {
-    print_answer(options.output, story,
-                 to_text(story, SystemClock{}.now().wall, TimeZone::local()));
+    print_answer(options.output, story, to_text(story));
   });
 }
 
-std::string relative_time_of(const json& object, const char* name) {
-  return relative_time(json_text_of(object, name));
-}
-
-Result<Exit> print_table(const QueryOptions& options, const Result<json>& answer,
-                         const char* list_name, std::span<const Column> shown,
-                         std::string_view none) {
-  if (!answer) return answer.error();
-  if (options.output.is_json()) {
-    print_as_json(*answer);
-    return Exit::kOk;
-  }
-  std::vector<std::vector<std::string>> rows(1);
-  for (const auto& column : shown) rows[0].emplace_back(column.heading);
-  for (const auto& object : answer->value(list_name, json::array())) {
-    auto& row = rows.emplace_back();
-    for (const auto& [heading, member, is_time] : shown) {
-      const auto found = object.find(member);
-      const bool texts = found != object.end() && found->is_array();
-      row.push_back(texts
-                        ? fmt::format("{}", fmt::join(found->get<std::vector<std::string>>(), ","))
-                    : is_time ? relative_time_of(object, member)
-                              : json_text_of(object, member));
-    }
-  }
-  fmt::print("{}", rows.size() > 1 ? columns(rows) : fmt::format("{}\n", none));
-  return Exit::kOk;
+Exit print_table(const QueryOptions& options, const json& document,
+                 const std::vector<std::vector<std::string>>& rows, std::string_view none) {
+  return print_answer(options.output, document,
+                      rows.size() > 1 ? columns(rows) : fmt::format("{}\n", none));
 }
 
 }  // namespace etcdmon::cli

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/time_zone.hpp"
 #include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
@@ -52,9 +51,9 @@ nlohmann::json body_with_reason(const HandlingOptions& options, const char* who)
 /// An empty list because of a misspelt rule would look like good news.
 Result<void> check_rule_name(const MonitorClient& monitor, const std::string& rule);
 
-/// Requests `path` with the flags that are not empty. --alert may be abbreviated.
-Result<nlohmann::json> get_filtered(const MonitorClient& monitor, std::string path,
-                                    std::initializer_list<const TextFlag*> flags);
+/// `path` with the flags that are not empty. --alert may be abbreviated.
+Result<std::string> with_filters(const MonitorClient& monitor, std::string path,
+                                 std::initializer_list<const TextFlag*> flags);
 
 /// Changes the object of each id, and prints "ID `changed`". Continues after a refusal.
 Exit change_each(const QueryOptions& options, const Words& ids, std::string_view changed,
@@ -64,23 +63,11 @@ Exit change_each(const QueryOptions& options, const Words& ids, std::string_view
 Exit acknowledge_each(const MonitorClient& monitor, const HandlingOptions& options,
                       std::string_view kind);
 Exit show_each(const MonitorClient& monitor, const QueryOptions& options, std::string_view kind,
-               std::string (*to_text)(const nlohmann::json&, WallTime, const TimeZone&));
+               std::string (*to_text)(const nlohmann::json& answer));
 
-std::string relative_time_of(const nlohmann::json& object, const char* name);
-
-/// Objects as rows: each column is a heading and the member that it shows.
-struct Column {
-  const char* heading;
-  const char* member;
-  bool is_time = false;
-};
-
-inline constexpr bool kTime = true;
-
-/// `none`: printed instead of an empty table.
-Result<Exit> print_table(const QueryOptions& options, const Result<nlohmann::json>& answer,
-                         const char* list_name, std::span<const Column> shown,
-                         std::string_view none);
+/// Prints `document` for -o json, and else `rows`, or `none` if they have only the headings.
+Exit print_table(const QueryOptions& options, const nlohmann::json& document,
+                 const std::vector<std::vector<std::string>>& rows, std::string_view none);
 
 /// The subcommands of `alerts` for deliveries, dead letters and channels.
 std::vector<Command> notification_commands();

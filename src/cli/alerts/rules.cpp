@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "alert/rule.hpp"
@@ -15,6 +16,7 @@
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -33,50 +35,36 @@ struct RunbookOptions : PrintOptions {
       known_distribution};
 };
 
-std::string rule_number(const json& rule, const char* name) {
-  const auto value = rule.value(name, json());
-  if (!value.is_number()) return "-";
-  const auto unit = json_text_of(rule, "unit");
+std::string rule_number(openapi::Number value, const std::string& unit) {
+  if (!value) return "-";
   return alert::to_text(unit == "seconds"      ? alert::Unit::kSeconds
                         : unit == "percent"    ? alert::Unit::kPercent
                         : unit == "per_second" ? alert::Unit::kPerSecond
                                                : alert::Unit::kNone,
-                        value.get<double>());
+                        *value);
 }
 
-std::string data_of(const json& rule) {
-  if (json_text_of(rule, "state") == "off") return "-";
-  std::string missing;
-  for (const auto& metric : rule.value("missing", json::array())) {
-    missing += missing.empty() ? "no " : ", ";
-    missing += metric.get<std::string>();
-  }
-  if (!missing.empty()) return missing;
-  auto because = json_text_of(rule, "no_data_because");
-  if (!because.empty()) return because;
-  return rule.value("has_data", true) ? "yes" : "none";
+std::string data_of(const openapi::Rule& rule) {
+  if (rule.state == "off") return "-";
+  if (!rule.missing.empty()) return fmt::format("no {}", fmt::join(rule.missing, ", "));
+  if (!rule.no_data_because.empty()) return rule.no_data_because;
+  return !rule.has_data ? "-" : *rule.has_data ? "yes" : "none";
 }
 
 Result<Exit> list_rules(const MonitorClient& monitor, const RuleListOptions& options) {
-  ETCDMON_TRY(const auto answer, monitor.get(with_parameters("/api/v1/rules", {&options.cluster})));
-  if (options.output.is_json()) {
-    fmt::print("{}\n", answer.dump(2));
-    return Exit::kOk;
-  }
+  ETCDMON_TRY(const auto answer,
+              monitor.get<openapi::Rules>(with_parameters("/api/v1/rules", {&options.cluster})));
   std::vector<std::vector<std::string>> rows = {
       {"CLUSTER", "RULE", "STATE", "VALUE", "THRESHOLD", "SUBJECT", "DATA"}};
   std::string faults;
-  for (const auto& rule : answer.value("rules", json::array())) {
-    const auto name =
-        json_text_of(rule, "name") + (json_text_of(rule, "kind") == "own" ? " (custom)" : "");
-    rows.push_back({json_text_of(rule, "cluster"), name, json_text_of(rule, "state"),
-                    rule_number(rule, "value"), rule_number(rule, "threshold"),
-                    json_text_of(rule, "subject"), data_of(rule)});
-    if (const auto fault = json_text_of(rule, "fault"); !fault.empty())
-      faults += fmt::format("{}: {}\n", name, fault);
+  for (const auto& rule : answer.rules) {
+    const auto name = rule.name + (rule.kind == "own" ? " (custom)" : "");
+    rows.push_back({rule.cluster, name, rule.state, rule_number(rule.value, rule.unit),
+                    rule_number(rule.threshold, rule.unit), rule.subject, data_of(rule)});
+    if (!rule.fault.empty()) faults += fmt::format("{}: {}\n", name, rule.fault);
   }
-  fmt::print("{}{}", columns(rows), faults.empty() ? "" : "\n" + faults);
-  return Exit::kOk;
+  return print_answer(options.output, answer.document(),
+                      columns(rows) + (faults.empty() ? "" : "\n" + faults));
 }
 
 // The runbook of this name, or those of all rules that the name stands for.

@@ -1,11 +1,15 @@
 // `silence`: mutes alerts of a running monitor.
 #include <algorithm>
 
+#include <fmt/ranges.h>
+
 #include "base/printable_text.hpp"
 #include "cli/alerts/requests.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "openapi/answers.hpp"
 #include "promql/label_matcher.hpp"
 
 namespace etcdmon::cli {
@@ -32,26 +36,27 @@ struct SilenceOptions : HandlingOptions {
 };
 
 // Whether the silence can mute alerts of this cluster.
-bool applies_to_cluster(const json& silence, const std::string& cluster) {
-  const auto matchers =
-      promql::parse_matchers(silence.value("matchers", std::vector<std::string>()));
+bool applies_to_cluster(const openapi::Silence& silence, const std::string& cluster) {
+  const auto matchers = promql::parse_matchers(silence.matchers);
   return !matchers || std::ranges::all_of(*matchers, [&cluster](const promql::LabelMatcher& each) {
     return each.name() != "cluster" || each.matches({{"cluster", cluster}});
   });
 }
 
 Result<Exit> list_silences(const MonitorClient& monitor, const SilenceListOptions& options) {
-  constexpr std::array kShown = {
-      Column{"ID", "id"},         Column{"STATE", "state"},       Column{"ENDS", "ends_at", kTime},
-      Column{"BY", "created_by"}, Column{"MATCHERS", "matchers"}, Column{"COMMENT", "comment"}};
-  auto answer = monitor.get("/api/v1/silences");
-  if (const auto& cluster = options.cluster; answer && cluster) {
-    json kept = json::array();
-    for (auto& silence : (*answer)["silences"])
-      if (applies_to_cluster(silence, *cluster)) kept.push_back(std::move(silence));
-    (*answer)["silences"] = std::move(kept);
+  ETCDMON_TRY(auto answer, monitor.get<openapi::Silences>("/api/v1/silences"));
+  auto document = answer.document();
+  if (const auto& cluster = options.cluster) {
+    std::erase_if(answer.silences,
+                  [&](const auto& each) { return !applies_to_cluster(each, *cluster); });
+    document["silences"] = openapi::documents_of(answer.silences);
   }
-  return print_table(options, answer, "silences", kShown, "no silences found");
+  std::vector<std::vector<std::string>> rows = {
+      {"ID", "STATE", "ENDS", "BY", "MATCHERS", "COMMENT"}};
+  for (const auto& each : answer.silences)
+    rows.push_back({each.id, each.state, relative_time(each.ends_at), each.created_by,
+                    fmt::to_string(fmt::join(each.matchers, ",")), each.comment});
+  return print_table(options, document, rows, "no silences found");
 }
 
 std::string equality_matcher(std::string_view label, const std::string& value) {
@@ -76,9 +81,11 @@ Result<std::vector<std::string>> silence_matchers(const MonitorClient& monitor,
        std::array<const TextFlag*, 3>{&options.rule, &options.member, &options.cluster})
     if (flag->is_given()) matchers.push_back(equality_matcher(flag->name(), flag->text()));
   if (options.alert) {
-    ETCDMON_TRY(const auto story, monitor.get("/api/v1/alerts/" + url_escape(*options.alert)));
-    for (const auto* const label : {"rule", "cluster", "subject"}) {
-      const auto value = json_text_of(story.value("alert", json()), label);
+    ETCDMON_TRY(const auto story,
+                monitor.get<openapi::AlertStory>("/api/v1/alerts/" + url_escape(*options.alert)));
+    const auto& alert = story.alert;
+    for (const auto& [label, value] :
+         {std::pair("rule", alert.rule), {"cluster", alert.cluster}, {"subject", alert.subject}}) {
       if (!value.empty()) matchers.push_back(equality_matcher(label, value));
     }
   }
@@ -90,13 +97,12 @@ Result<Exit> add_silence(const MonitorClient& monitor, const SilenceOptions& opt
   auto body = body_with_reason(options, "created_by");
   body.emplace("for", "1h");
   body["matchers"] = matchers;
-  ETCDMON_TRY(const auto answer, monitor.post("/api/v1/silences", body));
-  for (const auto& warning : answer.value("warnings", json::array()))
+  ETCDMON_TRY(const auto answer, monitor.post<openapi::CreatedSilence>("/api/v1/silences", body));
+  for (const auto& warning : answer.warnings)
     fmt::print(stderr, "warning: {}\n",
-               printable_line(in_command_line_terms(warning.get<std::string>(), options.given)));
-  return print_answer(
-      options.output, answer,
-      fmt::format("{} ends {}\n", json_text_of(answer, "id"), relative_time_of(answer, "ends_at")));
+               printable_line(in_command_line_terms(warning, options.given)));
+  return print_answer(options.output, answer.document(),
+                      fmt::format("{} ends {}\n", answer.id, relative_time(answer.ends_at)));
 }
 
 Result<Exit> expire_silence(const MonitorClient& monitor, const QueryOptions& options) {

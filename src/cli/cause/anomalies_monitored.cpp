@@ -14,6 +14,7 @@
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -37,17 +38,16 @@ struct AnomalyOptions : QueryOptions {
 };
 
 // "11 series; 2 are muted; 9 still learn what is usual (ready in 31 h)"
-void print_series(const json& page) {
-  const auto series = page.value("series", json::array());
+void print_series(const openapi::Anomalies& page) {
   std::size_t muted = 0;
   std::size_t learning = 0;
-  std::uint64_t missing = 0;
-  for (const auto& one : series) {
-    muted += one.value("muted", false) ? 1 : 0;
-    learning += json_text_of(one, "state") == "learning" ? 1 : 0;
-    missing = std::max(missing, one.value("missing_values", std::uint64_t{0}));
+  std::int64_t missing = 0;
+  for (const auto& one : page.series) {
+    muted += one.muted == true ? 1 : 0;
+    learning += one.state == "learning" ? 1 : 0;
+    missing = std::max(missing, one.missing_values.value_or(0));
   }
-  fmt::print("{}: {} series", json_text_of(page, "cluster"), series.size());
+  fmt::print("{}: {} series", page.cluster, page.series.size());
   if (muted > 0) fmt::print("; {} muted", muted);
   if (learning > 0)
     fmt::print("; {} still learning a baseline (ready in {})", learning,
@@ -55,25 +55,23 @@ void print_series(const json& page) {
   fmt::print("\n");
 }
 
-void print_findings(const json& page) {
+void print_findings(const openapi::Anomalies& page) {
   print_series(page);
-  const auto findings = page.value("findings", json::array());
-  if (page.value("series", json::array()).empty())
+  if (page.series.empty())
     fmt::print("The first values arrive 10 to 15 minutes after the monitor starts.\n");
-  else if (findings.empty())
+  else if (page.findings.empty())
     fmt::print("No unusual values were reported.\n");
-  for (const auto& finding : findings) {
-    const auto end = timeline_time(json_text_of(finding, "ended_at"));
-    fmt::print("\n{} {}  {}\n", timeline_time(json_text_of(finding, "began_at")),
-               end.empty() ? "until now" : "to " + end, json_text_of(finding, "headline"));
-    for (const auto& series : finding.value("series", json::array()))
-      fmt::print("  {}: {}\n", json_text_of(series, "text"), json_text_of(series, "why"));
+  for (const auto& finding : page.findings) {
+    const auto end = timeline_time(finding.ended_at);
+    fmt::print("\n{} {}  {}\n", timeline_time(finding.began_at),
+               end.empty() ? "until now" : "to " + end, finding.headline);
+    for (const auto& series : finding.series) fmt::print("  {}: {}\n", series.text, series.why);
   }
 }
 
 Result<Exit> list_anomalies(const MonitorClient& monitor, const AnomalyOptions& options) {
   const auto path = with_parameters(std::string(kAnomaliesPath), {&options.cluster, &options.from});
-  ETCDMON_TRY(const auto page, monitor.get(path));
+  ETCDMON_TRY(const auto page, monitor.get<openapi::Anomalies>(path));
   return print_answer(options.output, page, print_findings);
 }
 
@@ -82,7 +80,8 @@ Result<Exit> change_mute(const MonitorClient& monitor, const AnomalyOptions& opt
   if (options.member) body["member"] = *options.member;
   if (options.length && options.command == "mute") body["duration"] = *options.length;
   const auto path = fmt::format("{}/{}", kAnomaliesPath, options.command);
-  ETCDMON_TRY(const auto page, monitor.post(with_parameters(path, {&options.cluster}), body));
+  ETCDMON_TRY(const auto page,
+              monitor.post<openapi::Anomalies>(with_parameters(path, {&options.cluster}), body));
   return print_answer(options.output, page, print_series);
 }
 

@@ -5,18 +5,16 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "base/printable_text.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
+#include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
-
-using nlohmann::json;
 
 struct ExplainOptions : QueryOptions {
   TextFlag at{*this,
@@ -26,47 +24,42 @@ struct ExplainOptions : QueryOptions {
   ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
 };
 
-std::string explain_text(const json& object, const char* name) {
-  const auto text = object.value(name, json());
-  return text.is_string() ? printable_line(text.get<std::string>()) : std::string();
+// "2026-12-20 03:12:40 UTC"
+std::string date_and_time(const openapi::Time& time) {
+  return time ? timeline_time(time, TimeZone::utc()) + " UTC" : "";
 }
 
-// "2026-12-20 03:12:40 UTC" of "2026-12-20T03:12:40.5Z".
-std::string date_and_time(const std::string& time) {
-  return time.size() < 19 ? time : fmt::format("{} {} UTC", time.substr(0, 10), time.substr(11, 8));
+// "03:12:40"
+std::string time_of_day(const openapi::Time& time) {
+  return time ? to_rfc3339(*time).substr(11, 8) : "";
 }
 
-// "03:12:40" of "2026-12-20T03:12:40.5Z".
-std::string time_of_day(const std::string& time) {
-  return time.size() < 19 ? time : time.substr(11, 8);
+bool is_diagnosis(const openapi::ExplainedFinding& finding) {
+  return !finding.certainty.empty();
 }
 
-bool is_diagnosis(const json& finding) {
-  return !explain_text(finding, "certainty").empty();
-}
-
-void print_explanation(const json& page) {
-  const auto findings = page.value("findings", json::array());
-  const auto at = date_and_time(explain_text(page, "at"));
-  fmt::print("{}\n\n", explain_text(page, "summary"));
+void print_explanation(const openapi::Explanation& page) {
+  const auto& findings = page.findings;
+  const auto at = date_and_time(page.at);
+  fmt::print("{}\n\n", page.summary);
   if (findings.empty())
     fmt::print("Time analysed: {}.\n", at);
   else
-    fmt::print("What happened in {} before {}{}\n", explain_text(page, "cluster"), at,
+    fmt::print("What happened in {} before {}{}\n", page.cluster, at,
                std::ranges::any_of(findings, is_diagnosis) ? " (*: diagnosed at the time)" : "");
   for (const auto& finding : findings) {
-    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ',
-               time_of_day(explain_text(finding, "at")), explain_text(finding, "text"));
+    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ', time_of_day(finding.at),
+               finding.text);
   }
-  const auto since = explain_text(page, "history_since");
-  if (!since.empty()) fmt::print("\nThe history begins at {}.\n", date_and_time(since));
-  const auto missing = explain_text(page, "missing");
-  if (!missing.empty()) fmt::print("\nOnly events were searched: {}.\n", missing);
+  if (page.history_since)
+    fmt::print("\nThe history begins at {}.\n", date_and_time(page.history_since));
+  if (!page.missing.empty()) fmt::print("\nOnly events were searched: {}.\n", page.missing);
 }
 
 Result<Exit> explain(const MonitorClient& monitor, const ExplainOptions& options) {
   const auto path = with_parameter("/api/v1/explain", "at", options.at.value_or("0s"));
-  ETCDMON_TRY(const auto page, monitor.get(with_parameters(path, {&options.cluster})));
+  ETCDMON_TRY(const auto page,
+              monitor.get<openapi::Explanation>(with_parameters(path, {&options.cluster})));
   return print_answer(options.output, page, print_explanation);
 }
 

@@ -2,27 +2,24 @@
 #include "store/history/history.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 
 #include <fmt/format.h>
 
 #include "api/http/parameters.hpp"
 #include "base/moment.hpp"
-#include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/cause/history_prefixes.hpp"
 #include "cli/cause/history_writes.hpp"
 #include "cli/commands.hpp"
+#include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
-
-using nlohmann::json;
 
 struct HistoryOptions : MonitorOptions {
   HistoryOptions(ClusterFlag::Default clusters, const char* period)
@@ -70,27 +67,20 @@ struct WritesOptions : MonitorOptions {
   TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
 };
 
-std::string text_of(const json& object, const char* name, const char* without) {
-  const auto text = object.value(name, json());
-  if (!text.is_string()) return without;
-  return printable_line(text.get<std::string>());
-}
-
-void print_event(const json& event, const std::string& format) {
+void print_event(const openapi::Event& event, const std::string& format) {
   if (format == "json") {
-    fmt::print("{}\n", event.dump());
+    fmt::print("{}\n", event.document().dump());
   } else if (format == "csv") {
-    std::string line;
-    for (const auto* name :
-         {"at", "type", "severity", "cluster", "member_id_hex", "subject", "text"})
-      line += (line.empty() ? "" : ",") + api::csv_field(text_of(event, name, ""));
+    std::string line = event.at ? to_rfc3339(*event.at) : "";
+    for (const auto& text : {event.type, event.severity, event.cluster, event.member_id_hex,
+                             event.subject, event.text})
+      line += "," + api::csv_field(text);
     fmt::print("{}\r\n", line);
   } else {
-    const auto severity = text_of(event, "severity", "-");
-    fmt::print("{}  {}  {:<12}  {:<22}  {}\n", timeline_time(text_of(event, "at", "-")),
+    const auto severity = text_or_dash(event.severity);
+    fmt::print("{}  {}  {:<12}  {:<22}  {}\n", text_or_dash(timeline_time(event.at)),
                coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
-               text_of(event, "cluster", "-"), text_of(event, "type", "-"),
-               text_of(event, "text", "-"));
+               text_or_dash(event.cluster), text_or_dash(event.type), text_or_dash(event.text));
   }
 }
 
@@ -104,16 +94,16 @@ Result<WallTime> time_of(const TextFlag& flag, WallTime now) {
 
 // If a history in memory starts after `from`, says so on standard error. `since` is the field of
 // /api/v1/history with that time.
-void report_short_history(const MonitorClient& monitor, const TextFlag& from, const char* since) {
-  const auto status = monitor.get("/api/v1/history");
+void report_short_history(const MonitorClient& monitor, const TextFlag& from,
+                          openapi::Time openapi::HistoryStatus::* since) {
+  const auto status = monitor.get<openapi::HistoryStatus>("/api/v1/history");
   if (!status) return;
-  const auto text = text_of(*status, since, "");
-  const auto oldest = parse_rfc3339(text);
+  const auto oldest = (*status).*since;
   const auto asked = time_of(from, SystemClock{}.now().wall);
   if (!oldest || !asked || *oldest <= *asked) return;
   std::fflush(stdout);
-  fmt::print(stderr, "There is no data before {}, because {}.\n", timeline_time(text),
-             text_of(*status, "notice", ""));
+  fmt::print(stderr, "There is no data before {}, because {}.\n", timeline_time(oldest),
+             status->notice);
 }
 
 // Requests page by page, so that memory use does not depend on the period.
@@ -124,17 +114,15 @@ Result<Exit> print_events(const MonitorClient& monitor, const EventOptions& opti
   if (format == "csv") fmt::print("at,type,severity,cluster,member_id,subject,text\r\n");
   std::string cursor;
   while (true) {
-    ETCDMON_TRY(const auto page, monitor.get(asked + cursor));
-    for (const auto& event : page.value("events", json::array())) print_event(event, format);
+    ETCDMON_TRY(const auto page, monitor.get<openapi::Events>(asked + cursor));
+    for (const auto& event : page.events) print_event(event, format);
     // Says so on standard error, since an empty output could mean a failure.
-    const auto missing = text_of(page, "missing", "");
-    if (!missing.empty())
-      return command_error("only the most recent events are available: {}", missing);
-    const auto next = page.value("next_cursor", json());
-    if (!next.is_string()) break;
-    cursor = "&cursor=" + next.get<std::string>();
+    if (!page.missing.empty())
+      return command_error("only the most recent events are available: {}", page.missing);
+    if (page.next_cursor.empty()) break;
+    cursor = "&cursor=" + page.next_cursor;
   }
-  report_short_history(monitor, options.from, "events_since");
+  report_short_history(monitor, options.from, &openapi::HistoryStatus::events_since);
   return Exit::kOk;
 }
 
@@ -186,17 +174,17 @@ Result<Exit> export_metrics(const MonitorClient& monitor, const ExportOptions& o
       first = false;
     }
   }
-  report_short_history(monitor, options.from, "since");
+  report_short_history(monitor, options.from, &openapi::HistoryStatus::since);
   return Exit::kOk;
 }
 
 Result<Exit> print_prefixes(const MonitorClient& monitor, const PrefixOptions& options) {
   auto path = with_parameters("/api/v1/kv/prefixes/history", {&options.from, &options.cluster});
   if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
-  ETCDMON_TRY(const auto page, monitor.get(path));
+  ETCDMON_TRY(const auto page, monitor.get<openapi::KeyUsage>(path));
   const auto& format = *options.output;
   if (format == "csv") fmt::print(stderr, "{}", outdated_note(page));
-  fmt::print("{}", format == "json" ? page.dump(2) + "\n" : prefixes_text(page, format));
+  fmt::print("{}", format == "json" ? page.document().dump(2) + "\n" : prefixes_text(page, format));
   return Exit::kOk;
 }
 
@@ -216,49 +204,38 @@ Result<Exit> print_writes(const MonitorClient& monitor, const WritesOptions& opt
     path = with_parameter(path, flag->name(), parse_duration(**flag) ? **flag : to_rfc3339(*time));
   }
   if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
-  ETCDMON_TRY(const auto page, monitor.get(path));
+  ETCDMON_TRY(const auto page, monitor.get<openapi::WriteHistory>(path));
   const auto& format = *options.output;
-  fmt::print("{}", format == "json" ? page.dump(2) + "\n" : writes_text(page, format));
+  fmt::print("{}", format == "json" ? page.document().dump(2) + "\n" : writes_text(page, format));
   return Exit::kOk;
 }
 
-Result<Exit> print_history_status(const MonitorClient& monitor, const QueryOptions& options) {
-  ETCDMON_TRY(const auto status, monitor.get("/api/v1/history"));
-  if (options.output.is_json()) {
-    fmt::print("{}\n", status.dump(2));
-    return Exit::kOk;
-  }
-  if (!status.value("kept", false)) {
-    fmt::print("This monitor keeps no history.\n");
-    return Exit::kOk;
-  }
-  constexpr std::array<std::pair<const char*, const char*>, 13> kLabels{
-      {{"type", "Database"},
-       {"version", "Version"},
-       {"layout", "Layout"},
-       {"in", "Location"},
-       {"since", "Oldest metrics"},
-       {"events_since", "Oldest event"},
-       {"failing_since", "Writes began to fail"},
-       {"why", "Last error"},
-       {"begun_anew", "Started again"},
-       {"written", "Rows written"},
-       {"waiting", "Rows waiting"},
-       {"waiting_on_disk", "Rows waiting on disk"},
-       {"dropped", "Rows dropped"}}};
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& [field, label] : kLabels) {
-    const auto value = status.find(field);
-    if (value == status.end() || value->is_null()) continue;
-    rows.push_back(
-        {label, value->is_string() ? relative_time(value->get<std::string>()) : value->dump()});
-  }
-  if (const auto size = status.value("size_bytes", json()); size.is_number_unsigned())
-    rows.push_back({"Size", fmt::format("{:.1f} MB", size.get<double>() / 1e6)});
+void print_storage(const openapi::HistoryStatus& status) {
+  if (status.kept != true) return fmt::print("This monitor keeps no history.\n");
+  const auto& size = status.size_bytes;
+  std::vector<std::vector<std::string>> rows{
+      {"Database", status.type},
+      {"Version", status.version},
+      {"Layout", status.layout},
+      {"Location", status.in},
+      {"Oldest metrics", relative_time(status.since)},
+      {"Oldest event", relative_time(status.events_since)},
+      {"Writes began to fail", relative_time(status.failing_since)},
+      {"Last error", status.why},
+      {"Started again", status.begun_anew},
+      {"Rows written", exact_number(status.written)},
+      {"Rows waiting", exact_number(status.waiting)},
+      {"Rows waiting on disk", exact_number(status.waiting_on_disk)},
+      {"Rows dropped", exact_number(status.dropped)},
+      {"Size", size ? fmt::format("{:.1f} MB", static_cast<double>(*size) / 1e6) : ""}};
+  std::erase_if(rows, [](const auto& row) { return row.back().empty(); });
   fmt::print("{}", columns(rows));
-  if (const auto notice = text_of(status, "notice", ""); !notice.empty())
-    fmt::print("\nNote: {}.\n", notice);
-  return Exit::kOk;
+  if (!status.notice.empty()) fmt::print("\nNote: {}.\n", status.notice);
+}
+
+Result<Exit> print_history_status(const MonitorClient& monitor, const QueryOptions& options) {
+  ETCDMON_TRY(const auto status, monitor.get<openapi::HistoryStatus>("/api/v1/history"));
+  return print_answer(options.output, status, print_storage);
 }
 
 }  // namespace

@@ -3,14 +3,13 @@
 
 #include <string>
 
-#include <nlohmann/json.hpp>
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
-/// `page`: an answer of /api/v1/kv/prefixes/history. `format`: simple or csv. The fastest growing
-/// prefixes come first.
-std::string prefixes_text(const nlohmann::json& page, const std::string& format);
+/// `format`: simple or csv. The fastest growing prefixes come first.
+std::string prefixes_text(const openapi::KeyUsage& page, const std::string& format);
 /// A line that says why the count is outdated, for formats that have no place for it; or empty.
-std::string outdated_note(const nlohmann::json& page);
+std::string outdated_note(const openapi::KeyUsage& page);
 
 }  // namespace etcdmon::cli

@@ -3,12 +3,18 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/rfc3339.hpp"
 #include "cli/output/style.hpp"
+#include "openapi/testing/from_json.hpp"
 
 namespace etcdmon::cli {
 namespace {
 
 using testing::HasSubstr;
+
+std::string local_time_of(const char* time) {
+  return timeline_time(*parse_rfc3339(time));
+}
 
 nlohmann::json usage_page() {
   return nlohmann::json::parse(R"({"measured_at": "2026-03-09T00:00:00Z", "problem": null,
@@ -24,7 +30,7 @@ nlohmann::json usage_page() {
 
 TEST(HistoryPrefixes, ListsTheFastestGrowingFirst) {
   const auto text = prefixes_text(usage_page(), "simple");
-  EXPECT_THAT(text, HasSubstr("Counted at " + timeline_time("2026-03-09T00:00:00Z") +
+  EXPECT_THAT(text, HasSubstr("Counted at " + local_time_of("2026-03-09T00:00:00Z") +
                               "; growth since 2026-03-0"));
   EXPECT_LT(text.find("pods"), text.find("events"));
   EXPECT_THAT(text, HasSubstr("+7 MB"));
@@ -41,6 +47,14 @@ TEST(HistoryPrefixes, MarksAnOutdatedCount) {
               HasSubstr("This count is outdated: the database has become full.\n"));
 }
 
+TEST(HistoryPrefixes, TellsAllOtherPrefixesFromKeysWithoutASlash) {
+  auto page = usage_page();
+  page["prefixes"][0]["prefix"] = nullptr;
+  page["prefixes"][1]["prefix"] = "";
+  EXPECT_THAT(prefixes_text(page, "simple"),
+              testing::ContainsRegex("without a slash. +12.*\n.all others. +300 "));
+}
+
 struct StateCase {
   const char* name;
   const char* change;  ///< of the page
@@ -51,16 +65,16 @@ TEST(HistoryPrefixes, SaysHowFarTheCountIs) {
   const StateCase cases[] = {
       {"First", R"({"next_at": "2026-03-09T00:03:00Z"})",
        "The keys have not been counted yet: the first count starts at " +
-           timeline_time("2026-03-09T00:03:00Z") + ".\n"},
+           local_time_of("2026-03-09T00:03:00Z") + ".\n"},
       {"Refused", R"({"problem": "no follower answers"})",
        "The keys have not been counted yet: no follower answers.\n"},
       {"Running", R"({"progress": {"begun_at": "2026-03-09T00:03:00Z", "keys": 50,
                                   "expected_keys": null}})",
-       "Counting keys since " + timeline_time("2026-03-09T00:03:00Z") + ": 50 so far.\n"},
+       "Counting keys since " + local_time_of("2026-03-09T00:03:00Z") + ": 50 so far.\n"},
       {"Paused", R"({"problem": "the cluster is unhealthy",
                     "progress": {"begun_at": "2026-03-09T00:03:00Z", "keys": 420000,
                                  "expected_keys": 1000000}})",
-       "Counting keys since " + timeline_time("2026-03-09T00:03:00Z") +
+       "Counting keys since " + local_time_of("2026-03-09T00:03:00Z") +
            ": 420000 of 1000000 so far.\n"
            "Counting is paused: the cluster is unhealthy.\n"},
   };

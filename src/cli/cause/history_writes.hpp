@@ -3,11 +3,11 @@
 
 #include <string>
 
-#include <nlohmann/json.hpp>
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
-/// `page`: an answer of /api/v1/writes. `format`: simple or csv.
-std::string writes_text(const nlohmann::json& page, const std::string& format);
+/// `format`: simple or csv.
+std::string writes_text(const openapi::WriteHistory& page, const std::string& format);
 
 }  // namespace etcdmon::cli

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "openapi/testing/from_json.hpp"
 #include "prefixes/testing/write_minutes.hpp"
 #include "prefixes/writes/write_page.hpp"
 

@@ -12,7 +12,6 @@
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/work_directory.hpp"
-#include "base/rfc3339.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
@@ -20,6 +19,7 @@
 #include "cli/command/interruptible.hpp"
 #include "cli/target/monitor_client.hpp"
 #include "launcher/scratch_dir.hpp"
+#include "openapi/answers.hpp"
 #include "os/paths.hpp"
 
 namespace etcdmon::cli {
@@ -173,20 +173,22 @@ Task<Result<std::vector<Result<snapshot::Segment>>>> read_segments_for_ctl(
 }
 
 Result<std::vector<recovery::RevisionTimes::Interval>> revision_intervals_in(
-    const nlohmann::json& answer) try {
-  const std::chrono::seconds step(answer.at("step_seconds").get<int>());
+    const openapi::MetricHistory& answer) {
+  Error incomplete{ErrorCode::kInternal, "the monitor's history of revisions is incomplete"};
+  if (!answer.step_seconds) return incomplete;
+  const std::chrono::seconds step(static_cast<std::int64_t>(*answer.step_seconds));
   std::vector<recovery::RevisionTimes::Interval> intervals;
-  for (const auto& series : answer.at("series")) {
-    // The columns begin with time, average, minimum and maximum.
-    for (const auto& point : series.at("points")) {
-      ETCDMON_TRY(const auto at, parse_rfc3339(point.at(0).get<std::string>()));
+  for (const auto& series : answer.series) {
+    for (const auto& point : series.points) {
+      // The columns begin with time, average, minimum and maximum.
+      const auto& [at, least, most] =
+          std::tie(std::get<0>(point), std::get<2>(point), std::get<3>(point));
+      if (!at || !least || !most) return incomplete;
       intervals.push_back(
-          {at, at + step, point.at(2).get<std::int64_t>(), point.at(3).get<std::int64_t>()});
+          {*at, *at + step, static_cast<std::int64_t>(*least), static_cast<std::int64_t>(*most)});
     }
   }
   return intervals;
-} catch (const nlohmann::json::exception& error) {
-  return Error{ErrorCode::kInternal, error.what()};
 }
 
 Result<void> read_revision_times(const BackupLookup& lookup, recovery::RevisionTimes& times) {
@@ -196,7 +198,7 @@ Result<void> read_revision_times(const BackupLookup& lookup, recovery::RevisionT
   const auto clusters = lookup.clusters_in(loaded.settings);
   if (clusters.size() != 1) return {};
   for (const auto* const period : {"5h&step=10s", "32h&step=1m", "720h&step=1h"}) {
-    const auto answer = monitor.get(
+    const auto answer = monitor.get<openapi::MetricHistory>(
         fmt::format("/api/v1/metrics/history?metric=revision&member=cluster&cluster={}&from={}",
                     url_escape(clusters[0]), period));
     // The client's advice names flags that ctl does not have.

@@ -11,16 +11,17 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
-#include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/command/login_name.hpp"
 #include "cli/commands.hpp"
+#include "cli/output/incident_text.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "cli/target/target.hpp"
 #include "model/headline.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -91,112 +92,77 @@ struct ExtendOptions : MaintenanceOptions {
       *this, {"for", "duration", "The time to add.", kDefaultLength}, positive_duration};
 };
 
-std::string maintenance_text(const json& object, const char* name) {
-  const auto text = object.value(name, json());
-  return text.is_string() ? printable_line(text.get<std::string>()) : std::string();
-}
-
-std::optional<WallTime> maintenance_time(const json& object, const char* name) {
-  const auto text = maintenance_text(object, name);
-  const auto time = text.empty() ? Result<WallTime>(WallTime()) : parse_rfc3339(text);
-  return text.empty() || !time ? std::nullopt : std::optional(*time);
-}
-
 // "14:32" today.
-std::string moment_text(const json& object, const char* name) {
-  const auto time = maintenance_time(object, name);
+std::string moment_text(const openapi::Time& time) {
   if (!time) return "-";
   return model::with_times("{since}", {.text = {}, .impact = {}, .since = time},
                            SystemClock{}.now().wall);
 }
 
-// "Stop no other member. m1 has not caught up yet. About 20 s left."
-std::string maintenance_headline(const json& maintenance) {
-  const auto headline = maintenance.value("headline", json::object());
-  const model::Headline times{.text = {},
-                              .impact = {},
-                              .since = maintenance_time(headline, "since"),
-                              .until = maintenance_time(headline, "until")};
-  return model::with_times(fmt::format("{} {}", maintenance_text(headline, "text"),
-                                       maintenance_text(headline, "impact")),
-                           times, SystemClock{}.now().wall);
-}
-
-std::string versions_text(const json& member) {
-  const auto before = maintenance_text(member, "version_before");
-  const auto now = maintenance_text(member, "version");
-  return before.empty() || now.empty() || before == now ? (now.empty() ? "-" : now)
+std::string versions_text(const openapi::MaintainedMember& member) {
+  const auto& before = member.version_before;
+  const auto& now = member.version;
+  return before.empty() || now.empty() || before == now ? text_or_dash(now)
                                                         : fmt::format("{} -> {}", before, now);
 }
 
-std::string members_text(const json& maintenance) {
+std::string members_text(const std::vector<openapi::MaintainedMember>& members) {
   std::vector<std::vector<std::string>> rows{
       {"MEMBER", "ROLE", "STATE", "STOPPED AT", "DOWN FOR", "BEHIND", "VERSION"}};
-  for (const auto& member : maintenance.value("members", json::array())) {
-    const auto down = member.value("down_seconds", json());
-    const auto behind = member.value("behind", json());
-    auto state = maintenance_text(member, "state");
+  for (const auto& member : members) {
+    auto state = member.state;
     std::ranges::replace(state, '_', ' ');
-    rows.push_back({maintenance_text(member, "name"), maintenance_text(member, "role"),
-                    std::move(state), moment_text(member, "stopped_at"),
-                    down.is_number() ? human_seconds(down.get<double>()) : "-",
-                    behind.is_number() ? behind.dump() : "-", versions_text(member)});
+    rows.push_back({member.name, member.role, std::move(state), moment_text(member.stopped_at),
+                    member.down_seconds ? human_seconds(*member.down_seconds) : "-",
+                    exact_number(member.behind, "-"), versions_text(member)});
   }
   return columns(std::move(rows));
 }
 
-void print_steps(const json& maintenance) {
-  for (const auto& step : maintenance.value("steps", json::array())) {
-    fmt::print("\n{}\n", maintenance_text(step, "text"));
-    const auto command = maintenance_text(step, "command");
-    if (command.empty()) continue;
-    const auto host = maintenance_text(step, "host");
-    fmt::print("  {}{}\n", host.empty() ? "" : fmt::format("On {}: ", host), command);
+void print_steps(const openapi::Maintenance& maintenance) {
+  for (const auto& step : maintenance.steps) {
+    fmt::print("\n{}\n", step.text);
+    if (step.command.empty()) continue;
+    fmt::print("  {}{}\n", step.host.empty() ? "" : fmt::format("On {}: ", step.host),
+               printable_line(step.command));
   }
 }
 
-void print_unsent(const json& maintenance) {
-  const auto unsent = maintenance.value("suppressed", json::array());
-  if (unsent.empty()) return;
+void print_unsent(const openapi::Maintenance& maintenance) {
+  if (maintenance.suppressed.empty()) return;
   fmt::print("\nSuppressed alerts:\n");
-  for (const auto& alert : unsent)
-    fmt::print("  {}  {}\n", moment_text(alert, "at"), maintenance_text(alert, "text"));
+  for (const auto& alert : maintenance.suppressed)
+    fmt::print("  {}  {}\n", moment_text(alert.at), alert.text);
 }
 
-void print_maintenance(const json& maintenance) {
-  const auto reason = maintenance_text(maintenance, "reason");
-  const bool has_ended = maintenance_text(maintenance, "state") == "ended";
+void print_maintenance(const openapi::Maintenance& maintenance) {
+  const auto& reason = maintenance.reason;
+  const bool has_ended = maintenance.state == "ended";
   fmt::print("{}\nMaintenance of {} by {} {} {}{}. {} of {} members done.\n\n{}",
-             maintenance_headline(maintenance), maintenance_text(maintenance, "cluster"),
-             maintenance_text(maintenance, "by"), has_ended ? "ended at" : "until",
-             moment_text(maintenance, has_ended ? "ended_at" : "until"),
-             reason.empty() ? "" : fmt::format(": {}", reason), maintenance.value("done", 0),
-             maintenance.value("members", json::array()).size(), members_text(maintenance));
+             headline_text(maintenance.headline), maintenance.cluster, maintenance.by,
+             has_ended ? "ended at" : "until",
+             moment_text(has_ended ? maintenance.ended_at : maintenance.until),
+             reason.empty() ? "" : fmt::format(": {}", reason), exact_number(maintenance.done, "?"),
+             maintenance.members.size(), members_text(maintenance.members));
   if (!has_ended) print_steps(maintenance);
   print_unsent(maintenance);
 }
 
-void print_plan_of_maintenance(const json& plan) {
-  const auto safe = plan.value("safe", json::object());
+void print_plan_of_maintenance(const openapi::MaintenancePlan& plan) {
   // Monitors up to 0.3.0 have no `judgement`.
-  const auto* const by_quorum = safe.value("now", false) ? "Safe to start now." : "Not safe now.";
+  const auto* const by_quorum = plan.safe.now == true ? "Safe to start now." : "Not safe now.";
   fmt::print("{} {}\n\n{}\nWhile each member is stopped:\n",
-             plan.value("judgement", json::object()).value("text", by_quorum),
-             maintenance_text(safe, "reason"), members_text(plan));
-  const auto members = plan.value("members", json::array());
-  const auto outlooks = plan.value("while_stopped", json::array());
-  for (std::size_t i = 0; i < std::min(members.size(), outlooks.size()); ++i)
-    fmt::print("  {}: {}\n", maintenance_text(members[i], "name"),
-               maintenance_text(outlooks[i], "text"));
-  fmt::print("\nSuppressed until {}:\n", moment_text(plan, "until"));
-  for (const auto& rule : plan.value("not_sent", json::array()))
-    fmt::print("  {}: {}\n", maintenance_text(rule, "rule"), maintenance_text(rule, "text"));
+             plan.judgement.text.empty() ? by_quorum : plan.judgement.text, plan.safe.reason,
+             members_text(plan.members));
+  for (std::size_t i = 0; i < std::min(plan.members.size(), plan.while_stopped.size()); ++i)
+    fmt::print("  {}: {}\n", plan.members[i].name, plan.while_stopped[i].text);
+  fmt::print("\nSuppressed until {}:\n", moment_text(plan.until));
+  for (const auto& rule : plan.not_sent) fmt::print("  {}: {}\n", rule.rule, rule.text);
   fmt::print("\nStill sent:\n");
-  for (const auto& text : plan.value("still_sent", json::array()))
-    fmt::print("  {}\n", printable_line(text.get<std::string>()));
+  for (const auto& text : plan.still_sent) fmt::print("  {}\n", text);
   fmt::print(
       "\nIn the last 7 days, this would have suppressed {} notifications, {} of them critical.\n",
-      plan.value("notifications_7d", 0), plan.value("critical_7d", 0));
+      exact_number(plan.notifications_7d, "?"), exact_number(plan.critical_7d, "?"));
 }
 
 // The cluster of --cluster, or the only one.
@@ -207,18 +173,18 @@ Result<std::string> chosen_name(const MonitorClient& monitor, const MaintenanceO
   return names[only];
 }
 
-// The one that has not ended, or else the last one; null: there was none.
-Result<json> find_maintenance(const MonitorClient& monitor, const std::string& cluster) {
-  ETCDMON_TRY(auto answer,
-              monitor.get(fmt::format("{}?cluster={}", kMaintenancePath, url_escape(cluster))));
-  auto& all = answer["maintenance"];
-  for (auto& each : all)
-    if (maintenance_text(each, "state") != "ended") return std::move(each);
-  return all.empty() ? json() : std::move(all.front());
+// The one that has not ended, or else the last one; false: there was none.
+Result<openapi::Maintenance> find_maintenance(const MonitorClient& monitor,
+                                              const std::string& cluster) {
+  const auto path = fmt::format("{}?cluster={}", kMaintenancePath, url_escape(cluster));
+  ETCDMON_TRY(const auto answer, monitor.get<openapi::MaintenanceList>(path));
+  for (const auto& each : answer.maintenance)
+    if (each.state != "ended") return each;
+  return answer.maintenance.empty() ? openapi::Maintenance() : answer.maintenance.front();
 }
 
-std::string path_of_maintenance(const json& maintenance) {
-  return fmt::format("{}/{}", kMaintenancePath, maintenance_text(maintenance, "id"));
+std::string path_of_maintenance(const openapi::Maintenance& maintenance) {
+  return fmt::format("{}/{}", kMaintenancePath, maintenance.id);
 }
 
 // The values of a flag that may be repeated, and have several names each.
@@ -237,7 +203,8 @@ std::vector<std::string> names_in_flag(const TextFlag& flag) {
 // Waits until the next member may be stopped, and prints each reason why it may not.
 class SafetyWait {
  public:
-  SafetyWait(const MonitorClient& monitor, json maintenance, Words after, Duration limit)
+  SafetyWait(const MonitorClient& monitor, openapi::Maintenance maintenance, Words after,
+             Duration limit)
       : monitor_(monitor),
         maintenance_(std::move(maintenance)),
         path_(path_of_maintenance(maintenance_)),
@@ -262,44 +229,39 @@ class SafetyWait {
       if (auto updated = update(); !updated) return updated.error();
     }
   }
-  const json& maintenance() const { return maintenance_; }
+  const openapi::Maintenance& maintenance() const { return maintenance_; }
 
  private:
-  json safe() const { return maintenance_.value("safe", json::object()); }
   bool is_safe() const {
-    return !is_unreachable_ && safe().value("now", false) && awaited_restart().empty();
+    return !is_unreachable_ && maintenance_.safe.now == true && awaited_restart().empty();
   }
 
-  // Empty: the member is not part of the maintenance.
-  json find_member(const std::string& name) const {
-    for (const auto& member : maintenance_.value("members", json::array()))
-      if (maintenance_text(member, "name") == name) return member;
-    return json::object();
-  }
-  std::string state_of_member(const std::string& name) const {
-    return maintenance_text(find_member(name), "state");
+  // False: the member is not part of the maintenance.
+  openapi::MaintainedMember find_member(const std::string& name) const {
+    for (const auto& member : maintenance_.members)
+      if (member.name == name) return member;
+    return {};
   }
 
   // The first member of --after that was not restarted; empty: all were.
   std::string awaited_restart() const {
     for (const auto& name : after_)
-      if (state_of_member(name) != "done") return name;
+      if (find_member(name).state != "done") return name;
     return {};
   }
 
   std::string reason_to_give_up() const {
     if (is_unreachable_) return {};
-    if (maintenance_text(maintenance_, "state") == "ended") return "the maintenance has ended";
+    if (maintenance_.state == "ended") return "the maintenance has ended";
     for (const auto& name : after_)
-      if (state_of_member(name).empty())
-        return fmt::format("{} is not part of the maintenance", name);
-    if (maintenance_text(safe(), "obstacle") != "too_few_members") return {};
-    return fmt::format("waiting will not help: {}", maintenance_text(safe(), "reason"));
+      if (!find_member(name)) return fmt::format("{} is not part of the maintenance", name);
+    if (maintenance_.safe.obstacle != "too_few_members") return {};
+    return fmt::format("waiting will not help: {}", maintenance_.safe.reason);
   }
 
   // A monitor that restarts continues to follow the maintenance.
   Result<void> update() {
-    auto answer = monitor_.get(path_);
+    auto answer = monitor_.get<openapi::Maintenance>(path_);
     is_unreachable_ = !answer && answer.error().cause != Cause::kNone;
     if (!answer && !is_unreachable_) return std::move(answer).error();
     if (answer) maintenance_ = *std::move(answer);
@@ -309,8 +271,9 @@ class SafetyWait {
   std::string present_reason() const {
     if (is_unreachable_) return "The monitor is not responding.";
     const auto awaited = awaited_restart();
-    if (!safe().value("now", false) || awaited.empty()) return maintenance_headline(maintenance_);
-    return maintenance_text(find_member(awaited), "stopped_at").empty()
+    if (maintenance_.safe.now != true || awaited.empty())
+      return headline_text(maintenance_.headline);
+    return !find_member(awaited).stopped_at
                ? fmt::format("{} has not been restarted yet.", awaited)
                : fmt::format("{} was restarted, but is still running the old version.", awaited);
   }
@@ -328,7 +291,7 @@ class SafetyWait {
   }
 
   const MonitorClient& monitor_;
-  json maintenance_;
+  openapi::Maintenance maintenance_;
   std::string path_;
   std::vector<std::string> after_;
   SteadyTime ends_;
@@ -338,7 +301,7 @@ class SafetyWait {
 
 // Prints the maintenance, after the wait that --wait-safe asks for.
 Result<Exit> wait_and_print(const MonitorClient& monitor, const WaitOptions& options,
-                            json maintenance, Words after) {
+                            openapi::Maintenance maintenance, Words after) {
   if (!options.wait_safe) return print_answer(options.output, maintenance, print_maintenance);
   SafetyWait wait(monitor, std::move(maintenance), std::move(after), *options.wait_timeout);
   ETCDMON_TRY(const auto exit, wait.run());
@@ -346,8 +309,8 @@ Result<Exit> wait_and_print(const MonitorClient& monitor, const WaitOptions& opt
                            : exit;
 }
 
-bool is_open(const json& maintenance) {
-  return maintenance.is_object() && maintenance_text(maintenance, "state") != "ended";
+bool is_open(const openapi::Maintenance& maintenance) {
+  return maintenance && maintenance.state != "ended";
 }
 
 Error no_maintenance(const std::string& cluster) {
@@ -361,9 +324,12 @@ Result<Exit> start_maintenance(const MonitorClient& monitor,
   json body{{"cluster", cluster}, {"for", options.length.text()}, {"by", login_name()}};
   if (options.member) body["members"] = names_in_flag(options.member);
   if (options.reason) body["reason"] = *options.reason;
-  const auto path = fmt::format("{}{}", kMaintenancePath, options.dry_run ? "?dry_run=true" : "");
-  ETCDMON_TRY(auto answer, monitor.post(path, body));
-  if (options.dry_run) return print_answer(options.output, answer, print_plan_of_maintenance);
+  if (options.dry_run) {
+    const auto path = fmt::format("{}?dry_run=true", kMaintenancePath);
+    ETCDMON_TRY(const auto plan, monitor.post<openapi::MaintenancePlan>(path, body));
+    return print_answer(options.output, plan, print_plan_of_maintenance);
+  }
+  ETCDMON_TRY(auto answer, monitor.post<openapi::Maintenance>(kMaintenancePath, body));
   return wait_and_print(monitor, options, std::move(answer), {});
 }
 
@@ -371,8 +337,7 @@ Result<Exit> show_maintenance(const MonitorClient& monitor, const WaitAfterOptio
   ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
   ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
   if (options.wait_safe && !is_open(found)) return no_maintenance(cluster);
-  if (found.is_object())
-    return wait_and_print(monitor, options, found, names_in_flag(options.after));
+  if (found) return wait_and_print(monitor, options, found, names_in_flag(options.after));
   print_error(no_maintenance(cluster));
   return Exit::kOk;
 }
@@ -381,9 +346,9 @@ Result<Exit> extend_maintenance(const MonitorClient& monitor, const ExtendOption
   ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
   ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
   if (!is_open(found)) return no_maintenance(cluster);
-  const auto until = maintenance_time(found, "until").value_or(WallTime()) + *options.length;
-  ETCDMON_TRY(const auto answer,
-              monitor.patch(path_of_maintenance(found), {{"until", to_rfc3339(until)}}));
+  const auto until = found.until.value_or(WallTime()) + *options.length;
+  ETCDMON_TRY(const auto answer, monitor.patch<openapi::Maintenance>(
+                                     path_of_maintenance(found), {{"until", to_rfc3339(until)}}));
   return print_answer(options.output, answer, print_maintenance);
 }
 
@@ -399,7 +364,7 @@ Result<Exit> end_maintenance(const MonitorClient& monitor, const WaitAfterOption
     ETCDMON_TRY(const auto exit, wait.run());
     if (exit != Exit::kOk) return exit;
   }
-  ETCDMON_TRY(const auto answer, monitor.remove(path_of_maintenance(found)));
+  ETCDMON_TRY(const auto answer, monitor.remove<openapi::Maintenance>(path_of_maintenance(found)));
   return print_answer(options.output, answer, print_maintenance);
 }
 

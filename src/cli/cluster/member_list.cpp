@@ -21,8 +21,6 @@ namespace etcdmon::cli {
 
 namespace {
 
-using nlohmann::json;
-
 struct DirectListOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection"}};
   ClusterFlag cluster{*this};
@@ -30,23 +28,27 @@ struct DirectListOptions : PrintOptions {
       *this, {"timeout", "duration", "Maximum time to wait for members.", "6s"}, parse_duration};
 };
 
+Result<openapi::ClusterStatus> fetch_status(const top::FetchPage& fetch,
+                                            const std::string& cluster) {
+  return openapi::read_result<openapi::ClusterStatus>(
+      fetch({.page = "cluster/status", .cluster = cluster}));
+}
+
 // An empty list would look like a cluster without members.
 Result<Exit> print_member_pages(const top::FetchPage& fetch,
                                 const std::vector<std::string>& clusters,
                                 const OutputFlag& output) {
   auto code = Exit::kOk;
-  json pages = json::array();
+  std::vector<openapi::Members> pages;
   for (const auto& cluster : clusters) {
-    ETCDMON_TRY(auto page, fetch({.page = "cluster/members", .cluster = cluster}));
-    const auto members = page.value("members", json::array());
+    ETCDMON_TRY(auto page, openapi::read_result<openapi::Members>(
+                               fetch({.page = "cluster/members", .cluster = cluster})));
     // An endpoint that has never answered is listed without an id.
-    if (std::ranges::all_of(
-            members, [](const json& each) { return json_text_of(each, "id_hex").empty(); })) {
-      ETCDMON_TRY(const auto status, fetch({.page = "cluster/status", .cluster = cluster}));
-      const auto verdicts = status.value("verdicts", json::array());
-      const auto why = verdicts.empty() ? cli::headline_text(status, SystemClock{}.now().wall)
-                                        : json_text_of(verdicts.front(), "summary");
-      const auto next = json_text_of(status.value("next", json()), "text");
+    if (std::ranges::all_of(page.members, [](const auto& each) { return each.id_hex.empty(); })) {
+      ETCDMON_TRY(const auto status, fetch_status(fetch, cluster));
+      const auto why = status.verdicts.empty() ? cli::headline_text(status.headline)
+                                               : status.verdicts.front().summary;
+      const auto& next = status.next.text;
       print_warning("the members of {} are unknown. {}{}{}", cluster, why, next.empty() ? "" : "\n",
                     next);
       code = Exit::kFailed;
@@ -54,7 +56,7 @@ Result<Exit> print_member_pages(const top::FetchPage& fetch,
     pages.push_back(std::move(page));
   }
   if (output.is_json())
-    print_as_json(pages.size() == 1 ? pages[0] : pages);
+    print_as_json(pages.size() == 1 ? pages[0].document() : openapi::documents_of(pages));
   else if (code == Exit::kOk || pages.size() > 1)
     fmt::print("{}", member_table_text(pages));
   return code;
@@ -73,10 +75,8 @@ Result<Exit> list_members_of_monitor(const MonitorClient& monitor,
 void await_first_health_check(const top::FetchPage& fetch, const std::string& cluster,
                               std::chrono::steady_clock::time_point deadline) {
   while (std::chrono::steady_clock::now() < deadline) {
-    const auto status = fetch({.page = "cluster/status", .cluster = cluster});
-    if (!status || (json_text_of(*status, "state") != "unknown" &&
-                    !json_text_of(*status, "last_check").empty()))
-      return;
+    const auto status = fetch_status(fetch, cluster);
+    if (!status || (status->state != "unknown" && status->last_check)) return;
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
 }

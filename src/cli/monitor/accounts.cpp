@@ -235,7 +235,7 @@ Result<Exit> remove_account(const AccountOptions& options) {
 struct Row {
   std::string name;
   std::vector<std::string> roles;
-  std::string expires;
+  std::optional<WallTime> expires;
   std::string where;
 };
 
@@ -244,21 +244,20 @@ Result<std::vector<Row>> rows_of(const AccountOptions& options, Kind kind) {
   const bool is_user = kind == Kind::kUser;
   const auto& settings = options.accounts();
   for (const auto& user : settings.users) {
-    if (is_user) rows.push_back({user.name, user.roles, "", "configuration"});
+    if (is_user) rows.push_back({user.name, user.roles, {}, "configuration"});
   }
   for (const auto& token : settings.tokens) {
-    if (!is_user) rows.push_back({token.name, token.roles, "", "configuration"});
+    if (!is_user) rows.push_back({token.name, token.roles, {}, "configuration"});
   }
   ETCDMON_TRY(const auto store, open_store(options));
   ETCDMON_TRY(const auto records, store->load(kind));
   for (const auto& record : records) {
     if (is_user) {
       ETCDMON_TRY(const auto user, auth::parse_user(record));
-      rows.push_back({user.name, user.roles, "", "state.db"});
+      rows.push_back({user.name, user.roles, {}, "state.db"});
     } else {
       ETCDMON_TRY(const auto token, auth::parse_api_token(record));
-      rows.push_back(
-          {token.name, token.roles, token.expires ? to_rfc3339(*token.expires) : "", "state.db"});
+      rows.push_back({token.name, token.roles, token.expires, "state.db"});
     }
   }
   return rows;
@@ -272,7 +271,7 @@ Result<Exit> list_accounts(const AccountOptions& options) {
     for (const auto& row : rows) {
       all.push_back({{"name", row.name},
                      {"roles", row.roles},
-                     {"expires", row.expires.empty() ? json() : json(row.expires)},
+                     {"expires", row.expires ? json(to_rfc3339(*row.expires)) : json()},
                      {"kept_in", row.where}});
     }
     fmt::print("{}\n", json{{fmt::format("{}s", noun_of(Account)), all}}.dump(2));
@@ -281,7 +280,7 @@ Result<Exit> list_accounts(const AccountOptions& options) {
   std::vector<std::vector<std::string>> table = {{"NAME", "ROLES", "EXPIRES", "SOURCE"}};
   for (const auto& row : rows)
     table.push_back({row.name, fmt::format("{}", fmt::join(row.roles, ", ")),
-                     row.expires.empty() ? "-" : relative_time(row.expires), row.where});
+                     text_or_dash(relative_time(row.expires)), row.where});
   fmt::print("{}", columns(table));
   return Exit::kOk;
 }

@@ -19,6 +19,7 @@
 #include "config/yaml.hpp"
 #include "model/metric.hpp"
 #include "net/http_get_client.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -62,11 +63,6 @@ std::string bundle_file_name(std::string name) {
   return name;
 }
 
-std::string bundle_text(const json& object, const char* field) {
-  const auto found = object.find(field);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 Result<std::string> scrape_for_bundle(const std::string& url, const net::TlsOptions& tls) {
   net::HttpGetClientOptions options;
   ETCDMON_TRY(options.url, net::parse_http_url(url));
@@ -98,12 +94,12 @@ class BundleWriter {
   void add_monitor(const std::vector<std::string>& clusters) {
     names_.insert(clusters.begin(), clusters.end());
     add_redacted("monitor.json", monitor_.get("/health"));
-    const auto page = monitor_.get("/api/v1/config");
+    const auto page = monitor_.get<openapi::Configuration>("/api/v1/config");
     if (!page && page.error().code == ErrorCode::kPermissionDenied)
       return add("config.yaml", Error{ErrorCode::kPermissionDenied,
                                       "only the admin role can read the monitor's configuration"});
     if (!page) return add("config.yaml", page.error());
-    auto parsed = config::parse_yaml(bundle_text(*page, "text"));
+    auto parsed = config::parse_yaml(page->text);
     if (!parsed) return add("config.yaml", Error{ErrorCode::kInternal, "it is not YAML"});
     configuration_ = *std::move(parsed);
     add("config.yaml", config::to_yaml(redact_configuration(configuration_)));
@@ -118,12 +114,12 @@ class BundleWriter {
     add_json(folder + "members.json", members);
     add_json(folder + "leader.json", monitor_.get("/api/v1/cluster/leader" + query));
     add_json(folder + "peers.json", monitor_.get("/api/v1/cluster/peers" + query));
-    for (const auto& member : members ? members->value("members", json::array()) : json::array())
-      add_member(folder, cluster, member);
+    const auto listed = openapi::read<openapi::Members>(members.value_or(json()));
+    for (const auto& member : listed.members) add_member(folder, cluster, member);
     add_redacted(folder + "status.json", monitor_.get("/api/v1/cluster/status" + query));
     add_redacted(folder + "alerts.json", monitor_.get("/api/v1/alerts" + query));
-    add_list(folder, "incidents", query);
-    add_list(folder, "events", period);
+    add_list(folder, "incidents", &openapi::Incidents::incidents, query);
+    add_list(folder, "events", &openapi::Events::events, period);
     add(folder + "metrics.csv", read_history(period));
   }
 
@@ -158,26 +154,30 @@ class BundleWriter {
     add_json(name, redact_api_texts(*page, names_));
   }
 
-  void add_list(const std::string& folder, const std::string& kind, const std::string& query) {
+  template <class Page, class List>
+  void add_list(const std::string& folder, const std::string& kind, List Page::* list,
+                const std::string& query) {
     const auto name = folder + kind + ".json";
     auto rows = json::array();
     std::string cursor;
     for (int i = 0; i < kMaxBundlePages && (i == 0 || !cursor.empty()); ++i) {
-      const auto page = monitor_.get(fmt::format("/api/v1/{}{}&limit=1000{}{}", kind, query,
-                                                 i == 0 ? "" : "&cursor=", url_escape(cursor)));
+      const auto page =
+          monitor_.get<Page>(fmt::format("/api/v1/{}{}&limit=1000{}{}", kind, query,
+                                         i == 0 ? "" : "&cursor=", url_escape(cursor)));
       if (!page) return add(name, page.error());
-      for (auto& row : page->value(kind, json::array())) rows.push_back(std::move(row));
-      cursor = bundle_text(*page, "next_cursor");
+      for (const auto& row : (*page).*list) rows.push_back(row.document());
+      cursor = page->next_cursor;
     }
     add_redacted(name, json{{kind, std::move(rows)}, {"truncated", !cursor.empty()}});
   }
 
-  void add_member(const std::string& folder, const std::string& cluster, const json& member) {
-    const auto name = bundle_text(member, "name");
+  void add_member(const std::string& folder, const std::string& cluster,
+                  const openapi::Member& member) {
+    const auto& name = member.name;
     names_.insert(name);
-    const auto url = bundle_text(member, "metrics_url");
+    const auto& url = member.metrics_url;
     add(fmt::format("{}members/{}.txt", folder,
-                    bundle_file_name(name) + "-" + bundle_file_name(bundle_text(member, "id_hex"))),
+                    bundle_file_name(name) + "-" + bundle_file_name(member.id_hex)),
         url.empty() ? Error{ErrorCode::kNotFound, "the member's metrics URL is unknown"}
                     : scrape_for_bundle(url, tls_of(cluster)));
   }

@@ -9,13 +9,12 @@
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "openapi/answers.hpp"
 #include "os/platform.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
-
-using nlohmann::json;
 
 struct HealthOptions : QueryOptions {
   Switch ready{*this, "ready", "Fail until the first health check of every cluster has finished."};
@@ -54,18 +53,31 @@ Result<Exit> report_health(const HealthOptions& options) {
   ETCDMON_TRY(const auto loaded, settings_of_monitor(options));
   ETCDMON_TRY(const auto monitor,
               MonitorClient::from(options.choice(), loaded, options.start.request.environment));
-  ETCDMON_TRY(const auto health, monitor.get("/health"));
-  const bool passes = !options.ready || health.value("ready", false);
+  ETCDMON_TRY(const auto health, monitor.get<openapi::Health>("/health"));
+  const bool passes = !options.ready || health.ready == true;
   if (options.output.is_json()) {
-    print_as_json(health);
+    print_as_json(health.document());
     return passes ? Exit::kOk : Exit::kFailed;
   }
-  fmt::print("{}\n", health.value("status", "unknown"));
-  for (const auto& problem : health.value("problems", json::array()))
-    fmt::print("{}\n", problem.get<std::string>());
+  fmt::print("{}\n", health.status.empty() ? "unknown" : health.status);
+  for (const auto& problem : health.problems) fmt::print("{}\n", problem);
   if (passes) return Exit::kOk;
   fmt::print("not ready: the first health check of a cluster has not finished\n");
   return Exit::kFailed;
+}
+
+// People type `health` to check etcd. The note is on standard error, since scripts read the output.
+Result<Exit> report_health_with_note(const HealthOptions& options) {
+  constexpr std::string_view kNote =
+      "this command checks the monitor itself. To check etcd, run `etcd-monitor check`";
+  auto exit = report_health(options);
+  if (options.output.is_json()) return exit;
+  if (!exit) {
+    print_error(exit.error());
+    exit = exit_of(exit.error());
+  }
+  print_warning("{}", kNote);
+  return exit;
 }
 
 }  // namespace
@@ -86,10 +98,10 @@ std::vector<std::string> monitor_arguments(std::string_view command_line) {
 Command health_command() {
   return {.name = "health",
           .summary = "check that the monitor is running, for container probes",
-          .action = report_health,
+          .action = report_health_with_note,
           .about =
               "Checks that the monitor is running, for container probes. It does not check the "
-              "health of etcd: for that, see `etcd-monitor status`.\n\nExit code 0: the monitor "
+              "health of etcd: for that, see `etcd-monitor check`.\n\nExit code 0: the monitor "
               "responds; 1: it does not; 2: invalid flags.",
           .examples =
               "  etcd-monitor health\n"

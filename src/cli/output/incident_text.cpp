@@ -13,7 +13,6 @@
 #include "alert/headline/problem.hpp"
 #include "base/calendar.hpp"
 #include "base/printable_text.hpp"
-#include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
@@ -22,32 +21,6 @@
 namespace etcdmon::cli {
 
 namespace {
-
-using nlohmann::json;
-
-// Empty if the member is missing or null.
-std::string text_member(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found == object.end() || !found->is_string() ? std::string()
-                                                      : printable_line(found->get<std::string>());
-}
-
-std::optional<double> number_member(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found == object.end() || !found->is_number() ? std::nullopt
-                                                      : std::optional(found->get<double>());
-}
-
-std::optional<WallTime> time_member(const json& object, const char* name) {
-  const auto time = parse_rfc3339(text_member(object, name));
-  return time ? std::optional(*time) : std::nullopt;
-}
-
-const json& object_in(const json& object, const char* name) {
-  static const json kNone = json::object();
-  const auto found = object.find(name);
-  return found == object.end() || found->is_null() ? kNone : *found;
-}
 
 std::string local_text(WallTime time, const TimeZone& zone, const char* format) {
   return calendar_text(zone.to_local(time), format);
@@ -71,28 +44,25 @@ std::string text_after(std::optional<double> seconds) {
 
 class IncidentPage {
  public:
-  IncidentPage(const json& story, WallTime now, const TimeZone& zone)
+  IncidentPage(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone)
       : story_(story),
         now_(now),
         zone_(zone),
-        started_(time_member(story, "began_at")
-                     .value_or(time_member(story, "started_at").value_or(now))),
-        ended_(time_member(story, "ended_at")) {}
+        started_(story.began_at.value_or(story.started_at.value_or(now))),
+        ended_(story.ended_at) {}
 
   std::string text() {
-    line("{}: {}", text_member(story_, "cluster"), headline_text(story_, now_));
+    line("{}: {}", story_.cluster, headline_text(story_.headline, now_));
     if (ended_) {
-      line("Incident {}, {} to {}.", text_member(story_, "id"), moment(started_, true),
-           moment(*ended_));
+      line("Incident {}, {} to {}.", story_.id, moment(started_, true), moment(*ended_));
       add_times();
     } else {
       add_handling();
-      line("Incident {}, since {}.", text_member(story_, "id"), moment(started_, true));
+      line("Incident {}, since {}.", story_.id, moment(started_, true));
       add_next();
     }
     add_cause();
-    if (const auto end = text_member(story_, "ended_by"); !end.empty())
-      line("\nResolution\n  {}", end);
+    if (!story_.ended_by.empty()) line("\nResolution\n  {}", story_.ended_by);
     add_timeline();
     return std::move(out_);
   }
@@ -114,35 +84,28 @@ class IncidentPage {
     const bool is_same_day = date == local_text(started_, zone_, "%Y-%m-%d ");
     return (is_same_day && !with_date ? std::string() : date) + local_text(time, zone_, "%H:%M:%S");
   }
-  std::string names(const char* list) const {
-    return fmt::format("{}", fmt::join(story_.value(list, std::vector<std::string>()), ", "));
-  }
+  std::string notified_channels() const { return fmt::to_string(fmt::join(story_.notified, ", ")); }
 
   void add_handling() {
-    const auto& acknowledgement = object_in(story_, "acknowledgement");
-    if (const auto by = text_member(acknowledgement, "by"); !by.empty()) {
-      const auto comment = text_member(acknowledgement, "comment");
+    const auto& acknowledgement = story_.acknowledgement;
+    if (const auto& by = acknowledgement.by; !by.empty()) {
+      const auto& comment = acknowledgement.comment;
       line("{} is working on it{}", by, comment.empty() ? "." : fmt::format(": {}", comment));
-    } else if (const auto notified = time_member(story_, "notified_at")) {
-      line("Not acknowledged. Notified at {}: {}.", moment(*notified), names("notified"));
+    } else if (const auto notified = story_.notified_at) {
+      line("Not acknowledged. Notified at {}: {}.", moment(*notified), notified_channels());
     } else {
       line("Not acknowledged. No channel was notified.");
     }
   }
 
   void add_next() {
-    const auto& next = object_in(story_, "next");
-    const auto text = text_member(next, "text");
-    if (text.empty()) return;
-    line("\nNext step\n  {}", text);
-    const auto command = object_in(next, "command");
-    if (command.is_string()) {
-      const auto host = text_member(next, "host");
-      line("  {}", host.empty() ? "Run:" : fmt::format("Run on {}:", host));
-      for (const auto& each : lines_of(command.get<std::string>())) line("    {}", each);
-      if (const auto touches = text_member(next, "touches"); !touches.empty())
-        line("  Changes: {}", touches);
-    }
+    const auto& next = story_.next;
+    if (next.text.empty()) return;
+    line("\nNext step\n  {}", next.text);
+    if (next.command.empty()) return;
+    line("  {}", next.host.empty() ? "Run:" : fmt::format("Run on {}:", next.host));
+    for (const auto& each : lines_of(next.command)) line("    {}", each);
+    if (!next.touches.empty()) line("  Changes: {}", next.touches);
   }
   static std::vector<std::string> lines_of(const std::string& text) {
     std::vector<std::string> lines;
@@ -156,23 +119,21 @@ class IncidentPage {
 
   void add_times() {
     Rows rows;
-    const auto add = [&](const char* what, const char* field, std::string by = {}) {
-      // Monitors up to 0.3.0 do not send these fields.
-      if (story_.contains(field))
-        rows.push_back({what, text_after(number_member(story_, field)), std::move(by)});
+    const auto add = [&](const char* what, const openapi::Nullable<double>& seconds,
+                         std::string by = {}) {
+      if (seconds.is_known) rows.push_back({what, text_after(seconds.value), std::move(by)});
     };
-    add("alert sent", "notified_after_seconds", names("notified"));
-    add("acknowledged", "acknowledged_after_seconds",
-        text_member(object_in(story_, "acknowledgement"), "by"));
-    if (number_member(story_, "impact_after_seconds")) {
-      add("impact began", "impact_after_seconds");
-      add("impact ended", "recovered_after_seconds");
-    } else if (number_member(story_, "recovered_after_seconds")) {
-      add("problem ended", "recovered_after_seconds");
+    add("alert sent", story_.notified_after_seconds, notified_channels());
+    add("acknowledged", story_.acknowledged_after_seconds, story_.acknowledgement.by);
+    if (story_.impact_after_seconds.value) {
+      add("impact began", story_.impact_after_seconds);
+      add("impact ended", story_.recovered_after_seconds);
+    } else if (story_.recovered_after_seconds.value) {
+      add("problem ended", story_.recovered_after_seconds);
     }
-    add("all alerts resolved", "resolved_after_seconds");
-    const auto left = number_member(story_, "budget_left_seconds");
-    const auto budget = number_member(story_, "budget_seconds");
+    add("all alerts resolved", story_.resolved_after_seconds);
+    const auto& left = story_.budget_left_seconds;
+    const auto& budget = story_.budget_seconds;
     if (left && budget)
       rows.push_back({"error budget left",
                       fmt::format("{:.0f} of {:.0f} min", std::max(0.0, *left) / 60, *budget / 60),
@@ -182,11 +143,11 @@ class IncidentPage {
   }
 
   void add_cause() {
-    const auto& cause = object_in(story_, "likely_cause");
-    const auto text = text_member(cause, "text");
-    const auto certainty = model::parse_certainty(text_member(cause, "certainty"));
-    const auto ended = time_member(cause, "ended_at");
-    const bool has_changes = !object_in(story_, "changes").empty();
+    const auto& cause = story_.likely_cause;
+    const auto& text = cause.text;
+    const auto certainty = model::parse_certainty(cause.certainty);
+    const auto& ended = cause.ended_at;
+    const bool has_changes = !story_.changes.empty();
     if (text.empty())
       line("\nCause\n  No cause {}.{}", ended_ ? "was diagnosed" : "has been diagnosed yet",
            has_changes ? " What changed most:" : "");
@@ -194,37 +155,33 @@ class IncidentPage {
       line("\n{}{}\n  {}", model::label_of(certainty),
            ended ? fmt::format(" (ended {})", moment(*ended)) : "", text);
     Rows rows;
-    for (const auto& evidence :
-         text.empty() ? object_in(story_, "changes") : object_in(cause, "evidence")) {
-      const auto unit = text_member(evidence, "unit");
-      const auto before = number_member(evidence, "before");
-      const auto now = number_member(evidence, "now");
-      const auto at = time_member(evidence, "at");
+    for (const auto& evidence : text.empty() ? story_.changes : cause.evidence) {
       std::string value;
-      if (before && now)
-        value = fmt::format("{} -> {}", text_of_number(*before, unit), text_of_number(*now, unit));
-      rows.push_back({text_member(evidence, "text"), value, at ? "since " + moment(*at) : ""});
+      if (evidence.before && evidence.now)
+        value = fmt::format("{} -> {}", text_of_number(*evidence.before, evidence.unit),
+                            text_of_number(*evidence.now, evidence.unit));
+      rows.push_back({evidence.text, value, evidence.at ? "since " + moment(*evidence.at) : ""});
     }
     add_rows(std::move(rows));
   }
 
   void add_timeline() {
     Rows rows;
-    for (const auto& entry : story_.value("timeline", json::array())) {
-      const auto by = text_member(entry, "by");
-      auto text = text_member(entry, "text");
-      if (text_member(entry, "kind") == "acknowledgement")
+    for (const auto& entry : story_.timeline) {
+      const auto& by = entry.by;
+      auto text = entry.text;
+      if (entry.kind == "acknowledgement")
         text = text.empty() ? fmt::format("{} acknowledged it", by)
                             : fmt::format("{} acknowledged it: {}", by, text);
       else if (!by.empty())
         text = fmt::format("{}: {}", by, text);
-      rows.push_back({moment(time_member(entry, "at").value_or(started_)), std::move(text)});
+      rows.push_back({moment(entry.at.value_or(started_)), std::move(text)});
     }
     out_ += "\nTimeline\n";
     add_rows(std::move(rows));
   }
 
-  const json& story_;
+  const openapi::IncidentStory& story_;
   WallTime now_;
   const TimeZone& zone_;
   WallTime started_;
@@ -234,16 +191,13 @@ class IncidentPage {
 
 }  // namespace
 
-std::string headline_text(const json& object, WallTime now) {
-  const auto& found = object_in(object, "headline");
-  const model::Headline headline{.text = text_member(found, "text"),
-                                 .impact = text_member(found, "impact"),
-                                 .since = time_member(found, "since"),
-                                 .until = time_member(found, "until")};
+std::string headline_text(const openapi::Headline& sent, WallTime now) {
+  const model::Headline headline{
+      .text = sent.text, .impact = sent.impact, .since = sent.since, .until = sent.until};
   return model::with_times(fmt::format("{} {}", headline.text, headline.impact), headline, now);
 }
 
-std::string incident_text(const json& story, WallTime now, const TimeZone& zone) {
+std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone) {
   return IncidentPage(story, now, zone).text();
 }
 

@@ -3,17 +3,16 @@
 
 #include <string>
 
-#include <nlohmann/json.hpp>
-
 #include "base/clock.hpp"
 #include "base/time_zone.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
-/// `story`: the response of /api/v1/incidents/{id}. Times are those of `zone`.
-std::string incident_text(const nlohmann::json& story, WallTime now, const TimeZone& zone);
+/// Times are those of `zone`.
+std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone);
 
-/// "Quorum is lost. All writes have failed since 01:48.", from the member `headline`.
-std::string headline_text(const nlohmann::json& object, WallTime now);
+/// "Quorum is lost. All writes have failed since 01:48."
+std::string headline_text(const openapi::Headline& sent, WallTime now = SystemClock{}.now().wall);
 
 }  // namespace etcdmon::cli

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/rfc3339.hpp"
+#include "openapi/testing/from_json.hpp"
 
 namespace etcdmon::cli {
 namespace {
@@ -57,6 +58,12 @@ TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
   EXPECT_THAT(printed(story), testing::HasSubstr("Possible cause (ended 00:56:00)\n"));
+}
+
+TEST(IncidentText, DoesNotSayNeverForStepsThatAnOlderMonitorOmits) {
+  auto story = open_incident();
+  story["ended_at"] = "2026-12-22T01:42:19Z";
+  EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("never")));
 }
 
 TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {

@@ -1,4 +1,4 @@
-// cli/output/json.hpp: prints and reads JSON documents.
+// cli/output/json.hpp: prints JSON documents.
 #pragma once
 
 #include <string>
@@ -10,13 +10,19 @@
 namespace etcdmon::cli {
 
 void print_as_json(const nlohmann::json& document);
-/// The text of a member on one line; empty if it is missing or null.
-std::string json_text_of(const nlohmann::json& object, const char* name);
 
 /// Prints `document` for -o json, and else the text. Returns kOk.
 Exit print_answer(const OutputFlag& output, const nlohmann::json& document,
                   const std::string& text);
-Exit print_answer(const OutputFlag& output, const nlohmann::json& document,
-                  void (*print_text)(const nlohmann::json& document));
+
+template <class Answer>
+Exit print_answer(const OutputFlag& output, const Answer& answer,
+                  void (*print_text)(const Answer&)) {
+  if (output.is_json())
+    print_as_json(answer.document());
+  else
+    print_text(answer);
+  return Exit::kOk;
+}
 
 }  // namespace etcdmon::cli

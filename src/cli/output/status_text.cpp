@@ -11,7 +11,6 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/output/incident_text.hpp"
-#include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
 
@@ -19,41 +18,34 @@ namespace etcdmon::cli {
 
 namespace {
 
-using nlohmann::json;
-
-std::string status_counts_line(const json& status) {
+std::string status_counts_line(const openapi::ClusterStatus& status) {
   std::vector<std::string> parts;
-  if (json_text_of(status, "state") == "unhealthy") parts.emplace_back("UNHEALTHY");
-  if (const auto voters = json_text_of(status, "voters"); !voters.empty()) {
+  if (status.state == "unhealthy") parts.emplace_back("UNHEALTHY");
+  if (status.voters) {
     parts.push_back(fmt::format("{} of {} voting members available, failure tolerance {}",
-                                json_text_of(status, "available"), voters,
-                                json_text_of(status, "failures_tolerated")));
+                                exact_number(status.available, "?"), *status.voters,
+                                exact_number(status.failures_tolerated, "?")));
   }
-  if (const auto leader = json_text_of(status, "leader"); !leader.empty())
-    parts.push_back("leader " + leader);
-  if (const auto run_by = json_text_of(status, "distribution"); !run_by.empty())
-    parts.push_back("run by " + run_by);
+  if (!status.leader.empty()) parts.push_back("leader " + status.leader);
+  if (!status.distribution.empty()) parts.push_back("run by " + status.distribution);
   return parts.empty() ? "" : fmt::format("  {}\n", fmt::join(parts, ", "));
 }
 
-std::string status_cause_lines(const json& cause) {
-  if (!cause.is_object()) return {};
-  auto out = fmt::format("\n  {}: {}\n",
-                         model::label_of(model::parse_certainty(json_text_of(cause, "certainty"))),
-                         json_text_of(cause, "text"));
-  for (const auto& value : cause.value("evidence", std::vector<std::string>()))
-    out += fmt::format("    {}\n", printable_line(value));
+std::string status_cause_lines(const openapi::SlowdownCause& cause) {
+  if (!cause) return {};
+  auto out = fmt::format("\n  {}: {}\n", model::label_of(model::parse_certainty(cause.certainty)),
+                         cause.text);
+  for (const auto& value : cause.evidence) out += fmt::format("    {}\n", value);
   return out;
 }
 
-std::string status_next_step_lines(const json& next) {
-  if (!next.is_object()) return {};
-  auto out = fmt::format("\n  Next: {}\n", json_text_of(next, "text"));
-  if (json_text_of(next, "command").empty()) return out;
-  const auto host = json_text_of(next, "host");
-  out += fmt::format("  {} (changes {}):\n", host.empty() ? "Run" : "Run on " + host,
-                     json_text_of(next, "touches"));
-  const auto command = next.value("command", "");
+std::string status_next_step_lines(const openapi::NextStep& next) {
+  if (!next) return {};
+  auto out = fmt::format("\n  Next: {}\n", next.text);
+  if (next.command.empty()) return out;
+  const auto& host = next.host;
+  out += fmt::format("  {} (changes {}):\n", host.empty() ? "Run" : "Run on " + host, next.touches);
+  const auto& command = next.command;
   for (std::size_t at = 0; at < command.size();) {
     const auto end = std::min(command.find('\n', at), command.size());
     out += fmt::format("    {}\n", printable_line(command.substr(at, end - at)));
@@ -62,41 +54,32 @@ std::string status_next_step_lines(const json& next) {
   return out;
 }
 
-std::optional<double> status_number(const json& object, const char* name) {
-  const auto found = object.find(name);
-  if (found == object.end() || !found->is_number()) return std::nullopt;
-  return found->get<double>();
+std::string database_size_cell(const openapi::Member& member) {
+  return member.db_size >= 0 ? human_bytes(static_cast<std::uint64_t>(*member.db_size)) : "";
 }
 
-std::string database_size_cell(const json& member) {
-  const auto size = member.value("db_size", json());
-  return size.is_number() ? human_bytes(size.get<std::uint64_t>()) : "";
-}
-
-// `measured`: the member's entry in /api/v1/metrics/current.
 // Monitors up to 0.4.0 report only the reach.
-const char* state_field_of(const json& member) {
-  return member.contains("state") ? "state" : "reach";
+const std::string& state_or_reach(const openapi::Member& member) {
+  return member.state.empty() ? member.reach : member.state;
 }
 
-std::vector<std::string> member_load_row(const json& member, const json& measured,
+std::vector<std::string> member_load_row(const openapi::Member& member,
+                                         const openapi::MemberMetrics& measured,
                                          const char* read_latency) {
-  const auto values = measured.value("metrics", json::object());
-  const auto failing = measured.value("failing", json::object());
-  const auto rate = [&](const char* metric, const char* requests) -> std::string {
-    const auto value = status_number(values, metric);
+  const auto rate = [&](const char* metric, openapi::Boolean is_failing) -> std::string {
+    const auto value = measured.metrics[metric];
     if (!value) return {};
-    return failing.value(requests, false) ? "failing" : human_number(*value);
+    return is_failing == true ? "failing" : human_number(*value);
   };
   const auto latency = [&](const char* metric) -> std::string {
-    const auto value = status_number(values, metric);
+    const auto value = measured.metrics[metric];
     return value ? format_milliseconds(std::chrono::duration<double>(*value)) : "";
   };
-  std::vector<std::string> row{json_text_of(member, "name"),
-                               json_text_of(member, "role"),
-                               json_text_of(member, state_field_of(member)),
-                               rate("read_requests_per_second", "reads"),
-                               rate("write_requests_per_second", "writes"),
+  std::vector<std::string> row{member.name,
+                               member.role,
+                               state_or_reach(member),
+                               rate("read_requests_per_second", measured.failing.reads),
+                               rate("write_requests_per_second", measured.failing.writes),
                                latency(read_latency),
                                latency("wal_fsync_p99_seconds"),
                                database_size_cell(member)};
@@ -105,10 +88,10 @@ std::vector<std::string> member_load_row(const json& member, const json& measure
 }
 
 // Monitors up to 0.4.0 do not report their windows.
-std::string status_windows_line(const json& windows) {
-  const auto rates = status_number(windows, "rates_seconds");
-  const auto probes = status_number(windows, "probes_seconds");
-  const auto quantiles = status_number(windows, "quantiles_seconds");
+std::string status_windows_line(const openapi::CurrentMetricsWindows& windows) {
+  const auto& rates = windows.rates_seconds;
+  const auto& probes = windows.probes_seconds;
+  const auto& quantiles = windows.quantiles_seconds;
   if (!rates || !probes || !quantiles) return {};
   return fmt::format(
       "  Rates cover the last {:g} s, read latency {:g} s and fsync latency {:g} s.\n", *rates,
@@ -117,42 +100,39 @@ std::string status_windows_line(const json& windows) {
 
 }  // namespace
 
-std::string verdict_text(const json& verdict) {
-  const auto severity = json_text_of(verdict, "severity");
-  const auto detail = json_text_of(verdict, "detail");
-  return fmt::format("  {} {}: {}\n{}",
-                     coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
-                     json_text_of(verdict, "check"), json_text_of(verdict, "summary"),
-                     detail.empty() ? "" : fmt::format("           {}\n", detail));
+std::string verdict_text(const openapi::Verdict& verdict) {
+  const auto& severity = verdict.severity;
+  const auto& detail = verdict.detail;
+  return fmt::format(
+      "  {} {}: {}\n{}", coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
+      verdict.check, verdict.summary, detail.empty() ? "" : fmt::format("           {}\n", detail));
 }
 
-std::string cause_and_next_step_text(const json& cause, const json& next) {
+std::string cause_and_next_step_text(const openapi::SlowdownCause& cause,
+                                     const openapi::NextStep& next) {
   return status_cause_lines(cause) + status_next_step_lines(next);
 }
 
-std::string cluster_status_text(const json& status, WallTime now) {
-  const auto tone = model::parse_tone(json_text_of(status.value("headline", json()), "tone"));
-  auto out = fmt::format("{}: {}\n", json_text_of(status, "cluster"),
-                         coloured(headline_text(status, now), tone));
+std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now) {
+  const auto tone = model::parse_tone(status.headline.tone);
+  auto out =
+      fmt::format("{}: {}\n", status.cluster, coloured(headline_text(status.headline, now), tone));
   out += status_counts_line(status);
-  for (const auto& verdict : status.value("verdicts", json::array())) out += verdict_text(verdict);
-  return out +
-         cause_and_next_step_text(status.value("cause", json()), status.value("next", json()));
+  for (const auto& verdict : status.verdicts) out += verdict_text(verdict);
+  return out + cause_and_next_step_text(status.cause, status.next);
 }
 
-std::string member_load_text(const json& members, const json& metrics) {
+std::string member_load_text(const openapi::Members& members,
+                             const openapi::CurrentMetrics& metrics) {
   std::vector<std::vector<std::string>> rows;
-  const auto measured = metrics.value("members", json::array());
   // With few probes, only their median is known.
-  const auto totals = metrics.value("totals", json::object());
-  const bool is_median = !status_number(totals, "probe_read_p99_seconds") &&
-                         status_number(totals, "probe_read_p50_seconds");
-  for (const auto& member : members.value("members", json::array())) {
-    const auto found = std::find_if(measured.begin(), measured.end(), [&member](const json& each) {
-      return json_text_of(each, "id_hex") == json_text_of(member, "id_hex");
-    });
+  const bool is_median =
+      !metrics.totals["probe_read_p99_seconds"] && metrics.totals["probe_read_p50_seconds"];
+  for (const auto& member : members.members) {
+    const auto found =
+        std::ranges::find(metrics.members, member.id_hex, &openapi::MemberMetrics::id_hex);
     rows.push_back(
-        member_load_row(member, found == measured.end() ? json::object() : *found,
+        member_load_row(member, found == metrics.members.end() ? openapi::MemberMetrics() : *found,
                         is_median ? "probe_read_p50_seconds" : "probe_read_p99_seconds"));
   }
   if (rows.empty()) return {};
@@ -163,20 +143,17 @@ std::string member_load_text(const json& members, const json& metrics) {
   std::string out = "\n";
   std::istringstream table(columns(std::move(rows)));
   for (std::string line; std::getline(table, line);) out += fmt::format("  {}\n", line);
-  return out + status_windows_line(metrics.value("windows", json()));
+  return out + status_windows_line(metrics.windows);
 }
 
-std::string member_table_text(const json& pages) {
+std::string member_table_text(const std::vector<openapi::Members>& pages) {
   std::vector<std::vector<std::string>> rows{
       {"CLUSTER", "NAME", "ID", "ROLE", "STATE", "VERSION", "DB SIZE", "ENDPOINT"}};
   for (const auto& page : pages) {
-    for (const auto& member : page.value("members", json::array())) {
-      auto& row = rows.emplace_back(1, json_text_of(page, "cluster"));
-      for (const auto* const name : {"name", "id_hex", "role", state_field_of(member), "version"})
-        row.push_back(json_text_of(member, name));
-      row.push_back(database_size_cell(member));
-      row.push_back(json_text_of(member, "endpoint"));
-      std::ranges::replace(row, std::string(), std::string("-"));
+    for (const auto& member : page.members) {
+      rows.push_back({page.cluster, member.name, member.id_hex, member.role, state_or_reach(member),
+                      member.version, database_size_cell(member), member.endpoint});
+      std::ranges::replace(rows.back(), std::string(), std::string("-"));
     }
   }
   return columns(std::move(rows));

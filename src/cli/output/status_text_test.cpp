@@ -4,6 +4,7 @@
 
 #include "base/rfc3339.hpp"
 #include "cli/output/style.hpp"
+#include "openapi/testing/from_json.hpp"
 
 namespace etcdmon::cli {
 namespace {
@@ -22,6 +23,17 @@ TEST(StatusText, HasTheTextsOfTheApi) {
             "  warning  FsyncSlow: Slow.\n\n"
             "  Most likely cause: The disk of m2 is slow.\n    80 ms\n\n"
             "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
+}
+
+TEST(StatusText, OmitsFieldsOfAnotherType) {
+  const auto status = nlohmann::json::parse(R"({
+    "cluster": "prod", "voters": 3, "available": "all", "leader": 7, "verdicts": {"check": "x"},
+    "headline": {"text": "Writes are slow.", "impact": "They work.", "since": 5},
+    "cause": "disk", "next": {"text": "Look at it.", "command": ["df"]}})");
+  EXPECT_EQ(cluster_status_text(status, {}),
+            "prod: Writes are slow. They work.\n"
+            "  ? of 3 voting members available, failure tolerance ?\n\n"
+            "  Next: Look at it.\n");
 }
 
 TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
@@ -53,10 +65,10 @@ TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {
   const auto now = *parse_rfc3339("2026-03-02T03:00:00Z");
   const std::pair<const char*, const char*> table[] = {{"2026-03-02T02:56:20Z", "3 min 40 s ago"},
                                                        {"2026-03-02T04:59:59.9Z", "in 2 h"},
-                                                       {"2026-03-02T03:00:00.2Z", "just now"},
-                                                       {"", ""},
-                                                       {"sqlite", "sqlite"}};
-  for (const auto& [time, expected] : table) EXPECT_EQ(relative_time(time, now), expected);
+                                                       {"2026-03-02T03:00:00.2Z", "just now"}};
+  for (const auto& [time, expected] : table)
+    EXPECT_EQ(relative_time(*parse_rfc3339(time), now), expected);
+  EXPECT_EQ(relative_time(std::nullopt, now), "");
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "base/printable_text.hpp"
-#include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "ctl/text/table.hpp"
 
@@ -71,19 +70,21 @@ std::string columns(std::vector<std::vector<std::string>> rows) {
   return out;
 }
 
-std::string relative_time(const std::string& time, WallTime now) {
-  const auto parsed = parse_rfc3339(time);
-  if (!parsed) return time;
-  const auto age = std::chrono::round<std::chrono::seconds>(now - *parsed);
+std::string relative_time(std::optional<WallTime> time, WallTime now) {
+  if (!time) return {};
+  const auto age = std::chrono::round<std::chrono::seconds>(now - *time);
   if (age.count() == 0) return "just now";
   return age.count() > 0 ? human_duration(age) + " ago" : "in " + human_duration(-age);
 }
 
-std::string timeline_time(const std::string& time, const TimeZone& zone) {
-  const auto parsed = parse_rfc3339(time);
-  if (!parsed) return time;
-  const auto local = to_rfc3339(WallTime(zone.to_local(*parsed).time_since_epoch()));
+std::string timeline_time(std::optional<WallTime> time, const TimeZone& zone) {
+  if (!time) return {};
+  const auto local = to_rfc3339(WallTime(zone.to_local(*time).time_since_epoch()));
   return fmt::format("{} {}", local.substr(0, 10), local.substr(11, 8));
+}
+
+std::string text_or_dash(const std::string& text) {
+  return text.empty() ? "-" : text;
 }
 
 }  // namespace etcdmon::cli

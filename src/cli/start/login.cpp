@@ -13,6 +13,7 @@
 #include "cli/target/monitor_options.hpp"
 #include "cli/target/target.hpp"
 #include "ctl/terminal/terminal.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -33,24 +34,23 @@ Task<Result<Secret>> read_login_token(ctl::Terminal& terminal) {
   co_return line->value_or(Secret());
 }
 
-// The answer of /auth/me.
-Result<json> identity_at(const MonitorAddress& address, const LoginOptions& options) {
+Result<openapi::Me> identity_at(const MonitorAddress& address, const LoginOptions& options) {
   const auto& token = address.token.reveal();
   const auto is_visible = [](char c) { return c > ' ' && c < '\x7F'; };
   if (token.size() > kLongestLoginToken || !std::ranges::all_of(token, is_visible))
     return usage_error("a token must be a single word of at most 16 KiB");
   const MonitorClient monitor(address, options.credentials());
-  ETCDMON_TRY(auto identity, monitor.get("/auth/me"));
-  if (identity.contains("authentication")) return identity;
+  ETCDMON_TRY(auto identity, monitor.get<openapi::Me>("/auth/me"));
+  if (identity.authentication.has_value()) return identity;
   return Error{ErrorCode::kUnavailable, fmt::format("{} is not etcd-monitor", monitor.shown_url())};
 }
 
-bool is_anonymous(const json& identity) {
-  return identity["authentication"] == true && json_text_of(identity, "name").empty();
+bool is_anonymous(const openapi::Me& identity) {
+  return identity.authentication == true && identity.name.empty();
 }
 
 // Adds a token to `address` if the monitor requires one.
-Result<json> authenticate_at(MonitorAddress& address, const LoginOptions& options) {
+Result<openapi::Me> authenticate_at(MonitorAddress& address, const LoginOptions& options) {
   ETCDMON_TRY(auto identity, identity_at(address, options));
   if (is_anonymous(identity) && address.token.empty()) {
     Loop loop(1);
@@ -78,21 +78,20 @@ void warn_if_login_is_overridden(const MonitorAddress& saved,
              net::redacted_url(Secret(target->address.url)));
 }
 
-void print_login(const json& identity, const std::string& url, const std::string& path,
+void print_login(const openapi::Me& identity, const std::string& url, const std::string& path,
                  bool as_json) {
   std::vector<std::string> clusters;
-  for (const auto& cluster : identity.value("clusters", json::array()))
-    clusters.push_back(json_text_of(cluster, "name"));
-  const auto roles = identity.value("roles", std::vector<std::string>());
+  for (const auto& cluster : identity.clusters) clusters.push_back(cluster.name);
+  const auto& roles = identity.roles;
   if (as_json) {
     print_as_json({{"server", url},
-                   {"name", identity.value("name", json())},
+                   {"name", identity.name.empty() ? json() : json(identity.name)},
                    {"roles", roles},
                    {"clusters", clusters},
                    {"file", path}});
     return;
   }
-  const auto name = json_text_of(identity, "name");
+  const auto& name = identity.name;
   const auto user = name.empty() ? std::string(" (authentication is off)")
                                  : fmt::format(" as {} ({})", name, fmt::join(roles, ", "));
   fmt::print("Logged in to {}{}.\nClusters: {}\nSaved in {}\n", url, printable_line(user),

@@ -164,7 +164,8 @@ std::string check_finding_lines(const model::ClusterView& view) {
   std::ranges::stable_sort(findings,
                            [](const auto& a, const auto& b) { return a.first > b.first; });
   std::string lines;
-  for (const auto& [severity, finding] : findings) lines += verdict_text(finding);
+  for (const auto& [severity, finding] : findings)
+    lines += verdict_text(openapi::read<openapi::Verdict>(finding));
   return lines;
 }
 
@@ -202,8 +203,9 @@ std::string check_text(const CheckResult& result) {
     if (limit.is_exceeded == true)
       out += fmt::format("  The limit --{}={} is not met.\n", limit.flag, limit.value);
   }
-  out +=
-      cause_and_next_step_text(json::parse(api::rest::cause_json(view)), next_step_json(view.next));
+  out += cause_and_next_step_text(
+      openapi::read<openapi::SlowdownCause>(json::parse(api::rest::cause_json(view))),
+      openapi::read<openapi::NextStep>(next_step_json(view.next)));
   return out + not_checked_lines(result);
 }
 

@@ -13,18 +13,16 @@ namespace etcdmon::cli {
 
 namespace {
 
-using nlohmann::json;
-
-Exit exit_code_of_status(const json& status) {
-  const auto state = json_text_of(status, "state");
+Exit exit_code_of_status(const openapi::ClusterStatus& status) {
+  const auto& state = status.state;
   return state == "healthy" ? Exit::kOk : state == "unhealthy" ? Exit::kFailed : Exit::kUnknown;
 }
 
 // Alerts about trends and backups also fire while a cluster is healthy.
-void print_firing_count(const json& summaries, const std::string& cluster) {
-  for (const auto& summary : summaries.value("clusters", json::array())) {
-    const auto count = summary.value("alerts_firing", 0);
-    if (json_text_of(summary, "name") != cluster || count == 0) continue;
+void print_firing_count(const openapi::Clusters& summaries, const std::string& cluster) {
+  for (const auto& summary : summaries.clusters) {
+    const auto count = summary.alerts_firing.value_or(0);
+    if (summary.name != cluster || count == 0) continue;
     fmt::print("\n  {} {} firing: etcd-monitor alerts list --cluster={}\n", count,
                count == 1 ? "alert is" : "alerts are", shell_word(cluster));
   }
@@ -34,25 +32,27 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
                                   const std::vector<std::string>& clusters,
                                   const OutputFlag& output) {
   auto code = Exit::kOk;
-  json all = json::array();
+  std::vector<openapi::ClusterStatus> all;
   for (const auto& cluster : clusters) {
-    ETCDMON_TRY(auto status, monitor.get("/api/v1/cluster/status?cluster=" + url_escape(cluster)));
+    ETCDMON_TRY(auto status, monitor.get<openapi::ClusterStatus>("/api/v1/cluster/status?cluster=" +
+                                                                 url_escape(cluster)));
     code = std::max(code, exit_code_of_status(status));
     all.push_back(std::move(status));
   }
   if (output.is_json()) {
-    print_as_json(all.size() == 1 ? all[0] : all);
+    print_as_json(all.size() == 1 ? all[0].document() : openapi::documents_of(all));
     return code;
   }
-  ETCDMON_TRY(const auto summaries, monitor.get("/api/v1/clusters"));
+  ETCDMON_TRY(const auto summaries, monitor.get<openapi::Clusters>("/api/v1/clusters"));
   for (const auto& status : all) {
     fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall));
-    const auto cluster = status.value("cluster", "");
-    const auto query = "?cluster=" + url_escape(cluster);
-    ETCDMON_TRY(const auto members, monitor.get("/api/v1/cluster/members" + query));
-    ETCDMON_TRY(const auto metrics, monitor.get("/api/v1/metrics/current" + query));
+    const auto query = "?cluster=" + url_escape(status.cluster);
+    ETCDMON_TRY(const auto members,
+                monitor.get<openapi::Members>("/api/v1/cluster/members" + query));
+    ETCDMON_TRY(const auto metrics,
+                monitor.get<openapi::CurrentMetrics>("/api/v1/metrics/current" + query));
     fmt::print("{}", member_load_text(members, metrics));
-    print_firing_count(summaries, cluster);
+    print_firing_count(summaries, status.cluster);
     fmt::print("\n");
   }
   fmt::print("Monitor: {}\n", monitor.shown_url());

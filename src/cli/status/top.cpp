@@ -85,8 +85,8 @@ Result<Exit> run_top(top::FetchPage fetch, const std::string& cluster, bool loca
   poller.choose(state.cluster, top::kChartRanges[state.range].length);
   if (const auto answered = first_answers(poller, local); !answered)
     return as_failure(answered.error());
-  const auto clusters = poller.latest().pages->clusters.value("clusters", nlohmann::json::array());
-  if (state.cluster.empty() && clusters.size() > 1) state.page = top::Page::kClusters;
+  const auto count = poller.latest().pages->clusters.clusters.size();
+  if (state.cluster.empty() && count > 1) state.page = top::Page::kClusters;
   return show_top(poller, state);
 }
 

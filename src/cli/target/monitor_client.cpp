@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,8 +11,8 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
-#include "cli/output/json.hpp"
 #include "cli/target/target.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -26,16 +27,33 @@ constexpr std::string_view kClustersPath = "/api/v1/clusters";
 struct IdList {
   std::string_view route;
   std::string_view path;
-  const char* list;
-  const char* id;  // a JSON pointer into each entry
+  std::vector<std::string> (*read_ids)(const json& answer);
 };
+
+template <class Page, auto List, auto IdOf>
+std::vector<std::string> ids_in(const json& answer) {
+  const auto page = openapi::read<Page>(answer);
+  std::vector<std::string> ids;
+  for (const auto& each : page.*List) ids.push_back(std::invoke(IdOf, each));
+  return ids;
+}
+
+std::string alert_id_of(const openapi::AlertEvent& event) {
+  return event.alert.id;
+}
+
 // The API takes the key of an incident, with which its id begins, for the newest one with that key.
 constexpr std::array kIdLists{
-    IdList{"/api/v1/alerts/", "/api/v1/alerts", "alerts", "/id"},
-    IdList{"/api/v1/alerts/", "/api/v1/alerts/history?limit=1000", "history", "/alert/id"},
-    IdList{"/api/v1/incidents/", "/api/v1/incidents?limit=1000", "incidents", "/key"},
-    IdList{"/api/v1/silences/", "/api/v1/silences", "silences", "/id"},
-    IdList{"/api/v1/repairs/", "/api/v1/repairs", "repairs", "/id"}};
+    IdList{"/api/v1/alerts/", "/api/v1/alerts",
+           ids_in<openapi::Alerts, &openapi::Alerts::alerts, &openapi::ListedAlert::id>},
+    IdList{"/api/v1/alerts/", "/api/v1/alerts/history?limit=1000",
+           ids_in<openapi::AlertHistory, &openapi::AlertHistory::history, alert_id_of>},
+    IdList{"/api/v1/incidents/", "/api/v1/incidents?limit=1000",
+           ids_in<openapi::Incidents, &openapi::Incidents::incidents, &openapi::Incident::key>},
+    IdList{"/api/v1/silences/", "/api/v1/silences",
+           ids_in<openapi::Silences, &openapi::Silences::silences, &openapi::Silence::id>},
+    IdList{"/api/v1/repairs/", "/api/v1/repairs",
+           ids_in<openapi::Repairs, &openapi::Repairs::repairs, &openapi::Repair::id>}};
 
 ErrorCode code_of(int status) {
   switch (status) {
@@ -107,15 +125,15 @@ Error MonitorClient::other_program(int status) const {
 }
 
 Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply) const {
-  const auto problem = json::parse(reply.body, nullptr, false);
-  const auto title = json_text_of(problem, "title");
+  const auto problem = openapi::read<openapi::Problem>(json::parse(reply.body, nullptr, false));
+  const auto& title = problem.title;
   if ((title == "Unknown cluster" || title == "Cluster required") && path != kClustersPath) {
     if (const auto names = clusters()) {
       const auto index = select_cluster(*names, choice_.cluster ? &*choice_.cluster : nullptr);
       if (!index) return index.error();
     }
   }
-  auto detail = json_text_of(problem, "detail");
+  auto detail = problem.detail;
   if (detail.empty()) detail = title.empty() ? fmt::format("HTTP status {}", reply.status) : title;
   if (reply.status == 401 && address_.token.empty())
     detail = fmt::format(
@@ -129,17 +147,14 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
 }
 
 Result<std::string> MonitorClient::with_whole_id(std::string_view path) const {
-  for (const auto& [route, list_path, list, pointer] : kIdLists) {
+  for (const auto& [route, list_path, read_ids] : kIdLists) {
     if (!path.starts_with(route)) continue;
     const auto rest = path.substr(route.size());
     const auto given = rest.substr(0, rest.find_first_of("/?"));
     if (given.find_first_not_of("0123456789abcdef-") != std::string_view::npos) break;
     const auto answer = get(list_path);
-    if (!answer || !answer->is_object()) continue;
-    std::vector<std::string> ids;
-    for (const auto& entry : answer->value(list, json::array()))
-      ids.push_back(entry.value(json::json_pointer(pointer), ""));
-    ETCDMON_TRY(const auto id, find_abbreviated_id(std::move(ids), given));
+    if (!answer) continue;
+    ETCDMON_TRY(const auto id, find_abbreviated_id(read_ids(*answer), given));
     if (id == given) break;
     if (!id.empty()) return fmt::format("{}{}{}", route, url_escape(id), rest.substr(given.size()));
   }
@@ -156,7 +171,7 @@ Result<json> MonitorClient::ask(const std::string& method, std::string_view path
     }
   }
   auto document = json::parse(reply.body, nullptr, false);
-  if (document.is_discarded()) return other_program(reply.status);
+  if (!document.is_object()) return other_program(reply.status);
   if (reply.status >= 400) return refusal(path, reply);
   return document;
 }
@@ -168,10 +183,10 @@ Result<std::string> MonitorClient::text(std::string_view path) const {
 }
 
 Result<std::vector<std::string>> MonitorClient::clusters() const {
-  ETCDMON_TRY(const auto answer, get(kClustersPath));
-  if (!answer.contains("clusters")) return other_program(200);
+  ETCDMON_TRY(const auto answer, get<openapi::Clusters>(kClustersPath));
+  if (!answer.document().contains("clusters")) return other_program(200);
   std::vector<std::string> names;
-  for (const auto& cluster : answer["clusters"]) names.push_back(json_text_of(cluster, "name"));
+  for (const auto& cluster : answer.clusters) names.push_back(cluster.name);
   return names;
 }
 

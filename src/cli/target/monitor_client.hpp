@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -13,6 +14,7 @@
 #include "cli/target/target.hpp"
 #include "config/flags.hpp"
 #include "net/http_client.hpp"
+#include "openapi/fields.hpp"
 
 namespace etcdmon::cli {
 
@@ -29,16 +31,25 @@ class MonitorClient {
   MonitorClient(MonitorAddress address, MonitorChoice choice)
       : address_(std::move(address)), choice_(std::move(choice)) {}
 
+  /// `Answer`: a struct of openapi/answers.hpp, or the JSON document.
   /// Errors: those of the API, in terms of flags and commands, and without a cause; with a cause if
   /// no monitor answers.
-  Result<nlohmann::json> get(std::string_view path) const { return ask("GET", path, {}); }
-  Result<nlohmann::json> post(std::string_view path, const nlohmann::json& body) const {
-    return ask("POST", path, body.dump());
+  template <class Answer = nlohmann::json>
+  Result<Answer> get(std::string_view path) const {
+    return ask_for<Answer>("GET", path, {});
   }
-  Result<nlohmann::json> patch(std::string_view path, const nlohmann::json& body) const {
-    return ask("PATCH", path, body.dump());
+  template <class Answer = nlohmann::json>
+  Result<Answer> post(std::string_view path, const nlohmann::json& body) const {
+    return ask_for<Answer>("POST", path, body.dump());
   }
-  Result<nlohmann::json> remove(std::string_view path) const { return ask("DELETE", path, {}); }
+  template <class Answer = nlohmann::json>
+  Result<Answer> patch(std::string_view path, const nlohmann::json& body) const {
+    return ask_for<Answer>("PATCH", path, body.dump());
+  }
+  template <class Answer = nlohmann::json>
+  Result<Answer> remove(std::string_view path) const {
+    return ask_for<Answer>("DELETE", path, {});
+  }
 
   /// For answers that are not JSON. Errors: the same.
   Result<std::string> text(std::string_view path) const;
@@ -50,6 +61,14 @@ class MonitorClient {
   std::string shown_url() const;
 
  private:
+  template <class Answer>
+  Result<Answer> ask_for(const std::string& method, std::string_view path,
+                         const std::string& body) const {
+    if constexpr (std::is_same_v<Answer, nlohmann::json>)
+      return ask(method, path, body);
+    else
+      return openapi::read_result<Answer>(ask(method, path, body));
+  }
   Result<nlohmann::json> ask(const std::string& method, std::string_view path,
                              const std::string& body) const;
   Result<net::HttpReply> exchange(std::string method, std::string_view path,

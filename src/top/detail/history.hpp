@@ -9,9 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include <nlohmann/json.hpp>
-
 #include "base/clock.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::top {
 
@@ -44,11 +43,10 @@ struct History {
 
   /// Empty if the metric has no points.
   const MetricSeries& of(std::string_view metric) const;
-  /// Adds an answer of /metrics/history.
-  void add(const std::string& metric, const nlohmann::json& answer);
-  /// Adds one point for each metric, from an answer of /metrics/current, once in each step. Forgets
-  /// points that are older than `keep`.
-  void record(const nlohmann::json& current, Duration keep);
+
+  void add(const std::string& metric, const openapi::MetricHistory& answer);
+  /// Adds one point for each metric, once in each step. Forgets points that are older than `keep`.
+  void record(const openapi::CurrentMetrics& current, Duration keep);
 };
 
 /// The average in each of `count` equal parts of the time. A part without a point has the value of

@@ -2,28 +2,27 @@
 // shown.
 #pragma once
 
-#include <nlohmann/json.hpp>
-
+#include "openapi/answers.hpp"
 #include "top/detail/history.hpp"
 
 namespace etcdmon::top {
 
-/// Null: not known.
+/// A page that is false is not known.
 struct Pages {
-  nlohmann::json clusters;
-  nlohmann::json monitors;  ///< the active one and its standbys
-  nlohmann::json status;
-  nlohmann::json members;
-  nlohmann::json leader;
-  nlohmann::json peers;
-  nlohmann::json metrics;
-  nlohmann::json limits;  ///< of the metrics
-  nlohmann::json alerts;
-  nlohmann::json acknowledgements;
-  nlohmann::json incidents;
-  nlohmann::json incident;  ///< the worst that is open, with its timeline
-  nlohmann::json events;
-  nlohmann::json maintenance;
+  openapi::Clusters clusters;
+  openapi::Monitors monitors;  ///< the active one and its standbys
+  openapi::ClusterStatus status;
+  openapi::Members members;
+  openapi::Leader leader;
+  openapi::Peers peers;
+  openapi::CurrentMetrics metrics;
+  openapi::MetricLimits limits;  ///< of the metrics
+  openapi::Alerts alerts;
+  openapi::Acknowledgements acknowledgements;
+  openapi::Incidents incidents;
+  openapi::IncidentStory incident;  ///< the worst that is open, with its timeline
+  openapi::Events events;
+  openapi::MaintenanceList maintenance;
   History history;
 };
 

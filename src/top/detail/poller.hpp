@@ -70,7 +70,8 @@ class Poller {
   [[noreturn]] void run();
   Result<Pages> request_pages(const Choice& choice);
   void request_history(const Choice& choice, const std::string& cluster, Pages& pages);
-  nlohmann::json optional_page(const PageRequest& request) const;
+  template <class Page>
+  Page optional_page(const PageRequest& request) const;
 
   const FetchPage fetch_;
   const std::chrono::milliseconds interval_;

@@ -69,11 +69,10 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
   const auto current = find_members(request, cluster, stop);
   ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
   const auto& record = source.contents.record;
-  PlannedRestore planned{
-      .cluster = cluster.name,
-      .candidates = backup::list_candidates(source, current),
-      .summary = backup::describe_loss(cluster.name, source, current,
-                                       timeline_time(to_rfc3339(record.taken_at)))};
+  PlannedRestore planned{.cluster = cluster.name,
+                         .candidates = backup::list_candidates(source, current),
+                         .summary = backup::describe_loss(cluster.name, source, current,
+                                                          timeline_time(record.taken_at))};
 
   const auto options = backup::complete_options(
       {.data_dir = cluster.data_dir,
@@ -217,9 +216,8 @@ void print_choice(const PlannedRestore& planned) {
   };
   std::vector<std::vector<std::string>> rows{{"CANDIDATE", "TAKEN", "REVISION", "KEYS", "STATE"}};
   for (const auto& each : planned.candidates) {
-    rows.push_back({printable_line(each.name),
-                    each.time ? relative_time(to_rfc3339(*each.time)) : "-", number(each.revision),
-                    number(each.keys),
+    rows.push_back({printable_line(each.name), each.time ? relative_time(each.time) : "-",
+                    number(each.revision), number(each.keys),
                     (each.is_chosen ? "chosen; " : "") + printable_line(each.state)});
   }
   const auto& plan = planned.plan;

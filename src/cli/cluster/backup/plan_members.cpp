@@ -11,6 +11,7 @@
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
 #include "cli/target/monitor_client.hpp"
+#include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
@@ -32,14 +33,15 @@ std::vector<model::MemberEntry> ask_monitor(const StartUp& start, const std::str
   const auto client =
       MonitorClient::from({}, {.settings = start.loaded.settings}, start.request.environment);
   if (!client) return {};
-  const auto page = client->get("/api/v1/cluster/members?cluster=" + url_escape(cluster));
+  const auto page =
+      client->get<openapi::Members>("/api/v1/cluster/members?cluster=" + url_escape(cluster));
   if (!page) return {};
   std::vector<model::MemberEntry> members;
-  for (const auto& member : page->value("members", nlohmann::json::array())) {
-    model::MemberEntry entry{.name = member.value("name", ""),
-                             .peer_urls = member.value("peer_urls", std::vector<std::string>()),
-                             .client_urls = member.value("client_urls", std::vector<std::string>()),
-                             .learner = member.value("role", "") == "learner"};
+  for (const auto& member : page->members) {
+    model::MemberEntry entry{.name = member.name,
+                             .peer_urls = member.peer_urls,
+                             .client_urls = member.client_urls,
+                             .learner = member.role == "learner"};
     if (!entry.peer_urls.empty()) members.push_back(std::move(entry));
   }
   return members;
