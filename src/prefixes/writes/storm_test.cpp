@@ -204,7 +204,7 @@ TEST(Storm, IsNotDatedToTheMinuteOfThePreviousPulse) {
 }
 
 TEST(Storm, ARangeDeletionCountsOnceAndInItsOwnMinute) {
-  for (const auto& [orders, at, keys] : {std::tuple(2, 65, 500), {2, 65, 100}, {20, 68, 100}}) {
+  for (const auto& [orders, at, keys] : {std::tuple(2, 65, 500), {2, 65, 100}, {20, 73, 100}}) {
     SampledShop shop(0);
     shop.run_until(at, 0, orders);
     shop.delete_range(keys);
@@ -216,13 +216,13 @@ TEST(Storm, ARangeDeletionCountsOnceAndInItsOwnMinute) {
 }
 
 TEST(Storm, IsWithdrawnBeforeTheMinutesShowItsEnd) {
-  // The next sample is overdue after 20 s, but is taken only after a minute.
+  // The next sample is overdue after 30 s, but is taken only after a minute.
   for (const int orders : {0, 1}) {
     SampledShop shop(10);
     shop.run_until(130, 0, orders);
     shop.run_until(205, 298, orders);
     EXPECT_TRUE(shop.is_rising) << orders;
-    shop.run_until(231, 0, orders);
+    shop.run_until(241, 0, orders);
     EXPECT_FALSE(shop.is_rising) << orders;
     const auto reports = shop.rises.size();
     shop.run_until(400, 0, orders);
