@@ -1,9 +1,6 @@
 #include "cli/commands.hpp"
 
-#include <algorithm>
-#include <iterator>
-
-#include "config/suggest.hpp"
+#include "cli/command/suggestions.hpp"
 
 namespace etcdmon::cli {
 
@@ -34,15 +31,16 @@ Words listed_names(const CommandFamily& family) {
   return names;
 }
 
-Result<const Command*> command_named(std::string_view name) {
-  Words names;
+Result<const Command*> command_named(std::string_view name, std::string_view next) {
+  std::vector<const Command*> listed;
   for (const auto& family : command_families()) {
     if (const auto* const found = find_command(family.commands, name)) return found;
-    std::ranges::move(listed_names(family), std::back_inserter(names));
+    for (const auto& command : family.commands)
+      if (!command.summary.empty()) listed.push_back(&command);
   }
-  const auto meant = config::closest(name, names);
-  return usage_error("unknown command \"{}\"{}; see etcd-monitor --help", name,
-                     meant.empty() ? "" : fmt::format("; did you mean \"{}\"?", meant));
+  const auto meant = suggest_command(listed, {"", std::string(name), std::string(next)});
+  return usage_error("unknown command \"{}\"; {} etcd-monitor --help", name,
+                     meant.empty() ? "see" : meant + " See");
 }
 
 }  // namespace etcdmon::cli

@@ -64,8 +64,9 @@ const std::vector<CommandFamily>& command_families();
 /// Without aliases and hidden commands.
 Words listed_names(const CommandFamily& family);
 
-/// Errors: kInvalidArgument, with the command that was probably meant.
-Result<const Command*> command_named(std::string_view name);
+/// `next`: the word after the name.
+/// Errors: kInvalidArgument, with the commands that were probably meant.
+Result<const Command*> command_named(std::string_view name, std::string_view next = {});
 
 /// `etcd-monitor --help`: at most 24 lines of 80 columns.
 std::string program_overview();

@@ -38,7 +38,8 @@ Exit run_words(Words words) {
     name = words.front();
     words.erase(words.begin());
   }
-  const auto command = command_named(name.empty() ? "run" : name);
+  const auto command =
+      command_named(name.empty() ? "run" : name, words.empty() ? "" : words.front());
   if (!command) {
     print_error(command.error());
     return Exit::kUsage;

@@ -9,11 +9,11 @@
 #include "app/state_directory.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/help.hpp"
+#include "cli/command/suggestions.hpp"
 #include "cli/output/output.hpp"
 #include "cli/target/default_endpoint.hpp"
 #include "cli/target/target.hpp"
 #include "config/flag_aliases.hpp"
-#include "config/suggest.hpp"
 
 namespace etcdmon::cli {
 
@@ -73,20 +73,28 @@ std::string describe_unused_flag(const CommandPath& path, const std::string& fla
 }
 
 // Empty: the path is complete.
-std::string describe_wrong_subcommand(const Command& command, const Words& arguments) {
+std::string describe_wrong_subcommand(const CommandPath& path, const Words& arguments) {
+  const auto& command = *path.back();
   const bool runs = command.action.run && (arguments.empty() || !command.arguments.empty());
   if (runs || command.subcommands.empty()) return {};
-  Words names;
   Words forms;
-  for (const auto& each : command.subcommands) {
-    names.push_back(each.name);
-    forms.push_back(form_of(each));
-  }
+  for (const auto& each : command.subcommands) forms.push_back(form_of(each));
   if (arguments.empty()) return fmt::format("a subcommand is required: {}", fmt::join(forms, ", "));
-  const auto meant = config::closest(arguments[0], names);
-  return fmt::format(
-      "unknown subcommand \"{}\"; {}", arguments[0],
-      meant.empty() ? "use " + alternatives(forms) : fmt::format("did you mean \"{}\"?", meant));
+  const auto name = full_name(path);
+  const auto meant =
+      suggest_command(std::span(path).first(1), {name.substr(name.find(' ') + 1), arguments[0]});
+  return fmt::format("unknown subcommand \"{}\"; {}", arguments[0],
+                     meant.empty() ? "use " + alternatives(forms) : meant);
+}
+
+// The parser only knows the names of the flags, not their values.
+Issues with_suggested_values(Issues issues, const Options& options) {
+  for (auto& issue : issues) {
+    if (!issue.message.starts_with("unknown flag")) continue;
+    const auto meant = suggest_flag_with_value(options, issue.origin.source.substr(2));
+    if (!meant.empty()) issue.message = "unknown flag; " + meant;
+  }
+  return issues;
 }
 
 void check_arguments(const CommandPath& path, const Words& arguments, Issues& issues) {
@@ -102,8 +110,8 @@ void check_arguments(const CommandPath& path, const Words& arguments, Issues& is
 
 // Returns all errors of the command line and the configuration, so that one run shows them.
 Issues read_options(const CommandPath& path, Options& options) {
-  auto issues = options.given.issues;
-  if (auto wrong = describe_wrong_subcommand(*path.back(), options.arguments); !wrong.empty()) {
+  auto issues = with_suggested_values(options.given.issues, options);
+  if (auto wrong = describe_wrong_subcommand(path, options.arguments); !wrong.empty()) {
     issues.push_back({{full_name(path), 0}, {}, std::move(wrong)});
     return issues;
   }

@@ -13,6 +13,11 @@ bool Options::uses(std::string_view settings) const {
   return std::ranges::find(settings_, settings) != settings_.end();
 }
 
+bool Options::has_format(const std::string& name) const {
+  return std::ranges::any_of(
+      flags_, [&name](const AnyFlag* flag) { return flag->name() == "w" && flag->accepts(name); });
+}
+
 std::vector<config::FlagSpec> Options::own_flags() const {
   std::vector<config::FlagSpec> specs;
   for (const auto* const flag : flags_) specs.push_back(flag->spec_);

@@ -45,6 +45,8 @@ class Options {
   std::vector<config::FlagSpec> flags() const;
   /// Whether a SettingsFlags member has this name.
   bool uses(std::string_view settings) const;
+  /// Whether -o takes this value.
+  bool has_format(const std::string& name) const;
   /// The value of --cluster, or null.
   const std::string* chosen_cluster() const { return given.last("cluster"); }
 
@@ -106,6 +108,7 @@ class AnyFlag {
   friend class Options;
 
   virtual Result<void> parse() { return {}; }
+  virtual bool accepts(const std::string& /*value*/) const { return false; }
 
   config::FlagSpec spec_;
   Words typed_;
@@ -124,6 +127,7 @@ class Flag : public AnyFlag, public std::optional<T> {
     this->emplace(std::move(parsed));
     return {};
   }
+  bool accepts(const std::string& value) const override { return parser_(value).has_value(); }
 
   Parser<T> parser_;
 };

@@ -43,6 +43,11 @@ Error unknown(std::string_view group, const std::string& word,
   for (const auto& name : names) {
     if (name.starts_with(word) || config::edit_distance(word, name) <= 2) near += "\n\t" + name;
   }
+  // "endpoint health" for `health`.
+  for (const auto& command : command_specs()) {
+    if (group.empty() && command.path.ends_with(" " + word))
+      near += fmt::format("\n\t{}", command.path);
+  }
   if (!near.empty()) near = "\n\nDid you mean this?" + near + "\n";
   return Error{ErrorCode::kInvalidArgument, fmt::format("unknown command \"{}\" for \"{}\"{}", word,
                                                         joined(kProgram, group), near)};

@@ -90,6 +90,13 @@ INSTANTIATE_TEST_SUITE_P(
              {"lease", "gant"},
              "unknown command \"gant\" for \"etcd-monitor ctl lease\"\n\nDid you mean "
              "this?\n\tgrant\n"},
+        Case{"WithoutItsGroup",
+             {"hashkv"},
+             "unknown command \"hashkv\" for \"etcd-monitor ctl\"\n\nDid you mean "
+             "this?\n\tendpoint hashkv\n"},
+        Case{"FormatAsFlag",
+             {"get", "--json"},
+             "unknown flag: --json; did you mean --write-out=json?"},
         Case{"UnknownFlag", {"get", "--bogus"}, "unknown flag: --bogus"},
         Case{"NearFlag", {"get", "--prefx"}, "unknown flag: --prefx; did you mean --prefix?"},
         Case{"UnknownShort", {"get", "-z"}, "unknown shorthand flag: 'z' in -z"},

@@ -127,7 +127,9 @@ class Parser {
   Error unknown(const std::string& name) const {
     std::vector<std::string> names;
     for (const auto& flag : values_.flags()) names.emplace_back(flag.name);
-    const auto near = config::closest(name, names);
+    const bool is_format =
+        (name == "json" || name == "table") && values_.find("write-out") != nullptr;
+    const auto near = is_format ? "write-out=" + name : config::closest(name, names);
     return bad(fmt::format("unknown flag: --{}{}", name,
                            near.empty() ? "" : fmt::format("; did you mean --{}?", near)));
   }
