@@ -70,7 +70,7 @@ Task<Parsed<wire::TxnRequest>> read_transaction(CommandContext& context, bool in
     if (!*line) {
       // etcdctl parses each request at once, so an invalid request is reported before the EOF.
       if (auto parsed = to_transaction(reader); !parsed) co_return tl::unexpected(parsed.error());
-      co_return tl::unexpected(Exit{ExitCode::kInvalidInput, "EOF"});
+      co_return tl::unexpected(reader.early_end());
     }
     if (auto error = reader.add_line(**line)) co_return tl::unexpected(*std::move(error));
     if (reader.size() > kMaxOperations)

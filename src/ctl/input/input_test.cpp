@@ -114,6 +114,16 @@ TEST(TxnReader, ReadsThreeParts) {
   EXPECT_TRUE(reader.failure()[0].request.flags.on("prefix"));
 }
 
+TEST(TxnReader, SaysHowManyBlankLinesAreMissing) {
+  TxnReader reader;
+  for (const auto* missing : {"3 more blank lines.", "2 more blank lines.", "1 more blank line."}) {
+    EXPECT_EQ(reader.early_end().code, ExitCode::kInvalidInput);
+    EXPECT_THAT(reader.early_end().message,
+                testing::AllOf(testing::StartsWith("EOF\n"), testing::HasSubstr(missing)));
+    reader.add_line("");
+  }
+}
+
 struct WatchCase {
   const char* name;
   Words words;

@@ -181,6 +181,17 @@ std::size_t TxnReader::size() const {
   return compares_.size() + success_.size() + failure_.size();
 }
 
+Exit TxnReader::early_end() const {
+  const int missing = static_cast<int>(Part::kDone) - static_cast<int>(part_);
+  return {
+      ExitCode::kInvalidInput,
+      fmt::format(
+          "EOF\nThe transaction was not sent: the input needs {} more blank line{}. It has three "
+          "parts (comparisons, success requests, failure requests), and each ends with a "
+          "blank line, even if it is empty.",
+          missing, missing == 1 ? "" : "s")};
+}
+
 std::string_view TxnReader::prompt() const {
   switch (part_) {
     case Part::kCompares:

@@ -38,6 +38,8 @@ class TxnReader {
   Part part() const { return part_; }
   /// The prompt of `txn -i` for the current part.
   std::string_view prompt() const;
+  /// The error for an input that ends before kDone. Its first line is that of etcdctl.
+  Exit early_end() const;
 
   /// The number of comparisons and requests so far.
   std::size_t size() const;
