@@ -104,7 +104,10 @@ std::string opsgenie_body(const NotifiedIncident& incident, std::string_view ext
   const auto severity = incident.severity();
   // Opsgenie renders HTML.
   const auto [message, rest] = split_sentences(without_mentions(title_of(cause)), kMaxMessage);
-  const auto text = without_mentions(plain_text({part_of(incident, external_url)}));
+  auto part = part_of(incident, external_url);
+  // A copy with an invisible character would do something else.
+  if (without_mentions(part.next.command) != part.next.command) part.next.command.clear();
+  const auto text = without_mentions(plain_text({part}));
   Json details;
   const auto add = [&details](const char* name, std::string_view value) {
     if (!value.empty()) details[name] = truncated(without_mentions(value), kMaxOpsgenieDetail);

@@ -65,6 +65,17 @@ TEST(Opsgenie, NamesAndCommentsAreNoHtml) {
   EXPECT_THAT(body, testing::Not(testing::ContainsRegex("<[a-z]")));
 }
 
+TEST(Opsgenie, ACommandIsUnchangedOrMissing) {
+  for (const auto& [command, is_shown] :
+       {std::pair("systemctl start etcd@m1", true), std::pair("systemctl start '<b>'", false)}) {
+    auto notification = test::firing();
+    notification.alerts.front().next.command = command;
+    const auto body = opsgenie_body(incidents_of(notification).front(), test::kExternalUrl);
+    EXPECT_EQ(body.find("systemctl start") != std::string::npos, is_shown) << body;
+    EXPECT_THAT(body, testing::Not(testing::HasSubstr("\u200B")));
+  }
+}
+
 TEST(Opsgenie, WarnsThatTheServiceEndsUnlessItsSuccessorIsUsed) {
   OpsgenieOptions options;
   ASSERT_EQ(options.warnings().size(), 1U);

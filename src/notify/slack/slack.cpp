@@ -48,10 +48,19 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-// Slack has no escapes for these characters. It ignores those between spaces, also invisible ones.
+// Slack has no escapes for its markup. It ignores "*", "~" and "_" between spaces, also invisible
+// ones. Backticks enclose commands, which would be copied with such spaces, so they become quotes.
 std::string slack_text(std::string_view text) {
   constexpr std::string_view kInvisible = "\u200B";
-  return escaped(without_formatting(without_mentions(text), "*~`", kInvisible, kInvisible));
+  auto plain = without_formatting(text, "*~", kInvisible, kInvisible);
+  std::ranges::replace(plain, '`', '\'');
+  return escaped(plain);
+}
+
+// "parse" keeps URLs from becoming links. Services that imitate Slack's API show only this text,
+// and look for mentions in it.
+Json slack_message(std::string_view text) {
+  return Json{{"text", slack_text(without_mentions(text))}, {"parse", "none"}};
 }
 
 constexpr Markup kSlackMarkup{
@@ -67,8 +76,9 @@ std::string slack_time(WallTime time) {
   return fmt::format("<!date^{}^{{date_short_pretty}} {{time}}|{}>", seconds, utc_text(time));
 }
 
+// Without "verbatim", Slack turns URLs, "#channel" and "@here" into links and mentions.
 Json mrkdwn(std::string text) {
-  return Json{{"type", "mrkdwn"}, {"text", std::move(text)}};
+  return Json{{"type", "mrkdwn"}, {"text", std::move(text)}, {"verbatim", true}};
 }
 
 // An attachment has a coloured bar.
@@ -87,7 +97,7 @@ Json slack_attachment(const MessagePart& part) {
 Json message_of(const SlackOptions& options, const Notification& notification,
                 std::string_view external_url) {
   // Shown above the attachments, and on the lock screens of phones.
-  Json message{{"text", kSlackMarkup.text(title(notification))}};
+  auto message = slack_message(title(notification));
   if (!options.channel.empty()) message["channel"] = options.channel;
   Json attachments = Json::array();
   std::size_t size = 0;
@@ -129,12 +139,11 @@ EditingChannel::Service bot_service(const SlackOptions& options) {
     return call(options, "chat.update", message);
   };
   service.reply = [options](const auto& notification, const std::string& id) {
-    const bool is_firing = notification.status == model::NotificationStatus::kFiring;
-    return call(options, "chat.postMessage",
-                Json{{"channel", id.substr(0, id.find(' '))},
-                     {"thread_ts", id.substr(id.find(' ') + 1)},
-                     {"reply_broadcast", is_firing},
-                     {"text", kSlackMarkup.text(reply_text(notification))}});
+    auto message = slack_message(reply_text(notification));
+    message["channel"] = id.substr(0, id.find(' '));
+    message["thread_ts"] = id.substr(id.find(' ') + 1);
+    message["reply_broadcast"] = notification.status == model::NotificationStatus::kFiring;
+    return call(options, "chat.postMessage", message);
   };
   service.outcome_of = &outcome_of_slack_reply;
   service.secrets = {options.bot_token};

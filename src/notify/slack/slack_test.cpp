@@ -72,7 +72,8 @@ TEST(Slack, EscapesMarkup) {
 TEST(Slack, NamesFormatNothing) {
   const std::pair<const char*, const char*> table[] = {
       {"*bold*", "\u200B*\u200Bbold\u200B*\u200B"},
-      {"`code`", "\u200B`\u200Bcode\u200B`\u200B"},
+      {"`code`", "'code'"},
+      {"```block```", "'''block'''"},
       {"~struck~", "\u200B~\u200Bstruck\u200B~\u200B"},
       {"_italic_", "\u200B_\u200Bitalic\u200B_\u200B"},
       {"wal_fsync_p99", "wal_fsync_p99"}};
@@ -83,6 +84,32 @@ TEST(Slack, NamesFormatNothing) {
     EXPECT_THAT(body.at("text").get<std::string>(), HasSubstr(shown));
     EXPECT_THAT(body.at("attachments").dump(), HasSubstr(shown));
   }
+}
+
+TEST(Slack, DoesNotLookForMentionsAndLinks) {
+  auto notification = test::firing();
+  notification.alerts.front().next.text = "Ask @here or <!channel>, see <http://x|y>.";
+  const auto body = message(notification);
+  EXPECT_EQ(body.at("parse"), "none");
+  EXPECT_FALSE(body.contains("link_names"));
+  const auto& blocks = body.at("attachments").at(0).at("blocks");
+  EXPECT_THAT(blocks.at(0).at("text").at("text").get<std::string>(),
+              HasSubstr("Ask @here or &lt;!channel&gt;, see &lt;http://x|y&gt;."));
+  EXPECT_EQ(blocks.at(0).at("text").at("verbatim"), true);
+  EXPECT_EQ(blocks.at(1).at("elements").at(0).at("verbatim"), true);
+}
+
+TEST(Slack, CommandsHaveNoInvisibleCharacters) {
+  auto notification = test::firing();
+  auto& alert = notification.alerts.front();
+  alert.next.text = "Use `etcd-monitor member replace etcd_3`, or set `node_exporter_url`.";
+  alert.next.command = "rm ~/_old/* @a";
+  alert.detail = "`kubectl delete pod <name>` fails.";
+  const auto body = message(notification).dump();
+  EXPECT_THAT(body,
+              HasSubstr("Use 'etcd-monitor member replace etcd_3', or set 'node_exporter_url'."));
+  EXPECT_THAT(body, HasSubstr("```\\nrm ~/_old/* @a\\n```"));
+  EXPECT_THAT(body, testing::Not(HasSubstr("\u200B")));
 }
 
 TEST(Slack, ErrorsInABodyWithStatus200AreFound) {
