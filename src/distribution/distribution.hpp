@@ -55,6 +55,7 @@ struct Distribution {
   /// Keys with this prefix exist only in its clusters, or in those of earlier distributions.
   std::string_view key_prefix{};
   bool is_kubernetes = false;  ///< etcd stores the objects of Kubernetes
+  bool sets_auto_compaction = false;  ///< users have no need to set it
   /// True: commands run on the member's host, which has the usual tools. False: etcd runs in a
   /// container without a shell, and commands run wherever their program is set up.
   bool has_shell = true;
@@ -77,6 +78,9 @@ struct Distribution {
   std::string_view rejoin{};
   /// Where the settings of `member add` belong. Empty: etcd is started with them.
   std::string_view join_settings{};
+  /// A sentence on how to make the members serve /metrics on port 2381 to other machines. Empty:
+  /// there is no such setting.
+  std::string_view expose_metrics{};
   bool listens_on_loopback = false;  ///< the clients on a member's host need it at 127.0.0.1
   Client client{};
   const Containers* containers = nullptr;  ///< null: the data is in a directory of the host

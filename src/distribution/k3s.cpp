@@ -17,6 +17,10 @@ const Distribution& k3s() {
       .rejoin =
           "Then delete its Kubernetes node, and join a server with an empty "
           "/var/lib/rancher/k3s/server/db.",
+      .expose_metrics =
+          "k3s serves etcd's metrics to other machines only if /etc/rancher/k3s/config.yaml has "
+          "`etcd-expose-metrics: true`. If it is missing, add it and restart k3s, one server at a "
+          "time.",
       .client = {.ca_file = "/var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
                  .cert_file = "/var/lib/rancher/k3s/server/tls/etcd/client.crt",
                  .key_file = "/var/lib/rancher/k3s/server/tls/etcd/client.key"}};

@@ -24,6 +24,10 @@ const Distribution& rke2() {
       .rejoin =
           "Then delete its Kubernetes node, and join a server with an empty "
           "/var/lib/rancher/rke2/server/db.",
+      .expose_metrics =
+          "RKE2 serves etcd's metrics to other machines only if /etc/rancher/rke2/config.yaml has "
+          "`etcd-expose-metrics: true`. If it is missing, add it and restart rke2-server, one "
+          "server at a time.",
       .client = {.ca_file = "/var/lib/rancher/rke2/server/tls/etcd/server-ca.crt",
                  .cert_file = "/var/lib/rancher/rke2/server/tls/etcd/client.crt",
                  .key_file = "/var/lib/rancher/rke2/server/tls/etcd/client.key"}};

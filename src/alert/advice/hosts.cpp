@@ -12,13 +12,20 @@ namespace etcdmon::alert {
 
 using model::Advice;
 
+namespace {
+
+std::string in_brackets_if_ipv6(const std::string& host) {
+  return host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
+}
+
+}  // namespace
+
 std::string certificate_command(std::string_view url) {
-  auto [host, port] = address_of(url);
-  if (host.find(':') != std::string::npos) host = fmt::format("[{}]", host);
+  const auto [host, port] = address_of(url);
   return fmt::format(
       "openssl s_client -connect {} </dev/null 2>/dev/null | openssl x509 -noout -subject -dates "
       "-ext subjectAltName",
-      shell_word(fmt::format("{}:{}", host, port.empty() ? "2379" : port)));
+      shell_word(fmt::format("{}:{}", in_brackets_if_ipv6(host), port.empty() ? "2379" : port)));
 }
 
 Advice renew_certificate(const AdviceCase& about) {
@@ -51,12 +58,21 @@ Advice renew_certificate(const AdviceCase& about) {
 Advice read_metrics_page(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
-  const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+  auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+  auto text = fmt::format(
+      "Allow this monitor to read the metrics of {}, or set their location with `--metrics-url`.",
+      member->name);
+  if (const auto expose = about.facts.run_by->expose_metrics; !expose.empty()) {
+    constexpr std::string_view kPattern = "http://{host}:2381/metrics";
+    url = fmt::format("http://{}:2381/metrics", in_brackets_if_ipv6(address_of(member->url).host));
+    text = fmt::format("{} Allow this monitor to reach port 2381 of {}", expose, member->name);
+    text += about.access.metrics_url == kPattern
+                ? "."
+                : fmt::format(", and set `--metrics-url='{}'`.", kPattern);
+  }
   auto access = about.access;
   access.client = nullptr;  // it is the monitor's path that fails
-  return {.text = fmt::format("Allow this monitor to read the metrics of {}, or set their location "
-                              "with `--metrics-url`.",
-                              member->name),
+  return {.text = std::move(text),
           .host = about.access.monitor_host,
           .command = curl(access, url) + " | head -n 3",
           .touches = "nothing"};

@@ -28,5 +28,38 @@ TEST(IsolatedMonitor, AsksForAnotherMachineOnlyIfTheCommandWorksThere) {
   }
 }
 
+TEST(MissingMetrics, NamesTheSettingOfTheDistribution) {
+  const struct {
+    std::string distribution;
+    std::string url;
+    std::string pattern;  // --metrics-url
+    std::string setting;  // empty: none
+    bool names_flag;
+    std::string page;
+  } table[] = {
+      {"k3s", "https://10.0.0.1:2379", "", "/k3s/config.yaml has `etcd-expose-metrics: true`", true,
+       "http://10.0.0.1:2381/metrics"},
+      {"k3s", "https://10.0.0.1:2379", "http://{host}:2381/metrics",
+       "/k3s/config.yaml has `etcd-expose-metrics: true`", false, "http://10.0.0.1:2381/metrics"},
+      {"rke2", "https://[fd00::1]:2379", "http://{host}:2382/metrics",
+       "/rke2/config.yaml has `etcd-expose-metrics: true`", true, "http://[fd00::1]:2381/metrics"},
+      {"kubeadm", "https://10.0.0.1:2379", "", "", true, "https://10.0.0.1:2379/metrics"}};
+  for (const auto& row : table) {
+    AdvisedCluster cluster(1);
+    cluster["s1"].url = row.url;
+    cluster["s1"].metrics_url = row.url + "/metrics";
+    cluster.facts.run_by = &distribution::find(row.distribution);
+    cluster.access.metrics_url = row.pattern;
+    const auto advice = cluster.advice("MetricsUnavailable", "s1");
+    SCOPED_TRACE(advice.text + "\n" + advice.command);
+    const auto says = [&advice](const std::string& part) {
+      return advice.text.find(part) != std::string::npos;
+    };
+    EXPECT_TRUE(row.setting.empty() ? !says("etcd-expose-metrics") : says(row.setting));
+    EXPECT_EQ(says("--metrics-url"), row.names_flag);
+    EXPECT_NE(advice.command.find(row.page), std::string::npos);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
