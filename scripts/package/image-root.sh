@@ -42,7 +42,8 @@ for package in "${owners[@]}"; do
   dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
 done
 "$here/third-party.sh" "$build" "$documentation" "${owners[@]}"
-cp "$here/../../LICENSE" "$documentation/"
+cp "$here/../../LICENSE" "$here/../../config.example.yaml" "$documentation/"
+install -D -m 644 "$here/../../docs/configuration-reference.md" "$documentation/docs/configuration-reference.md"
 
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 echo "hosts: files dns" >"$root/etc/nsswitch.conf"

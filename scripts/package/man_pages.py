@@ -91,8 +91,8 @@ def configuration_page(reference):
             notes = [f"Default: {default}." if default else "", f"Flag: {flag}." if flag else "",
                      f"Environment: {variable}." if variable else "", "A change needs a restart." if change == "restart" else ""]
             out += [".TP", f"{roff(key)} ({roff(value)})", roff(meaning), *(roff(note) for note in notes if note)]
-        elif line and not line.startswith("|"):
-            out += [".PP", roff(line)]
+        elif line and not line.startswith(("|", "# ")):
+            out += [".PP", roff(re.sub(r"\[[^]]+\]\((\S+\.md)\)", r"docs/\1", line))]
     return out
 
 

@@ -41,7 +41,8 @@ const Schema& ApiLimits::schema() {
        field("max_streams", &T::max_streams,
              "Maximum number of event stream clients; they also count as connections.")
            .max(100'000),
-       field("max_header", &T::max_header, "Maximum size of the request line and headers.")
+       field("max_header", &T::max_header,
+             "Maximum size of the request line and headers. A token with 200 groups takes 12 KiB.")
            .min(1_KiB)
            .max(1_MiB),
        field("max_body", &T::max_body, "Maximum size of a request body.").min(1_KiB).max(64_MiB),

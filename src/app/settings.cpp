@@ -195,7 +195,9 @@ const Schema& ClusterSettings::schema() {
   using T = ClusterSettings;
   static const auto kSchema = Schema::of<T>(
       "Connection",
-      {field("name", &T::name, "Name of the cluster in the API, in alerts and in the history.")
+      {field("name", &T::name,
+             "Name of the cluster in the API, in alerts and in the history: letters, digits, dots, "
+             "dashes and underscores.")
            .rule(name_fault)
            .flag_named("cluster-name"),
        field("endpoints", &T::endpoints,
@@ -231,9 +233,8 @@ const Schema& ClusterSettings::schema() {
        field(
            "backup_directory", &T::backup_directory,
            "Directory that contains the cluster's snapshots; subdirectories are searched too. The "
-           "newest intact one counts as the last backup. Empty: unknown, unless backups are "
-           "reported "
-           "to the API."),
+           "newest intact one counts as the last backup for the rule BackupAge. Empty: unknown, "
+           "unless backups are reported with POST /api/v1/cluster/backup."),
        field("dial_timeout", &T::dial_timeout, "Maximum time to open a connection.")
            .min(100ms)
            .max(5min)
@@ -245,7 +246,7 @@ const Schema& ClusterSettings::schema() {
            .flag_named("password")
            .applies_live(),
        field("privileged", &T::privileged,
-             "A second user for hash checks and repairs, which require the root role."),
+             "A second user for hash checks, backups and repairs, which require the root role."),
        field("thresholds", &T::thresholds,
              "Thresholds for this cluster only; null: the global ones."),
        field("rules", &T::rules,
@@ -291,7 +292,10 @@ const Schema& MonitoringSettings::schema() {
 const Schema& ConsoleSettings::schema() {
   using T = ConsoleSettings;
   static const auto kSchema = Schema::of<T>(
-      "Alerts", {field("enabled", &T::enabled, "Write alerts to the log.").applies_live()});
+      "Alerts", {field("enabled", &T::enabled,
+                       "Print events and alerts to standard output. With `logging.format: json`, "
+                       "they are written to the log on standard error instead.")
+                     .applies_live()});
   return kSchema;
 }
 
@@ -331,7 +335,7 @@ const Schema& AlertSettings::schema() {
               "Rule files in Prometheus format; * is a wildcard. They are read again on every "
               "reload.")
             .applies_live(),
-        field("console", &T::console, "Alerts in the log.")};
+        field("console", &T::console, "Alerts on the terminal.")};
     std::vector<config::Field> channels;
     for (const auto& row : notify::registry()) channels.push_back(row.section());
     for (auto& channel : config::inherited<T, notify::ChannelOptions>(std::move(channels))) {
@@ -380,9 +384,11 @@ std::vector<ValidationError> AlertSettings::check() const {
 
 const Schema& ExportSettings::schema() {
   using T = ExportSettings;
-  static const auto kSchema = Schema::of<T>(
-      "Export", {field("otlp", &T::otlp, "OpenTelemetry's OTLP over HTTP."),
-                 field("remote_write", &T::remote_write, "Prometheus' remote-write protocol.")});
+  static const auto kSchema =
+      Schema::of<T>("Export", {field("otlp", &T::otlp, "OpenTelemetry's OTLP over HTTP, as JSON."),
+                               field("remote_write", &T::remote_write,
+                                     "Prometheus' remote-write protocol, which Mimir, "
+                                     "VictoriaMetrics and Thanos also accept.")});
   return kSchema;
 }
 

@@ -1,5 +1,6 @@
 #include "app/settings.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <regex>
@@ -11,6 +12,7 @@
 
 #include "app/cluster_options.hpp"
 #include "app/load_settings.hpp"
+#include "app/settings_reference.hpp"
 #include "base/testing/folders.hpp"
 #include "config/describe.hpp"
 #include "config/yaml.hpp"
@@ -20,7 +22,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using namespace literals;
-using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -272,60 +273,71 @@ alerts:
   EXPECT_THAT(loaded.warnings, IsEmpty());
 }
 
-TEST(ExampleFile, ShowsTheDefaults) {
-  const auto loaded = load_file(text_of(kSource / "config.example.yaml"));
+TEST(ExampleFile, ACopyWorksAndSetsOnlyTheCluster) {
+  const auto text = text_of(kSource / "config.example.yaml");
+  const auto loaded = load_file(text);
   EXPECT_EQ(to_string(loaded.issues), "");
+  EXPECT_THAT(loaded.warnings, IsEmpty());
   EXPECT_THAT(config::diff(load({}).settings, loaded.settings), IsEmpty());
+  // Any other value would keep today's default in the user's copy.
+  const std::regex value(R"(\n[ -]*([a-z_]+): +[^ #\n])");
+  std::vector<std::string> keys;
+  for (std::sregex_iterator at(text.begin(), text.end(), value), end; at != end; ++at)
+    keys.push_back(at->str(1));
+  EXPECT_THAT(keys, ElementsAre("name", "endpoints"));
 }
 
-void add_paths(const config::Node& node, const std::string& path, std::set<std::string>& out) {
-  out.insert(path);
-  for (const auto& child : node.children) {
-    const bool listed = node.kind == config::Node::Kind::kList;
-    add_paths(child, listed ? path + "[]" : path + (path.empty() ? "" : ".") + child.key, out);
-  }
-}
-
-TEST(ExampleFile, ShowsEveryKey) {
-  const auto text = text_of(kSource / "config.example.yaml");
-  const auto root = config::parse_yaml(text);
-  ASSERT_TRUE(root);
-  std::set<std::string> shown;
-  add_paths(*root, {}, shown);
-  for (const auto& path : config::paths_of(Settings::schema())) {
-    // Lists of rule changes and routes are empty by default; their keys are in comments.
-    const auto entry = path.rfind("[].");
-    if (entry != std::string::npos && !shown.contains(path) &&
-        (entry != path.find("[].") || !path.starts_with("clusters[]."))) {
-      EXPECT_THAT(text, HasSubstr(path.substr(entry + 3) + ": ")) << path;
-    } else {
-      EXPECT_THAT(shown, Contains(path));
-    }
-  }
-}
-
-TEST(ExampleFile, CommentedKeysAreReal) {
-  const auto text = text_of(kSource / "config.example.yaml");
-  // A secret and its file exclude each other: the value is removed where the file is enabled.
-  auto switched = std::regex_replace(
-      text, std::regex("\n *[a-z_]+: \"\"[^\n]*\n( *)#([a-z_]+_file):"), "\n$1$2:");
-  ASSERT_THAT(switched, Not(HasSubstr("#password_file")));
-  switched = std::regex_replace(switched, std::regex(R"(user(name)?: "")"), "user$1: root");
-  const auto loaded = load({}, {{"config.yaml", switched},
+TEST(ExampleFile, CommentedKeysAreRealAndShowTheDefaults) {
+  const auto enabled = std::regex_replace(text_of(kSource / "config.example.yaml"),
+                                          std::regex("\n( *)#([a-z_]+:)"), "\n$1$2");
+  const auto loaded = load({}, {{"config.yaml", enabled},
                                 {"/run/secrets/etcd-password", "a"},
-                                {"/run/secrets/etcd-root-password", "b"},
-                                {"/run/secrets/smtp-password", "c"},
-                                {"/run/secrets/slack-webhook-url", "https://hooks.slack.com/d"},
-                                {"/run/secrets/pagerduty-routing-key", "e"},
-                                {"/run/secrets/webhook-url", "http://localhost/f"},
-                                {"/run/secrets/heartbeat-url", "http://localhost/g"},
-                                {"/run/secrets/redis-password", "h"},
-                                {"/run/secrets/postgres-password", "i"},
-                                {"/run/secrets/s3-secret-key", "j"}});
-  EXPECT_EQ(to_string(loaded.issues), "");
+                                {"/run/secrets/smtp-password", "b"},
+                                {"/run/secrets/slack-webhook-url", "https://hooks.slack.com/c"},
+                                {"/run/secrets/pagerduty-routing-key", "d"}});
+  ASSERT_EQ(to_string(loaded.issues), "");
+  EXPECT_EQ(loaded.files.size(), 5U);
+  const std::regex is_example(
+      R"(clusters\[default\]\.(tls\..*|user|password)|alerts\.(slack|pagerduty|email)\..*|)"
+      R"((storage|backup)\.directory)");
+  for (const auto& changed : config::diff(load({}).settings, loaded.settings))
+    EXPECT_TRUE(std::regex_match(changed.path, is_example))
+        << changed.path << " is not the default";
+}
+
+TEST(Reference, IsCurrent) {
+  EXPECT_TRUE(text_of(kSource / "docs/configuration-reference.md") == settings_reference())
+      << "run: etcd-monitor config docs >docs/configuration-reference.md";
+}
+
+TEST(Reference, ShowsEveryKey) {
+  const auto text = settings_reference();
+  for (const auto& path : config::paths_of(Settings::schema())) {
+    const auto dot = path.rfind('.');
+    const auto heading = text.find("\n## `" + path.substr(0, dot) + "`\n");
+    ASSERT_NE(heading, std::string::npos) << path;
+    const auto section = text.substr(heading, text.find("\n## ", heading + 1) - heading);
+    EXPECT_THAT(section, HasSubstr("\n| `" + path.substr(dot + 1) + "`")) << path;
+  }
+}
+
+TEST(SecretFiles, AreReadInEverySection) {
+  const auto loaded = load({}, {{"config.yaml", R"(
+etcd: {endpoints: [a:1], user: u, password_file: text, privileged: {user: root, password_file: text}}
+alerts:
+  heartbeat: {url_file: url}
+  webhook: {url_file: url}
+storage: {postgres: {password_file: text}}
+queue: {redis: {password_file: text}}
+backup: {s3: {access_key: id, secret_key_file: text}}
+)"},
+                                {"text", "a"},
+                                {"url", "http://localhost/b"}});
+  ASSERT_EQ(to_string(loaded.issues), "");
+  const auto changes = config::diff(load({"--endpoints=a:1"}).settings, loaded.settings);
+  EXPECT_EQ(std::ranges::count(changes, "<secret>", &config::Difference::after), 7);
   EXPECT_EQ(loaded.settings.clusters.at(0).password.reveal(), "a");
-  EXPECT_EQ(loaded.settings.alerts.webhook.url.reveal(), "http://localhost/f");
-  EXPECT_EQ(loaded.files.size(), 11U);
+  EXPECT_EQ(loaded.settings.alerts.webhook.url.reveal(), "http://localhost/b");
 }
 
 TEST(BadFiles, EachSaysWhatItsFirstLineSays) {

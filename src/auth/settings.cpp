@@ -202,12 +202,13 @@ const Schema& AuthSettings::schema() {
              "clients share its address.")
            .max(kMostRate),
        field("users", &T::users,
-             "Users with passwords. `etcd-monitor user add` stores additional ones in state.db.")
+             "Users with passwords. `etcd-monitor user add` stores additional ones in state.db; "
+             "entries here take precedence.")
            .identified_by_key("name")
            .applies_live(),
        field("tokens", &T::tokens,
              "API tokens for programs. `etcd-monitor token create` stores additional ones in "
-             "state.db.")
+             "state.db; entries here take precedence.")
            .identified_by_key("name")
            .applies_live(),
        field("certificates", &T::certificates, "Roles for clients with certificates.")

@@ -29,7 +29,9 @@ const Schema& BenchmarkSettings::schema() {
   using T = BenchmarkSettings;
   static const auto kSchema = Schema::of<T>(
       "Benchmark",
-      {field("type", &T::type, "Default workload: write, read, mixed, …")
+      {field("type", &T::type,
+             "Default workload, such as write, read or mixed; `etcd-monitor bench --help` lists "
+             "them.")
            .rule([](const std::string& name) -> config::ValueError { return workload_error(name); })
            .applies_live()
            .flag_named("benchmark-type"),

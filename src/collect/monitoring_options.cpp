@@ -45,9 +45,9 @@ const config::Schema& MonitoringOptions::schema() {
              "for P95 and P99.")
            .applies_live()
            .flag_named("latency-probe"),
-       field(
-           "write_probe", &T::write_probe,
-           "Measure write latency with a transaction that passes through raft but changes nothing.")
+       field("write_probe", &T::write_probe,
+             "Measure write latency with a transaction that passes through raft but changes "
+             "nothing, on every member at each health check.")
            .applies_live()
            .flag_named("write-probe"),
        field("max_body", &T::max_body, "Maximum size of a /metrics page; larger ones are rejected.")

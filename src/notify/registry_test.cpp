@@ -69,17 +69,16 @@ TEST(Registry, OnlyChannelsThatNotifyNoUserOfThemTakeUpdates) {
   EXPECT_TRUE(takes_updates().contains("slack")) << "a webhook cannot edit its messages";
 }
 
-TEST(Registry, EachChannelHasATestDocumentationAndAnExample) {
+TEST(Registry, EachChannelHasATestAndDocumentation) {
   const auto docs = text_of("docs/channels.md");
-  const auto example = text_of("config.example.yaml");
+  const auto reference = text_of("docs/configuration-reference.md");
   for (const auto& row : registry()) {
     const auto test = fmt::format("src/notify/{0}/{0}_test.cpp", row.name);
     EXPECT_TRUE(fs::exists(kRoot / test)) << test << " is missing";
     EXPECT_TRUE(docs.find(fmt::format("\n| `{}` |", row.name)) != std::string::npos)
         << "the table in docs/channels.md has no line for the channel " << row.name;
-    const auto section = fmt::format("\n  {}:\n    enabled: false\n", row.name);
-    EXPECT_TRUE(example.find(section) != std::string::npos)
-        << "config.example.yaml has no section for the channel " << row.name;
+    EXPECT_TRUE(reference.find(fmt::format("\n## `alerts.{}`\n", row.name)) != std::string::npos)
+        << "docs/configuration-reference.md has no section for the channel " << row.name;
   }
 }
 

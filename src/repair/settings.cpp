@@ -132,8 +132,9 @@ const Schema& RemediationSettings::schema() {
              "each repair; auto: repairs without asking, which is experimental: use approve for "
              "clusters that you cannot afford to lose."),
        field("only_monitor", &T::only_monitor,
-             "Confirms that no other monitor repairs this cluster. `mode: auto` requires either "
-             "this or `queue.type: redis`."),
+             "Confirms that no other monitor repairs this cluster. `mode: auto` requires this "
+             "setting, `fleet.enabled`, or `queue.type: redis` with a server that all monitors "
+             "share."),
        field("repairs", &T::repairs, "Which repairs are allowed."),
        field("cool_down", &T::cool_down,
              "Minimum time between repairs of the same kind. For a full database, the pause is "

@@ -47,6 +47,7 @@ class ManPages(unittest.TestCase):
     def test_have_every_configuration_key(self):
         keys = re.findall(r"^\| (`.+?`) \| ", output("config", "docs"), re.M)
         self.assertIn("`endpoints`", keys)
+        self.assertNotRegex(self.pages["etcd-monitor.5"], r"\n#|\]\(\S+\.md\)", "Markdown is left")
         for key in keys:
             self.assertIn(re.sub(r"`(.+?)`", r"\\fB\1\\fR", key) + " (", self.pages["etcd-monitor.5"])
 

@@ -28,6 +28,9 @@ apt_get update
 cp "$program" "$root/new.deb"
 install_package /new.deb
 [ ! -e "$root/etc/systemd/system/multi-user.target.wants/etcd-monitor.service" ] || fail "installing enabled the service"
+inside etcd-monitor config check --config=/etc/etcd-monitor/config.example.yaml >/dev/null || fail "the example configuration is invalid"
+inside etcd-monitor config docs | cmp -s - "$root/usr/share/doc/etcd-monitor/docs/configuration-reference.md" ||
+  fail "the configuration reference is missing or outdated"
 "$here/with_etcd.sh" "$here/main_job.sh" chroot "$root" etcd-monitor
 
 # systemd does not run here. It reads the unit, and counts what the service may do: 0 is nothing, 100 everything.

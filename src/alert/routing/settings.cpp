@@ -160,17 +160,18 @@ const Schema& RoutingSettings::schema() {
              "immediately.")
            .min(1s),
        field("repeat_interval", &T::repeat_interval,
-             "Time between reminders for an unacknowledged alert.")
+             "Time between reminders for an unacknowledged alert. Info alerts are not repeated.")
            .min(1min),
        field("dedup_window", &T::dedup_window,
-             "If an alert fires again within this time of its last message, the new message is "
-             "held until this time has passed."),
+             "If an alert fires again within this time of its last message, and is not more "
+             "severe, the new message is held until this time has passed."),
        field("routes", &T::routes,
              "An alert belongs to the first route whose conditions it meets."),
        field("default_inhibit_rules", &T::default_inhibit_rules,
              "Mute the consequences of a lost quorum, slow reads on a member that is being "
-             "defragmented, and "
-             "alerts about members while the monitor itself has problems."),
+             "defragmented, and alerts about members while the monitor itself has problems. This "
+             "applies only where each alert is sent by itself: to Alertmanager, and on routes that "
+             "group by \"...\"."),
        field("inhibit_rules", &T::inhibit_rules, "Additional inhibition rules."),
        field("mute_times", &T::mute_times,
              "Named time intervals, for `mute_times` and `active_times` of routes.")});

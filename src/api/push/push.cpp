@@ -27,10 +27,11 @@ const Schema& PushOptions::schema() {
       "Export",
       {field("enabled", &T::enabled, "Push all metrics from /metrics."),
        field("url", &T::url,
-             "URL of the receiver: http://host:9090/api/v1/write, http://host:4318/v1/metrics.")
+             "URL of the receiver, such as http://host:9090/api/v1/write for remote write, or "
+             "http://host:4318/v1/metrics for OTLP.")
            .rule(notify::http_url_error),
        field("instance", &T::instance,
-             "Name of this monitor at the receiver. Empty: the host name."),
+             "Name of this monitor at the receiver: its instance label. Empty: the host name."),
        field("headers", &T::headers, "Additional request headers, as \"Name: value\".")
            .rule(notify::header_error),
        field("username", &T::username, "User for Basic authentication. Empty: none."),

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/settings_check.hpp"
+#include "app/settings_reference.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/start/config_init.hpp"
@@ -66,7 +67,7 @@ Result<Exit> describe_settings(const DescribeOptions& options) {
   for (const auto& flag : options.given.values)
     print_warning("--{}: has no effect on `config {}`", flag.name, options.command);
   if (options.command == "docs")
-    fmt::print("{}", config::markdown(app::Settings::schema()));
+    fmt::print("{}", app::settings_reference());
   else
     fmt::print("{}\n", config::json_schema(app::Settings::schema(), "etcd-monitor"));
   return Exit::kOk;

@@ -234,7 +234,10 @@ const config::Schema& EmailOptions::schema() {
              "Log in as `username` with an OAuth2 access token (XOAUTH2) instead of a password."),
        field("hello", &T::hello, "Host name to send in EHLO. Empty: this host's name.")
            .rule(host_error),
-       field("from", &T::from, "Address of the sender.").rule(address_error),
+       field("from", &T::from,
+             "Address of the sender: `etcd-monitor@example.com`, or `etcd monitor "
+             "<etcd-monitor@example.com>`.")
+           .rule(address_error),
        field("to", &T::to, "Addresses of the recipients.").rule(recipient_error)});
   return kSchema;
 }
