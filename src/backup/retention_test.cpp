@@ -79,6 +79,13 @@ TEST(BackupsThatBeginTheChangeLog, AreKeptLikeDailyOnes) {
       << "a small `keep_count` asks for the newest backups";
 }
 
+TEST(BackupsThatBeginTheChangeLog, AreNotDisplacedByLaterDeletions) {
+  auto backups = regular(3);
+  for (auto& backup : backups) backup.reason = Reason::kDeletion;
+  const Retention retention{.keep_daily = 1, .keep_deletions = 1, .bases = {backups[2].name}};
+  EXPECT_THAT(expired_backups(backups, retention, kNow, {}), testing::ElementsAre(backups[1]));
+}
+
 struct RetentionCase {
   const char* name;
   std::vector<BackupRecord> backups;  // newest first

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "backup/ages.hpp"
 #include "backup/changes/room.hpp"
 #include "backup/changes/segment_store.hpp"
 #include "backup/compression.hpp"
@@ -28,6 +30,34 @@ Task<Result<void>> record_losses(BackupStorage& storage, std::vector<BackupRecor
     if (!saved) co_return saved.error();
   }
   co_return Result<void>{};
+}
+
+// Without the list of segments, any backup may be one of Retention::bases. Older ones can begin
+// only expired changes, so the backups do not fill the disk if the listing always fails.
+std::set<std::string> possible_bases(std::vector<BackupRecord> backups,
+                                     const BackupSettings& settings, WallTime now,
+                                     const Uptime& uptime) {
+  if (settings.retention().keep_daily == 0) return {};
+  std::erase_if(backups, [](const auto& backup) { return backup.is_bad(); });
+  const auto ages = ages_by_name(std::move(backups), now, uptime);
+  auto oldest = settings.keep_for > Duration(0) ? Duration(settings.keep_for) : Duration::max();
+  for (const auto& [name, age] : ages)
+    if (age >= settings.changes.keep_for) oldest = std::min(oldest, age);
+  std::set<std::string> names;
+  for (const auto& [name, age] : ages)
+    if (age <= oldest) names.insert(name);
+  return names;
+}
+
+std::string listing_warning(const Error& error, std::size_t kept) {
+  auto text = fmt::format("the change log cannot be listed: {}", error.message);
+  if (kept > 0) {
+    text +=
+        fmt::format("; keeping {} expired backup{} that it may need", kept, kept == 1 ? "" : "s");
+  }
+  if (error.code == ErrorCode::kPermissionDenied)
+    text += ". Grant access to it, or set `backup.changes.enabled` to false";
+  return text;
 }
 
 }  // namespace
@@ -58,10 +88,11 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
   // First, since the backup that shows a loss may be deleted now.
   const auto recorded = co_await record_losses(storage, *backups);
   if (!recorded) co_return recorded.error();
-  // A change log that cannot be read must not let the backups fill the disk.
   const auto segments = co_await changes.list();
+  // If the log is off, its folder need not be accessible.
+  const bool is_unknown = !segments && (settings.logs_changes() ||
+                                        segments.error().code != ErrorCode::kPermissionDenied);
   std::optional<Error> failure;
-  if (!segments) failure = segments.error();
   const auto known = segments.value_or(std::vector<StoredSegment>());
   auto retention = settings.retention();
   for (const auto& stretch : coverage_of(known, *backups).stretches) {
@@ -69,7 +100,14 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
       retention.bases.insert(retention.bases.begin(), stretch.backups.front().name);
   }
   Deletion deletion;
-  for (const auto& backup : expired_backups(*backups, retention, now, uptime)) {
+  auto outdated = expired_backups(*backups, retention, now, uptime);
+  if (is_unknown) {
+    const auto bases = possible_bases(*backups, settings, now, uptime);
+    const auto kept =
+        std::erase_if(outdated, [&bases](const auto& each) { return bases.contains(each.name); });
+    deletion.warning = listing_warning(segments.error(), kept);
+  }
+  for (const auto& backup : outdated) {
     const auto removed = co_await storage.remove(backup);
     if (removed) {
       deletion.names.push_back(backup.name);
@@ -79,7 +117,7 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
     }
   }
   const auto expired =
-      expired_segments(coverage_of(known, *backups), *backups, settings.changes, now);
+      expired_segments(coverage_of(known, *backups), *backups, settings.changes, now, uptime);
   for (const auto& segment : expired) {
     const auto removed = co_await changes.remove(segment.name);
     if (!removed) co_return failure.value_or(removed.error());

@@ -71,8 +71,10 @@ std::string unpack_command(const BackupRecord& record, const std::string& file,
 struct Deletion {
   std::vector<std::string> names{};  ///< of the deleted backups
   std::string notice{};              ///< see clock_notice()
+  std::string warning{};             ///< the change log cannot be listed
 };
-/// Also deletes expired segments, which no capture may be left to do.
+/// Also deletes expired segments, which no capture may be left to do. If they cannot be listed, it
+/// keeps the backups that the last `changes.keep_for` may need, and warns.
 /// Errors: of the first file that could not be deleted.
 Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& changes,
                                       BackupSettings settings, WallTime now, Uptime uptime);

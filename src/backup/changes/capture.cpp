@@ -191,7 +191,8 @@ void Capture::plan(std::uint64_t next_bytes) {
         .chain = *chain,
         .first = (has_stored ? stored_.last->last : recorder_->origin()) + 1,
         .bytes = next_bytes};
-    stored_.plan = plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall);
+    stored_.plan =
+        plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall, read_uptime());
   }
   auto expired = std::exchange(stored_.plan.expired, {});
   stored_.expired.insert(stored_.expired.end(), expired.begin(), expired.end());

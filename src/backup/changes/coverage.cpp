@@ -40,7 +40,10 @@ bool continues(const Stretch& stretch, const BackupRecord& backup, const Chain* 
     return false;
   if (backup.revision == kEmptyRevision) return true;
   if (backup.taken_at < stretch.chain.began) return false;
-  if (next != nullptr && backup.taken_at >= next->began) return false;
+  // If the clock was set back, only the revision shows that a backup precedes the next chain.
+  if (next != nullptr && backup.taken_at >= next->began &&
+      (next->cause != ChainCause::kClock || backup.revision == stretch.last))
+    return false;
   // The backup of an idle cluster is newer than its last segment.
   return backup.revision == stretch.last || backup.taken_at <= stretch.until + kClockTolerance;
 }
@@ -55,6 +58,9 @@ void add_backups(Stretch& stretch, std::span<const BackupRecord> backups, const 
   // Nothing was written until such a backup, unless the cluster was restored in between.
   if (next == nullptr || next->cause != ChainCause::kRestored)
     stretch.until = std::max(stretch.until, stretch.backups.back().taken_at);
+  // Later times occurred twice, and name the states of the next chain.
+  if (next != nullptr && next->cause == ChainCause::kClock)
+    stretch.until = std::min(stretch.until, next->began);
   stretch.until = std::max(stretch.until, stretch.from());
 }
 

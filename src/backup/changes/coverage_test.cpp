@@ -25,6 +25,7 @@ struct StoredLog {
   std::vector<BackupRecord> backups{};
   ChangeLogSettings settings{};
   WallTime now = at_hour(6);
+  Uptime uptime{"boot", 6h};
 
   StoredLog() {
     add(100, 100, 0);
@@ -37,8 +38,13 @@ struct StoredLog {
   BackupRecord& back_up(std::int64_t revision, int hour) {
     return backups.emplace_back(BackupRecord{.name = fmt::format("r{}", revision),
                                              .taken_at = at_hour(hour),
+                                             .uptime = {"boot", std::chrono::hours(hour)},
                                              .revision = revision,
                                              .cluster_id = chain.cluster});
+  }
+  void wait_until(int hour) {
+    now = at_hour(hour);
+    uptime.time = std::chrono::hours(hour);
   }
   void begin(ChainCause cause, int hour) {
     chain = {chain.number + 1, at_hour(hour), chain.cluster, cause};
@@ -135,6 +141,20 @@ TEST(Coverage, JoinsOnlyWhatBelongsTogether) {
          l.back_up(160, 8);
        },
        "0-6h r100-160; 8-8h r160-160; gap 6-8h: the cluster was restored or replaced; "},
+      {"the clock was ahead",
+       [](StoredLog& l) {
+         l.add(161, 170, 1'000);
+         l.begin(ChainCause::kClock, 8);
+         l.add(171, 180, 9);
+         l.back_up(171, 8);
+       },
+       "0-8h r100-170; 8-9h r171-180; gap 8-8h: the monitor's clock was set back; "},
+      {"the clock is behind",
+       [](StoredLog& l) {
+         l.begin(ChainCause::kClock, -50);
+         l.add(161, 170, -49);
+       },
+       "0-0h r100-160; gap from 0h; "},
       {"an empty cluster",
        [](StoredLog& l) {
          l.segments.clear();
@@ -161,14 +181,42 @@ TEST(ChangeRoom, DeletesTheOldestSoThatTheRestContinuesABackup) {
       {"up to the next backup", [](StoredLog& l) { l.settings.max_size = {550}; }, "100 110 120 "},
       {"never after the newest backup", [](StoredLog& l) { l.settings.max_size = {1}; },
        "100 110 120 130 140 "},
-      {"old", [](StoredLog& l) { l.now = at_hour(7 * 24 + 3); }, "100 110 120 "},
-      {"partly old", [](StoredLog& l) { l.now = at_hour(7 * 24 + 2); }, "100 "},
+      {"old", [](StoredLog& l) { l.wait_until(7 * 24 + 3); }, "100 110 120 "},
+      {"partly old", [](StoredLog& l) { l.wait_until(7 * 24 + 2); }, "100 "},
+      {"the clock has jumped ahead", [](StoredLog& l) { l.now = at_hour(1'000); }, ""},
+      {"the same after a reboot, with weekly backups from other machines",
+       [](StoredLog& l) {
+         for (int week = 1; week <= 4; ++week) l.back_up(50 - week, -7 * 24 * week).uptime = {};
+         l.now = at_hour(1'000);
+         l.uptime.boot = "next";
+       },
+       ""},
+      {"the same without a backup",
+       [](StoredLog& l) {
+         l.backups.clear();
+         l.now = at_hour(1'000);
+       },
+       ""},
+      {"old, although the clock was set back",
+       [](StoredLog& l) {
+         l.wait_until(7 * 24 + 3);
+         l.now = at_hour(7);
+       },
+       "100 110 120 "},
+      {"as old as the backup after a gap",
+       [](StoredLog& l) {
+         l.begin(ChainCause::kRestored, 7);
+         l.add(10, 20, 8);
+         l.back_up(10, 7);
+         l.wait_until(7 * 24 + 7);
+       },
+       "100 110 120 130 140 150 160 "},
       {"its backup has expired", [](StoredLog& l) { l.backups.erase(l.backups.begin()); },
        "100 110 120 "},
       {"the capture resumes from the last one",
        [](StoredLog& l) {
          l.back_up(160, 6);
-         l.now = at_hour(1'000);
+         l.wait_until(1'000);
        },
        "100 110 120 130 140 150 "},
       {"a later chain without a backup has values",
@@ -185,8 +233,9 @@ TEST(ChangeRoom, DeletesTheOldestSoThatTheRestContinuesABackup) {
     log.back_up(145, 5);
     row.change(log);
     const auto coverage = coverage_of(log.segments, log.backups);
-    EXPECT_EQ(last_revisions(expired_segments(coverage, log.backups, log.settings, log.now)),
-              row.expired)
+    EXPECT_EQ(
+        last_revisions(expired_segments(coverage, log.backups, log.settings, log.now, log.uptime)),
+        row.expired)
         << row.name;
   }
 }
@@ -223,8 +272,8 @@ TEST(ChangeRoom, AsksForABackupWhenTheLogNeedsOne) {
     SCOPED_TRACE(row.name);
     StoredLog log;
     row.change(log);
-    const auto plan =
-        plan_room(log.segments, log.backups, {log.chain, 161, 100}, log.settings, log.now);
+    const auto plan = plan_room(log.segments, log.backups, {log.chain, 161, 100}, log.settings,
+                                log.now, log.uptime);
     EXPECT_EQ(plan.need, row.need);
     EXPECT_EQ(plan.is_full, row.is_full);
     EXPECT_EQ(plan.open_gap.has_value(), row.has_gap);

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <utility>
+
+#include "backup/ages.hpp"
 
 namespace etcdmon::backup {
 
@@ -17,15 +20,42 @@ struct SegmentGroup {
   std::vector<StoredSegment> segments{};
   WallTime until{};
   const BackupRecord* base = nullptr;  // null: it continues no backup
+  const BackupRecord* next = nullptr;  // the first later one; null: there is none
 };
+
+// By revisions and chains, since the clock may have been wrong.
+const BackupRecord* backup_after(std::span<const Stretch> stretches, std::int64_t revision) {
+  for (const auto& stretch : stretches) {
+    const auto found =
+        std::ranges::lower_bound(stretch.backups, revision, {}, &BackupRecord::revision);
+    if (found != stretch.backups.end()) return &*found;
+    revision = 0;
+  }
+  return nullptr;
+}
+
+// Without the backups from before the log: after a reboot, the week between two weekly ones would
+// make a jump of the clock look usual.
+std::map<std::string, Duration> ages_within(const Coverage& coverage,
+                                            std::span<const BackupRecord> backups, WallTime now,
+                                            const Uptime& uptime) {
+  auto first = WallTime::max();
+  for (const auto& stretch : coverage.stretches)
+    for (const auto& backup : stretch.backups) first = std::min(first, backup.order_time());
+  std::vector<BackupRecord> later;
+  for (const auto& backup : backups)
+    if (backup.order_time() >= first) later.push_back(backup);
+  return ages_by_name(std::move(later), now, uptime);
+}
 
 std::vector<SegmentGroup> groups_of(const Coverage& coverage) {
   std::vector<SegmentGroup> groups;
-  for (const auto& stretch : coverage.stretches) {
+  for (std::span rest(coverage.stretches); !rest.empty(); rest = rest.subspan(1)) {
+    const auto& stretch = rest.front();
     for (const auto& segment : stretch.segments) {
       const auto* const base = stretch.base_of(segment.name.last - 1);
       if (base == nullptr || groups.empty() || groups.back().base != base)
-        groups.push_back({.base = base});
+        groups.push_back({.base = base, .next = backup_after(rest, segment.name.last)});
       auto& group = groups.back();
       group.segments.push_back(segment);
       group.until = std::max(group.until, segment.name.until);
@@ -54,19 +84,22 @@ std::uint64_t room_for_changes(const ChangeLogSettings& settings,
 
 std::vector<StoredSegment> expired_segments(const Coverage& coverage,
                                             std::span<const BackupRecord> backups,
-                                            const ChangeLogSettings& settings, WallTime now) {
+                                            const ChangeLogSettings& settings, WallTime now,
+                                            const Uptime& uptime) {
   std::vector<StoredSegment> expired;
   if (coverage.stretches.empty()) return expired;
   const auto& last = coverage.stretches.back();
   const auto* const newest = coverage.newest();
   const auto room = room_for_changes(settings, backups);
   const auto oldest = std::ranges::min_element(backups, {}, &BackupRecord::taken_at);
+  const auto ages = ages_within(coverage, backups, now, uptime);
   auto bytes = coverage.bytes;
   for (const auto& group : groups_of(coverage)) {
     if (newest != nullptr && group.base == &newest->backups.back()) break;
     const bool is_orphan =
         group.base == nullptr && oldest != backups.end() && group.until < oldest->taken_at;
-    if (bytes <= room && now - group.until <= settings.keep_for && !is_orphan) continue;
+    const bool is_old = group.next != nullptr && ages.at(group.next->name) >= settings.keep_for;
+    if (bytes <= room && !is_old && !is_orphan) continue;
     for (const auto& segment : group.segments) {
       if (segment.name.chain == last.chain && segment.name.last == last.last) continue;
       bytes -= segment.bytes;
@@ -81,14 +114,15 @@ bool backs_up_for_changes(const BackupSettings& settings) {
 }
 
 RoomPlan plan_room(std::vector<StoredSegment> segments, std::span<const BackupRecord> backups,
-                   const UnsavedChanges& unsaved, const ChangeLogSettings& settings, WallTime now) {
+                   const UnsavedChanges& unsaved, const ChangeLogSettings& settings, WallTime now,
+                   const Uptime& uptime) {
   const auto resume_point = last_segment(segments);
   // Any backup that is taken from now on falls into this segment.
   segments.push_back(
       {.name = {.chain = unsaved.chain, .first = unsaved.first, .last = kNoEnd, .until = now},
        .bytes = unsaved.bytes});
   auto coverage = coverage_of(std::move(segments), backups);
-  RoomPlan plan{.expired = expired_segments(coverage, backups, settings, now)};
+  RoomPlan plan{.expired = expired_segments(coverage, backups, settings, now, uptime)};
   std::erase_if(plan.expired, [&](const StoredSegment& segment) {
     return segment.name == resume_point || segment.name.last == kNoEnd;
   });

@@ -21,11 +21,15 @@ std::uint64_t room_for_changes(const ChangeLogSettings& settings,
 /// remaining ones still continue a backup. Those after the newest backup stay, and so does the last
 /// one, from which the capture resumes.
 ///
+/// The age of segments is that of the next backup, which a jump of the clock does not affect. If
+/// there is none, only the lack of room deletes them.
+///
 /// Segments without an earlier backup still have the values of keys. They are deleted early only if
 /// they are older than all backups.
 std::vector<StoredSegment> expired_segments(const Coverage& coverage,
                                             std::span<const BackupRecord> backups,
-                                            const ChangeLogSettings& settings, WallTime now);
+                                            const ChangeLogSettings& settings, WallTime now,
+                                            const Uptime& uptime);
 
 /// Why the change log needs a backup before the scheduled one.
 enum class BackupNeed : std::uint8_t {
@@ -56,6 +60,7 @@ struct RoomPlan {
   std::optional<ChangeGap> open_gap{};
 };
 RoomPlan plan_room(std::vector<StoredSegment> segments, std::span<const BackupRecord> backups,
-                   const UnsavedChanges& unsaved, const ChangeLogSettings& settings, WallTime now);
+                   const UnsavedChanges& unsaved, const ChangeLogSettings& settings, WallTime now,
+                   const Uptime& uptime);
 
 }  // namespace etcdmon::backup

@@ -52,9 +52,12 @@ class SegmentDirectory final : public SegmentStore {
          entry.increment(failure)) {
       auto name = parse_segment_name(entry->path().filename().string());
       if (!name) continue;
-      std::error_code gone;
-      const auto bytes = entry->file_size(gone);
-      if (!gone) segments.push_back({.name = *std::move(name), .bytes = bytes});
+      std::error_code unreadable;
+      const auto bytes = entry->file_size(unreadable);
+      if (unreadable == std::errc::no_such_file_or_directory) continue;
+      // Retention would take an incomplete list for the whole log.
+      if (unreadable) return file_error("reading", entry->path(), unreadable);
+      segments.push_back({.name = *std::move(name), .bytes = bytes});
     }
     if (failure) return file_error("reading", path_, failure);
     std::ranges::sort(segments);

@@ -94,7 +94,7 @@ struct BackupResult {
   std::string location;
   std::vector<std::string> deleted;
   std::string notice;  ///< see backup::clock_notice()
-  std::string deletion_error;
+  std::string deletion_warning;
   bool storage_keeps_deleted = false;
 };
 
@@ -285,8 +285,9 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   if (deleted) {
     result.deleted.insert(result.deleted.end(), deleted->names.begin(), deleted->names.end());
     result.notice = std::move(deleted->notice);
+    result.deletion_warning = std::move(deleted->warning);
   } else {
-    result.deletion_error = deleted.error().message;
+    result.deletion_warning = "failed to delete an expired backup: " + deleted.error().message;
   }
   return result;
 }
@@ -321,10 +322,8 @@ Result<Exit> make_backups(const BackupRequest& request) {
       if (interrupt.stop()) return Exit::kInterrupted;
       continue;
     }
-    if (!result->deletion_error.empty()) {
-      print_warning("{}: failed to delete an expired backup: {}", cluster->name,
-                    result->deletion_error);
-    }
+    if (!result->deletion_warning.empty())
+      print_warning("{}: {}", cluster->name, result->deletion_warning);
     if (result->record.lacks_v2_data.value_or(false))
       print_warning("{}: {}", cluster->name, backup::kLacksV2Data);
     if (result->storage_keeps_deleted)
