@@ -23,6 +23,7 @@ using std::chrono::steady_clock;
 constexpr Duration kCaptureGrace = 800ms;
 constexpr Duration kLongestStart = 6s;
 constexpr Duration kLongestFlush = 5s;
+constexpr Duration kPulseCheck = 1s;
 constexpr Duration kFirstRestart = 1s;
 constexpr Duration kLongestRestart = 1min;
 
@@ -117,9 +118,12 @@ Task<std::string> CaptureProcess::run(std::string configuration) {
   child->close_input();
   std::string why;
   while (!has_ended_ && why.empty()) {
-    const bool is_woken = co_await reload_.wait_until(heard_at_ + CaptureTracker::kLongestSilence);
+    const bool is_woken = co_await reload_.wait_until(steady_clock::now() + kPulseCheck);
     reload_.reset();
     const auto now = steady_clock::now();
+    if (const auto view = parts_.host.view(parts_.cluster);
+        view && tracker_.add_pulse(view->observation, leader_revision(view), now))
+      refresh();
     if (tracker_.is_stuck(now)) {
       why = fmt::format("{} does not send the latest changes", tracker_.report().log.member);
     } else if (now - heard_at_ >= CaptureTracker::kLongestSilence) {

@@ -16,6 +16,8 @@ using namespace std::chrono_literals;
 using backup::CaptureState;
 
 constexpr Duration kLongestBehind = 30s;
+// Each check also stores a segment and lists the storage.
+constexpr Duration kCheckAgainAfter = 5s;
 constexpr Duration kFirstBackupWait = 10s;
 constexpr std::size_t kMaxWaitDoublings = 8;
 // A member spends at most a tenth of its time on extra snapshots.
@@ -33,6 +35,8 @@ void CaptureTracker::add(backup::CaptureReport report, std::optional<std::int64_
   report_ = std::move(report);
   // The clock was set back.
   if (backup_ended_ > now.wall) backup_ended_ = {};
+  if (complete_until_ && backup::is_from_future(*complete_until_, now.wall))
+    complete_until_.reset();
   auto& log = report_.log;
   const auto received = log.revision.value_or(0);
   if (log.revision && leader_revision)
@@ -63,6 +67,24 @@ void CaptureTracker::fail(const std::string& why) {
 
 bool CaptureTracker::is_stuck(SteadyTime now) const {
   return behind_ && now - behind_->since >= kLongestBehind;
+}
+
+bool CaptureTracker::add_pulse(const model::Observation& seen,
+                               std::optional<std::int64_t> leader_revision, SteadyTime now) {
+  if (std::exchange(pulses_.rounds, seen.pulse_rounds) == seen.pulse_rounds) return false;
+  // Within one round, the leader may simply have answered later.
+  const auto expected = std::exchange(pulses_.leader_revision, leader_revision);
+  const auto& watched = report_.log.member;
+  const bool lags =
+      !watched.empty() && std::ranges::any_of(seen.members, [&](const model::MemberFacts& member) {
+        return member.entry.name == watched &&
+               (member.missed > 0 || (member.status && member.status->revision < expected));
+      });
+  if (!lags) pulses_.is_checked = false;
+  if (!lags || pulses_.is_checked || now < pulses_.next_check) return false;
+  pulses_.is_checked = true;
+  pulses_.next_check = now + kCheckAgainAfter;
+  return true;
 }
 
 void CaptureTracker::note_backup(const Now& began, const Now& ended, bool was_extra,

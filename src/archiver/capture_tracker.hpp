@@ -27,6 +27,10 @@ class CaptureTracker {
   void fail(const std::string& why);
   /// The watched member has fallen behind the leader, which the capture cannot see by itself.
   bool is_stuck(SteadyTime now) const;
+  /// True when the watched member begins to miss pulses or to lag. The capture must then check it,
+  /// since a member that is cut off looks like an idle cluster from there.
+  bool add_pulse(const model::Observation& seen, std::optional<std::int64_t> leader_revision,
+                 SteadyTime now);
 
   /// After each attempt to take a backup. `was_extra`: it was taken only for the change log.
   void note_backup(const Now& began, const Now& ended, bool was_extra, bool has_succeeded);
@@ -52,6 +56,13 @@ class CaptureTracker {
     SteadyTime since{};
   };
 
+  struct Pulses {
+    std::uint64_t rounds = 0;
+    std::optional<std::int64_t> leader_revision{};  ///< in that round
+    bool is_checked = false;                        ///< since the member was last up to date
+    SteadyTime next_check{};
+  };
+
   std::optional<Duration> lag(WallTime now) const;
 
   backup::CaptureReport report_;
@@ -59,6 +70,7 @@ class CaptureTracker {
   std::optional<WallTime> complete_until_;  ///< every change up to this time is stored
   bool is_complete_ = false;                ///< at the last report
   std::optional<Target> behind_;            ///< the leader's revision that it has yet to reach
+  Pulses pulses_;
   WallTime backup_ended_{};
   std::vector<SteadyTime> extra_backups_;
   SteadyTime next_extra_backup_{};

@@ -67,6 +67,46 @@ TEST(CaptureTracker, NoticesAMemberThatFallsBehindTheLeader) {
   EXPECT_EQ(capture.tracker.facts(capture.now.wall).lag_revisions, 110);
 }
 
+TEST(CaptureTracker, TheLagCountsAgainAfterTheClockWasSetBack) {
+  TrackedCapture capture;
+  capture.now.wall += 1'000h;
+  capture.send();
+  capture.now.wall -= 1'000h;
+  capture.report.has_unsaved = true;
+  capture.send();
+  EXPECT_EQ(capture.lag(), 1h);
+}
+
+TEST(CaptureTracker, HasTheWatchedMemberCheckedOnceWhenItIsCutOff) {
+  const struct {
+    std::int64_t leader, member;
+    std::uint32_t missed;
+    Duration after;
+    bool checks;
+  } rounds[] = {{105, 100, 0, 1s, false}, {110, 105, 0, 1s, false}, {115, 105, 0, 1s, true},
+                {120, 105, 0, 9s, false}, {120, 120, 0, 1s, false}, {120, 120, 1, 1s, true},
+                {120, 120, 0, 1s, false}, {120, 120, 1, 1s, false}, {120, 120, 2, 3s, true}};
+  TrackedCapture capture;
+  capture.report.log.member = "b";
+  capture.send();
+  model::Observation seen;
+  seen.members.resize(2);
+  seen.members[0].missed = 1;
+  auto& watched = seen.members[1];
+  watched.entry.name = "b";
+  for (const auto& round : rounds) {
+    capture.wait(round.after);
+    ++seen.pulse_rounds;
+    watched.missed = round.missed;
+    watched.status = model::StatusSample();
+    watched.status->revision = round.member;
+    for (const bool expected : {round.checks, false}) {
+      EXPECT_EQ(capture.tracker.add_pulse(seen, round.leader, capture.now.steady), expected)
+          << "round " << seen.pulse_rounds;
+    }
+  }
+}
+
 TEST(CaptureTracker, ExtraBackupsBackOff) {
   TrackedCapture capture;
   capture.report.need = BackupNeed::kBase;

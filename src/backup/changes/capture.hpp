@@ -38,7 +38,8 @@ class Capture {
   Capture(Executor executor, Options options);
 
   void start();
-  /// Closes the open segment, and reads the list of backups again.
+  /// Checks that the member is up to date, closes the open segment, and reads the list of backups
+  /// again.
   void refresh();
   /// Stores what it has received. False: that was not finished at `deadline`.
   Task<bool> finish(Deadline deadline);

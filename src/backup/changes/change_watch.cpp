@@ -295,7 +295,7 @@ Task<> ChangeWatch::supervise(Session& session) {
     recorder.note_running(now);
     if (recorder.needs_confirmation()) {
       session.heard_at = now;
-      co_await settle(now + 1s);
+      co_await settle(now + kCallTimeout);
     } else if ((member_.empty() || !recorder.is_caught_up()) &&
                now - session.heard_at > kCallTimeout) {
       recorder.give_up_waiting();
@@ -307,8 +307,10 @@ Task<> ChangeWatch::supervise(Session& session) {
 Task<> ChangeWatch::settle(Deadline deadline) {
   const auto session = session_;
   if (!session) co_return;
+  parts_.recorder.note_read(std::chrono::steady_clock::now());
   const auto head = co_await read_head(session->connection, 0, deadline);
   if (!head || session->ended.is_set()) co_return;
+  parts_.recorder.note_running(std::chrono::steady_clock::now());
   parts_.recorder.confirm(*head);
   while (parts_.recorder.position() < head->revision && !session->ended.is_set() &&
          std::chrono::steady_clock::now() < deadline)

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/record.hpp"
 #include "base/digest.hpp"
 
 namespace etcdmon::backup {
@@ -14,6 +15,7 @@ namespace etcdmon::backup {
 namespace {
 
 constexpr std::chrono::seconds kLongestPause{3};
+constexpr std::chrono::seconds kLongestRead{1};
 // An empty cluster is at revision 1, which has no changes.
 constexpr std::int64_t kFirstChange = 2;
 
@@ -60,7 +62,8 @@ std::optional<ChainCause> Recorder::why_not_continued(const ClusterHead& head, b
   if (!chain_) return ChainCause::kStart;
   if (head.id != chain_->cluster || head.revision < position_) return ChainCause::kRestored;
   if (end_) return end_;
-  if (chain_->began > now.wall + kLongestPause) return ChainCause::kClock;
+  if (chain_->began > now.wall + kLongestPause || is_from_future(until_, now.wall))
+    return ChainCause::kClock;
   if (head.revision - position_ > kMaxBacklog)
     return has_compacted ? ChainCause::kCompacted : ChainCause::kBehind;
   // Without a revision to compare, the cluster may have been restored meanwhile.
@@ -110,6 +113,8 @@ bool Recorder::may_lack_deletions(const ChangeBatch& batch) const {
 }
 
 bool Recorder::add(ChangeBatch batch, const Now& now) {
+  // Otherwise each later segment would claim to be complete up to that future time.
+  if (is_from_future(until_, now.wall)) end_chain(ChainCause::kClock);
   if (end_) return false;
   note_running(now.steady);
   if (batch.changes.front().revision < batch.member_revision)
@@ -142,7 +147,7 @@ bool Recorder::finish_revision(const Now& now) {
     const snapshot::RevisionStamp stamp{
         .revision = revision,
         .time = now.wall,
-        .is_late = watch_.was_paused || revision <= watch_.late_until};
+        .is_late = watch_.is_in_doubt || revision <= watch_.late_until};
     if ((!is_beginning && revision != position_ + 1) ||
         !spool_.add(*chain_, stamp, entries_of(changes), mark, now.steady)) {
       end_chain(ChainCause::kSkipped);
@@ -165,9 +170,14 @@ void Recorder::give_up_waiting() {
   if (!is_verified() && watch_.has_compacted) end_chain(ChainCause::kCompacted);
 }
 
+void Recorder::note_read(SteadyTime now) {
+  if (!watch_.read_since) watch_.read_since = now;
+}
+
 void Recorder::confirm(const ClusterHead& head) {
   if (end_ || !chain_ || head.id != chain_->cluster) return;
-  if (std::exchange(watch_.was_paused, false))
+  watch_.read_since.reset();
+  if (std::exchange(watch_.is_in_doubt, false))
     watch_.late_until = std::max(watch_.late_until, head.revision);
   confirmation_ = head;
   apply_confirmation();
@@ -180,7 +190,8 @@ void Recorder::apply_confirmation() {
 }
 
 void Recorder::note_running(SteadyTime now) {
-  if (now - std::exchange(running_at_, now) > kLongestPause) watch_.was_paused = true;
+  if (now - std::exchange(running_at_, now) > kLongestPause) watch_.is_in_doubt = true;
+  if (watch_.read_since && now - *watch_.read_since > kLongestRead) watch_.is_in_doubt = true;
 }
 
 void Recorder::close_segment(SteadyTime now) {

@@ -66,12 +66,15 @@ class Recorder {
   /// Before the watch is closed because the spool is full.
   void blame_storage() { watch_.is_held_up = true; }
 
+  /// Before the read for confirm(). A member that was cut off sends old changes like new ones, so
+  /// only a read that is slow or fails shows that they are late.
+  void note_read(SteadyTime now);
   /// Once that revision has arrived, the log is known to be complete up to that time.
   void confirm(const ClusterHead& head);
-  /// To be called every second. After a longer pause of this process, changes are late until the
-  /// next confirm().
+  /// To be called every second. After a longer pause of this process, or while a read is overdue,
+  /// changes are late until the next confirm().
   void note_running(SteadyTime now);
-  bool needs_confirmation() const { return watch_.was_paused; }
+  bool needs_confirmation() const { return watch_.is_in_doubt; }
   /// Closes the open segment, if there is one.
   void close_segment(SteadyTime now);
 
@@ -98,7 +101,8 @@ class Recorder {
     Expected expected = Expected::kNext;
     std::int64_t late_until = 0;
     bool has_compacted = false;
-    bool was_paused = false;
+    bool is_in_doubt = false;                ///< changes may be late
+    std::optional<SteadyTime> read_since{};  ///< the first read after the last confirm()
     bool is_held_up = false;
     std::vector<WatchedChange> unfinished{};  ///< of one revision
     std::size_t unfinished_bytes = 0;

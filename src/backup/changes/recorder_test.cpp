@@ -188,6 +188,48 @@ const struct {
        p.send({11});
      },
      "; clock: 11L"},
+    {"the clock was ahead for a while",
+     [](WatchPlay& p) {
+       p.now.wall += 1'000h;
+       p.send({12});
+       p.now.wall -= 1'000h;
+       EXPECT_FALSE(p.send({13}));
+       p.connect(13);
+       p.send({13});
+     },
+     "; start: 12; clock: 13L"},
+    {"the same before a restart",
+     [](WatchPlay& p) {
+       p.now.wall += 1'000h;
+       p.send({12});
+       p.close();
+       p.kill();
+       p.now.wall -= 1'000h;
+       p.connect(12);
+       p.send({12});
+     },
+     "; start: 12; clock: 12L"},
+    {"the member was cut off, and catches up",
+     [](WatchPlay& p) {
+       p.recorder->note_read(p.now.steady);
+       p.now.steady += 2s;
+       p.recorder->note_read(p.now.steady);
+       p.send({12});
+       EXPECT_TRUE(p.recorder->needs_confirmation());
+       p.recorder->confirm({ClusterId{7}, 13, p.now.wall});
+       p.send({13});
+       p.send({14});
+     },
+     "; start: 12L 13L 14"},
+    {"the member answers a read in time",
+     [](WatchPlay& p) {
+       p.recorder->note_read(p.now.steady);
+       p.send({12});
+       p.recorder->confirm({ClusterId{7}, 13, p.now.wall});
+       p.now.steady += 2s;
+       p.send({13});
+     },
+     "; start: 12 13"},
     {"the process was paused",
      [](WatchPlay& p) {
        p.now.steady += 10s;

@@ -23,7 +23,7 @@ enum class ChainCause : std::uint8_t {
   kRestored,   ///< the cluster has another history
   kStorage,    ///< the segments could not be stored
   kSkipped,    ///< the watch skipped a revision, or sent one that cannot be stored
-  kClock,      ///< the clock was set back, so backups cannot be matched to the earlier chain
+  kClock,      ///< the clock was set back, so the earlier chain has times in the future
 };
 std::string_view name_of(ChainCause cause);  ///< "start", "compacted", …
 
