@@ -250,13 +250,21 @@ class Revert(PastCase):
         reverted = self.OLD | {"/apple": "new"}
         for words, code, expected in (("/app/", 1, self.NEW), ("/app/ --dry-run", 0, self.NEW), ("/app/ --yes", 0, reverted | {"/app/newer": "new"}),
                                       ("/app/ --yes --delete-newer", 0, reverted), ("/app/deleted", 0, self.NEW | {"/app/deleted": "old"}),
-                                      ("/app --yes --delete-newer", 0, self.OLD), ("/typo --yes", 1, self.NEW)):
+                                      ("/app --yes --delete-newer --prefix", 0, self.OLD), ("/app --yes --delete-newer", 1, self.NEW),
+                                      ("/app --yes", 0, self.OLD | {"/app/newer": "new"}), ("/typo --yes", 1, self.NEW)):
             with self.subTest(words):
                 result = self.ctl("revert", *words.split(), self.accident(), code=code)
                 self.assertEqual(self.contents(), expected)
                 self.compact()
                 self.type_commands(result.replace("revert --to", "revert --yes --to"))
                 self.assertEqual(self.contents(), self.NEW, "the printed command undoes it, even after a compaction")
+
+    def test_a_repeated_run_does_not_take_a_deleted_key_for_a_prefix(self) -> None:
+        revision = self.put({"tick": ""})
+        self.put({"/job": "new", "/jobs/1": "new"})
+        for says in ("Reverted 1 key", "Nothing was written"):
+            self.ctl("revert", "/job", f"--to=r{revision}", "--delete-newer", "--yes", says=says)
+            self.assertEqual(self.contents(), {"/jobs/1": "new"})
 
     def test_json(self) -> None:
         to = self.accident()

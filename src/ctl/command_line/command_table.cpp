@@ -212,7 +212,7 @@ constexpr std::array kUndelete = {
     kYes};
 constexpr std::array kRevertFlags = {
     kAllNamespaces,
-    toggle("delete-newer", "also delete the keys that were created since then"),
+    toggle("delete-newer", "also delete newer keys; a prefix then needs a trailing / or --prefix"),
     kDryRun,
     kNamespace,
     kAlwaysPrefix,

@@ -27,6 +27,7 @@ constexpr std::size_t kListedRevertKeys = 30;
 
 struct Reversion {
   recovery::RevertPlan plan{};
+  etcd::KeyRange range{};
   std::int64_t revision = 0;  ///< of the earlier state
   std::string again{};        ///< the same command
   std::string undo{};         ///< returns to the state that the plan saw
@@ -48,13 +49,14 @@ std::optional<Exit> check_revert_request(const Request& request) {
 }
 
 // As for `undelete`, a word that is a key stands only for that key.
-Result<bool> names_one_key(const Request& request, const recovery::JoinedLog& now) {
+Result<bool> names_one_key(const Request& request, const recovery::JoinedLog& now,
+                           const recovery::RevertOptions& options) {
   const auto& word = request.arguments[0];
-  if (request.flags.on("prefix") || word.ends_with('/')) return false;
-  if (has_object_names(request.flags)) return true;
+  if (request.flags.on("prefix")) return false;
   ETCDMON_TRY(const auto old, request.file->log.keys_at(etcd::KeyRange::one(word), 0));
   ETCDMON_TRY(const auto present, now.keys_at(etcd::KeyRange::one(word), 0));
-  return !old.empty() || !present.empty();
+  return recovery::is_single_key(
+      word, has_object_names(request.flags) || !old.empty() || !present.empty(), options);
 }
 
 // `request.file` is the earlier state.
@@ -64,7 +66,6 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   const auto& word = request.arguments[0];
   const auto& now = history.newest();
   const auto& commands = history.commands;
-  ETCDMON_TRY(const bool is_key, names_one_key(request, now));
   ETCDMON_TRY(const auto roots, recovery::KubernetesRoots::in(history));
   recovery::RevertOptions options{.revision = request.file->log.revision(),
                                   .deletes_newer = request.flags.on("delete-newer"),
@@ -74,11 +75,11 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
     if (log != nullptr && log->is_before_restore(*point.time))
       options.time_before_restore = to_rfc3339(*point.time);
   }
-  Reversion reversion{.revision = options.revision};
-  ETCDMON_TRY(reversion.plan, recovery::plan_revert(
-                                  request.file->log, now,
-                                  is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
-                                  roots, options));
+  ETCDMON_TRY(const bool is_key, names_one_key(request, now, options));
+  Reversion reversion{.range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
+                      .revision = options.revision};
+  ETCDMON_TRY(reversion.plan,
+              recovery::plan_revert(request.file->log, now, reversion.range, roots, options));
   const auto command = [&](const std::string& to, bool deletes_newer) {
     return fmt::format("{} revert --to={}{}{}{} {}{}", commands.ctl, shell_word(to),
                        deletes_newer ? " --delete-newer" : "",
@@ -93,6 +94,28 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   reversion.undo =
       command(fmt::format("r{}", now.revision()), reversion.plan.replacing() < writes.size());
   return reversion;
+}
+
+// nullopt: the request matches keys, or those that it would delete are already gone.
+std::optional<Exit> check_match(const Request& request, const recovery::KeyHistory& history,
+                                const Reversion& reversion) {
+  const auto& plan = reversion.plan;
+  if (!plan.writes.empty() || !plan.left_out.empty() || !plan.objects.empty() ||
+      !plan.newer.empty() || plan.unchanged > 0)
+    return std::nullopt;
+  auto text =
+      fmt::format("no key matches {}, neither then nor now", go_quoted(request.arguments[0]));
+  if (request.flags.on("delete-newer")) {
+    bool had_newer = false;
+    const auto done = history.visit(reversion.range, [&](const snapshot::KeyEntry& entry) {
+      had_newer = had_newer || entry.revision > reversion.revision;
+    });
+    if (!done) return failed(done.error());
+    if (had_newer) return std::nullopt;
+    if (reversion.range.end.empty())
+      text += ". With --delete-newer, a prefix needs a trailing slash or --prefix";
+  }
+  return Exit{ExitCode::kError, std::move(text)};
 }
 
 bool hides_manifest(const recovery::ChangedObject& object, const Printer& printer) {
@@ -269,12 +292,7 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   if (named.arguments.size() > 1) co_return bad_arguments("revert takes one object");
   auto reversion = plan_reversion(named, reader, *point);
   if (!reversion) co_return failed(reversion.error());
-  const auto& plan = reversion->plan;
-  if (plan.writes.empty() && plan.left_out.empty() && plan.objects.empty() && plan.newer.empty() &&
-      plan.unchanged == 0) {
-    co_return Exit{ExitCode::kError, fmt::format("no key matches {}, neither then nor now",
-                                                 go_quoted(named.arguments[0]))};
-  }
+  if (auto none = check_match(named, reader.history(), *reversion)) co_return *std::move(none);
   co_return co_await apply_reversion(context, named, reader.history(), *reversion, printer);
 }
 

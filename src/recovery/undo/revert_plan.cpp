@@ -141,6 +141,11 @@ std::size_t RevertPlan::replacing() const {
       writes, [](const PlannedWrite& write) { return write.seen_revision != 0; }));
 }
 
+bool is_single_key(std::string_view word, bool exists, const RevertOptions& options) {
+  // A run that deletes the key must not turn the same command into one for a prefix.
+  return !word.ends_with('/') && (exists || options.deletes_newer);
+}
+
 Result<RevertPlan> plan_revert(const JoinedLog& then, const JoinedLog& now,
                                const etcd::KeyRange& range, const KubernetesRoots& roots,
                                const RevertOptions& options) {

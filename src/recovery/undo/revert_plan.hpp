@@ -46,6 +46,9 @@ struct RevertPlan {
   std::size_t replacing() const;
 };
 
+/// Whether an argument without --prefix stands for one key. `exists`: as a key, then or now.
+bool is_single_key(std::string_view word, bool exists, const RevertOptions& options);
+
 /// Compares the keys in `range` at the last revisions of both logs.
 Result<RevertPlan> plan_revert(const JoinedLog& then, const JoinedLog& now,
                                const etcd::KeyRange& range, const KubernetesRoots& roots,

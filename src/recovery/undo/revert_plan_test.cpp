@@ -73,5 +73,13 @@ TEST(RevertPlan, WritesOnlyPlainKeysAndNeverInventsALease) {
   }
 }
 
+TEST(RevertPlan, AKeyThatItHasDeletedDoesNotBecomeAPrefix) {
+  for (const bool exists : {false, true}) {
+    EXPECT_TRUE(is_single_key("/app", exists, {.deletes_newer = true}));
+    EXPECT_FALSE(is_single_key("/app/", exists, {.deletes_newer = true}));
+    EXPECT_EQ(is_single_key("/app", exists, {}), exists);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::recovery
