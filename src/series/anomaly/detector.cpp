@@ -70,10 +70,10 @@ Reading Detector::add(WallTime at, double value) {
   note_time(at, value);
   const auto statistics = statistics_of(value);
   std::optional<Statistics<kOfHalfHours>> half_hour;
-  const auto finished = s.season.add(at, value);
+  const auto finished = s.season.add(at, value, floor(), last_hour_);
   if (finished) {
     const double off = finished->mean - finished->usual;
-    s.half_hours_off = stepped(s.half_hours_off, off, kPersistentHalfHours);
+    s.half_hours_off = stepped(s.half_hours_off, finished->new_differences, kPersistentHalfHours);
     half_hour = {off, -off, s.half_hours_off, -s.half_hours_off};
   }
   const auto [score, strongest] =

@@ -149,6 +149,7 @@ class Detector {
 
   Options options_;
   State state_;
+  Season::LastHour last_hour_{};
 };
 
 }  // namespace etcdmon::series::anomaly

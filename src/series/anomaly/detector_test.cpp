@@ -1,5 +1,6 @@
 #include "series/anomaly/detector.hpp"
 
+#include <array>
 #include <cmath>
 #include <cstring>
 #include <limits>
@@ -79,13 +80,59 @@ TEST(AnomalyDetector, NamesWhatIsUnusualAndTheExpectedRange) {
 TEST(AnomalyDetector, ComparesHalfHoursWithOtherDays) {
   Feed feed;
   const auto cycle = [&feed] { return feed.count / 6 % 48 < 24 ? 100.0 : 200.0; };
-  for (int i = 0; i < 14 * 288; ++i) feed(cycle());
-  // The day begins 12 hours late.
+  for (int i = 0; i < 14 * 288 + 36; ++i) feed(cycle());
+  // From 3 o'clock on, the cycle is 12 hours late.
   std::optional<Deviation> found;
   for (int i = 0; i < 288 && !found; ++i) found = feed(300 - cycle()).deviation;
   ASSERT_TRUE(found);
   EXPECT_EQ(found->kind, Deviation::Kind::kHalfHour);
   EXPECT_TRUE(found->observed <= found->expected_low || found->observed >= found->expected_high);
+}
+
+struct DailyLoad {
+  const char* name;
+  double (*at)(int day, double hour);
+};
+constexpr auto kDailyLoads = std::to_array<DailyLoad>({
+    {"office hours", [](int, double hour) { return hour >= 8 && hour < 18 ? 200.0 : 100.0; }},
+    {"a short job", [](int, double hour) { return hour >= 2 && hour < 2.5 ? 300.0 : 100.0; }},
+    {"a weekly job",
+     [](int day, double hour) { return day % 7 == 3 && hour >= 3 && hour < 5 ? 250.0 : 100.0; }},
+});
+
+// The half hours of these days that are unusual. `late_by` is in hours.
+int unusual_half_hours(Feed& feed, const DailyLoad& load, int days, int late_by = 0) {
+  int unusual = 0;
+  for (int i = 0; i < days * 288; ++i) {
+    const int local = feed.count - 12 * late_by;
+    const auto found = feed(load.at(local / 288, local % 288 / 12.0)).deviation;
+    unusual += found && found->kind >= Deviation::Kind::kHalfHour ? 1 : 0;
+  }
+  return unusual;
+}
+
+TEST(AnomalyDetector, FollowsDaylightSavingTime) {
+  for (const auto& load : kDailyLoads) {
+    for (const int late_by : {-1, 1}) {
+      SCOPED_TRACE(std::string(load.name) + ", late by " + std::to_string(late_by));
+      Feed feed;
+      unusual_half_hours(feed, load, 56);
+      EXPECT_EQ(unusual_half_hours(feed, load, 35, late_by), 0);
+      EXPECT_EQ(unusual_half_hours(feed, load, 14), 0) << "after the change back";
+    }
+  }
+}
+
+TEST(AnomalyDetector, FindsLoadThatIsMissingOrMovesFurther) {
+  constexpr DailyLoad kIdle{"idle", [](int, double) { return 100.0; }};
+  for (const auto& load : std::span(kDailyLoads).first(2)) {
+    SCOPED_TRACE(load.name);
+    Feed missing;
+    unusual_half_hours(missing, load, 56);
+    Feed moved = missing;
+    EXPECT_GT(unusual_half_hours(missing, kIdle, 1), 0);
+    EXPECT_GT(unusual_half_hours(moved, load, 1, 2), 0);
+  }
 }
 
 TEST(AnomalyDetector, RaisesAlertsAtTheirOwnThreshold) {
