@@ -45,10 +45,7 @@ void slow_watchers(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const auto slow = input.members[i].values.get(Metric::kSlowWatchers);
     const auto waiting = input.members[i].values.get(Metric::kPendingEvents);
-    // etcd may go on counting a slow watcher whose client has gone.
-    const auto all = input.members[i].values.get(Metric::kWatchers);
-    const bool may_be_late = waiting.value_or(1) > 0 && all.value_or(1) > 0;
-    if (slow) readings.push_back({.member = i, .value = may_be_late ? *slow : 0});
+    if (slow) readings.push_back({.member = i, .value = waiting.value_or(1) > 0 ? *slow : 0});
   }
 }
 

@@ -198,6 +198,10 @@ const std::vector<Case> kHealth = {
     {"OneLateHeartbeat", "HeartbeatFailures", with(Metric::kHeartbeatFailureRate, 0.004), kSilent},
     {"SlowWatchers", "SlowWatchers", with(Metric::kSlowWatchers, 3, Metric::kPendingEvents, 10),
      kWarn},
+    // Before 3.4.38, 3.5.22 and 3.6.1, etcd may subtract a watcher twice from its count of all
+    // watchers.
+    {"WatchersMiscounted", "SlowWatchers", with(Metric::kSlowWatchers, 1, Metric::kWatchers, 0),
+     kWarn},
     {"NothingWaits", "SlowWatchers", with(Metric::kSlowWatchers, 3, Metric::kPendingEvents, 0),
      kSilent},
     {"FewDescriptors", "FdHigh", with(Metric::kOpenFds, 85, Metric::kMaxFds, 100), kWarn},
