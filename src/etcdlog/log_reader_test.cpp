@@ -199,13 +199,14 @@ TEST(Commands, FollowTheDistribution) {
         host);
   };
   const std::vector<DistributionCase> cases{
-      {fatal, "", "", "which is unknown"},
+      {fatal, "", "journalctl -u etcd -n 50 --no-pager", "is for systemd, because it is unknown"},
       {fatal, "k3s", "journalctl -u k3s -n 50 --no-pager"},
       {fatal, "statefulset", "kubectl logs MEMBER --tail 50", "Replace MEMBER"},
       {journal + "panic: b", "", "journalctl -u etcd -n 50 --no-pager"},
       {journal + "panic: b", "k3s", "journalctl -u k3s -n 50 --no-pager"},
       {journal + kubeadm + fatal, "", "journalctl -u etcd -n 50 --no-pager"},
-      {journal + "a\netcd1-1  | panic: b", "", "", "which is unknown"},
+      {journal + "a\netcd1-1  | panic: b", "", "journalctl -u etcd -n 50 --no-pager",
+       "it is unknown"},
       {kubeadm + fatal, "",
        R"sh(tail -n 50 "$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)")sh"},
       {peer("etcd-1.etcd.db.svc") + fatal, "", "kubectl -n db logs etcd-1 --tail 50"},

@@ -14,9 +14,8 @@ NextStep next_step(const KnownMessage& message, const distribution::Distribution
     return step;
   }
   if (run_by.name.empty()) {
-    step.text += fmt::format(
-        " The command that shows the member's {} depends on how etcd is run, which is unknown.",
-        message.lookup == Lookup::kLog ? "log" : "status");
+    step = next_step(message, distribution::find("systemd"), host);
+    step.text += " The command is for systemd, because it is unknown how etcd is run.";
     return step;
   }
   constexpr std::string_view kPlaceholder = "MEMBER";

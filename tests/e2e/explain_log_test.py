@@ -53,7 +53,12 @@ class Files(unittest.TestCase):
             ("rotated.log.2.bz2", bz2.compress(LINE.encode()), 0, FOUND, ""),
             ("rotated.log.3.xz", lzma.compress(LINE.encode()), 0, FOUND, ""),
             ("rotated.log.4.zst", zstd, 0, FOUND, ""),
-            ("cut.log.xz", lzma.compress(LINE.encode())[:-9], 1, "", "xz failed"),
+            ("cut.log.xz", lzma.compress(LINE.encode())[:-9], 1, "", "damaged or truncated"),
+            ("cut.log.zst", zstd[:-3], 1, "", "damaged or truncated"),
+            ("cut.log.bz2", bz2.compress(LINE.encode())[:-9], 1, "", "bzip2 failed"),
+            ("appended.log.xz", lzma.compress(LINE.encode()) * 2, 0, "2 times", ""),
+            ("long.log.xz", lzma.compress(LINE.encode() * 9000), 0, "9,000 times", ""),
+            ("empty.log.xz", lzma.compress(b""), 1, "", "it is empty"),
             ("logs.zip", b"PK\x03\x04...", 1, "", "unzip -p "),
             ("program.log", b"\x7fELF\x00\x01", 1, "", "binary file"),
             ("empty.log", b"", 1, "", "it is empty"),
@@ -66,9 +71,12 @@ class Files(unittest.TestCase):
                 self.assertEqual(done.returncode, code, done)
                 self.assertIn(out, done.stdout)
                 self.assertIn(err, done.stderr)
-        missing = explain(str(self.folder / "rotated.log.4.zst"), PATH="/none")
-        self.assertIn("install zstd", missing.stderr)
-        self.assertIn("xz -dc FILE |", explain("-", standard_input=lzma.compress(LINE.encode())).stderr)
+        for name in ("rotated.log.3.xz", "rotated.log.4.zst"):
+            with self.subTest(f"{name} without programs"):
+                self.assertIn(FOUND, explain(str(self.folder / name), PATH="/none").stdout)
+                self.assertIn(FOUND, explain("-", standard_input=(self.folder / name).read_bytes(), PATH="/none").stdout)
+        self.assertIn("install bzip2", explain(str(self.folder / "rotated.log.2.bz2"), PATH="/none").stderr)
+        self.assertIn("bzip2 -dc FILE |", explain("-", standard_input=bz2.compress(LINE.encode())).stderr)
         for file, reason in ((self.folder / "none.log", "No such file"), (self.folder, "Is a directory")):
             done = explain(str(file))
             self.assertEqual(done.returncode, 1, done)
@@ -101,7 +109,7 @@ class Files(unittest.TestCase):
         for words, code, text in ((["mvcc: database space exceeded"], 0, "3.4 to 3.7"),
                                   (["database", "space", "exceeded"], 0, "mvcc: database space exceeded"),
                                   (["some", "new", "message"], 1, "unknown message"),
-                                  (["panic: a"], 0, "which is unknown. Add --distribution"),
+                                  (["panic: a"], 0, "how etcd is run. For other commands, add --distribution.\n  journalctl -u etcd"),
                                   (["--distribution=k3s", "panic: a"], 0, "journalctl -u k3s"),
                                   (["--distribution=x", "a"], 2, "use one of"),
                                   (["--limit=x", "a"], 2, "--limit"),

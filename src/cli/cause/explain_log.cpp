@@ -163,7 +163,7 @@ Command explain_log_command() {
               "and what to do.\nFILE..., or - for standard input: finds the relevant lines, merges "
               "the logs of several members by time, and shows\nwhat led to what.\n\nReads JSON and "
               "text logs, with the prefixes of journalctl, kubectl, docker and container runtimes. "
-              "Logs can be\ncompressed with gzip, or with xz, zstd, bzip2 or lz4 if that program "
+              "Logs can be\ncompressed with gzip, xz or zstd, or with bzip2 or lz4 if that program "
               "is installed. Does not need etcd, a monitor or a\nconfiguration; nothing leaves "
               "this machine. Times are in UTC.\n\nExit code 0: explained; 1: the message is "
               "unknown, or a file cannot be read; 2: invalid flags; 130: interrupted.",

@@ -42,7 +42,7 @@ void print_advice(const KnownMessage& message, const etcdlog::NextStep& next,
   fmt::print("{}{}\n", indent, message.meaning);
   const bool needs_flag = message.lookup != etcdlog::Lookup::kNone && run_by.name.empty();
   fmt::print("{}Next: {}{}\n", indent, next.text,
-             needs_flag ? " Add --distribution, for example --distribution=systemd." : "");
+             needs_flag ? " For other commands, add --distribution." : "");
   if (!next.command.empty()) fmt::print("{}  {}\n", indent, next.command);
   if (!message.runbook.empty())
     fmt::print("{}Runbook: etcd-monitor rules show {}{}{}\n", indent, message.runbook,

@@ -16,6 +16,7 @@
 #include "cli/command/interruptible.hpp"
 #include "os/file.hpp"
 #include "os/terminal.hpp"
+#include "snapshot/files/decompress.hpp"
 
 namespace etcdmon::cli {
 
@@ -26,9 +27,8 @@ using namespace std::string_view_literals;
 
 constexpr std::size_t kPiece = std::size_t{256} << 10U;
 
-Error unreadable(const std::string& path, std::error_code error) {
-  return {ErrorCode::kUnavailable, fmt::format("cannot read {}: {}", path, error.message()),
-          Cause::kLocal};
+Error unreadable(const std::string& path, string_view reason) {
+  return {ErrorCode::kUnavailable, fmt::format("cannot read {}: {}", path, reason), Cause::kLocal};
 }
 
 /// Decompresses gzip files, also several in one, as log rotation appends them.
@@ -74,6 +74,10 @@ struct FileFormat {
   string_view name;
   const char* program = nullptr;  ///< `program -dc` decompresses standard input to standard output
   string_view command{};          ///< otherwise: prints its text; {}: the path
+  bool in_libarchive = false;     ///< our builds for Windows and macOS have only these formats
+
+  // On Linux, libarchive may not be installed.
+  bool is_built_in() const { return in_libarchive && snapshot::can_read_zstd_and_xz(); }
 };
 
 // What logs are compressed with, beside gzip, and files that are mistaken for logs.
@@ -81,8 +85,12 @@ constexpr auto kFileFormats = std::to_array<FileFormat>({
     {.magic = "\xFD"
               "7zXZ"sv,
      .name = "compressed with xz",
-     .program = "xz"},
-    {.magic = "\x28\xB5\x2F\xFD"sv, .name = "compressed with zstd", .program = "zstd"},
+     .program = "xz",
+     .in_libarchive = true},
+    {.magic = "\x28\xB5\x2F\xFD"sv,
+     .name = "compressed with zstd",
+     .program = "zstd",
+     .in_libarchive = true},
     {.magic = "BZh"sv, .name = "compressed with bzip2", .program = "bzip2"},
     {.magic = "\x04\x22\x4D\x18"sv, .name = "compressed with lz4", .program = "lz4"},
     {.magic = "PK\x03\x04"sv, .name = "a zip archive", .command = "unzip -p {}"},
@@ -158,6 +166,11 @@ class LogFile {
             fmt::format("{}: {}", path_ == "-" ? "standard input" : path_, reason), Cause::kLocal};
   }
 
+  Error failure_of(const Error& read) const {
+    if (read.code == ErrorCode::kUnavailable) return unreadable(path_, read.message);
+    return failure(read.message + (begun_ ? "; the rest was not read" : ""));
+  }
+
  private:
   const std::string& path_;
   const OnBytes& on_bytes_;
@@ -165,15 +178,42 @@ class LogFile {
   bool begun_ = false;
 };
 
-Result<void> read_directly(const os::File& file, const std::string& path,
-                           const std::atomic<bool>& stop, LogFile& log) {
-  std::string piece(kPiece, '\0');
+// Ends when `stop` is set. Reads `begin` first, since a pipe cannot be read again.
+snapshot::ReadBytes reader_of(const os::File& file, const std::atomic<bool>& stop,
+                              string_view begin = {}) {
+  return [&file, &stop, begin](char* into, std::size_t size) mutable -> Result<std::size_t> {
+    if (!begin.empty()) {
+      const auto copied = begin.copy(into, size);
+      begin.remove_prefix(copied);
+      return copied;
+    }
+    while (!stop) {
+      if (!file.wait_readable(std::chrono::milliseconds(200))) continue;
+      const auto got = file.read({into, size});
+      if (!got) return Error{ErrorCode::kUnavailable, got.error().message()};
+      return *got;
+    }
+    return std::size_t{0};
+  };
+}
+
+Result<void> read_directly(const os::File& file, const std::atomic<bool>& stop, LogFile& log) {
+  std::string begin(kPiece, '\0');
+  const auto size = reader_of(file, stop)(begin.data(), begin.size());
+  if (!size) return log.failure_of(size.error());
+  if (*size == 0) return log.finish();
+  begin.resize(*size);
+  Result<snapshot::ReadBytes> read = reader_of(file, stop, begin);
+  if (const auto* const format = format_of(begin); format != nullptr && format->is_built_in())
+    read = snapshot::zstd_or_xz_reader(*read);
+  if (!read) return log.failure_of(read.error());
+  // libarchive drops what it has decompressed for a read that fails.
+  std::string piece(std::size_t{64} << 10U, '\0');
   while (!stop) {
-    if (!file.wait_readable(std::chrono::milliseconds(200))) continue;
-    const auto size = file.read(piece);
-    if (!size) return unreadable(path, size.error());
-    if (*size == 0) return log.finish();
-    if (auto added = log.add(string_view(piece).substr(0, *size)); !added) return added;
+    const auto got = (*read)(piece.data(), piece.size());
+    if (!got) return log.failure_of(got.error());
+    if (*got == 0) return log.finish();
+    if (auto added = log.add(string_view(piece).substr(0, *got)); !added) return added;
   }
   return {};
 }
@@ -204,7 +244,7 @@ Task<Result<void>> read_through(const char* program, std::string path, LogFile& 
 const char* decompressor_for(const os::File& file) {
   std::array<char, 8> begin{};
   const auto* const format = format_of({begin.data(), file.read_at(0, begin).value_or(0)});
-  return format == nullptr ? nullptr : format->program;
+  return format == nullptr || format->is_built_in() ? nullptr : format->program;
 }
 
 }  // namespace
@@ -212,10 +252,13 @@ const char* decompressor_for(const os::File& file) {
 Result<void> read_log_file(const std::string& path, const std::atomic<bool>& stop,
                            const OnBytes& on_bytes) {
   const auto file = path == "-" ? os::File::duplicate(os::kStdin) : os::File::open(path);
-  if (!file) return unreadable(path, file.error());
+  if (!file) return unreadable(path, file.error().message());
   LogFile log(path, on_bytes);
   const char* const program = decompressor_for(*file);
-  if (program == nullptr) return read_directly(*file, path, stop, log);
+  if (program == nullptr) {
+    auto read = read_directly(*file, stop, log);
+    return stop ? Result<void>() : std::move(read);
+  }
   Loop loop(1);
   const auto read =
       run_interruptible(loop, read_through(program, path, log), stop, Deadline::max());

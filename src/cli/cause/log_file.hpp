@@ -12,8 +12,9 @@ namespace etcdmon::cli {
 
 using OnBytes = std::function<void(std::string_view bytes)>;
 
-/// Passes on the file in pieces, decompressed if log rotation has compressed it. gzip needs no
-/// program, other formats need theirs. "-" is standard input. Ends early when `stop` is set.
+/// Passes on the file in pieces, decompressed if log rotation has compressed it. bzip2 and lz4
+/// need their programs, and so do xz and zstd if libarchive is not installed. "-" is standard
+/// input. Ends early when `stop` is set.
 ///
 /// Errors: kUnavailable: it cannot be read; kInvalidArgument: it is empty, damaged or no text, or a
 /// program is missing. Pieces before the error were passed on.

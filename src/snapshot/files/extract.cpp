@@ -14,6 +14,7 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "os/file.hpp"
+#include "snapshot/files/decompress.hpp"
 #include "snapshot/files/libarchive.hpp"
 
 namespace etcdmon::snapshot {
@@ -81,23 +82,6 @@ Error no_database(std::string_view name, std::string_view bytes) {
 Error read_failure(std::error_code error = {errno, std::generic_category()}) {
   return {ErrorCode::kUnavailable, error.message()};
 }
-
-Error unpack_failure(const char* why) {
-  std::string_view text = why == nullptr ? "it ends unexpectedly" : why;
-  if (text.ends_with('\n')) text.remove_suffix(1);
-  // libarchive cannot raise the limit of libzstd, and reports its errors only as text.
-  if (text.ends_with("Frame requires too much memory for decoding")) {
-    return {ErrorCode::kUnimplemented,
-            "it is compressed with a zstd window above 128 MiB: unpack it first, with "
-            "`zstd -d --long=31`"};
-  }
-  if (text.ends_with("not enough memory") || text.ends_with("Cannot allocate memory"))
-    return {ErrorCode::kUnavailable, "there is not enough memory to unpack it"};
-  return {ErrorCode::kDataLoss, "damaged or truncated: " + printable_line(text)};
-}
-
-// Fills a part of the buffer. 0: the end.
-using ReadBytes = std::function<Result<std::size_t>(char* into, std::size_t size)>;
 
 // A stream in pieces of kPieceSize, whose first piece can be inspected before it is consumed.
 class Pieces {
@@ -173,46 +157,6 @@ Result<ReadBytes> gzip_reader(int descriptor) {
     if (status == Z_ERRNO || status == Z_MEM_ERROR) return read_failure();
     return unpack_failure(status == Z_BUF_ERROR ? nullptr : "invalid gzip data or CRC");
   });
-}
-
-struct Archive {
-  const Libarchive* api;
-  std::shared_ptr<archive> handle;
-
-  static Result<Archive> create() {
-    const auto& loaded = libarchive();
-    if (!loaded) return loaded.error();
-    Archive made{&*loaded, {loaded->create(), loaded->destroy}};
-    if (!made.handle) return read_failure();
-    return made;
-  }
-  Error failure() const { return unpack_failure(api->error(handle.get())); }
-  /// nullptr: the end.
-  Result<archive_entry*> next_entry() const {
-    archive_entry* entry = nullptr;
-    const int status = api->next_entry(handle.get(), &entry);
-    // A name that is not ASCII causes a warning.
-    if (status != ARCHIVE_OK && status != ARCHIVE_WARN && status != ARCHIVE_EOF) return failure();
-    return status == ARCHIVE_EOF ? nullptr : entry;
-  }
-  /// Reads whichever entry is current.
-  ReadBytes reader() const {
-    return [self = *this](char* into, std::size_t size) -> Result<std::size_t> {
-      const auto got = self.api->read(self.handle.get(), into, size);
-      if (got < 0) return self.failure();
-      return static_cast<std::size_t>(got);
-    };
-  }
-};
-
-Result<ReadBytes> zstd_or_xz_reader(int descriptor) {
-  ETCDMON_TRY(const auto file, Archive::create());
-  for (const auto support : {file.api->support_zstd, file.api->support_xz, file.api->support_raw})
-    support(file.handle.get());
-  if (file.api->open_descriptor(file.handle.get(), descriptor, kPieceSize) != ARCHIVE_OK)
-    return file.failure();
-  if (const auto entry = file.next_entry(); !entry) return entry.error();
-  return file.reader();
 }
 
 // RKE, for example, adds its state file to the snapshot.
@@ -315,8 +259,8 @@ Result<void> extract_database(const os::File& source, std::string_view name,
   if (!is(Packing::kGzip) && !is(Packing::kZstdOrXz))
     return extract_from_stream(file, name, options, sink);
 
-  const auto open = is(Packing::kGzip) ? &gzip_reader : &zstd_or_xz_reader;
-  ETCDMON_TRY(auto read, open(descriptor));
+  ETCDMON_TRY(auto read, is(Packing::kGzip) ? gzip_reader(descriptor)
+                                            : zstd_or_xz_reader(file_reader(source)));
   Pieces unpacked(limited(std::move(read), options));
   auto done = extract_from_stream(unpacked, name.substr(0, name.rfind('.')), options, sink);
   if (!done && done.error().code != ErrorCode::kInvalidArgument) return done;

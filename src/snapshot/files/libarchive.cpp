@@ -1,7 +1,9 @@
 #include "snapshot/files/libarchive.hpp"
 
 #include <stdexcept>
+#include <string_view>
 
+#include "base/printable_text.hpp"
 #include "os/shared_library.hpp"
 
 namespace etcdmon::snapshot {
@@ -16,6 +18,7 @@ Result<Libarchive> load_libarchive() {
     ETCDMON_BIND(library, api.destroy, archive_read_free);
     ETCDMON_BIND(library, api.support_xz, archive_read_support_filter_xz);
     ETCDMON_BIND(library, api.support_zstd, archive_read_support_filter_zstd);
+    ETCDMON_BIND(library, api.support_empty, archive_read_support_format_empty);
     ETCDMON_BIND(library, api.support_raw, archive_read_support_format_raw);
     ETCDMON_BIND(library, api.support_tar, archive_read_support_format_tar);
     ETCDMON_BIND(library, api.support_zip, archive_read_support_format_zip);
@@ -37,6 +40,44 @@ Result<Libarchive> load_libarchive() {
 const Result<Libarchive>& libarchive() {
   static const auto kLoaded = load_libarchive();
   return kLoaded;
+}
+
+Error unpack_failure(const char* why) {
+  std::string_view text = why == nullptr ? "it ends unexpectedly" : why;
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  // libarchive cannot raise the limit of libzstd, and reports its errors only as text.
+  if (text.ends_with("Frame requires too much memory for decoding")) {
+    return {ErrorCode::kUnimplemented,
+            "it is compressed with a zstd window above 128 MiB: unpack it first, with "
+            "`zstd -d --long=31`"};
+  }
+  if (text.ends_with("not enough memory") || text.ends_with("Cannot allocate memory"))
+    return {ErrorCode::kUnavailable, "there is not enough memory to unpack it"};
+  return {ErrorCode::kDataLoss, "damaged or truncated: " + printable_line(text)};
+}
+
+Result<Archive> Archive::create() {
+  const auto& loaded = libarchive();
+  if (!loaded) return loaded.error();
+  Archive made{&*loaded, {loaded->create(), loaded->destroy}};
+  if (!made.handle) return unpack_failure("not enough memory");
+  return made;
+}
+
+Result<archive_entry*> Archive::next_entry() const {
+  archive_entry* entry = nullptr;
+  const int status = api->next_entry(handle.get(), &entry);
+  // A name that is not ASCII causes a warning.
+  if (status != ARCHIVE_OK && status != ARCHIVE_WARN && status != ARCHIVE_EOF) return failure();
+  return status == ARCHIVE_EOF ? nullptr : entry;
+}
+
+ReadBytes Archive::reader() const {
+  return [self = *this](char* into, std::size_t size) -> Result<std::size_t> {
+    const auto got = self.api->read(self.handle.get(), into, size);
+    if (got < 0) return self.failure();
+    return static_cast<std::size_t>(got);
+  };
 }
 
 }  // namespace etcdmon::snapshot

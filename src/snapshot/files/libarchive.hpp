@@ -1,10 +1,13 @@
 // snapshot/files/libarchive.hpp: the functions of libarchive, which is loaded at its first use.
 #pragma once
 
+#include <memory>
+
 #include <archive.h>
 #include <archive_entry.h>
 
 #include "base/result.hpp"
+#include "snapshot/files/decompress.hpp"
 
 namespace etcdmon::snapshot {
 
@@ -13,6 +16,7 @@ struct Libarchive {
   decltype(&archive_read_free) destroy = nullptr;
   decltype(&archive_read_support_filter_xz) support_xz = nullptr;
   decltype(&archive_read_support_filter_zstd) support_zstd = nullptr;
+  decltype(&archive_read_support_format_empty) support_empty = nullptr;
   decltype(&archive_read_support_format_raw) support_raw = nullptr;
   decltype(&archive_read_support_format_tar) support_tar = nullptr;
   decltype(&archive_read_support_format_zip) support_zip = nullptr;
@@ -27,5 +31,21 @@ struct Libarchive {
 
 /// Errors: kUnavailable, with the package to install.
 const Result<Libarchive>& libarchive();
+
+/// `why`: the message of a decompressor; nullptr: the data ends too early.
+Error unpack_failure(const char* why);
+
+/// A file that libarchive reads. Copies share it.
+struct Archive {
+  const Libarchive* api;
+  std::shared_ptr<archive> handle;
+
+  static Result<Archive> create();
+  Error failure() const { return unpack_failure(api->error(handle.get())); }
+  /// nullptr: the end.
+  Result<archive_entry*> next_entry() const;
+  /// Reads whichever entry is current.
+  ReadBytes reader() const;
+};
 
 }  // namespace etcdmon::snapshot
