@@ -15,26 +15,25 @@ from typing import Any, Dict, List, Set
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 MINORS = range(4, 8)
-RUNBOOK_LINE = "Messages in etcd's log: "
+SECTION = "\n## Messages in the log\n"
 
 Message = Dict[str, Any]
 
 
 def write_runbooks(messages: List[Message]) -> None:
-    """A search for the words of the log finds the runbook."""
+    """A search for the words of the log finds the runbook. They come last, since the reader needs the steps first."""
     names = defaultdict(list)
     for message in messages:
         if message["runbook"]:
             names[message["runbook"]].append(f"`{message['message'].strip()}`")
     for page in (DOCS / "runbooks").glob("*.md"):
-        text = re.sub(rf"^{re.escape(RUNBOOK_LINE)}(.+\n)+\n", "", page.read_text(), flags=re.MULTILINE)
+        text = page.read_text().split(SECTION)[0]
         known = names.get(f"docs/runbooks/{page.name}")
         if known:
             # No line break within a message, so that a search finds it.
             whole = ", ".join(name.replace(" ", "\0") for name in known)
-            line = textwrap.fill(f"{RUNBOOK_LINE}{whole}.", 170, break_long_words=False, break_on_hyphens=False)
-            line = line.replace("\0", " ") + "\n\n"
-            text = text.replace("## What to look at", line + "## What to look at", 1)
+            line = textwrap.fill(f"`etcd-monitor explain-log` refers to this page for: {whole}.", 170, break_long_words=False, break_on_hyphens=False)
+            text += SECTION + line.replace("\0", " ") + "\n"
         if text != page.read_text():
             page.write_text(text)
 

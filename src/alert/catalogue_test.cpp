@@ -108,6 +108,15 @@ TEST(Catalogue, IsInTheDocumentation) {
   }
 }
 
+TEST(Catalogue, HasOnlyTheWaitOfTheAlertNextToItsSeverity) {
+  const auto table = rule_table();
+  for (const auto* const cells :
+       {"(QuorumLost.md) | critical | 5s |", "(BackendBusy.md) | info, warning | 1m |",
+        "| info; warning when it lasts over 10 s |\n",
+        "FailedGRPCRequests.md) | warning, critical | warning: 10m; critical: 5m |"})
+    EXPECT_THAT(table, testing::HasSubstr(cells));
+}
+
 TEST(Catalogue, EveryCheckHasItsRunbookAndItsRule) {
   for (const auto& check : model::check_definitions()) {
     EXPECT_NE(find_runbook(check.name), nullptr)

@@ -43,13 +43,40 @@ std::string severity_of_rule(const Rule& rule) {
   return fmt::format("{}", fmt::join(limits, "; "));
 }
 
+// "10m", or "warning: 10m; critical: 5m" if they differ.
+std::string waits_by_severity(const Rule& rule, const std::vector<model::Severity>& severities) {
+  auto waits = waits_of(rule);
+  if (waits.find(',') == std::string::npos) return waits;
+  std::vector<std::string> named;
+  for (const auto severity : severities) {
+    const auto wait = rule.tuning.wait.at(static_cast<std::size_t>(severity));
+    named.push_back(fmt::format("{}: {}", name_of(severity), format_duration(wait)));
+  }
+  return fmt::format("{}", fmt::join(named, "; "));
+}
+
+std::string table_row_of(const Rule& rule) {
+  const auto conditions = severity_of_rule(rule);
+  std::vector<model::Severity> severities;
+  std::vector<std::string_view> names;
+  for (std::size_t s = 0; s < kSeverities; ++s) {
+    const auto severity = static_cast<model::Severity>(s);
+    if (conditions.find(name_of(severity)) == std::string::npos) continue;
+    severities.push_back(severity);
+    names.push_back(name_of(severity));
+  }
+  const bool is_fixed = names.size() == 1 && names.front() == conditions;
+  return fmt::format("| [{0}]({0}.md) | {1} | {2} | {3} | {4} |\n", rule.name,
+                     fmt::join(names, ", "), waits_by_severity(rule, severities), rule.help,
+                     is_fixed ? "" : conditions);
+}
+
 }  // namespace
 
 std::string rule_table() {
-  std::string table = "| rule | severity | `for` | meaning |\n|---|---|---|---|\n";
-  for (const auto& rule : catalogue())
-    table += fmt::format("| [{}]({}.md) | {} | {} | {} |\n", rule.name, rule.name,
-                         severity_of_rule(rule), waits_of(rule), rule.help);
+  std::string table =
+      "| rule | severity | `for` | meaning | severity of the finding |\n|---|---|---|---|---|\n";
+  for (const auto& rule : catalogue()) table += table_row_of(rule);
   return table;
 }
 

@@ -136,7 +136,9 @@ TEST(KnownMessages, AreInTheirRunbooks) {
     if (message.runbook.empty()) continue;
     auto runbook = std::string(alert::find_runbook(message.runbook)->text);
     std::ranges::replace(runbook, '\n', ' ');
-    EXPECT_NE(runbook.find(name), std::string::npos) << name << kRemedy;
+    // After the steps, which the reader needs first.
+    const auto section = runbook.find("## Messages in the log", runbook.find("## What to do"));
+    EXPECT_NE(runbook.find(name, section), std::string::npos) << name << kRemedy;
   }
 }
 
