@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "alert/rules/reported.hpp"
+#include "collect/judge/durations.hpp"
 
 namespace etcdmon::app {
 
@@ -126,10 +127,27 @@ Duration time_for_details(const model::ClusterView& view) {
   return std::chrono::milliseconds(lacks_page ? 3'000 : 300);
 }
 
+// The longest that the judge waits for evidence about a member, and time for its next judgements.
+constexpr Duration kDoubtLasts =
+    std::max<Duration>(collect::kBusyTooLong, collect::kShutdownTakes) + std::chrono::seconds(3);
+
+// The start of the newest finding about a member whose state is not decided yet.
+std::optional<SteadyTime> newest_doubt(const model::Assessment& judged) {
+  std::optional<SteadyTime> newest;
+  for (const auto& member : judged.members) {
+    if (member.state.settled || member.id.none()) continue;
+    for (const auto& verdict : judged.verdicts) {
+      if (verdict.member == member.id)
+        newest = std::max(verdict.since, newest.value_or(verdict.since));
+    }
+  }
+  return newest;
+}
+
 }  // namespace
 
 SingleRun::SingleRun(std::vector<alert::ActiveRule> rules, SteadyTime started)
-    : rules_(std::move(rules)), started_(started) {}
+    : rules_(std::move(rules)), started_(started), doubts_end_(started) {}
 
 collect::MonitoringOptions SingleRun::monitoring_for(collect::MonitoringOptions configured) {
   constexpr std::chrono::milliseconds kInterval = kConfirmation - std::chrono::seconds(1);
@@ -140,11 +158,17 @@ collect::MonitoringOptions SingleRun::monitoring_for(collect::MonitoringOptions 
 }
 
 bool SingleRun::is_complete(const model::ClusterView& view, SteadyTime now) {
+  if (const auto since = newest_doubt(view.assessment))
+    doubts_end_ = std::max(doubts_end_, *since + kDoubtLasts);
   constexpr std::chrono::seconds kRetryEndpoints{3};
   if (now - started_ >= kRetryEndpoints && has_no_member(view)) return true;
   if (!view.assessment.service.settled) return false;
   if (!first_settled_) first_settled_ = now;
   return now - *first_settled_ >= time_for_details(view) && !awaits_confirmation(view);
+}
+
+SteadyTime SingleRun::default_deadline(Duration usual) const {
+  return std::clamp(doubts_end_, started_ + usual, started_ + 2 * usual);
 }
 
 // The news that a cluster is unhealthy does not wait for its symptoms.

@@ -29,6 +29,10 @@ class SingleRun {
 
   /// Whether waiting any longer would add nothing. Call it with each new view.
   bool is_complete(const model::ClusterView& view, SteadyTime now);
+  /// When to stop waiting if the user has set no timeout: `usual` after the start. A slow
+  /// connection, login or scrape delays the first sign of a fault, so the time to confirm that
+  /// sign is added, up to `usual` again.
+  SteadyTime default_deadline(Duration usual) const;
   /// The configured rules with shorter waits. `view`: the newest one.
   std::vector<alert::ActiveRule> final_rules(const model::ClusterView& view) const;
 
@@ -38,6 +42,7 @@ class SingleRun {
   std::vector<alert::ActiveRule> rules_;
   SteadyTime started_;
   std::optional<SteadyTime> first_settled_;
+  SteadyTime doubts_end_;  ///< when the judge will have decided about all members in doubt
 };
 
 /// What a single run lacks to decide a rule.

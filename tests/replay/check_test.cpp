@@ -65,7 +65,8 @@ class ReplayedCheck {
     step.maintenance = nullptr;
     monitor_.step(step);
     const auto now = step.seen.at.steady;
-    if (!run_.is_complete(view(), now) && now - started_ < kTimeoutOfCheck) return false;
+    if (!run_.is_complete(view(), now) && now < run_.default_deadline(kTimeoutOfCheck))
+      return false;
     monitor_.engine().set_rules(run_.final_rules(view()));
     monitor_.step(step);
     return true;

@@ -99,11 +99,16 @@ Task<> wait_for_next_view(const app::ClusterMonitor& monitor) {
 }
 
 // `limits`: those of the command line, which a cluster's own may have replaced in its rules.
-Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits, Deadline deadline) {
+Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
+                     const Flag<Duration>& timeout) {
   auto& monitor = *cluster.monitor;
+  const auto started = steady_clock::now();
+  const auto deadline = [&] {
+    return timeout.is_given() ? started + *timeout : cluster.run.default_deadline(*timeout);
+  };
   monitor.start({});
-  while (steady_clock::now() < deadline &&
-         !cluster.run.is_complete(*monitor.view(), steady_clock::now()))
+  while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
+         steady_clock::now() < deadline())
     co_await async::sleep_for(std::chrono::milliseconds(50));
   const bool is_settled = monitor.view()->assessment.service.settled;
   monitor.set_rules(cluster.thresholds, cluster.run.final_rules(*monitor.view()));
@@ -151,12 +156,11 @@ struct CheckedClusters {
 };
 
 Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& settings,
-                 std::chrono::nanoseconds timeout) {
+                 const Flag<Duration>& timeout) {
   checked.scope.spawn("schedule", checked.schedule.run());
   std::vector<Task<>> running;
   const auto limits = app::to_thresholds(settings.monitoring.thresholds);
-  for (auto& cluster : checked.clusters)
-    running.push_back(check_cluster(cluster, limits, steady_clock::now() + timeout));
+  for (auto& cluster : checked.clusters) running.push_back(check_cluster(cluster, limits, timeout));
   co_await async::when_all(std::move(running));
   running.clear();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
@@ -195,7 +199,7 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
          .run = app::SingleRun(made.rules, steady_clock::now()),
          .result = {.limits = given_limits(options.given), .started = started}});
   }
-  checked.scope.spawn("check", check_all(checked, loop, settings, *options.timeout));
+  checked.scope.spawn("check", check_all(checked, loop, settings, options.timeout));
   loop.run();
   auto code = Exit::kOk;
   json all = json::array();
@@ -295,7 +299,8 @@ Command check_command() {
           "Exit code 0: the cluster works, also with warnings; 1: it is unhealthy, a limit on the\n"
           "command line is exceeded, or --fail-on found an alert; 2: unknown.\n"
           "With --down, 0 means that writes would work; for permissions, that all are allowed;\n"
-          "for upgrade, that the cluster is ready.",
+          "for upgrade, that the cluster is ready.\n"
+          "Without --timeout, the check may take up to 30s to confirm that a member has stalled.",
       .examples =
           "  etcd-monitor check --endpoints=localhost:2379\n"
           "  etcd-monitor check --endpoints=localhost:2379 --fail-on=warning\n"

@@ -159,6 +159,35 @@ TEST(CheckResult, HasTheAlertsOfTheMonitorAndFailsOnlyOnRequest) {
   }
 }
 
+TEST(DefaultDeadlineOfCheck, LeavesTimeToConfirmAStallThatIsFoundLate) {
+  struct Row {
+    Duration found_after;
+    bool is_settled;
+    Duration deadline;
+  };
+  for (const auto& row : {Row{1s, false, 15s}, Row{7s, false, 20s}, Row{7s, true, 15s},
+                          Row{14s, false, 27s}, Row{25s, false, 30s}}) {
+    SCOPED_TRACE(row.found_after.count());
+    const CheckScene scene;
+    const auto started = scene.now.steady;
+    app::SingleRun run({}, started);
+    model::ClusterView view{.observation = scene.seen, .assessment = scene.assessment};
+    auto& member = view.assessment.members[1];
+    member.state.settled = row.is_settled;
+    auto& stall = view.assessment.verdicts.emplace_back();
+    stall.check = model::Check::kBackendBusy;
+    stall.member = member.id;
+    stall.since = started + row.found_after;
+    view.assessment.service.settled = false;
+    EXPECT_FALSE(run.is_complete(view, stall.since));
+    EXPECT_EQ(run.default_deadline(kCheckTimeout) - started, row.deadline);
+
+    view.assessment.verdicts.clear();
+    EXPECT_FALSE(run.is_complete(view, started + row.found_after + 1s));
+    EXPECT_EQ(run.default_deadline(kCheckTimeout) - started, row.deadline) << "after the stall";
+  }
+}
+
 TEST(CheckResult, CountsTheInfoAlertsThatItHides) {
   EXPECT_THAT(check_text(CheckScene().run()), testing::Not(HasSubstr("info alert")));
   CheckScene scene;
