@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "api/http/parameters.hpp"
 #include "base/key_prefix.hpp"
@@ -57,7 +58,9 @@ std::string csv_of(const std::vector<openapi::KeyUsagePrefix>& rows) {
     for (const auto& count :
          {row.keys, row.bytes, row.growth_keys, row.growth_bytes, row.growth_bytes_per_day})
       out += "," + exact_number(count);
-    out += "," + exact_number(row.writes_per_second) + "\r\n";
+    // As in -o json, a whole rate ends in ".0".
+    const auto& rate = row.writes_per_second;
+    out += "," + (rate ? nlohmann::json(*rate).dump() : "") + "\r\n";
   }
   return out;
 }

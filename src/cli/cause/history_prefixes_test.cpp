@@ -22,7 +22,7 @@ nlohmann::json usage_page() {
       "growth_bytes_per_day": -428571, "writes_per_second": 4.26, "prefixes": [
         {"prefix": "/registry/events/", "resource": "events", "keys": 300, "bytes": 200000000,
          "growth_keys": -9, "growth_bytes": -10000000, "growth_bytes_per_day": -1428571,
-         "writes_per_second": 0},
+         "writes_per_second": 0.0},
         {"prefix": "/registry/pods/", "resource": "pods", "keys": 12000, "bytes": 50000000,
          "growth_keys": 5, "growth_bytes": 7000000, "growth_bytes_per_day": 1000000,
          "writes_per_second": 4.26}]})");
@@ -37,6 +37,7 @@ TEST(HistoryPrefixes, ListsTheFastestGrowingFirst) {
   EXPECT_THAT(text, HasSubstr("-10 MB"));
   const auto csv = prefixes_text(usage_page(), "csv");
   EXPECT_THAT(csv, HasSubstr("\r\n/registry/pods/,pods,12000,50000000,5,7000000,1000000,4.26\r\n"));
+  EXPECT_THAT(csv, testing::EndsWith(",-1428571,0.0\r\n"));
 }
 
 TEST(HistoryPrefixes, MarksAnOutdatedCount) {
