@@ -79,6 +79,16 @@ json by_name(const json& document, const json& operation) {
   return parameters;
 }
 
+// The contracts of 0.3.0 to 0.5.0 require these fields of a backup, but those releases omit them
+// too.
+bool was_wrongly_required(const std::string& path, const std::string& name) {
+  static const Names kFields{"cluster_id",   "compact_revision", "compression", "corrected_time",
+                             "distribution", "encryption",       "loss_after",  "namespaces",
+                             "newest_entry", "reason",           "uptime"};
+  return path.ends_with("/backups[]") && path.find(" /api/v1/backups ") != std::string::npos &&
+         kFields.contains(name);
+}
+
 }  // namespace
 
 void SchemaComparison::compare(const json& recorded, const json& today, Direction direction,
@@ -140,6 +150,7 @@ void SchemaComparison::compare_required(const json& recorded, const json& today,
   const auto& needed = member(answered ? recorded : today, "required");
   const auto& known = member(answered ? today : recorded, "required");
   for (const auto& name : needed) {
+    if (answered && was_wrongly_required(path, name.get<std::string>())) continue;
     if (std::ranges::find(known, name) == known.end())
       differences_.push_back(fmt::format("{}/{}: {}", path, name.get<std::string>(),
                                          answered ? "no longer in every answer" : "now required"));
