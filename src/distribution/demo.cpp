@@ -14,6 +14,7 @@ std::string demo_command(std::string_view action, const Member& member) {
 const Distribution& demo() {
   static constexpr Distribution kDistribution{
       .name = "demo",
+      .sets_auto_compaction = true,
       .has_shell = false,  // the members have no hosts of their own
       .start = [](const Member& member) { return demo_command("start", member); },
       .stop = [](const Member& member) { return demo_command("kill", member); },

@@ -88,7 +88,8 @@ std::string how_to_stop_writer(const AdviceFacts& facts) {
 std::string describe_history(const AdviceFacts& facts) {
   std::string text;
   if (!facts.filling.last_writes.empty()) text += " " + facts.filling.last_writes;
-  if (facts.never_compacted && !facts.run_by->is_kubernetes) {
+  if (facts.never_compacted && !facts.run_by->is_kubernetes &&
+      !facts.run_by->sets_auto_compaction) {
     text +=
         " This database has never been compacted, so it will fill up again: set "
         "`--auto-compaction-retention=1h` on every member.";
@@ -196,12 +197,16 @@ Advice find_corrupt_member(const AdviceCase& about) {
 
 Advice compact_once(const AdviceCase& about) {
   if (about.revision == 0) return start_missing_voters(about);
-  return {.text =
-              "Set `--auto-compaction-retention=1h` on every member, so that old revisions are "
-              "deleted automatically. This command deletes them once.",
-          .host = etcdctl_host(about.access),
-          .command = compact_command(about),
-          .touches = "old revisions; watchers that are behind must relist"};
+  return {
+      .text =
+          about.facts.run_by->sets_auto_compaction
+              ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
+                "deletes them now."
+              : "Set `--auto-compaction-retention=1h` on every member, so that old revisions are "
+                "deleted automatically. This command deletes them once.",
+      .host = etcdctl_host(about.access),
+      .command = compact_command(about),
+      .touches = "old revisions; watchers that are behind must relist"};
 }
 
 Advice defragment_member(const AdviceCase& about) {
