@@ -338,6 +338,15 @@ class Case(unittest.TestCase):
             self.assertIn("12 to 1024", self.error("user hash", stdin=form), "only the password counts")
         self.assertIn("is not text", self.error("user hash", stdin="a long enough\0password"))
 
+    def test_ctl_prints_the_command_that_uses_the_configuration(self):
+        (self.folder / "one.yaml").write_text(json.dumps({"clusters": [{"name": "prod", "endpoints": [self.urls["prod"]]}]}))
+        # In a network of its own, since this machine may run etcd on the default port.
+        done = subprocess.run(["unshare", "-rn", "sh", "-c", 'ip link set lo up && exec "$0" ctl endpoint status -w json', MONITOR],
+                              capture_output=True, text=True, timeout=60, cwd=self.folder, env=self.environment(ETCD_MONITOR_CONFIG="one.yaml"))
+        line = "ctl --config=one.yaml endpoint status --write-out=json"
+        self.assertEqual((done.returncode, done.stderr.splitlines()[-1]), (1, f"  etcd-monitor {line}"), done.stderr)
+        self.assertIn(self.urls["prod"], self.output(line))
+
     def test_colours_need_a_terminal(self):
         for line in ("status", "alerts list", "check --cluster=full"):
             for variables, has_colours in (({}, True), ({"NO_COLOR": "1"}, False)):

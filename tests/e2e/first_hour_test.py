@@ -118,6 +118,7 @@ class Demo(Terminal):
         wait_for(lambda: self.api("cluster/status")["healthy"], 2 * PATIENCE, "the end of the repair")
         self.type("etcd-monitor check")
         self.type("etcd-monitor demo ctl put /shop/config/currency USD")
+        self.assertFalse((self.folder / ".local").exists(), "Ctrl-C removes only the demo's own folder")
 
     def test_restore_and_rollback_work_when_typed(self) -> None:
         self.type('eval "$(bin/etcd-monitor demo env)"')
@@ -132,8 +133,9 @@ class Demo(Terminal):
             self.type(f'etcd-monitor demo ctl get /shop/config/currency  # "{currency}"')
 
     def test_next_steps_work_when_typed(self) -> None:
-        self.type('eval "$(bin/etcd-monitor demo env)"')
+        self.type('export ETCDCTL_ENDPOINTS=127.0.0.1:1; eval "$(bin/etcd-monitor demo env)"')
         wait_for(lambda: self.api("cluster/status")["healthy"], PATIENCE, "a healthy demo")
+        self.type('etcd-monitor ctl get /shop/config/currency  # "EUR"')
         self.type("etcd-monitor demo kill m1; etcd-monitor demo kill m2")
         wait_for(lambda: "start m1" in self.next_step("start m2"), PATIENCE, "a next step for both members")
         self.type(self.next_step("start m2"))
@@ -238,7 +240,7 @@ class Secured(Terminal):
             f"{https} --cacert=ca.crt": "set `--cert` and `--key`",
             f"{https} --cacert=ca.crt --cert=other/client.crt --key=other/client.key": "Set `--cert` and `--key`",
             f"{https} {self.tls}": "`--user` and `--password-file`",
-            f"{https} {self.tls} --user=etcd-monitor:wrong": "correct `--user` or `--password-file`",
+            f"{https} {self.tls} --user=etcd-monitor:wrong": "`--user` or `--password-file`",
             f"{https} {self.tls} --user=guest:guest": "grant",
         }
         self.type(f"{self.root} user add guest:guest")
@@ -254,6 +256,14 @@ class Secured(Terminal):
                 printed = process.communicate(timeout=PATIENCE)[0]
                 self.assertIn(fix, printed)
                 self.assertNotIn("renew", printed.lower())
+        rejected = self.type(f'etcd-monitor config init {https} {self.tls} --user=etcd-monitor:wrong  # exit code 1: "was not written"')
+        self.assertEqual(rejected.splitlines()[1].strip(), "The password of etcd-monitor is wrong, or etcd has no such user.")
+        self.assertNotIn("allowed", rejected)
+        # Without a token, etcd takes the user from the certificate, and so allows every call.
+        self.type("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout root.key -out root.crt -subj /CN=root "
+                  "-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE")
+        self.type(f"etcd-monitor config init --config=root.yaml {https} --cacert=ca.crt --cert=root.crt --key=root.key --user=etcd-monitor:wrong"
+                  '  # "The password of etcd-monitor is wrong" "Wrote root.yaml"')
         backup = "backup now --backup-directory=backups"
         # etcd lists its members without a login.
         for flags, commands in ((https, (backup, "bench --save=result.json", "member remove m1", "member list")), (f"{https} {self.tls}", (backup,))):

@@ -6,11 +6,13 @@
 
 #include <fmt/format.h>
 
+#include "base/printable_text.hpp"
 #include "cli/cluster/ctl_backups.hpp"
 #include "cli/cluster/ctl_cluster.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/default_endpoint.hpp"
 #include "config/loader.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::cli {
 
@@ -41,12 +43,22 @@ Result<Exit> run_ctl(const Options& options) {
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
   const auto monitor = monitor_data_for(call);
+  // Saved snapshots and the shell's history are removed with the demo.
+  if (!call.demo_directory.empty()) os::set_variable("XDG_STATE_HOME", call.demo_directory.c_str());
   ctl::Session session(ctl::Session::Use::kOneCommand);
-  const auto warn = [&environment] {
-    const auto warning = warning_about_configuration(environment, read_regular_file);
-    if (!warning.empty()) fmt::print(stderr, "Warning: {}\n", warning);
+  IgnoredCluster ignored;
+  const auto warn = [&environment, &ignored] {
+    ignored = cluster_of_configuration(environment, read_regular_file);
+    if (!ignored.flag.empty()) fmt::print(stderr, "Warning: {}\n", ignored.warning());
   };
   const int code = ctl::run_command_line(call.arguments, variables, session, *monitor, warn);
+  // Without --cluster-name: if the file has several clusters, the user must choose.
+  if (code != 0 && !ignored.flag.empty() && default_endpoint_refuses_connections()) {
+    const auto command = ctl_command_line(ignored.flag, call.arguments);
+    fmt::print(stderr, "Nothing is listening on {}. To use the cluster in {}, {}\n",
+               app::kDefaultEndpoint, printable_line(ignored.source),
+               command.empty() ? "add " + ignored.flag : "run:\n  " + command);
+  }
   if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
   return Exit{code};
 }

@@ -1,6 +1,7 @@
 #include "cli/cluster/ctl_cluster.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <initializer_list>
 #include <map>
 #include <utility>
@@ -8,6 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/printable_text.hpp"
+#include "base/shell_word.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/target.hpp"
 #include "ctl/command_line/command_line.hpp"
@@ -52,8 +55,7 @@ std::vector<std::string> connection_flags(const CtlClusterFlags& taken,
   return flags;
 }
 
-Result<app::ClusterSettings> load_ctl_cluster(const CtlCall& call,
-                                              const config::ReadFile& read_file) {
+Result<app::ClusterSettings> load_ctl_cluster(CtlCall& call, const config::ReadFile& read_file) {
   const auto& taken = call.monitor_flags;
   app::LoadRequest request{
       .arguments = call.completing_flags, .environment = call.environment, .read_file = read_file};
@@ -68,7 +70,21 @@ Result<app::ClusterSettings> load_ctl_cluster(const CtlCall& call,
   ETCDMON_TRY(const auto index,
               select_cluster(loaded.settings, name == taken.end() ? nullptr : &name->second,
                              "--cluster-name"));
-  return loaded.settings.clusters[index];
+  const auto& cluster = loaded.settings.clusters[index];
+  if (cluster.distribution == "demo" && !loaded.files.empty())
+    call.demo_directory = std::filesystem::path(loaded.files.front()).parent_path().string();
+  return cluster;
+}
+
+void select_demo_by_default(CtlCall& call) {
+  const auto demo = call.environment.find(kDemoConfigVariable);
+  if (demo == call.environment.end() || demo->second.empty() || !call.monitor_flags.empty()) return;
+  const std::vector<std::pair<std::string, std::string>> variables(call.environment.begin(),
+                                                                   call.environment.end());
+  const auto line = ctl::parse_command_line(call.arguments, variables);
+  if (line && line->help.empty() && !line->flags.is_set("endpoints") &&
+      !line->flags.is_set("discovery-srv"))
+    call.monitor_flags["--config"] = demo->second;
 }
 
 // ctl warns about a variable whose flag is given too, so those are left out.
@@ -108,6 +124,7 @@ Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& re
   ETCDMON_TRY(call.monitor_flags,
               take_cluster_flags(call.arguments, {"--config", "--cluster-name",
                                                   "--backup-directory", "--password-file"}));
+  select_demo_by_default(call);
   const auto& taken = call.monitor_flags;
   const bool has_password = taken.contains("--password-file");
   if (taken.empty() ||
@@ -133,6 +150,31 @@ Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& re
   }
   set_ctl_variables(call, *cluster, line->flags);
   return call;
+}
+
+std::string ctl_command_line(const std::string& flag, const std::vector<std::string>& arguments) {
+  auto text = "etcd-monitor ctl " + flag;
+  const auto line = ctl::parse_command_line(arguments, {});
+  const auto is_printable = [](const std::string& word) { return printable_line(word) == word; };
+  if (!line || line->command == nullptr || !std::ranges::all_of(arguments, is_printable)) return {};
+  const auto name_of = [](const std::string& login) { return login.substr(0, login.find(':')); };
+  text += fmt::format(" {}", line->command->path);
+  for (const auto& each : line->flags.flags()) {
+    const bool is_switch = each.type == ctl::Flag::Type::kSwitch;
+    const bool is_secret =
+        !is_switch && (each.name.ends_with("password") || each.name.ends_with("token"));
+    if (is_secret || !line->flags.is_set(each.name)) continue;
+    const auto value = line->flags.text(each.name);
+    text += fmt::format(" --{}", each.name);
+    if (!is_switch || !line->flags.on(each.name))
+      text += "=" + shell_word(each.name.ends_with("user") ? name_of(value) : value);
+  }
+  const bool has_logins = line->command->arguments.find("password") != std::string_view::npos;
+  for (std::size_t i = 0; i < line->arguments.size(); ++i) {
+    const auto& word = line->arguments[i];
+    text += (line->separator == i ? " -- " : " ") + shell_word(has_logins ? name_of(word) : word);
+  }
+  return text;
 }
 
 }  // namespace etcdmon::cli

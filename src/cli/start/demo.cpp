@@ -16,7 +16,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "app/cluster_options.hpp"
 #include "app/daemon/process.hpp"
@@ -24,6 +23,7 @@
 #include "base/shell_word.hpp"
 #include "base/standard_streams.hpp"
 #include "base/units.hpp"
+#include "cli/cluster/ctl_cluster.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
 #include "os/platform.hpp"
@@ -90,8 +90,8 @@ void print_suggestions(launcher::LocalEtcd& etcd, const app::Daemon& daemon) {
       "      etcd-monitor demo start {2}    it recovers\n"
       "      etcd-monitor demo storm       a client floods it with writes\n"
       "      etcd-monitor demo fill        the database runs out of space\n"
-      "      etcd-monitor demo ctl del --prefix /shop/\n"
-      "      etcd-monitor demo ctl deletions\n"
+      "      etcd-monitor ctl del --prefix /shop/\n"
+      "      etcd-monitor ctl deletions\n"
       "      etcd-monitor top              the dashboard in the terminal\n"
       "Members:\n",
       daemon.api_url(), shell_word(os::program_path().string()), etcd.member(last).name,
@@ -263,11 +263,16 @@ Result<Exit> start_demo(DemoStartOptions& demo) {
 Result<Exit> print_demo_environment(const DemoOptions& options) {
   ETCDMON_TRY(const auto demo, options.ask({"describe"}));
   for (const auto& [name, value] : config::process_environment()) {
-    if (name.starts_with(config::kEnvironmentPrefix)) fmt::print("unset {}\n", shell_word(name));
+    const bool is_of_etcdctl = name.starts_with("ETCDCTL_") && name != "ETCDCTL_API";
+    if (is_of_etcdctl || name.starts_with(config::kEnvironmentPrefix))
+      fmt::print("unset {}\n", shell_word(name));
   }
-  fmt::print("export ETCD_MONITOR_CONFIG={}\nexport ETCD_MONITOR_SERVER={}\nexport PATH={}:$PATH\n",
-             shell_word(fmt::format("{}/{}", demo.directory, kDemoConfigFile)),
-             shell_word(demo.monitor_url), shell_word(os::program_path().parent_path().string()));
+  const auto file = shell_word(fmt::format("{}/{}", demo.directory, kDemoConfigFile));
+  fmt::print(
+      "export ETCD_MONITOR_CONFIG={0}\nexport {1}={0}\nexport ETCD_MONITOR_SERVER={2}\n"
+      "export PATH={3}:$PATH\n",
+      file, kDemoConfigVariable, shell_word(demo.monitor_url),
+      shell_word(os::program_path().parent_path().string()));
   return Exit::kOk;
 }
 
@@ -309,8 +314,7 @@ Result<Exit> run_ctl_on_demo(const DemoOptions& options) {
   for (const auto& [name, value] : config::process_environment())
     if (name.starts_with(config::kEnvironmentPrefix)) os::set_variable(name.c_str(), nullptr);
   os::set_variable("ETCD_MONITOR_SERVER", demo.monitor_url.c_str());
-  Words words{fmt::format("--config={}/{}", demo.directory, kDemoConfigFile),
-              fmt::format("--endpoints={}", fmt::join(demo.endpoints, ","))};
+  Words words{fmt::format("--config={}/{}", demo.directory, kDemoConfigFile)};
   words.insert(words.end(), options.arguments.begin(), options.arguments.end());
   return execute(ctl_command(), std::move(words));
 }

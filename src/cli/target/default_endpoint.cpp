@@ -7,12 +7,15 @@
 #include <fmt/ranges.h>
 
 #include "app/load_settings.hpp"
+#include "async/run_on.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/target/saved_login.hpp"
 #include "config/list.hpp"
 #include "net/endpoint.hpp"
 #include "net/http_client.hpp"
+#include "net/resolver.hpp"
+#include "net/stream.hpp"
 
 namespace etcdmon::cli {
 
@@ -32,30 +35,25 @@ std::string variable_in(const config::Environment& environment, const std::strin
   return found == environment.end() ? std::string() : found->second;
 }
 
-// `flag`: how to select the cluster; empty: by its endpoints or domain.
-std::string ignored_cluster(std::string_view source, const std::vector<std::string>& endpoints,
-                            const std::string& domain, std::string flag = {}) {
-  if (includes_default_endpoint(endpoints) || (endpoints.empty() && domain.empty())) return {};
-  if (flag.empty())
-    flag = endpoints.empty() ? "--discovery-srv=" + domain
-                             : fmt::format("--endpoints={}", fmt::join(endpoints, ","));
-  return printable_line(
-      fmt::format("using the default endpoint {}, because this command does not read {}. To use "
-                  "the cluster specified there, pass {}",
-                  app::kDefaultEndpoint, source, flag));
+bool is_other_cluster(const std::vector<std::string>& endpoints, const std::string& domain) {
+  return !includes_default_endpoint(endpoints) && !(endpoints.empty() && domain.empty());
 }
 
 // `prefix`: "ETCDCTL_".
-std::string ignored_variables(const config::Environment& environment, const std::string& prefix) {
+IgnoredCluster ignored_variables(const config::Environment& environment,
+                                 const std::string& prefix) {
   const auto endpoints = config::split_list(variable_in(environment, prefix + "ENDPOINTS"));
-  return ignored_cluster(prefix + (endpoints.empty() ? "DISCOVERY_SRV" : "ENDPOINTS"), endpoints,
-                         variable_in(environment, prefix + "DISCOVERY_SRV"));
+  const auto domain = variable_in(environment, prefix + "DISCOVERY_SRV");
+  if (!is_other_cluster(endpoints, domain)) return {};
+  if (endpoints.empty()) return {prefix + "DISCOVERY_SRV", "--discovery-srv=" + shell_word(domain)};
+  return {prefix + "ENDPOINTS",
+          "--endpoints=" + shell_word(fmt::format("{}", fmt::join(endpoints, ",")))};
 }
 
 }  // namespace
 
 std::string warning_about_etcdctl_variables(const config::Environment& environment) {
-  return ignored_variables(environment, "ETCDCTL_");
+  return ignored_variables(environment, "ETCDCTL_").warning();
 }
 
 std::string warning_about_login(const config::Environment& environment,
@@ -68,22 +66,39 @@ std::string warning_about_login(const config::Environment& environment,
       app::kDefaultEndpoint, net::redacted_url(Secret((*login)->url))));
 }
 
-std::string warning_about_configuration(const config::Environment& environment,
+std::string IgnoredCluster::warning() const {
+  if (flag.empty()) return {};
+  return printable_line(
+      fmt::format("using the default endpoint {}, because this command does not read {}. To use "
+                  "the cluster specified there, pass {}{}",
+                  app::kDefaultEndpoint, source, flag,
+                  name.empty() ? "" : " --cluster-name=" + shell_word(name)));
+}
+
+IgnoredCluster cluster_of_configuration(const config::Environment& environment,
                                         const config::ReadFile& read_file) {
-  auto warning = ignored_variables(environment, std::string(config::kEnvironmentPrefix));
+  auto of_variables = ignored_variables(environment, std::string(config::kEnvironmentPrefix));
   auto file = variable_in(environment, "ETCD_MONITOR_CONFIG");
   if (file.empty()) file = app::kDefaultConfigFile;
-  if (!warning.empty() || !read_file(file)) return warning;
+  if (!of_variables.flag.empty() || !read_file(file)) return of_variables;
   // Errors in the file do not matter here: it may be that of another program.
   const auto loaded =
       app::load_settings({.arguments = {}, .environment = environment, .read_file = read_file});
   for (const auto& cluster : loaded.settings.clusters) {
-    if (!warning.empty()) break;
-    warning = ignored_cluster(
-        file, cluster.endpoints, cluster.discovery_srv,
-        fmt::format("--config={} --cluster-name={}", shell_word(file), shell_word(cluster.name)));
+    if (is_other_cluster(cluster.endpoints, cluster.discovery_srv))
+      return {file, "--config=" + shell_word(file), cluster.name};
   }
-  return warning;
+  return {};
+}
+
+bool default_endpoint_refuses_connections() {
+  Loop loop(1);
+  net::Resolver resolver(loop.get_executor());
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  const auto stream = run_on(
+      loop,
+      net::Stream::connect(resolver, {*net::parse_endpoint(app::kDefaultEndpoint)}, deadline));
+  return !stream && stream.error().cause == Cause::kRefused;
 }
 
 }  // namespace etcdmon::cli

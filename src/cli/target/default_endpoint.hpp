@@ -18,9 +18,21 @@ std::string warning_about_etcdctl_variables(const config::Environment& environme
 std::string warning_about_login(const config::Environment& environment,
                                 const config::ReadFile& read_file);
 
+/// A cluster that a command does not use.
+struct IgnoredCluster {
+  std::string source;  ///< the file or variable that names it
+  std::string flag;    ///< makes the command use it; empty: there is no such cluster
+  std::string name{};  ///< in the file
+
+  /// Empty if `flag` is.
+  std::string warning() const;
+};
+
 /// For `ctl`, which ignores ETCD_MONITOR_* and the configuration file unless a flag asks for them.
-/// Empty: they name no other cluster.
-std::string warning_about_configuration(const config::Environment& environment,
+IgnoredCluster cluster_of_configuration(const config::Environment& environment,
                                         const config::ReadFile& read_file);
+
+/// Blocks for a second at most.
+bool default_endpoint_refuses_connections();
 
 }  // namespace etcdmon::cli

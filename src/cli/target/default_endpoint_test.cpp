@@ -36,7 +36,7 @@ TEST(DefaultEndpoint, IsReportedIfTheEnvironmentNamesAnotherCluster) {
       return text;
     };
     for (const auto& [warning, expected] :
-         {std::pair(warning_about_configuration(environment, read), of_ctl),
+         {std::pair(cluster_of_configuration(environment, read).warning(), of_ctl),
           std::pair(warning_about_etcdctl_variables(environment), of_check)}) {
       EXPECT_EQ(warning.empty(), expected.empty()) << warning << expected;
       EXPECT_THAT(warning, testing::HasSubstr(expected));

@@ -128,6 +128,49 @@ TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {
   }
 }
 
+TEST(CtlCluster, IsTheDemoOnlyIfNothingNamesAnother) {
+  const auto read = reader_of(
+      {{"/d/config.yaml", "clusters: [{name: demo, distribution: demo, endpoints: ['d:1']}]"},
+       {"/etc/prod", "clusters: [{name: prod, endpoints: ['p:1']}]"}});
+  const config::Environment demo{{kDemoConfigVariable, "/d/config.yaml"}};
+  const struct {
+    Words arguments;
+    config::Environment environment;
+    std::string expected;  // the endpoints of the variable, and the demo's directory
+  } table[] = {
+      {{"get", "k"}, demo, "d:1 /d"},
+      {{"get", "k", "--config=/d/config.yaml"}, {}, "d:1 /d"},
+      {{"get", "k", "--config=/etc/prod"}, demo, "p:1 "},
+      {{"get", "k", "--endpoints=e:1"}, demo, " "},
+      {{"get", "k"}, {*demo.begin(), {"ETCDCTL_ENDPOINTS", "v:1"}}, "v:1 "},
+      {{"get", "k"}, {{"ETCD_MONITOR_CONFIG", "/etc/prod"}}, " "},
+      {{"del", "k"}, {{kDemoConfigVariable, "/ended"}}, "--config: /ended does not exist"}};
+  for (const auto& [arguments, environment, expected] : table) {
+    auto call = with_configured_cluster({arguments, environment}, read);
+    EXPECT_EQ(call ? call->environment["ETCDCTL_ENDPOINTS"] + " " + call->demo_directory
+                   : call.error().message,
+              expected);
+  }
+}
+
+TEST(CtlCommandLine, HasNoPasswords) {
+  const std::pair<Words, std::string> table[] = {
+      {{"get", "/a b", "--prefix", "-w", "json"}, "get --write-out=json --prefix '/a b'"},
+      {{"--user", "root:secret", "mem", "li"}, "member list --user=root"},
+      {{"get", "k:1", "--user=root", "--password", "secret"}, "get --user=root k:1"},
+      {{"get", "k", "--auth-jwt-token=secret"}, "get k"},
+      {{"user", "add", "ann:secret"}, "user add ann"},
+      {{"user", "add", "ann", "--new-user-password=secret"}, "user add ann"},
+      {{"user", "add", "ann", "--no-password", "--interactive=false"},
+       "user add --interactive=false --no-password ann"},
+      {{"make-mirror", "b:1", "--dest-user=u:secret", "--dest-password=secret"},
+       "make-mirror --dest-user=u b:1"},
+      {{"lock", "l", "--", "ls", "-l"}, "lock l -- ls -l"}};
+  for (const auto& [arguments, expected] : table)
+    EXPECT_EQ(ctl_command_line("--config=c", arguments), "etcd-monitor ctl --config=c " + expected);
+  EXPECT_EQ(ctl_command_line("--config=c", {"put", "k", "two\nlines"}), "");
+}
+
 TEST(AbbreviatedId, MustBeUnique) {
   const Words ids{"9f3b7a12", "9f3b7a12", "9f3bff00", "01234567"};
   const std::pair<const char*, const char*> table[] = {
