@@ -91,7 +91,7 @@ benchmark: build  ## The product's benchmark on three local etcd members, with A
 	@$(need_etcd)
 	$(WITH)scripts/test/benchmark.sh $(ARGS)
 
-perf: have-test  ## Measure: writes docs/development/performance.md
+perf: have-test  ## Measure: writes build/perf/, and updates the figures in docs/
 	scripts/test/perf.sh
 
 fuzz: have-test  ## Each fuzzer for SECONDS=60

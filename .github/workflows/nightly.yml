@@ -45,7 +45,7 @@ jobs:
             build/*/Testing/Temporary/LastTest.log
             build/coverage/report/
             build/fuzz/crashes/
-            ${{ startsWith(matrix.part, 'perf-') && 'docs/development/performance.md' || '' }}
+            build/perf/*.md
 
   matrix:
     name: matrix ${{ matrix.part }}/8, etcd ${{ matrix.etcd }}

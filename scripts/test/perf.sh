@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # perf.sh [--quick] [NUMBER...]: builds the release preset and takes the measurements of tests/perf one after another,
-#   nothing beside them. Prints each number against its goal and writes docs/development/performance.md. About two hours for all.
+#   nothing beside them. Prints each number against its goal and writes build/perf/NUMBER.md; run.py --help has the details.
 # NAB=DIR perf.sh: prints only the score of the anomaly detector on the Numenta Anomaly Benchmark in DIR.
 set -euo pipefail
 [ -z "${NAB:-}" ] || NAB=$(realpath -- "$NAB")

@@ -1,58 +1,70 @@
 #!/usr/bin/env python3
-"""A new result replaces the old one on the performance page, and leaves all others."""
+"""A new result replaces the old one in the manual, and adds nothing else to it."""
 
+import re
 import unittest
+from pathlib import Path
 
-from driver import report
-from driver.report import Row, Section, updated
+from driver import report, sizing
+from driver.report import Row, Section, Table, full_text, updated, with_table
 
 PAGE = """\
-| what | measured | goal | version |
-|---|---|---|---|
-| [A hung member appears on the console](#detection) | 3 s | ≤ 4 s: met | 0.1.0 |
-| [Memory for one cluster](#fleet) | 22 MB | ≤ 20 MB: **not met** | 0.3.0 |
+# Performance
 
 ## Detection
 
 How.
 
-Version 0.1.0, measured 2026-12-20 on 2 cores with `scripts/test/perf.sh detection`, 1.0 minutes.
+Version 0.1.0.
 
-## Fleet
+| what | measured | goal |
+|---|---|---|
+| hang | 3 s | ≤ 4 s: met |
+
+## Detection (more)
 
 How.
 
-Version 0.3.0, measured 2026-12-23 on 2 cores with `scripts/test/perf.sh fleet`, 2.0 minutes.
+Version 0.3.0.
 
 | what | measured | goal |
 |---|---|---|
 | status | 0.8 | ≤ 1: met |
-
-## Anomaly detection
-
-Scores.
 """
 
 
-def section(name: str, title: str, *rows: Row) -> Section:
-    return Section(name, title, "How.", list(rows), seconds=120)
+def section(title: str, row: Row) -> Section:
+    return Section("name", title, "How.", [row], notes=["The machine was busy."])
 
 
 class PageTest(unittest.TestCase):
-    def test_replaces_only_the_section_and_its_headlines(self) -> None:
-        rows = [Row("RSS, one real cluster of three", "≤ 20 MB", "19 MB", True), Row("status", "≤ 1", "0.9", True)]
-        page = updated(PAGE, section("fleet", "Fleet", *rows), "2026-12-24", "4 cores", "0.4.0")
-        expected = PAGE.replace("22 MB | ≤ 20 MB: **not met**", "19 MB | ≤ 20 MB: met").replace("0.8", "0.9")
-        self.assertEqual(page, expected.replace("0.3.0", "0.4.0").replace("12-23 on 2", "12-24 on 4"))
+    def test_replaces_only_the_section_and_omits_its_notes(self) -> None:
+        first = updated(PAGE, section("Detection", Row("hang", "≤ 4 s", "5 s", False)), "Version 0.4.0.")
+        self.assertEqual(first, PAGE.replace("3 s | ≤ 4 s: met", "5 s | ≤ 4 s: **not met**").replace("0.1.0", "0.4.0"))
+        last = updated(PAGE, section("Detection (more)", Row("status", "≤ 1", "0.9", True)), "Version 0.4.0.")
+        self.assertEqual(last, PAGE.replace("0.8", "0.9").replace("0.3.0", "0.4.0"))
 
-    def test_adds_a_section_before_the_last(self) -> None:
-        page = updated(PAGE, section("growth", "Growth", Row("exponent", "≤ 1.1", "1.0", True)), "2026-12-21", "4 cores", "0.4.0")
-        self.assertIn("| status | 0.8 | ≤ 1: met |\n\n## Growth\n", page)
-        self.assertIn("| exponent | 1.0 | ≤ 1.1: met |\n\n## Anomaly", page)
+    def test_other_results_are_only_in_the_full_text(self) -> None:
+        growth = section("Growth", Row("exponent", "≤ 1.1", "1.0", True))
+        self.assertEqual(updated(PAGE, growth, "Version 0.4.0."), PAGE)
+        self.assertIn("| exponent | 1.0 | ≤ 1.1: met |\n\n- The machine was busy.\n", full_text(growth, "Version 0.4.0."))
 
-    def test_real_page_has_each_headline(self) -> None:
-        for _, _, label in report.HEADLINES:
-            self.assertEqual(report.PAGE.read_text().count(f"\n| [{label}]"), 1, label)
+    def test_each_section_of_the_real_page_has_a_measurement(self) -> None:
+        sources = "".join(path.read_text() for path in Path(report.__file__).parent.glob("*.py"))
+        titles = re.findall(r'Section\(\s*"\w+", "([^"]+)"', sources)
+        for title in re.findall(r"^## (.*)", report.PAGE.read_text(), re.MULTILINE):
+            self.assertIn(title, titles)
+
+    def test_replaces_the_rows_of_the_real_sizing_table(self) -> None:
+        page = with_table(report.INSTALL_PAGE.read_text(), Table("", sizing.COLUMNS, [["a", "b"]]))
+        self.assertIn("---|\n| a | b |\n\n", page)
+        with self.assertRaises(ValueError):
+            with_table(PAGE, Table("", sizing.COLUMNS, []))
+
+    def test_disk_stops_growing_at_the_retention(self) -> None:
+        disk = sizing.Disk(open_hour=1000, raw_hour=100, aggregate=1)
+        self.assertEqual(disk.after(30), 1000 + 50 * 100 + 30 * 1440 + 30 * 24)
+        self.assertEqual(disk.after(5000), 1000 + 50 * 100 + 32 * 1440 + 794 * 24)
 
 
 if __name__ == "__main__":

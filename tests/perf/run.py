@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes docs/development/performance.md.
+"""run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes build/perf/NUMBER.md.
 
-Without a NUMBER all are taken, in about two hours. The page keeps the results of the others. The programs must be
-built: scripts/test/perf.sh does that first.
+It also updates the sections that docs/development/performance.md already has, and the sizing table of docs/install.md.
+Without a NUMBER all are taken, in about three hours. The programs must be built: scripts/test/perf.sh does that first.
 """
 
 import argparse
@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, parse, previous, report, rules, sampling, scraping, status_api)
+                    largest, parse, previous, report, rules, sampling, scraping, sizing, status_api)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -18,6 +18,7 @@ NUMBERS = {
     "alerting": (alerting.measure, "from a member's death to the request at a webhook"),
     "control": (control.measure, "alerts while nothing is wrong, under load; CONTROL_MINUTES=60 for an hour"),
     "rules": (rules.measure, "CPU of rules: the engines, and all of it against Prometheus with rules"),
+    "sizing": (sizing.measure, "memory, CPU and disk for 3, 50 and 1,000 members"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
     "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
     "largest": (largest.measure, "CPU for ten thousand"),
@@ -50,7 +51,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, epilog="numbers:\n" + listing,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("numbers", nargs="*", metavar="NUMBER", help="which to take; all when none is named")
-    parser.add_argument("--quick", action="store_true", help="few and short rounds, and nothing is written: whether it works, not what it is")
+    parser.add_argument("--quick", action="store_true", help="few and short rounds, to check that a measurement works; the manual is not changed")
     arguments = parser.parse_args()
     unknown = [name for name in arguments.numbers if name not in NUMBERS]
     if unknown:
@@ -67,8 +68,9 @@ def main() -> int:
             failed.append(name)
             continue
         section.seconds = time.monotonic() - began
-        if not arguments.quick:
-            report.update_page(section)
+        report.save(section)
+        if not section.valid:
+            failed.append(name)
     if failed:
         print(f"not taken: {', '.join(failed)}", file=sys.stderr)
     return 1 if failed else 0

@@ -27,10 +27,9 @@ def load(cluster: etcds.Cluster, folder: Path, seconds: float) -> Program:
 
 def measure(quick: bool) -> Section:
     section = Section(
-        "control", "Alerts while nothing is wrong",
-        f"A healthy three-member cluster of each etcd version under {RATE} operations a second, reads and writes, all on this machine; one "
-        "monitor with all its defaults watches them, and a webhook counts the notifications. Only alerts of severity info are expected, such as the one about a release "
-        "with known faults.", quick=quick)
+        "control", "False alerts",
+        f"A healthy three-member cluster of each etcd version serves {RATE} reads and writes a second. One monitor with default settings watches "
+        "them, and a webhook receives its notifications. Informational alerts, such as KnownBadVersion, are not counted.", quick=quick)
     seconds = 60 * minutes(quick)
     with scratch() as top, Receiver() as receiver:
         top = Path(top)
@@ -59,7 +58,7 @@ def measure(quick: bool) -> Section:
     fired = [event["alert"] for event in history if event["what"] in ("firing", "changed")]
     pages = [alert for alert in fired if alert["severity"] != "info"]
     infos = sorted({f"{alert['rule']} ({alert['cluster']})" for alert in fired if alert["severity"] == "info"})
-    section.row(f"warnings and pages in {seconds / 60:.3g} minutes under load", "0", str(len(pages)), not pages)
+    section.row(f"warnings and critical alerts in {seconds / 60:.3g} minutes under load", "0", str(len(pages)), not pages)
     section.notes = [f"Requests at the webhook: {len(receiver.requests)}. Infos: {', '.join(infos) or 'none'}."]
     section.notes += [f"{alert['cluster']}: {alert['rule']} {alert['subject']}: {alert['summary']}" for alert in pages]
     return section

@@ -164,12 +164,11 @@ def cell(values: List[float], missed: int) -> str:
 
 def measure(quick: bool) -> Section:
     section = Section(
-        "detection", "How soon it is seen",
-        "A real three-member cluster of each etcd version under the release binary with its default intervals (pulse 1 s, "
-        "`--election-timeout` 1 s). A trial does the harm and reads the clock just before the signal; *console* is when the line "
-        "came through the pipe of the monitor's standard output, *API* when `/api/v1/cluster/members`, polled without a pause on "
-        "a kept connection, said `unreachable`. A changed leader counts from the millisecond in which the new leader's own log "
-        "says so. Start-up counts from the start of the process to the first `/api/v1/cluster/status` that says `healthy`.",
+        "detection", "Detection time",
+        "A three-member cluster of each etcd version, and a monitor with default intervals (pulse 1 s, `--election-timeout` 1 s). Times count "
+        "from the signal that kills or suspends a member, until the line appears on the monitor's standard output (*console*) or "
+        "`/api/v1/cluster/members` reports `unreachable` (*API*). A leader change counts from the entry in the new leader's log, and startup from "
+        "the start of the process. Notifications also wait for the `for` of their [rule](../rules.md).",
         quick=quick)
     benches = []
     with scratch() as top:
@@ -200,10 +199,7 @@ def measure(quick: bool) -> Section:
     row("leader lost (two of three killed) → console", "≤ 2 election timeouts + pulse + 0.2 s", "leader lost", 1,
         2 * ELECTION + PULSE + 0.2)
     row("leader changed → console", "≤ pulse + 0.2 s", "leader changed", 1, PULSE + 0.2)
-    row("start-up → first verdict", "≤ 0.5 s", "start", 1, 0.5)
+    row("startup → first healthy status", "≤ 0.5 s", "start", 1, 0.5)
     names = ["killed, console", "killed, API", "hung", "leader lost", "leader changed", "start"]
-    section.table("Median [lowest–highest]", ["", *names],
-                  [[b.label, *(cell(b.found.get(n, []), b.missed.get(n, 0)) for n in names)] for b in benches])
-    section.table("Trials", ["", *names],
-                  [[b.label, *(str(len(b.found.get(n, [])) + b.missed.get(n, 0)) for n in names)] for b in benches])
+    section.notes = [f"{bench.label}, {name}: {cell(bench.found.get(name, []), bench.missed.get(name, 0))}" for bench in benches for name in names]
     return section

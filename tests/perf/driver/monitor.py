@@ -9,11 +9,12 @@ from .machine import Http, Program, free_port, tool, wait_for
 
 
 class Monitor(Program):
-    def __init__(self, arguments: Sequence[str], folder: Path, read_stdout: bool = True, name: str = "monitor", program: str = ""):
+    def __init__(self, arguments: Sequence[str], folder: Path, read_stdout: bool = True, name: str = "monitor", program: str = "",
+                 env: Optional[Dict[str, str]] = None):
         self.port = free_port()
         self.api = Http("127.0.0.1", self.port)
         argv = [program or tool("etcd-monitor"), "--api-host=127.0.0.1", f"--api-port={self.port}", *arguments]
-        super().__init__(argv, Path(folder) / f"{name}.log", read_stdout=read_stdout)
+        super().__init__(argv, Path(folder) / f"{name}.log", read_stdout=read_stdout, env=env)
 
     def status(self, cluster: str = "") -> Dict:
         return self.api.json("/api/v1/cluster/status" + (f"?cluster={cluster}" if cluster else ""))

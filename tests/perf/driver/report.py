@@ -1,4 +1,4 @@
-"""docs/development/performance.md: the results of each number as they were taken last."""
+"""Writes results: in full to build/perf, and to the manual if docs/development/performance.md has a section for them."""
 
 import os
 import platform
@@ -12,21 +12,7 @@ from .machine import ROOT
 
 KEPT = ROOT / "build" / "perf"
 PAGE = ROOT / "docs" / "development" / "performance.md"
-# Its figures need data that is not in the repository.
-LAST_SECTION = "Anomaly detection"
-# The rows that open the page instead of appearing in their section: the section's name, the start of Row.what, and the label.
-HEADLINES = [
-    ("detection", "member killed → API", "A killed member appears in the API"),
-    ("detection", "member hung", "A hung member appears on the console"),
-    ("alerting", "member killed → request at a webhook: built-in", "A killed member is reported to a webhook, with `for: 0s`"),
-    ("control", "warnings and pages", "False warnings and pages under load"),
-    ("fleet", "RSS, one real cluster", "Memory for one cluster"),
-    ("fleet", "RSS, 1000 members", "Memory for 1,000 members"),
-    ("fleet", "CPU of a core", "Share of a core for 1,000 members"),
-    ("fleet", "the same under mTLS", "1,000 members with mutual TLS"),
-    ("cost_to_etcd", "cost of a scrape to etcd 3.5", "etcd 3.5's CPU per scrape, relative to a scrape by Prometheus"),
-    ("check_perf", "`check perf` xl, CPU of a write ÷ etcdctl, etcd 3.5", "The benchmark's CPU per write, relative to `etcdctl check perf`"),
-]
+INSTALL_PAGE = ROOT / "docs" / "install.md"
 
 
 @dataclass
@@ -55,8 +41,10 @@ class Section:
     method: str
     rows: List[Row] = field(default_factory=list)
     tables: List[Table] = field(default_factory=list)
-    notes: List[str] = field(default_factory=list)
+    notes: List[str] = field(default_factory=list)  # about this run; not for the manual
+    sizing: Optional[Table] = None  # for INSTALL_PAGE
     quick: bool = False
+    valid: bool = True
     seconds: float = 0
 
     def row(self, what: str, goal: str, measured: str, met: Optional[bool]) -> None:
@@ -91,42 +79,54 @@ def project_version() -> str:
     return re.findall(r"project\(etcd-monitor VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 
 
-def anchor(title: str) -> str:
-    """As GitHub derives it from a heading."""
-    return re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
+def origin(section: Section) -> str:
+    return (f"Version {project_version()}, measured {time.strftime('%Y-%m-%d', time.gmtime())} on {machine()} "
+            f"with `scripts/test/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes.")
 
 
-def headline_of(section: Section, row: Row) -> Optional[str]:
-    return next((label for name, start, label in HEADLINES if name == section.name and row.what.startswith(start)), None)
-
-
-def section_text(section: Section, date: str, where: str, version: str) -> str:
-    lines = [f"## {section.title}", "", section.method, "",
-             f"Version {version}, measured {date} on {where} with `scripts/test/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes."]
-    goals = [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows if not headline_of(section, row)]
-    if goals:
-        lines += [""] + markdown_table(["what", "measured", "goal"], goals)
+def section_text(section: Section, measured: str) -> str:
+    lines = [f"## {section.title}", "", section.method, "", measured]
+    if section.rows:
+        lines += [""] + markdown_table(["what", "measured", "goal"], [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows])
     for table in section.tables:
         lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
-    if section.notes:
-        lines += [""] + [f"- {note}" for note in section.notes]
     return "\n".join(lines) + "\n"
 
 
-def updated(page: str, section: Section, date: str, where: str, version: str) -> str:
-    """The page with new results of one section."""
-    summary, *texts = re.split(r"^(?=## )", page, flags=re.MULTILINE)
-    known = {text.partition("\n")[0].removeprefix("## "): text for text in texts}
-    last = known.pop(LAST_SECTION)
-    known[section.title] = section_text(section, date, where, version) + "\n"
-    lines = summary.split("\n")
-    for row in section.rows:
-        if label := headline_of(section, row):
-            [at] = [index for index, line in enumerate(lines) if line.startswith(f"| [{label}]")]
-            lines[at] = f"| [{label}](#{anchor(section.title)}) | {row.measured} | {row.goal}: {verdict(row.met)} | {version} |"
-    return "\n".join(lines) + "".join(known.values()) + last
+def full_text(section: Section, measured: str) -> str:
+    sizing = ["", *markdown_table(section.sizing.head, section.sizing.rows)] if section.sizing else []
+    notes = ["", *(f"- {note}" for note in section.notes)] if section.notes else []
+    return section_text(section, measured) + "".join(line + "\n" for line in sizing + notes)
 
 
-def update_page(section: Section) -> None:
-    PAGE.write_text(updated(PAGE.read_text(), section, time.strftime("%Y-%m-%d", time.gmtime()), machine(), project_version()))
-    print(f"  wrote {PAGE.relative_to(ROOT)}", flush=True)
+def updated(page: str, section: Section, measured: str) -> str:
+    """The page with new results under the section's heading. A page without this heading stays as it is."""
+    return re.sub(rf"^## {re.escape(section.title)}\n.*?(?=\n## |\Z)", lambda _: section_text(section, measured), page, flags=re.MULTILINE | re.DOTALL)
+
+
+def with_table(page: str, table: Table) -> str:
+    """The page with new rows in the table that has the same columns."""
+    lines = markdown_table(table.head, table.rows)
+    new, count = re.subn(rf"^{re.escape(lines[0])}\n(\|.*\n)+", lambda _: "\n".join(lines) + "\n", page, flags=re.MULTILINE)
+    if count != 1:
+        raise ValueError(f"the page has {count} tables that begin with {lines[0]}")
+    return new
+
+
+def write(path: Path, text: str) -> None:
+    if not path.exists() or path.read_text() != text:
+        path.write_text(text)
+        print(f"  wrote {path.relative_to(ROOT)}", flush=True)
+
+
+def save(section: Section) -> None:
+    measured = origin(section)
+    for note in section.notes:
+        print(f"  {note}", flush=True)
+    KEPT.mkdir(parents=True, exist_ok=True)
+    write(KEPT / f"{section.name}.md", full_text(section, measured))
+    if section.quick or not section.valid:
+        return
+    write(PAGE, updated(PAGE.read_text(), section, measured))
+    if section.sizing:
+        write(INSTALL_PAGE, with_table(INSTALL_PAGE.read_text(), section.sizing))

@@ -155,9 +155,9 @@ COPIES = 50
 def measure_cost_to_etcd(quick: bool) -> Section:
     section = Section(
         "cost_to_etcd", "What a scrape costs etcd",
-        f"One real etcd with the counters of a load behind it, scraped by the real programs {COPIES} times a second: by a monitor "
-        f"configured with it as {COPIES} clusters, and by Prometheus with {COPIES} jobs. CPU of the etcd process, less what it used "
-        "in the same round without any scraper, divided by the pages.", quick=quick)
+        f"One real member, whose counters come from an earlier load, is scraped {COPIES} times a second: by a monitor that has it as {COPIES} clusters, "
+        f"and by Prometheus with {COPIES} jobs. The cost is etcd's CPU time for each page, less its idle CPU time. Prometheus requests gzip, "
+        "and the monitor does not.", quick=quick)
     rounds, seconds = (2, 4) if quick else (5, 6)
     with scratch() as top:
         for version in etcds.versions():
@@ -174,8 +174,7 @@ def measure_cost_to_etcd(quick: bool) -> Section:
                                                                           copies=COPIES)))
             ratio = ratios(ours, theirs)
             section.row(f"cost of a scrape to etcd {version.minor} ÷ Prometheus's", "≤ 0.85", ratio.text(2), ratio.median <= 0.85)
-            section.table(f"etcd {version.name}, microseconds a page", ["", "µs"],
-                          [["etcd-monitor (identity)", Spread(ours).text(3)], ["Prometheus (gzip)", Spread(theirs).text(3)]])
+            section.notes.append(f"etcd {version.name}, µs for each page: {Spread(ours).text(3)} for the monitor, {Spread(theirs).text(3)} for Prometheus.")
     return section
 
 
