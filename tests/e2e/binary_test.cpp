@@ -265,7 +265,8 @@ TEST(Binary, CheckPermissionsTestsBothUsers) {
   const auto wrong = config_of("  privileged: {user: root, password: wrong}\n");
   const auto refused = run_monitor({"check", "permissions", wrong});
   EXPECT_EQ(refused.status.code, 1) << refused.out << refused.err;
-  EXPECT_THAT(refused.out, AllOf(HasSubstr("logging in as root"), HasSubstr("user passwd root")));
+  EXPECT_THAT(refused.out, AllOf(HasSubstr("The password of root is wrong"),
+                                 HasSubstr("`privileged.user`"), HasSubstr("user passwd root")));
 }
 
 TEST(Binary, CheckExplainsAnUnreachableEndpoint) {

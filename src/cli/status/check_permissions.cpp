@@ -6,6 +6,7 @@
 
 #include "app/cluster_options.hpp"
 #include "base/connection_fix.hpp"
+#include "base/shell_word.hpp"
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
 #include "etcd/endpoint_connection.hpp"
@@ -26,6 +27,7 @@ struct LoginPermissions {
   std::string user;
   bool privileged = false;
   std::vector<Permission> permissions;
+  std::string rejection;  ///< etcd's reason, if it has rejected the user or the password
 
   std::string title() const { return user.empty() ? "no login" : user; }
   /// The width of its column.
@@ -45,10 +47,26 @@ bool any_member_answered(const std::vector<Permission>& permissions) {
                              [](const auto& p) { return p.verdict != Verdict::kUnknown; });
 }
 
-Task<std::vector<Permission>> ask(etcd::EndpointConnection& link, etcd::LoginToCheck login,
-                                  Deadline deadline) {
+// Empty also if the login has failed for another reason, such as a missing quorum.
+std::string rejection_of(const etcd::TokenSource& tokens) {
+  const auto error = etcd::last_login_error(tokens);
+  if (!error) return {};
+  const auto reason = error->message.rfind("authentication failed");
+  return reason == std::string::npos ? std::string() : error->message.substr(reason);
+}
+
+Task<LoginPermissions> ask(etcd::EndpointConnection& link, etcd::LoginToCheck login,
+                           Deadline deadline) {
   auto client = link.client_as(login.tokens);
-  co_return co_await etcd::check_permissions(client, std::move(login), deadline);
+  LoginPermissions answers;
+  answers.user = login.user;
+  answers.permissions = co_await etcd::check_permissions(client, login, deadline);
+  if (!login.tokens || !any_member_answered(answers.permissions)) co_return answers;
+  // The client logs in only after a refusal, so the password may be untested so far.
+  const std::string no_token;
+  const auto token = co_await client.token(no_token, deadline);
+  if (!token) answers.rejection = rejection_of(*login.tokens);
+  co_return answers;
 }
 
 Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOptions& options,
@@ -75,15 +93,16 @@ Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOpt
     ordinary.needs_hash = false;
     auto first =
         co_await ask(link, std::move(ordinary), std::chrono::steady_clock::now() + timeout);
-    const bool answered = any_member_answered(first);
-    out.logins.push_back({options.credentials.user, false, std::move(first)});
+    const bool answered = any_member_answered(first.permissions);
+    out.logins.push_back(std::move(first));
     if (answered && two_logins) {
       auto privileged = login_of(options.privileged);
       privileged.needs_state = false;
       privileged.needs_hash = hash_check;
       auto second =
           co_await ask(link, std::move(privileged), std::chrono::steady_clock::now() + timeout);
-      out.logins.push_back({options.privileged.user, true, std::move(second)});
+      second.privileged = true;
+      out.logins.push_back(std::move(second));
     }
     co_await link.close();
     if (answered) break;
@@ -164,6 +183,21 @@ void print_optional_hash_check(const MemberPermissions& result) {
       "user with the root role\n  (`privileged` in the configuration).\n");
 }
 
+void print_rejection(const LoginPermissions& login) {
+  if (login.rejection.find("invalid user ID or password") == std::string::npos) {
+    fmt::print("  etcd rejected the login of {}: {}.\n", login.user, login.rejection);
+  } else {
+    fmt::print("  The password of {} is wrong, or etcd has no such user.\n", login.user);
+  }
+  fmt::print(
+      "\n  Next: Correct {}\n  To set a new password, run as etcd's root user: etcdctl user passwd "
+      "{}\n",
+      login.privileged
+          ? "`privileged.user` or `privileged.password_file` in the configuration."
+          : "`--user` or `--password-file` (`user` or `password_file` in the configuration).",
+      shell_word(login.user));
+}
+
 void print_text(const std::string& cluster, const MemberPermissions& result) {
   if (result.logins.empty()) {
     fmt::print("{}: no endpoint; set --endpoints\n", cluster);
@@ -171,6 +205,15 @@ void print_text(const std::string& cluster, const MemberPermissions& result) {
   }
   fmt::print("{} ({})\n", cluster, result.endpoint);
   if (!any_member_answered(result.logins.front().permissions)) return print_unanswered(result);
+  // After a rejected login, the table shows what is allowed without it. That matters only if it is
+  // enough, as with a client certificate that names a user.
+  const auto rejected = std::ranges::find_if(
+      result.logins, [](const LoginPermissions& login) { return !login.rejection.empty(); });
+  if (rejected != result.logins.end()) {
+    print_rejection(*rejected);
+    if (exit_code_of(result) != Exit::kOk) return;
+    fmt::print("\n  Without that login, etcd allows what the monitor needs:\n");
+  }
   if (result.logins.size() > 1) {
     fmt::print("  {:<{}} ", "", kRpcWidth);
     for (const auto& login : result.logins) fmt::print("{:<{}}", login.title(), login.width());
