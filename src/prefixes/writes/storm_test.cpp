@@ -23,6 +23,7 @@ using test::kThree;
 using testing::StartsWith;
 
 constexpr bool kKeepsNoKeys = false;
+const MemoryBudget kMemory;
 
 /// A shop that writes 2 orders a second, and a sampler that gets a pulse in the middle of each
 /// second. Times are seconds since 03:00.
@@ -122,8 +123,7 @@ class SampledShop : public api::ConnectionSource {
       .on_rapid_growth = {},
       .logger = Logger{}};
   async::TaskScope scope_{loop_.get_executor(), Logger{}};
-  MemoryBudget memory_;
-  WriteLog log_{"prod", *store_, writer_, memory_, Logger{}};
+  WriteLog log_{"prod", *store_, writer_, kMemory, Logger{}};
   WriteEvidence evidence_{"prod", parts_, log_, scope_};
   model::ClusterView view_;
   SampleSchedule schedule_;
