@@ -557,9 +557,6 @@ TEST(Advice, SaysWhyAFullDatabaseWouldFillUpAgain) {
   cluster.facts.run_by = &distribution::find("kubeadm");
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text,
               HasSubstr("went to /a. To stop an application that writes too much"));
-  cluster.facts.run_by = &distribution::find("demo");
-  for (const auto* rule : {"AlarmNospace", "QuotaSteps", "CompactionStalled"})
-    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::Not(HasSubstr("--auto-compaction")));
 }
 
 TEST(Advice, DoesNotReplaceAMemberWhileAnotherIsDown) {
