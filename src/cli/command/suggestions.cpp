@@ -148,8 +148,8 @@ std::string suggest_command(std::span<const Command* const> commands, const Unkn
   meant.resize(std::min(meant.size(), kMaxSuggestions));
   const auto prefix = command_below(typed.parent, "");
   for (auto& command : meant) {
-    command = fmt::format("\"{}\"", command.starts_with(prefix) ? command.substr(prefix.size())
-                                                                : "etcd-monitor " + command);
+    command = command.starts_with(prefix) ? fmt::format("\"{}\"", command.substr(prefix.size()))
+                                          : fmt::format("\"etcd-monitor {}\"", command);
   }
   return fmt::format("did you mean {}?", alternatives(meant));
 }
