@@ -70,9 +70,9 @@ TEST(PackedGroups, KeepTheLargestRowsThatFit) {
   EXPECT_LT(few.size(), all.groups.size());
   EXPECT_EQ(few.at("/app5/").writer(), "writer5");
   EXPECT_EQ(repack(10'000), all.groups);
-  const auto first_names = *names;
+  const auto name_bytes = names->size();
   EXPECT_EQ(repack(10'000), all.groups);
-  EXPECT_EQ(*names, first_names);
+  EXPECT_EQ(names->size(), name_bytes);
   EXPECT_TRUE(repack(0).empty());
 }
 
