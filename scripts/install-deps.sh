@@ -128,7 +128,6 @@ say() { printf 'install-deps: %s\n' "$*" >&2; }
 die() { say "$*"; exit 1; }
 
 installed() { [ "$(dpkg-query -W -f '${db:Status-Abbrev}' "$1" 2>/dev/null)" = "ii " ]; }
-available() { apt-cache show --no-all-versions "$1" >/dev/null 2>&1; }
 
 any_installed() {
   local name
@@ -141,7 +140,7 @@ any_installed() {
 first_available() {
   local name
   for name in ${1//|/ }; do
-    available "$name" && { echo "$name"; return 0; }
+    grep -qxF "Package: $name" <<<"$offered" && { echo "$name"; return 0; }
   done
   return 1
 }
@@ -212,7 +211,10 @@ apt() {
 # Lists are fetched only where what is missing is not in them.
 choose() {
   chosen=()
-  local alternatives name
+  local alternatives name names offered
+  IFS='| ' read -ra names <<<"${missing[*]}"
+  # apt-cache also succeeds for a name that other packages only mention, so its output counts.
+  offered=$(apt-cache show --no-all-versions "${names[@]}" 2>/dev/null) || true
   for alternatives in "${missing[@]}"; do
     name=$(first_available "$alternatives") || { unavailable=$alternatives; return 1; }
     chosen+=("$name")
