@@ -10,5 +10,5 @@ configure_file(redis/scripts.cpp.in redis_scripts.cpp @ONLY)
 
 etcdmon_module(store
   GENERATED ${CMAKE_CURRENT_BINARY_DIR}/redis_scripts.cpp
-  LIBS SQLite::SQLite3 nlohmann_json::nlohmann_json ${HIREDIS_LINK_LIBRARIES})
+  LIBS SQLite3::SQLite3 nlohmann_json::nlohmann_json ${HIREDIS_LINK_LIBRARIES})
 etcdmon_loads(detail/pq.cpp libpq.so.5 PkgConfig::LIBPQ)
