@@ -188,7 +188,7 @@ fi
 
 as_root=()
 if [ "$(id -u)" -ne 0 ]; then
-  command -v sudo >/dev/null || die "run me as root: there is no sudo"
+  command -v sudo >/dev/null || die "installing packages needs root, and there is no sudo. To build without root, pass PACKAGES=conda to make"
   as_root=(sudo)
 fi
 
