@@ -60,6 +60,8 @@ class Callbacks : public http::basic_parser<true> {
   bool request_line_seen() const { return version_ != 0; }
   bool http10() const { return version_ == 10; }
   bool expects_continue() const { return expects_continue_ && version_ == 11; }
+  // Only newer versions of Beast take the last chunk before the trailers are complete.
+  bool expects_chunk() const { return is_header_done() && chunked() && !in_trailers_; }
 
  private:
   void on_request_impl(http::verb /*verb*/, beast::string_view method, beast::string_view target,
@@ -123,8 +125,10 @@ class Callbacks : public http::basic_parser<true> {
     request_.body += view(body);
     return body.size();
   }
-  void on_chunk_header_impl(std::uint64_t /*size*/, beast::string_view /*extensions*/,
-                            beast::error_code& /*error*/) override {}
+  void on_chunk_header_impl(std::uint64_t size, beast::string_view /*extensions*/,
+                            beast::error_code& /*error*/) override {
+    in_trailers_ = size == 0;
+  }
   void on_response_impl(int /*code*/, beast::string_view /*reason*/, int /*version*/,
                         beast::error_code& /*error*/) override {}
   void on_finish_impl(beast::error_code& /*error*/) override {}
@@ -147,6 +151,7 @@ class Callbacks : public http::basic_parser<true> {
   bool coded_ = false;
   bool expects_continue_ = false;
   bool header_done_ = false;
+  bool in_trailers_ = false;
 };
 
 // A connection keeps smaller buffers for its next request and releases larger ones.
@@ -220,9 +225,9 @@ HttpRequestParser::Step HttpRequestParser::step() {
   }
 
   // Beast wrongly asserts that it never sees a shorter last chunk than it has asked for.
-  const bool in_header = !parser.is_header_done();
-  if (!in_header && parser.chunked() && end_ - begin_ < kLastChunk.size()) return Step::kNeedMore;
+  if (parser.expects_chunk() && end_ - begin_ < kLastChunk.size()) return Step::kNeedMore;
 
+  const bool in_header = !parser.is_header_done();
   beast::error_code error;
   const auto used = parser.put(boost::asio::buffer(buffer_.data() + begin_, end_ - begin_), error);
   begin_ += used;

@@ -44,6 +44,8 @@ class HttpResponseParser::Message final : public http::basic_parser<false> {
   int code() const { return code_; }
   /// The bytes that belong to the body for certain, if they come next.
   std::uint64_t body_ahead() const { return body_ahead_; }
+  /// Only newer versions of Beast take the last chunk before the trailers are complete.
+  bool in_trailers() const { return in_trailers_; }
   /// Why a callback has stopped the parser. Empty: none has.
   std::string_view refusal() const { return refusal_; }
 
@@ -77,6 +79,7 @@ class HttpResponseParser::Message final : public http::basic_parser<false> {
   void on_chunk_header_impl(std::uint64_t size, beast::string_view /*extensions*/,
                             beast::error_code& /*error*/) override {
     body_ahead_ = size;
+    in_trailers_ = size == 0;
   }
   std::size_t on_body_impl(beast::string_view body, beast::error_code& /*error*/) override {
     body_.append(body.data(), body.size());
@@ -102,6 +105,7 @@ class HttpResponseParser::Message final : public http::basic_parser<false> {
   std::string& body_;
   int code_ = 0;
   std::uint64_t body_ahead_ = 0;
+  bool in_trailers_ = false;
   std::string_view refusal_;
 };
 
@@ -148,7 +152,8 @@ Result<void> HttpResponseParser::take_line(std::string_view& rest) {
   }
   if (!line.ends_with('\n')) return {};
   // Beast wrongly asserts that it never sees a shorter last chunk than it has asked for.
-  if (has_head() && pending_.size() < kShortestLastChunk.size()) return {};
+  if (has_head() && !message_->in_trailers() && pending_.size() < kShortestLastChunk.size())
+    return {};
   ETCDMON_TRY(const auto used, parse(pending_));
   pending_.erase(0, used);
   if (done() && status() < 200) message_ = std::make_unique<Message>(*body_, max_body_);
