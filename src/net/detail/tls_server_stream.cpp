@@ -1,6 +1,7 @@
 #include "net/detail/tls_server_stream.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <fmt/format.h>
@@ -162,6 +163,9 @@ Error TlsServerStream::explain_failure(std::string_view doing, int ssl_error) {
         "Connection: close\r\n\r\nThis port speaks https only.\r\n";
     static_assert(kSay.size() - kSay.find("This") == 30);
     os::send(native_handle(), kSay.data(), kSay.size());
+    // Newer OpenSSL reads only the first bytes. Closing with unread data resets the connection.
+    std::array<char, 16U << 10U> request{};
+    os::receive(native_handle(), request.data(), request.size());
   }
   const char* words = ERR_reason_error_string(code);
   return {ErrorCode::kUnavailable,
