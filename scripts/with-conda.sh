@@ -31,5 +31,6 @@ if [ "$(uname)" = Darwin ] && [ -z "${SDKROOT:-}" ]; then
   SDKROOT=$(xcrun --show-sdk-path) || { echo "with-conda: Apple's headers are missing: run \`xcode-select --install\`" >&2; exit 1; }
   export SDKROOT
 fi
+[ -d /usr/share/zoneinfo ] || export TZDIR="${TZDIR:-$prefix/share/zoneinfo}"
 export PATH="$prefix/bin:$PATH" CONDA_PREFIX="$prefix" CMAKE_PREFIX_PATH="$prefix" PKG_CONFIG_LIBDIR="$prefix/lib/pkgconfig:$prefix/share/pkgconfig"
 exec "$@"
