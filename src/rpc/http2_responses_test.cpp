@@ -18,6 +18,10 @@ using test::TestUnary;
 using testing::HasSubstr;
 using State = Http2Session::State;
 
+// nghttp2 1.67 and 1.68 close the connection. Other versions reset only the stream.
+constexpr bool kClosesOnMalformedHeaders =
+    NGHTTP2_VERSION_NUM >= 0x014300 && NGHTTP2_VERSION_NUM < 0x014500;
+
 // --- Responses, with every possible split of their bytes.
 
 struct Transcript {
@@ -226,7 +230,8 @@ constexpr Transcript kTranscripts[] = {
      [](Http2TestServer& s) { s.head(1, {{":status", "200"}, {"bad name", "x"}}); },
      ErrorCode::kInternal, Cause::kProtocol, "violated HTTP/2"},
     {"NoHttpStatus", [](Http2TestServer& s) { s.head(1, {{"content-type", "application/grpc"}}); },
-     ErrorCode::kInternal, Cause::kProtocol, "violated HTTP/2"},
+     kClosesOnMalformedHeaders ? ErrorCode::kUnavailable : ErrorCode::kInternal, Cause::kProtocol,
+     "violated HTTP/2"},
     {"HugeHeader",
      [](Http2TestServer& s) {
        Fields fields = kGrpcHead;

@@ -52,13 +52,6 @@ std::chrono::milliseconds rounded_up(Duration timeout) {
   return milliseconds((exact.count() + step - 1) / step * step);
 }
 
-Error invalid_response(const std::string& reported, std::uint32_t error_code) {
-  return {ErrorCode::kInternal,
-          fmt::format("the response violated HTTP/2: {}",
-                      reported.empty() ? name_of_http2_error(error_code) : reported),
-          Cause::kProtocol};
-}
-
 using CallbacksPtr =
     std::unique_ptr<nghttp2_session_callbacks, FunctionDeleter<nghttp2_session_callbacks_del>>;
 
@@ -73,9 +66,7 @@ CallbacksPtr make_callbacks() {
   nghttp2_session_callbacks_set_on_frame_send_callback(raw, Http2Callbacks::on_frame_sent);
   nghttp2_session_callbacks_set_on_stream_close_callback(raw, Http2Callbacks::on_stream_close);
   nghttp2_session_callbacks_set_error_callback2(raw, Http2Callbacks::on_invalid_frame);
-  nghttp2_session_callbacks_set_on_invalid_frame_recv_callback(raw,
-                                                               Http2Callbacks::on_rejected_frame);
-  // Newer versions of nghttp2 ignore an invalid field by default.
+  // From version 1.67, nghttp2 ignores an invalid field by default.
   nghttp2_session_callbacks_set_on_invalid_header_callback2(
       raw, [](auto...) -> int { return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE; });
   return callbacks;
@@ -334,7 +325,12 @@ int Http2Callbacks::on_stream_close(nghttp2_session* h2, std::int32_t stream_id,
   // nghttp2 rejected.
   Error error = session.goaway_error();
   if (session.reported_.goaway.empty() || error_code != NGHTTP2_REFUSED_STREAM) {
-    error = invalid_response(session.reported_.invalid_frame, error_code);
+    error = Error{
+        ErrorCode::kInternal,
+        fmt::format("the response violated HTTP/2: {}", session.reported_.invalid_frame.empty()
+                                                            ? name_of_http2_error(error_code)
+                                                            : session.reported_.invalid_frame),
+        Cause::kProtocol};
   }
   exchange->stream_id_ = 0;  // the stream is closed: send no RST_STREAM
   session.finish(*exchange, std::move(error));
@@ -350,21 +346,6 @@ int Http2Callbacks::on_frame_sent(nghttp2_session* /*h2*/, const nghttp2_frame* 
                           : session.reported_.invalid_frame;
   session.fail(Error{ErrorCode::kUnavailable, fmt::format("the server violated HTTP/2: {}", reason),
                      Cause::kProtocol});
-  return 0;
-}
-
-// Some versions of nghttp2 close the whole connection next, which would hide that the fault is in
-// this response.
-int Http2Callbacks::on_rejected_frame(nghttp2_session* h2, const nghttp2_frame* frame, int code,
-                                      void* user) {
-  auto* exchange = exchange_of(h2, frame->hd.stream_id);
-  if (exchange == nullptr ||
-      (code != NGHTTP2_ERR_HTTP_HEADER && code != NGHTTP2_ERR_HTTP_MESSAGING))
-    return 0;
-  auto& session = session_of(user);
-  session.finish(*exchange,
-                 invalid_response(session.reported_.invalid_frame, NGHTTP2_PROTOCOL_ERROR),
-                 NGHTTP2_PROTOCOL_ERROR);
   return 0;
 }
 

@@ -32,8 +32,6 @@ struct Http2Callbacks {
                              void* user);
   static int on_invalid_frame(nghttp2_session* h2, int code, const char* message, std::size_t size,
                               void* user);
-  static int on_rejected_frame(nghttp2_session* h2, const nghttp2_frame* frame, int code,
-                               void* user);
   static ssize_t read_request(nghttp2_session* h2, std::int32_t stream_id, std::uint8_t* into,
                               std::size_t size, std::uint32_t* flags, nghttp2_data_source* source,
                               void* user);
