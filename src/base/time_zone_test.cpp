@@ -1,5 +1,8 @@
 #include "base/time_zone.hpp"
 
+#include <cstdlib>
+#include <string>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -74,7 +77,9 @@ TEST(TimeZone, AllNamesAreListed) {
 }
 
 TEST(Tz, IsANameAFileOrARule) {
-  EXPECT_TRUE(os::kPlatform == os::Platform::kWindows || is_known_tz("/etc/localtime"));
+  const char* const moved = std::getenv("TZDIR");
+  const std::string database = moved != nullptr ? moved : "/usr/share/zoneinfo";
+  EXPECT_TRUE(os::kPlatform == os::Platform::kWindows || is_known_tz(database + "/Europe/Berlin"));
   for (const auto* known : {"", "UTC", "UTC0", "Europe/Berlin", ":Europe/Berlin", "CET-1CEST",
                             "CET-1CEST,M3.5.0,M10.5.0/3", "<+0330>-3:30"})
     EXPECT_TRUE(is_known_tz(known)) << known;
