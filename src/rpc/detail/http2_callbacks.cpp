@@ -66,6 +66,9 @@ CallbacksPtr make_callbacks() {
   nghttp2_session_callbacks_set_on_frame_send_callback(raw, Http2Callbacks::on_frame_sent);
   nghttp2_session_callbacks_set_on_stream_close_callback(raw, Http2Callbacks::on_stream_close);
   nghttp2_session_callbacks_set_error_callback2(raw, Http2Callbacks::on_invalid_frame);
+  // From version 1.67, nghttp2 ignores an invalid field by default.
+  nghttp2_session_callbacks_set_on_invalid_header_callback2(
+      raw, [](auto...) -> int { return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE; });
   return callbacks;
 }
 
