@@ -9,6 +9,10 @@ namespace etcdmon::collect {
 
 namespace {
 
+// A row of the history waits for the next step. Its probes reach this much further back than an
+// interval, so that no stall falls between two rows.
+constexpr std::chrono::seconds kLatestRow{2};
+
 model::LatencySummary summary_of_probes(const char* operation, Duration window,
                                         const ProbeWindow::Quantiles& quantiles) {
   const auto in_ms = [](std::optional<double> seconds) {
@@ -117,8 +121,8 @@ void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const Node
     if (has_latency_[i]) all = probes[i].quantiles_since(now - probe_window_);
     if (all.count != 0) {
       // A probe stands for the intervals until the next one.
-      last =
-          probes[i].quantiles_since(std::min(now - interval_, probes[i].last_at().value_or(now)));
+      last = probes[i].quantiles_since(
+          std::min(now - interval_ - kLatestRow, probes[i].last_at().value_or(now)));
       if (kind.samples) {
         drop_unfounded(all.count, all);
         drop_unfounded(all.count, last);

@@ -195,6 +195,16 @@ TEST(ShortPeriods, TheHistoryHasThePercentilesThatTheWindowHas) {
   EXPECT_NEAR(member.get(Period::kLastInterval, Metric::kProbeReadP99).value_or(0), 0.002, 1e-4);
 }
 
+TEST(ShortPeriods, ALateRowOfTheHistoryStillHasAStall) {
+  CountingMember member;
+  member.metrics().on_sample(ProbeKind::kLinearizableRead, 5s, member.now());
+  for (const auto& [wait, has_stall] : {std::pair(11s, true), {2s, false}}) {
+    member.wait(wait);
+    member.metrics().on_sample(ProbeKind::kLinearizableRead, 2ms, member.now());
+    EXPECT_EQ(member.get(Period::kLastInterval, Metric::kProbeReadP99) > 1.0, has_stall);
+  }
+}
+
 TEST(ShortPeriods, RulesDoNotReadAdditionalProbes) {
   CountingMember member;
   member.metrics().on_probe(ProbeKind::kLinearizableRead, 2ms, member.now());
