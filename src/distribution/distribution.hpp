@@ -54,7 +54,7 @@ struct Distribution {
   std::string_view name;  ///< the value of the option `distribution`; empty: unknown
   /// Keys with this prefix exist only in its clusters, or in those of earlier distributions.
   std::string_view key_prefix{};
-  bool is_kubernetes = false;  ///< etcd stores the objects of Kubernetes
+  bool is_kubernetes = false;         ///< etcd stores the objects of Kubernetes
   bool sets_auto_compaction = false;  ///< users have no need to set it
   /// True: commands run on the member's host, which has the usual tools. False: etcd runs in a
   /// container without a shell, and commands run wherever their program is set up.
