@@ -94,6 +94,6 @@ def measure(quick: bool) -> Section:
         ratio = Spread(many[name, process]).median / Spread(seconds).median
         if name != PEER:
             section.row(f"{name}: CPU of {process} for ten times the keys", f"≤ {GOAL}", f"{ratio:.1f}", ratio <= GOAL)
-        rows.append([name, process, *(Spread([each * 1000 for each in costs[name, process]]).text(0) for costs in (few, many)), f"{ratio:.1f}"])
+        rows.append([name, process, *(Spread([each * 1000 for each in costs[name, process]]).text(3) for costs in (few, many)), f"{ratio:.1f}"])
     section.table("CPU, ms", ["", "process", *(f"{keys:,} keys" for keys in sizes), "ratio"], rows)
     return section
