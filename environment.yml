@@ -38,6 +38,5 @@ dependencies:
   - etcd
   - gmock
   - gtest
-  - prometheus
   - pyyaml
   - rapidcheck

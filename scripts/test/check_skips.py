@@ -24,6 +24,7 @@ ALLOWED = [
     Allowed("quick", "backup_test", "only root can create files of other users",
             "The gate runs `make test` as an ordinary user. The cases run as root with the sanitizers."),
     Allowed("conda-quick", "notify_test", "this build has no Mustache", "conda-forge has no package of it. The cases run in all other builds."),
+    Allowed("conda-quick", "*", "promtool is not installed", "conda-forge's package of Prometheus lacks it. The tests run in all other builds."),
     Allowed("asan", "integration_test.*", "UBSan makes a pipe to look at an object",
             "The test uses up all file descriptors, and the sanitizer needs two. It runs in the release build."),
     Allowed("tsan", "bench_run_test.*", "a sanitizer allocates here",
