@@ -106,8 +106,9 @@ void copy_to_event_log(Handle pipe) {
 void redirect(FILE* file, int stream, DWORD standard_handle, Handle to) {
   const int descriptor =
       ::_open_osfhandle(reinterpret_cast<std::intptr_t>(to.release()), _O_WRONLY | _O_BINARY);
-  if (::_fileno(file) < 0 && std::freopen("NUL", "wb", file) == nullptr) return;
-  ::_dup2(descriptor, ::_fileno(file));
+  // Wine cannot reopen such a FILE.
+  if (::_fileno(file) >= 0 || std::freopen("NUL", "wb", file) != nullptr)
+    ::_dup2(descriptor, ::_fileno(file));
   ::_dup2(descriptor, stream);
   ::_close(descriptor);
   ::SetStdHandle(standard_handle, handle_of(stream));
