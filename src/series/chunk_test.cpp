@@ -214,7 +214,8 @@ TEST(ChunkProperty, DamagedBytesAreRefusedOrDecodeToFewRows) {
     for (const int kind : {0, 1, 2, 3, 4, 8, 9, 10, 11, 12}) {
       bytes[0] = static_cast<std::uint8_t>(0x10 + kind);
       const auto got = decode_chunk(bytes);
-      RC_ASSERT(!got || got->size() <= kMaxChunkRows);
+      const std::size_t rows = got ? got->size() : 0;
+      RC_ASSERT(rows <= kMaxChunkRows);
     }
   }));
 }
