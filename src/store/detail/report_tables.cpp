@@ -10,11 +10,11 @@ namespace etcdmon::store::detail {
 
 namespace {
 
-// The same texts in index and query: otherwise SQLite reads and parses every body.
+// The index and the query must have the same texts, or SQLite reads and parses every body. They
+// use `->>`, because SQLite 3.46 does not take the result of json_extract() from an index.
 constexpr std::string_view kChangeColumns =
-    "json_extract(body, '$.what'), json_extract(body, '$.alert.rule'), "
-    "json_extract(body, '$.alert.severity'), json_extract(body, '$.alert.pending_since'), "
-    "json_extract(body, '$.alert.firing_since')";
+    "body ->> '$.what', body ->> '$.alert.rule', body ->> '$.alert.severity', "
+    "body ->> '$.alert.pending_since', body ->> '$.alert.firing_since'";
 
 std::int64_t ns_of(WallTime at) {
   return at.time_since_epoch().count();
@@ -42,9 +42,10 @@ Enum parse_name(std::string_view name, Enum last, Enum otherwise) {
 
 Result<void> create_report_indexes(Database& database) {
   return database.transaction([&] {
-    // The planner would prefer history_by_time, and read every body.
+    // The planner could prefer an index of an earlier release, and read every body.
     return database.run(fmt::format(
-        "CREATE INDEX IF NOT EXISTS history_for_reports ON history(at, cluster, alert_id, {}); "
+        "CREATE INDEX IF NOT EXISTS history_changes ON history(at, cluster, alert_id, {}); "
+        "DROP INDEX IF EXISTS history_for_reports; "
         "DROP INDEX IF EXISTS history_by_time; "
         "DROP INDEX IF EXISTS audit_for_reports",
         kChangeColumns));

@@ -118,6 +118,8 @@ TEST_F(ReportTables, ReadOnlyTheIndex) {
       if (step.text(1) == "Function") return true;
     return false;
   };
+  ASSERT_TRUE(database_.run(  // as an earlier release does
+      "CREATE INDEX history_for_reports ON history(at, cluster, json_extract(body, '$.what'))"));
   EXPECT_TRUE(parses_bodies());
   ASSERT_TRUE(create_report_indexes(database_));
   EXPECT_FALSE(parses_bodies());
