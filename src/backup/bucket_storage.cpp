@@ -102,11 +102,14 @@ Task<Result<std::vector<BackupRecord>>> BucketStorage::list() {
   const auto sizes = co_await list_objects(folder());
   if (!sizes) co_return sizes.error();
   std::vector<BackupRecord> records;
+  unreadable_.clear();
   for (const auto& [key, size] : *sizes) {
     if (!key.ends_with(kRecordSuffix)) continue;
     auto record = co_await read_record(key);
     if (!record) {
       const auto code = record.error().code;
+      if (code == ErrorCode::kInvalidArgument && is_named_like_record(key))
+        unreadable_.push_back(key.substr(folder().size()));
       // Deleted meanwhile, or a file of another program.
       if (code == ErrorCode::kNotFound || code == ErrorCode::kInvalidArgument) continue;
       co_return std::move(record).error();

@@ -39,6 +39,7 @@ class BucketStorage final : public BackupStorage {
   Task<Result<void>> remove_leftovers(WallTime now) override;
   std::string trouble() const override { return client_.trouble(); }
   bool keeps_deleted() const override { return keeps_deleted_; }
+  std::vector<std::string> unreadable_records() const override { return unreadable_; }
   /// Expects the access key and its secret in $S3_KEY and $S3_SECRET, and the session token of
   /// temporary credentials in $S3_TOKEN.
   std::string download_command(const BackupRecord& record, const std::string& path) const override;
@@ -72,6 +73,7 @@ class BucketStorage final : public BackupStorage {
   BucketClient client_;
   Unfinished unfinished_;
   bool keeps_deleted_ = false;
+  std::vector<std::string> unreadable_;
 };
 
 }  // namespace etcdmon::backup

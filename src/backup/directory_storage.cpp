@@ -75,7 +75,8 @@ Result<BackupRecord> read_record_of(const fs::path& snapshot) {
   return record;
 }
 
-Result<std::vector<BackupRecord>> DirectoryStorage::read_records() const {
+Result<std::vector<BackupRecord>> DirectoryStorage::read_records() {
+  unreadable_.clear();
   std::vector<BackupRecord> records;
   const auto now = SystemClock{}.now().wall;
   bool is_denied = false;
@@ -86,8 +87,12 @@ Result<std::vector<BackupRecord>> DirectoryStorage::read_records() const {
     if (entry->path().extension() != kRecordEnding) continue;
     auto record = read_record_of(fs::path(entry->path()).replace_extension());
     if (!record) {
-      is_denied = is_denied || record.error().code == ErrorCode::kPermissionDenied;
-      continue;  // not ours
+      const auto code = record.error().code;
+      is_denied = is_denied || code == ErrorCode::kPermissionDenied;
+      if (auto name = entry->path().filename().string();
+          code != ErrorCode::kNotFound && is_named_like_record(name))
+        unreadable_.push_back(std::move(name));
+      continue;
     }
     const auto snapshot = snapshot_path(*record);
     std::error_code gone;

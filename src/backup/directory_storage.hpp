@@ -18,7 +18,8 @@ class DirectoryStorage final : public BackupStorage {
   std::string location() const override { return directory_.string(); }
   std::string work_directory() const override { return (directory_ / ".unfinished").string(); }
   Task<Result<std::vector<BackupRecord>>> list() override;
-  Result<std::vector<BackupRecord>> read_records() const;  ///< the same
+  Result<std::vector<BackupRecord>> read_records();  ///< the same
+  std::vector<std::string> unreadable_records() const override { return unreadable_; }
   Task<Result<void>> add(BackupRecord record, std::string file) override;
   Task<Result<void>> update(BackupRecord record) override;
   Task<Result<void>> remove(BackupRecord record) override;
@@ -30,6 +31,7 @@ class DirectoryStorage final : public BackupStorage {
   std::filesystem::path record_path(const BackupRecord& record) const;
 
   std::filesystem::path directory_;
+  std::vector<std::string> unreadable_;
 };
 
 /// The record beside a snapshot file. Errors: kNotFound: there is none; kInvalidArgument.

@@ -26,7 +26,7 @@ TEST(DirectoryStorage, AFileThatChangedAfterItWasRestoredIsNotGood) {
   const auto snapshot = root / "prod" / record.name;
   std::ofstream(snapshot) << "data";
   std::ofstream(snapshot.string() + ".json") << to_json_text(record);
-  const DirectoryStorage storage(root, "prod");
+  DirectoryStorage storage(root, "prod");
   const auto state_if_changed = [&](Duration ago) {
     fs::last_write_time(snapshot, fs::file_time_type::clock::now() - ago);
     const auto records = storage.read_records();

@@ -60,7 +60,19 @@ std::string listing_warning(const Error& error, std::size_t kept) {
   return text;
 }
 
+std::string records_warning(const std::vector<std::string>& files, std::string_view location) {
+  const auto others = files.size() == 1 ? "" : fmt::format(" and {} more", files.size() - 1);
+  return fmt::format(
+      "cannot read the record {}{} in {}. A backup without a readable record is neither listed nor "
+      "deleted: check the record's owner, or delete both files",
+      files.front(), others, location);
+}
+
 }  // namespace
+
+bool is_named_like_record(std::string_view file) {
+  return file.ends_with(".db.json") && file.find("Z-r") != std::string_view::npos;
+}
 
 Task<Result<std::string>> unpack(BackupRecord record, std::string file, std::string directory) {
   if (!record.compression || record.encryption) co_return file;
@@ -116,8 +128,16 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
       failure = removed.error();
     }
   }
-  const auto expired =
-      expired_segments(coverage_of(known, *backups), *backups, settings.changes, now, uptime);
+  const auto coverage = coverage_of(known, *backups);
+  std::set<StoredSegment> expired;
+  for (auto& segment : expired_segments(coverage, *backups, settings.changes, now, uptime))
+    expired.insert(std::move(segment));
+  if (const auto unreadable = storage.unreadable_records(); unreadable.empty()) {
+    for (auto& segment : segments_before_backups(coverage, *backups))
+      expired.insert(std::move(segment));
+  } else if (deletion.warning.empty()) {
+    deletion.warning = records_warning(unreadable, storage.location());
+  }
   for (const auto& segment : expired) {
     const auto removed = co_await changes.remove(segment.name);
     if (!removed) co_return failure.value_or(removed.error());

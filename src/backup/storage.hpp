@@ -54,7 +54,13 @@ class BackupStorage {
   virtual std::string trouble() const { return {}; }
   /// Whether the storage has reported that it keeps a version of a deleted backup.
   virtual bool keeps_deleted() const { return false; }
+  /// The files that the last list() has left out although they are named like records: they are
+  /// damaged, belong to another user, or have a later format.
+  virtual std::vector<std::string> unreadable_records() const { return {}; }
 };
+
+/// Whether the name ends like that of a record: see backup_name().
+bool is_named_like_record(std::string_view file);
 
 inline constexpr std::string_view kKeepsDeleted =
     "the bucket has versioning, so it keeps deleted backups until a lifecycle rule expires their "
@@ -71,10 +77,11 @@ std::string unpack_command(const BackupRecord& record, const std::string& file,
 struct Deletion {
   std::vector<std::string> names{};  ///< of the deleted backups
   std::string notice{};              ///< see clock_notice()
-  std::string warning{};             ///< the change log cannot be listed
+  std::string warning{};             ///< the change log or a record cannot be read
 };
 /// Also deletes expired segments, which no capture may be left to do. If they cannot be listed, it
-/// keeps the backups that the last `changes.keep_for` may need, and warns.
+/// keeps the backups that the last `changes.keep_for` may need, and warns. If a record cannot be
+/// read, it keeps the segments that may continue its backup, and warns.
 /// Errors: of the first file that could not be deleted.
 Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& changes,
                                       BackupSettings settings, WallTime now, Uptime uptime);

@@ -1,13 +1,17 @@
 #include "backup/storage.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "async/testing/run.hpp"
 #include "backup/changes/segment_store.hpp"
+#include "backup/directory_storage.hpp"
 #include "backup/testing/records.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::backup {
 namespace {
@@ -83,6 +87,44 @@ TEST(UnlistedChangeLog, KeepsTheBackupsThatItMayNeedAndWarns) {
     EXPECT_THAT(deletion.warning, testing::HasSubstr(row.warning));
     EXPECT_EQ(deletion.warning.empty(), *row.warning == '\0');
   }
+}
+
+TEST(UnreadableRecord, KeepsTheChangesAfterItsBackupAndWarns) {
+  namespace fs = std::filesystem;
+  const auto root = fs::path(testing::TempDir()) / ("records-" + std::to_string(os::process_id()));
+  fs::create_directories(root / "prod");
+  BackupSettings settings;
+  settings.directory = root.string();
+  Loop loop;
+  DirectoryStorage storage(root, "prod");
+  const auto changes = open_segment_store(loop.get_executor(), settings, "prod");
+  const Chain chain{.number = 1, .began = test::kNow - 3h, .cluster = ClusterId{7}};
+  for (const int hours : {2, 1, 0}) {
+    const SegmentName name{chain, 21 - 10 * hours, 30 - 10 * hours, test::kNow - hours * 1h,
+                           "ab12"};
+    ASSERT_TRUE(async::test::run(loop, changes->add(name, "changes")));
+  }
+  auto newest = test::record(0, Verification::State::kNotVerified);
+  newest.revision = 25;
+  newest.cluster_id = chain.cluster;
+  std::ofstream(root / "prod" / newest.name).flush();
+  std::ofstream(root / "prod" / (newest.name + ".json")) << to_json_text(newest);
+  std::ofstream(root / "prod" / "notes.json") << "of another program";
+  const auto damaged = backup_name("prod", chain.began, 1) + ".json";
+  std::ofstream(root / "prod" / damaged) << "{";
+  const auto clean_up = [&] {
+    return async::test::run(loop, delete_expired(storage, *changes, settings, test::kNow, {}))
+        .value()
+        .warning;
+  };
+
+  EXPECT_THAT(clean_up(), testing::HasSubstr("cannot read the record " + damaged + " in "));
+  EXPECT_EQ(async::test::run(loop, changes->list()).value().size(), 3U);
+
+  fs::remove(root / "prod" / damaged);
+  EXPECT_EQ(clean_up(), "");
+  EXPECT_EQ(async::test::run(loop, changes->list()).value().size(), 1U);
+  fs::remove_all(root);
 }
 
 }  // namespace

@@ -211,8 +211,7 @@ TEST(ChangeRoom, DeletesTheOldestSoThatTheRestContinuesABackup) {
          l.wait_until(7 * 24 + 7);
        },
        "100 110 120 130 140 150 160 "},
-      {"its backup has expired", [](StoredLog& l) { l.backups.erase(l.backups.begin()); },
-       "100 110 120 "},
+      {"its backup is not listed", [](StoredLog& l) { l.backups.erase(l.backups.begin()); }, ""},
       {"the capture resumes from the last one",
        [](StoredLog& l) {
          l.back_up(160, 6);
@@ -236,6 +235,36 @@ TEST(ChangeRoom, DeletesTheOldestSoThatTheRestContinuesABackup) {
     EXPECT_EQ(
         last_revisions(expired_segments(coverage, log.backups, log.settings, log.now, log.uptime)),
         row.expired)
+        << row.name;
+  }
+}
+
+TEST(ChangeRoom, FindsTheSegmentsBeforeAllBackups) {
+  const struct {
+    const char* name;
+    void (*change)(StoredLog&);
+    const char* found;
+  } table[] = {
+      {"no backup", [](StoredLog&) {}, ""},
+      {"the first backup", [](StoredLog& l) { l.back_up(100, 0); }, ""},
+      {"a later backup", [](StoredLog& l) { l.back_up(125, 3); }, "100 110 120 "},
+      {"the capture resumes from the last one", [](StoredLog& l) { l.back_up(900, 9); },
+       "100 110 120 130 140 150 "},
+      {"a later chain without a backup has values",
+       [](StoredLog& l) {
+         l.back_up(100, 0);
+         l.begin(ChainCause::kBehind, 7);
+         l.add(900, 910, 7);
+         l.add(911, 920, 8);
+       },
+       ""},
+  };
+  for (const auto& row : table) {
+    StoredLog log;
+    log.backups.clear();
+    row.change(log);
+    const auto coverage = coverage_of(log.segments, log.backups);
+    EXPECT_EQ(last_revisions(segments_before_backups(coverage, log.backups)), row.found)
         << row.name;
   }
 }

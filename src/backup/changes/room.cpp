@@ -64,6 +64,11 @@ std::vector<SegmentGroup> groups_of(const Coverage& coverage) {
   return groups;
 }
 
+bool is_last(const StoredSegment& segment, const Coverage& coverage) {
+  const auto& last = coverage.stretches.back();
+  return segment.name.chain == last.chain && segment.name.last == last.last;
+}
+
 std::uint64_t bytes_since_backup(const Stretch& stretch) {
   std::uint64_t bytes = 0;
   // Without the segment that spans the backup, or one large segment would ask for backups forever.
@@ -87,26 +92,34 @@ std::vector<StoredSegment> expired_segments(const Coverage& coverage,
                                             const ChangeLogSettings& settings, WallTime now,
                                             const Uptime& uptime) {
   std::vector<StoredSegment> expired;
-  if (coverage.stretches.empty()) return expired;
-  const auto& last = coverage.stretches.back();
   const auto* const newest = coverage.newest();
   const auto room = room_for_changes(settings, backups);
-  const auto oldest = std::ranges::min_element(backups, {}, &BackupRecord::taken_at);
   const auto ages = ages_within(coverage, backups, now, uptime);
   auto bytes = coverage.bytes;
   for (const auto& group : groups_of(coverage)) {
     if (newest != nullptr && group.base == &newest->backups.back()) break;
-    const bool is_orphan =
-        group.base == nullptr && oldest != backups.end() && group.until < oldest->taken_at;
     const bool is_old = group.next != nullptr && ages.at(group.next->name) >= settings.keep_for;
-    if (bytes <= room && !is_old && !is_orphan) continue;
+    if (bytes <= room && !is_old) continue;
     for (const auto& segment : group.segments) {
-      if (segment.name.chain == last.chain && segment.name.last == last.last) continue;
+      if (is_last(segment, coverage)) continue;
       bytes -= segment.bytes;
       expired.push_back(segment);
     }
   }
   return expired;
+}
+
+std::vector<StoredSegment> segments_before_backups(const Coverage& coverage,
+                                                   std::span<const BackupRecord> all_backups) {
+  std::vector<StoredSegment> found;
+  if (all_backups.empty()) return found;
+  const auto oldest = std::ranges::min_element(all_backups, {}, &BackupRecord::taken_at)->taken_at;
+  for (const auto& group : groups_of(coverage)) {
+    if (group.base != nullptr || group.until >= oldest) continue;
+    for (const auto& segment : group.segments)
+      if (!is_last(segment, coverage)) found.push_back(segment);
+  }
+  return found;
 }
 
 bool backs_up_for_changes(const BackupSettings& settings) {

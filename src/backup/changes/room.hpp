@@ -23,13 +23,15 @@ std::uint64_t room_for_changes(const ChangeLogSettings& settings,
 ///
 /// The age of segments is that of the next backup, which a jump of the clock does not affect. If
 /// there is none, only the lack of room deletes them.
-///
-/// Segments without an earlier backup still have the values of keys. They are deleted early only if
-/// they are older than all backups.
 std::vector<StoredSegment> expired_segments(const Coverage& coverage,
                                             std::span<const BackupRecord> backups,
                                             const ChangeLogSettings& settings, WallTime now,
                                             const Uptime& uptime);
+
+/// The segments whose backups have been deleted, except for the last one. Those that merely follow
+/// a gap are not among them, since they still have the values of keys.
+std::vector<StoredSegment> segments_before_backups(const Coverage& coverage,
+                                                   std::span<const BackupRecord> all_backups);
 
 /// Why the change log needs a backup before the scheduled one.
 enum class BackupNeed : std::uint8_t {
