@@ -8,8 +8,7 @@
 
 #include "alert/rules/reported.hpp"
 #include "archiver/backup_command.hpp"
-#include "os/platform.hpp"
-#include "os/signals.hpp"
+#include "os/wake_signal.hpp"
 
 namespace etcdmon::archiver {
 
@@ -52,8 +51,7 @@ Task<> CaptureProcess::stop() {
 }
 
 void CaptureProcess::refresh() {
-  if (child_ && has_reported_ && os::supports(os::kReloadBySignal))
-    (void)child_->signal(os::kSigHup);
+  if (child_ && has_reported_) (void)child_->signal(os::kSigWake);
 }
 
 Task<> CaptureProcess::wait_for_start() {

@@ -184,10 +184,28 @@ class Monitor(WindowsCase):
         self.press_ctrl_c(monitor)
         self.assertIn("not supported on Windows", self.command("backup", "now"))
         self.assert_private(*folder.iterdir())
-        self.command("backup", "fetch")
-        Path("fetched.db").write_bytes(self.stdout)
+        self.command("backup", "fetch", "--output=fetched.db")
         self.assertIn("saved", self.command("ctl", "get", "a", r"--file=.\fetched.db"))
         self.assertIn("snapshot restore", self.command("backup", "restore-plan"))
+
+    def test_change_log(self):
+        cluster = self.start_etcd()
+        cluster.ctl("put", "a", "first")
+        self.configure(backup={"directory": "backups", "interval": "1m", "changes": {"interval": "1h"}})
+        monitor = self.start_monitor()
+        self.expect("a backup", lambda: list(Path("backups/default").glob("*.gz")))
+        for value in ("second", "third"):
+            cluster.ctl("put", "a", value)
+
+        def segments():
+            return [path for path in Path("backups/default/changes").rglob("*") if path.is_file()]
+
+        self.expect("a segment that the next backup has closed", lambda: len(segments()) > 1)
+        self.press_ctrl_c(monitor)
+        self.assertNotIn("has ended", self.log.read_text())
+        self.assert_private(*segments())
+        self.command("backup", "extract", "--rev=3", "--file=earlier.db")
+        self.assertIn("second", self.command("ctl", "get", "a", "--file=earlier.db"))
 
     def test_login_over_https(self):
         self.start_etcd()

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "os/platform.hpp"
 
 namespace etcdmon::backup {
 
@@ -116,9 +115,6 @@ Task<Duration> Capture::storage_step() {
   }
   if (next != nullptr && !stored_.plan.is_full) co_return co_await store(*next);
   if (next == nullptr && !spool_.is_drained()) co_return 20ms;
-  // The monitor cannot ask for a refresh on every platform.
-  if (stored_.plan.need != BackupNeed::kNone && !os::supports(os::kReloadBySignal))
-    stored_.next_listing = std::min(stored_.next_listing, now + kListAgainAfter);
   co_return std::min(stored_.next_listing - now, kListInterval);
 }
 

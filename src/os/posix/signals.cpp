@@ -14,11 +14,14 @@
 #include "os/detail/stop_handlers.hpp"
 #include "os/posix/saved_handlers.hpp"
 #include "os/posix/system.hpp"
+#include "os/wake_signal.hpp"
 
 namespace etcdmon::os {
 
 static_assert(kSigHup == SIGHUP && kSigInt == SIGINT && kSigKill == SIGKILL &&
               kSigPipe == SIGPIPE && kSigTerm == SIGTERM);
+
+const int kSigWake = SIGHUP;
 
 namespace {
 

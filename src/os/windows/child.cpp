@@ -184,7 +184,7 @@ class WindowsChild final : public Child {
   std::error_code signal(int number) override {
     if (number == 0) return {};
     if (number != kSigKill) {
-      const auto name = stop_event_name(::GetProcessId(process_.get()));
+      const auto name = signal_event_name(::GetProcessId(process_.get()), number);
       if (const auto event = own(::OpenEventW(EVENT_MODIFY_STATE, FALSE, name.c_str())))
         return error_unless(::SetEvent(event.get()));
     }

@@ -14,11 +14,15 @@
 
 #include "os/detail/stop_handlers.hpp"
 #include "os/terminal.hpp"
+#include "os/wake_signal.hpp"
 #include "os/windows/system.hpp"
 
 namespace etcdmon::os {
 
 using namespace windows;
+
+// The C library has no SIGHUP. Ctrl-Break does not raise this one: see on_console_event().
+const int kSigWake = SIGBREAK;
 
 namespace {
 
@@ -53,13 +57,19 @@ void CALLBACK on_stop_event(void* /*context*/, BOOLEAN /*timed_out*/) {
   if (!request_stop(kSigTerm)) std::_Exit(128 + kSigTerm);
 }
 
-void listen_to_parent() {
-  auto event =
-      own(::CreateEventW(nullptr, FALSE, FALSE, stop_event_name(::GetCurrentProcessId()).c_str()));
+void CALLBACK on_wake_event(void* /*context*/, BOOLEAN /*timed_out*/) {
+  // Until Asio's handler has registered itself again, a second signal would end the process.
+  const std::lock_guard lock(stop_mutex);
+  if (stop_options && stop_options->wakes_loop) std::raise(kSigWake);
+}
+
+void listen_to_parent(int number, WAITORTIMERCALLBACK on_event) {
+  const auto name = signal_event_name(::GetCurrentProcessId(), number);
+  auto event = own(::CreateEventW(nullptr, FALSE, FALSE, name.c_str()));
   // An existing event may belong to another user.
   if (!event || ::GetLastError() == ERROR_ALREADY_EXISTS) return;
   HANDLE wait = nullptr;
-  ::RegisterWaitForSingleObject(&wait, event.release(), &on_stop_event, nullptr, INFINITE, 0);
+  ::RegisterWaitForSingleObject(&wait, event.release(), on_event, nullptr, INFINITE, 0);
 }
 
 std::optional<StopRequests::Options> exchange_options(std::optional<StopRequests::Options> next) {
@@ -69,8 +79,9 @@ std::optional<StopRequests::Options> exchange_options(std::optional<StopRequests
 
 }  // namespace
 
-std::wstring windows::stop_event_name(DWORD process) {
-  return L"etcd-monitor-stop-" + std::to_wstring(process);
+std::wstring windows::signal_event_name(DWORD process, int number) {
+  const std::wstring kind = number == kSigWake ? L"wake" : L"stop";
+  return L"etcd-monitor-" + kind + L"-" + std::to_wstring(process);
 }
 
 bool windows::request_termination() {
@@ -94,7 +105,8 @@ std::shared_ptr<void> detail::install_stop_handlers(const StopRequests::Options&
     // The newest handler runs first, so the C library must register its own before.
     std::signal(SIGINT, std::signal(SIGINT, SIG_IGN));
     ::SetConsoleCtrlHandler(&on_console_event, TRUE);
-    listen_to_parent();
+    listen_to_parent(kSigTerm, &on_stop_event);
+    listen_to_parent(kSigWake, &on_wake_event);
   });
   return {nullptr, [outer](void*) { exchange_options(outer); }};
 }

@@ -48,8 +48,8 @@ std::error_code write_handle(HANDLE handle, std::string_view bytes);
 
 /// Access only for this user, the system and administrators.
 SECURITY_ATTRIBUTES* private_access();
-/// The event that replaces SIGTERM.
-std::wstring stop_event_name(DWORD process);
+/// The event that replaces a signal to a process. All signals but kSigWake share that of SIGTERM.
+std::wstring signal_event_name(DWORD process, int number);
 /// As if this process had received SIGTERM. False: it has no StopRequests.
 bool request_termination();
 

@@ -13,8 +13,8 @@
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "collect/discovery.hpp"
-#include "os/platform.hpp"
 #include "os/signals.hpp"
+#include "os/wake_signal.hpp"
 
 namespace etcdmon::cli {
 
@@ -40,7 +40,7 @@ Task<bool> capture_until_stopped(backup::Capture& capture, CaptureSignals& signa
   capture.start();
   while (true) {
     const int number = co_await signals.async_wait(use_task);
-    if (number != os::kSigHup) break;
+    if (number != os::kSigWake) break;
     capture.refresh();
   }
   co_return co_await capture.finish(std::chrono::steady_clock::now() + kTimeToStore);
@@ -57,9 +57,8 @@ Result<Exit> capture_changes(const BackupRequest& request) {
   const auto& cluster = *request.clusters.front();
   if (const auto storage = open_backup_storage(request, cluster.name); !storage)
     return backup_failed(cluster.name, storage.error());
-  CaptureSignals signals(request.loop.get_executor(), os::kSigTerm, os::kSigInt);
+  CaptureSignals signals(request.loop.get_executor(), os::kSigTerm, os::kSigInt, os::kSigWake);
   const os::StopRequests stop_requests({.wakes_loop = true});
-  if (os::supports(os::kReloadBySignal)) signals.add(os::kSigHup);
   backup::Capture capture(
       request.loop.get_executor(),
       {.cluster = cluster.name,
