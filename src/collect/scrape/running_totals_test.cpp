@@ -34,14 +34,14 @@ class RunningTotalsTest : public testing::Test {
   using TimedOperation = model::TimedOperation;
   static constexpr int kEpoch = 1'795'429'200;
 
-  void read(const std::string& body) {
+  void read_text(const std::string& body) {
     now_ += 10s;
     metrics_.on_scrape_start();
     ASSERT_TRUE(metrics_.on_page(body, test::at(now_), wall_now(), 3ms));
   }
   void read(const CountingPage& page) {
     constexpr auto kPut = R"(grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary")";
-    read(
+    read_text(
         fmt::format("process_start_time_seconds {1}\n"
                     "grpc_server_started_total{{{0}}} {2}\n"
                     "grpc_server_handled_total{{grpc_code=\"Unavailable\",{0}}} {3}\n"
@@ -158,7 +158,7 @@ TEST_F(RunningTotalsTest, HaveOnlyBoundsThatEtcdHas) {
     SCOPED_TRACE(row.family);
     metrics_ = MemberMetrics();
     const auto page = test_pages::load(row.version);
-    read(page);
+    read_text(page);
     const auto* const counted = histogram(row.operation);
     ASSERT_NE(counted, nullptr);
     const auto& digest = metrics_.digest();
