@@ -84,7 +84,7 @@ function(etcdmon_module name)
   endforeach()
 
   if(ETCDMON_TESTS AND tests)
-    etcdmon_test(${name}_test SOURCES ${tests} LIBS ${target} ${arg_LIBS} ${arg_TEST_LIBS})
+    etcdmon_test(${name}_test SOURCES ${tests} LIBS ${target} ${arg_LIBS} ${arg_TEST_LIBS} re2)
   endif()
 endfunction()
 

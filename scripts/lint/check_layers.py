@@ -6,7 +6,8 @@ Rules: layer           a module includes only what its line in layers.txt names;
        heavy-header    a public header includes no protocol, TLS or format library
        relative        includes of our own are "module/file.hpp" from src/, never "../x" or "x"
        system-header   only src/os includes system headers; so may tests in a platform's folder, such as x/linux/
-       platform        only src/os has platform conditionals, and only a platform's folder includes os/posix/ or os/windows/
+       platform        only src/os has platform conditionals, and only a platform's folder includes os/posix/ or os/windows/;
+                       unit tests do not use GoogleTest's regular expressions
        layers-file     layers.txt names each folder of src/, its modules have no cycle, and each permission is used
 """
 
@@ -31,6 +32,8 @@ LIBRARY = re.compile(
 )
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
+
+GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
 
 class LayerLine(NamedTuple):
@@ -108,6 +111,8 @@ def check_portability(root: Path, path: Path) -> List[Finding]:
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
         if PLATFORM_CONDITION.match(line) and not in_os:
             findings.append(Finding(path, number, "platform", "move what differs between platforms to src/os"))
+        if GTEST_REGEX.search(line):
+            findings.append(Finding(path, number, "platform", "its syntax differs on Windows: use base/testing/patterns.hpp"))
         match = INCLUDE.match(line)
         if not match:
             continue

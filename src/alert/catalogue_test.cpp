@@ -13,6 +13,7 @@
 #include "alert/rules/about_monitor.hpp"
 #include "alert/runbooks.hpp"
 #include "base/testing/folders.hpp"
+#include "base/testing/patterns.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -74,11 +75,11 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
     EXPECT_TRUE(rule.next.make != nullptr || !rule.next.text.empty());
     if (rule.meaning.problem != ProblemKind::kOther && rule.meaning.headline.empty()) continue;
-    EXPECT_THAT(std::string(rule.meaning.headline), testing::MatchesRegex("[A-Ze].{4,48}\\."));
-    EXPECT_THAT(std::string(rule.meaning.impact), testing::MatchesRegex("[A-Z].{4,88}\\."));
+    EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze].{4,48}\\."));
+    EXPECT_THAT(std::string(rule.meaning.impact), matches_pattern("[A-Z].{4,88}\\."));
     const auto& past = rule.meaning.past;
-    EXPECT_THAT(std::string(past.headline), testing::MatchesRegex("[A-Ze][^{]{4,48}\\."));
-    EXPECT_THAT(std::string(past.impact), testing::MatchesRegex("[A-Z].{4,82}\\."));
+    EXPECT_THAT(std::string(past.headline), matches_pattern("[A-Ze][^{]{4,48}\\."));
+    EXPECT_THAT(std::string(past.impact), matches_pattern("[A-Z].{4,82}\\."));
     EXPECT_NE(past.headline, rule.meaning.headline);
     EXPECT_EQ(past.impact == PastMeaning{}.impact,
               rule.meaning.impact.starts_with(Meaning{}.impact))

@@ -1,11 +1,11 @@
 #include <gmock/gmock.h>
 
 #include "alert/runbooks.hpp"
+#include "base/testing/patterns.hpp"
 
 namespace etcdmon::alert {
 namespace {
 
-using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -14,7 +14,7 @@ TEST(RunbookCommands, NameNoUnitOfEtcdWhereThereIsNone) {
     if (run_by->name == "systemd") continue;
     for (const auto& page : runbooks()) {
       EXPECT_THAT(runbook_for(page, *run_by),
-                  Not(ContainsRegex("(systemctl [a-zA-Z -]+|journalctl -u) etcd([^-a-z]|$)")))
+                  Not(contains_pattern("(systemctl [a-zA-Z -]+|journalctl -u) etcd([^-a-z]|$)")))
           << page.name << " for " << run_by->name;
     }
   }

@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "alert/runbooks.hpp"
+#include "base/testing/patterns.hpp"
 #include "etcdlog/matcher.hpp"
 
 namespace etcdmon::etcdlog {
@@ -151,7 +152,7 @@ TEST(KnownMessages, AreComplete) {
     EXPECT_THAT(message.next, testing::EndsWith(".")) << message.name();
     EXPECT_EQ(message.level == SourceLevel::kNone, !message.written_by.empty()) << message.name();
     EXPECT_THAT(std::string(message.command),
-                testing::Not(testing::ContainsRegex("journalctl|systemctl|crictl")));
+                testing::Not(contains_pattern("journalctl|systemctl|crictl")));
     EXPECT_TRUE(message.command.empty() || message.lookup == Lookup::kNone) << message.name();
     if (!message.runbook.empty()) {
       EXPECT_NE(alert::find_runbook(message.runbook), nullptr) << message.runbook;

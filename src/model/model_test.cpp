@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "base/testing/folders.hpp"
+#include "base/testing/patterns.hpp"
 #include "model/alert.hpp"
 #include "model/cluster_view.hpp"
 #include "model/durations.hpp"
@@ -31,7 +32,7 @@ void expect_distinct_names(Enum last, const char* pattern) {
   std::set<std::string_view> seen;
   for (int i = 0; i <= static_cast<int>(last); ++i) {
     const auto name = name_of(static_cast<Enum>(i));
-    EXPECT_THAT(std::string(name), testing::MatchesRegex(pattern));
+    EXPECT_THAT(std::string(name), matches_pattern(pattern));
     EXPECT_TRUE(seen.insert(name).second) << name;
   }
 }
@@ -110,7 +111,7 @@ TEST(Notification, HasTheSeverityOfItsFiringAlerts) {
 
 TEST(Check, NamesRoundTrip) {
   for (const auto& definition : check_definitions()) {
-    EXPECT_THAT(std::string(definition.name), testing::MatchesRegex("[A-Z][A-Za-z]+"));
+    EXPECT_THAT(std::string(definition.name), matches_pattern("[A-Z][A-Za-z]+"));
     EXPECT_EQ(name_of(definition.check), definition.name);
     EXPECT_EQ(parse_check(definition.name), definition.check);
   }
@@ -129,7 +130,7 @@ TEST(Metric, NamesRoundTripAndAreDocumented) {
   std::set<std::string_view> seen;
   for (const auto& doc : metric_definitions()) {
     EXPECT_EQ(parse_metric(doc.name), doc.metric) << doc.name;
-    EXPECT_THAT(std::string(doc.name), testing::MatchesRegex("[a-z][a-z0-9_]*[a-z0-9]"));
+    EXPECT_THAT(std::string(doc.name), matches_pattern("[a-z][a-z0-9_]*[a-z0-9]"));
     EXPECT_TRUE(seen.insert(doc.name).second) << doc.name;
     EXPECT_TRUE(doc.help.ends_with('.')) << doc.name;
   }

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/printable_text.hpp"
+#include "base/testing/patterns.hpp"
 #include "notify/markup.hpp"
 #include "notify/testing/samples.hpp"
 
@@ -184,7 +185,7 @@ TEST(Text, LongMessagesLoseTheLeastImportantTextFirst) {
   EXPECT_EQ(parts_of(long_command, "", 10'000).at(0).next.command, "")
       << "a part of a command could do something else";
   const auto many = parts_of(test::huge(), "", 5'000);
-  EXPECT_THAT(many.back().headline, testing::MatchesRegex("And [0-9]+ more\\."));
+  EXPECT_THAT(many.back().headline, matches_pattern("And [0-9]+ more\\."));
 }
 
 TEST(Text, ADigestListsInfoAlertsByCluster) {

@@ -9,6 +9,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/testing/cluster_state.hpp"
+#include "base/testing/patterns.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -57,8 +58,9 @@ class RandomCluster {
 void expect_sentences(const model::Headline& headline) {
   EXPECT_LE(count_characters(headline.text), 50U) << headline.text;
   EXPECT_LE(count_characters(headline.impact), 90U) << headline.impact;
-  for (const auto* text : {&headline.text, &headline.impact})
-    EXPECT_THAT(*text, testing::MatchesRegex(".*[^ .](\\.|…)")) << *text;
+  static const auto kSentence = matches_pattern(".*[^ .](\\.|…)");
+  EXPECT_THAT(headline.text, kSentence);
+  EXPECT_THAT(headline.impact, kSentence);
   const bool names_since = headline.impact.find("{since}") != std::string::npos;
   EXPECT_TRUE(!names_since || headline.since) << headline.impact;
 }

@@ -253,8 +253,8 @@ TEST(ProcessStats, DescribeThisProcess) {
   std::string out;
   TextWriter writer(out);
   append_process_stats(writer, stats);
-  EXPECT_THAT(out, AllOf(HasSubstr("# TYPE process_cpu_seconds_total counter\n"),
-                         HasSubstr("\nprocess_open_fds ")));
+  EXPECT_THAT(out, HasSubstr("# TYPE process_cpu_seconds_total counter\n"));
+  EXPECT_EQ(out.find("\nprocess_open_fds ") != std::string::npos, stats.open_fds.has_value());
 }
 
 TEST(HttpCounts, HaveTheStatusClass) {

@@ -7,6 +7,7 @@
 #include "api/testing/callers.hpp"
 #include "api/testing/inflated.hpp"
 #include "api/testing/views.hpp"
+#include "base/testing/patterns.hpp"
 
 namespace etcdmon::api {
 namespace {
@@ -138,7 +139,7 @@ TEST_F(EventStreamTest, ChangesDuringTheCurrentStateFollowIt) {
   const auto begin = *sink->take();
   publish_event("meanwhile");
   EXPECT_THAT(begin + received(*sink),
-              AllOf(StartsWith("retry: "), testing::ContainsRegex("event: ready\n.*\n\nid: "),
+              AllOf(StartsWith("retry: "), contains_pattern("event: ready\n.*\n\nid: "),
                     HasSubstr("\"text\":\"meanwhile\"")));
 }
 

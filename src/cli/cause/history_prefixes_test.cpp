@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/rfc3339.hpp"
+#include "base/testing/patterns.hpp"
 #include "cli/output/style.hpp"
 #include "openapi/testing/from_json.hpp"
 
@@ -53,7 +54,7 @@ TEST(HistoryPrefixes, TellsAllOtherPrefixesFromKeysWithoutASlash) {
   page["prefixes"][0]["prefix"] = nullptr;
   page["prefixes"][1]["prefix"] = "";
   EXPECT_THAT(prefixes_text(page, "simple"),
-              testing::ContainsRegex("without a slash. +12.*\n.all others. +300 "));
+              contains_pattern("without a slash. +12.*\n.all others. +300 "));
 }
 
 struct StateCase {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/testing/patterns.hpp"
 #include "openapi/testing/from_json.hpp"
 #include "prefixes/testing/write_minutes.hpp"
 #include "prefixes/writes/write_page.hpp"
@@ -28,8 +29,7 @@ TEST(HistoryWrites, PrintsTheSentenceTheTableAndItsLimits) {
   const auto text = printed_writes(storm, "simple");
   EXPECT_THAT(text, testing::StartsWith("Averages from 2026-03-02 03:12 to 03:24 UTC; before: "));
   EXPECT_THAT(text, testing::HasSubstr("\nWrites rose from 40 to 610 a second at 03:12 UTC."));
-  EXPECT_THAT(text,
-              testing::ContainsRegex("\n  key shop/cart +570 +0 +79 kB/s +widget-operator\n"));
+  EXPECT_THAT(text, contains_pattern("\n  key shop/cart +570 +0 +79 kB/s +widget-operator\n"));
   EXPECT_THAT(text, testing::EndsWith("Reads and failed transactions are not included.\n"));
   storm.write(12, 13, 1, "=sum/x", "\x1b[2J");
   EXPECT_THAT(printed_writes(storm, "csv"), testing::HasSubstr("\r\n'=sum/,,,"));

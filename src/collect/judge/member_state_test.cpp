@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/testing/patterns.hpp"
 #include "collect/testing/test_cluster.hpp"
 
 namespace etcdmon::collect {
@@ -127,7 +128,7 @@ TEST(MemberState, AMovedPodHasRestarted) {
   cluster["c"].mode = Mode::kBusy;  // only /metrics uses a new connection
   cluster.run(12);
   EXPECT_THAT(cluster.event_texts(), testing::HasSubstr("c was restarted"));
-  EXPECT_THAT(cluster.event_texts(), testing::Not(testing::ContainsRegex("clock|busy")));
+  EXPECT_THAT(cluster.event_texts(), testing::Not(contains_pattern("clock|busy")));
 }
 
 TEST(MemberState, AnOrderlyRestartCountsOnce) {

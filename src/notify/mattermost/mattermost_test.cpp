@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "base/testing/patterns.hpp"
 #include "notify/testing/samples.hpp"
 
 namespace etcdmon::notify {
@@ -44,7 +45,7 @@ TEST(Mattermost, NamesAndCommentsNotifyNoUsers) {
   notification.alerts.front().next.text = "Ask @here.";
   const auto body = mattermost_body(MattermostOptions{}, notification, test::kExternalUrl);
   EXPECT_THAT(body, testing::HasSubstr("by @\u200Bchannel"));
-  EXPECT_THAT(body, testing::Not(testing::ContainsRegex("@(channel|all|here)")));
+  EXPECT_THAT(body, testing::Not(contains_pattern("@(channel|all|here)")));
 }
 
 }  // namespace

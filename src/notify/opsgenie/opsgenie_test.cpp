@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "base/testing/patterns.hpp"
 #include "notify/testing/samples.hpp"
 
 namespace etcdmon::notify {
@@ -62,7 +63,7 @@ TEST(Opsgenie, NamesAndCommentsAreNoHtml) {
   alert.detail = "<b>detail</b>";
   alert.next.text = "<a href=x>step</a>";
   const auto body = opsgenie_body(incidents_of(notification).front(), test::kExternalUrl);
-  EXPECT_THAT(body, testing::Not(testing::ContainsRegex("<[a-z]")));
+  EXPECT_THAT(body, testing::Not(contains_pattern("<[a-z]")));
 }
 
 TEST(Opsgenie, ACommandIsUnchangedOrMissing) {

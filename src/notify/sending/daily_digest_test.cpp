@@ -5,6 +5,7 @@
 
 #include "alert/engine_state.hpp"
 #include "base/rfc3339.hpp"
+#include "base/testing/patterns.hpp"
 
 namespace etcdmon::notify {
 namespace {
@@ -103,11 +104,11 @@ TEST_F(DailyDigestTest, EndedAlertsAreListedOnceAndOnlyIfTheChannelWantsThem) {
 }
 
 TEST_F(DailyDigestTest, TheSameRuleOnSeveralMembersIsOneLine) {
-  EXPECT_THAT(digest({event(4h, "many keys", "s1"), event(3h, "many keys", "s2"),
-                      event(2h, "many keys", "s3"), event(1h, "an old version", "s3")}),
-              testing::UnorderedElementsAre(
-                  testing::MatchesRegex("slack: s. has many keys. Also s. and s.."),
-                  "slack: s3 has an old version."));
+  EXPECT_THAT(
+      digest({event(4h, "many keys", "s1"), event(3h, "many keys", "s2"),
+              event(2h, "many keys", "s3"), event(1h, "an old version", "s3")}),
+      testing::UnorderedElementsAre(matches_pattern("slack: s. has many keys. Also s. and s.."),
+                                    "slack: s3 has an old version."));
 }
 
 TEST_F(DailyDigestTest, SilencedAlertsAreLeftOut) {

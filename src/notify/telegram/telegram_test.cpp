@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "base/testing/patterns.hpp"
 #include "notify/testing/samples.hpp"
 
 namespace etcdmon::notify {
@@ -67,7 +68,7 @@ TEST(Telegram, NamesAndCommentsNotifyNoUsers) {
   const auto body = telegram_body(TelegramOptions{}, notification, test::kExternalUrl);
   EXPECT_THAT(body, testing::HasSubstr("by @\u200Bchannel"));
   EXPECT_THAT(body, testing::HasSubstr("Ask &lt;"));
-  EXPECT_THAT(body, testing::Not(testing::ContainsRegex("@(channel|all|here)")));
+  EXPECT_THAT(body, testing::Not(contains_pattern("@(channel|all|here)")));
 }
 
 }  // namespace

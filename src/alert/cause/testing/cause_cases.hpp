@@ -10,6 +10,7 @@
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
+#include "base/testing/patterns.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 
@@ -68,7 +69,7 @@ inline void expect_causes(const std::vector<CauseCase>& cases) {
       for (const auto& change : largest_changes(symptoms)) all += '\n' + change.text;
     }
     EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
-    EXPECT_THAT(all, testing::Not(testing::ContainsRegex("^Either.*Evidence against")));
+    EXPECT_THAT(all, testing::Not(contains_pattern("^Either.*Evidence against")));
   }
 }
 

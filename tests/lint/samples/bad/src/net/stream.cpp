@@ -6,3 +6,4 @@
 #ifdef _WIN32             // expect: platform
 #elif defined(__APPLE__)  // expect: platform
 #endif
+using testing::MatchesRegex;  // expect: platform

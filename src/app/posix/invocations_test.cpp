@@ -1,3 +1,4 @@
+// The paths in these commands are those of POSIX.
 #include "app/invocations.hpp"
 
 #include <map>
