@@ -318,7 +318,8 @@ class Commands(WindowsCase):
         cluster = self.start_etcd(3)
         self.command("check", f"--endpoints={cluster.urls}")
         cluster.kill("m2", "m3")
-        self.assertIn("refuse", self.command("check", f"--endpoints={cluster.urls}", code=1))
+        for _ in range(5):  # it must also end while calls are in progress
+            self.assertIn("refuse", self.command("check", f"--endpoints={cluster.urls}", code=1))
 
     def test_a_child_ends_with_its_parent(self):
         cluster = self.start_etcd()

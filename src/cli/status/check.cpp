@@ -143,20 +143,21 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   result.next = cluster.view()->next;
 }
 
+// It is never destroyed, since calls may still be in progress when the process ends. That must
+// include the loop, whose destructor waits for those calls on Windows.
 struct CheckedClusters {
+  Loop loop{1};
   std::vector<CheckedCluster> clusters;
-  net::Resolver resolver;
-  collect::Schedule schedule;
+  net::Resolver resolver{loop.get_executor()};
+  collect::Schedule schedule{loop.get_executor()};
   async::TaskScope scope;
 
-  explicit CheckedClusters(Loop& loop, const Logger& logger)
-      : resolver(loop.get_executor()),
-        schedule(loop.get_executor()),
-        scope(loop.get_executor(), logger) {}
+  explicit CheckedClusters(const Logger& logger) : scope(loop.get_executor(), logger) {}
 };
 
-Task<> check_all(CheckedClusters& checked, Loop& loop, const app::Settings& settings,
+Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
                  const Flag<Duration>& timeout) {
+  auto& loop = checked.loop;
   checked.scope.spawn("schedule", checked.schedule.run());
   std::vector<Task<>> running;
   const auto limits = app::to_thresholds(settings.monitoring.thresholds);
@@ -185,9 +186,8 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   const Logger logger(log::stderr_sink(is_verbose ? settings.logging.level : log::Level::kError,
                                        settings.logging.format));
   const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-  Loop loop(1);
-  // Not stopped properly, since the process ends now.
-  auto& checked = *new CheckedClusters(loop, logger);
+  auto& checked = *new CheckedClusters(logger);
+  auto& loop = checked.loop;
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
     ETCDMON_TRY(auto made, cluster_options(settings, cluster, warnings));
@@ -199,7 +199,7 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
          .run = app::SingleRun(made.rules, steady_clock::now()),
          .result = {.limits = given_limits(options.given), .started = started}});
   }
-  checked.scope.spawn("check", check_all(checked, loop, settings, options.timeout));
+  checked.scope.spawn("check", check_all(checked, settings, options.timeout));
   loop.run();
   auto code = Exit::kOk;
   json all = json::array();
