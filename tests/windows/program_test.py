@@ -193,7 +193,7 @@ class Monitor(WindowsCase):
         cluster.ctl("put", "a", "first")
         self.configure(backup={"directory": "backups", "interval": "1m", "changes": {"interval": "1h"}})
         monitor = self.start_monitor()
-        self.expect("a backup", lambda: list(Path("backups/default").glob("*.gz")))
+        self.expect("a backup", lambda: list(Path("backups/default").glob("*.db")))
         for value in ("second", "third"):
             cluster.ctl("put", "a", value)
 
