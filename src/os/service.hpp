@@ -10,4 +10,8 @@ namespace etcdmon::os {
 /// directory is then the program's own, and each line of standard error goes to the event log.
 int run_program(const std::function<int()>& program);
 
+/// Ends the process from within run_program(), without destructors. After std::_Exit(), Windows
+/// would consider a service to have crashed, and restart it.
+[[noreturn]] void end_program(int exit_code);
+
 }  // namespace etcdmon::os

@@ -19,6 +19,7 @@
 #include "base/units.hpp"
 #include "os/platform.hpp"
 #include "os/process.hpp"
+#include "os/service.hpp"
 #include "os/signals.hpp"
 #include "standby/standby.hpp"
 
@@ -251,7 +252,7 @@ int run_process(Loop& loop, ProcessOptions options, const Logger& logger) {
   const int code = process->exit_code;
   if (const auto& sink = logger.sink()) sink->flush();
   std::fflush(nullptr);
-  std::_Exit(code);
+  os::end_program(code);
 }
 
 }  // namespace etcdmon::app

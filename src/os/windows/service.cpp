@@ -26,11 +26,14 @@ namespace {
 // The source of events. For a service with a process of its own, Windows ignores the name.
 constexpr const wchar_t* kServiceName = L"etcd-monitor";
 constexpr DWORD kStopTimeoutMs = 30'000;
+// A child that still has standard error open must not hold up the stop.
+constexpr DWORD kLastEventsTimeoutMs = 500;
 
 // The callbacks of the service manager have no argument for it.
 struct Service {
   const std::function<int()>* program = nullptr;
   SERVICE_STATUS_HANDLE status = nullptr;
+  HANDLE is_logged = nullptr;  // an event: the event log has all of standard error
   int exit_code = EXIT_FAILURE;
 } service;
 
@@ -100,6 +103,7 @@ void copy_to_event_log(Handle pipe) {
     }
   }
   ::DeregisterEventSource(log);
+  ::SetEvent(service.is_logged);
 }
 
 // A service starts without standard streams, and its FILE objects without descriptors.
@@ -120,18 +124,15 @@ void WINAPI run_service(DWORD /*count*/, wchar_t** /*arguments*/) {
   HANDLE from = nullptr;
   HANDLE to = nullptr;
   ::CreatePipe(&from, &to, nullptr, 0);
-  std::thread events(&copy_to_event_log, own(from));
+  service.is_logged = ::CreateEventW(nullptr, TRUE, FALSE, nullptr);
+  std::thread(&copy_to_event_log, own(from)).detach();
   redirect(stdout, kStdout, STD_OUTPUT_HANDLE, open_path("NUL", GENERIC_WRITE));
   redirect(stderr, kStderr, STD_ERROR_HANDLE, own(to));
   std::setvbuf(stderr, nullptr, _IONBF, 0);
   // Otherwise it would be System32.
   ::SetCurrentDirectoryW(program_path().parent_path().c_str());
   report_state(SERVICE_RUNNING);
-  service.exit_code = (*service.program)();
-  // Windows may end the process once it has stopped, so the last lines must be logged before.
-  redirect(stderr, kStderr, STD_ERROR_HANDLE, open_path("NUL", GENERIC_WRITE));
-  events.join();
-  report_state(SERVICE_STOPPED, service.exit_code);
+  end_program((*service.program)());
 }
 
 }  // namespace
@@ -141,7 +142,19 @@ int run_program(const std::function<int()>& program) {
   service.program = &program;
   std::wstring name = kServiceName;
   const std::array<SERVICE_TABLE_ENTRYW, 2> table{{{name.data(), &run_service}, {}}};
-  return ::StartServiceCtrlDispatcherW(table.data()) ? service.exit_code : program();
+  if (!::StartServiceCtrlDispatcherW(table.data())) return program();
+  std::_Exit(service.exit_code);  // the service's thread may still be in end_program()
+}
+
+void end_program(int exit_code) {
+  if (service.status != nullptr) {
+    service.exit_code = exit_code;
+    // Windows may end the process once it has stopped, so the last lines must be logged before.
+    redirect(stderr, kStderr, STD_ERROR_HANDLE, open_path("NUL", GENERIC_WRITE));
+    ::WaitForSingleObject(service.is_logged, kLastEventsTimeoutMs);
+    report_state(SERVICE_STOPPED, exit_code);
+  }
+  std::_Exit(exit_code);
 }
 
 }  // namespace etcdmon::os
