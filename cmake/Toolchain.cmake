@@ -36,7 +36,8 @@ if(ETCDMON_SANITIZE)
   endif()
 endif()
 if(ETCDMON_COVERAGE)
-  add_compile_options(--coverage -fprofile-update=atomic)
+  # Counters in the templates of libraries would make tests so slow that they time out.
+  add_compile_options(--coverage -fprofile-update=atomic -fprofile-exclude-files=^/usr/)
   add_link_options(--coverage)
 endif()
 

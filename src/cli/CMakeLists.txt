@@ -16,3 +16,8 @@ add_custom_target(runtime_packages
   COMMENT "Writing ${PROJECT_BINARY_DIR}/runtime-packages"
   VERBATIM)
 install(TARGETS etcd-monitor RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT program)
+
+if(ETCDMON_COVERAGE)
+  target_sources(etcd-monitor PRIVATE ${PROJECT_SOURCE_DIR}/cmake/gcov_exit.cpp)
+  target_link_options(etcd-monitor PRIVATE -Wl,--wrap=_Exit)
+endif()
