@@ -26,7 +26,11 @@ class LeaderCounters : public testing::Test {
       cluster.judge_again();
     }
   }
-  void count(std::size_t i, double changes) { *facts(i).metrics->leader_changes_seen += changes; }
+  // The pages of cluster.run() do not have the counter.
+  void count(std::size_t i, double changes) {
+    auto& seen = facts(i).metrics->leader_changes_seen;
+    seen = seen.value_or(1) + changes;
+  }
   void set_term(std::uint64_t term) {
     for (std::size_t i = 0; i < 3; ++i) facts(i).status->raft_term = term;
   }
