@@ -1,8 +1,6 @@
 // In the preset `coverage`, the linker sends the program's calls of _Exit() here. The monitor and
 // many commands end that way, and would not write their counters.
 extern "C" {
-
-// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 void __gcov_dump();
 [[noreturn]] void __real__Exit(int code);
 
@@ -10,5 +8,4 @@ void __gcov_dump();
   __gcov_dump();
   __real__Exit(code);
 }
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 }

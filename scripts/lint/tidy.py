@@ -38,6 +38,7 @@ STANDALONE = ("examples/", "tests/fuzz/", "tests/e2e/client_calls.cpp")
 NOT_READ = {
     "tests/lint/samples/": "input of the lints, which does not compile",
     "tests/data/released/": "programs of released versions, which must not change",
+    "cmake/gcov_exit.cpp": "only the preset `coverage` compiles it",
 }
 
 

@@ -16,6 +16,7 @@ namespace etcdmon {
 /// that a negated matcher cannot pass because of it.
 class PatternMatcher {
  public:
+  // NOLINTBEGIN(readability-identifier-naming): GoogleMock requires these names
   using is_gtest_matcher = void;
 
   explicit PatternMatcher(const std::string& pattern)
@@ -23,7 +24,6 @@ class PatternMatcher {
     if (!pattern_->ok()) throw std::invalid_argument(pattern_->error());
   }
 
-  // NOLINTBEGIN(readability-identifier-naming): GoogleMock calls them
   bool MatchAndExplain(std::string_view text, std::ostream* /*explanation*/) const {
     return RE2::PartialMatch({text.data(), text.size()}, *pattern_);
   }
