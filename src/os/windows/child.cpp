@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <vector>
 
 #include <boost/asio/as_tuple.hpp>
@@ -131,7 +132,8 @@ Expected<PROCESS_INFORMATION> create_process(const Child::Options& options,
   PROCESS_INFORMATION process{};
   const auto error = error_unless(
       ::UpdateProcThreadAttribute(start.lpAttributeList, 0, PROC_THREAD_ATTRIBUTE_HANDLE_LIST,
-                                  streams.data(), sizeof streams, nullptr, nullptr) &&
+                                  static_cast<void*>(streams.data()), sizeof streams, nullptr,
+                                  nullptr) &&
       ::CreateProcessW(program.c_str(), line.data(), nullptr, nullptr, TRUE, flags,
                        variables.data(), directory.empty() ? nullptr : directory.c_str(),
                        &start.StartupInfo, &process));
@@ -150,7 +152,7 @@ class WindowsChild final : public Child {
 
   ~WindowsChild() override {
     if (poll()) return;
-    signal(kSigKill);
+    std::ignore = signal(kSigKill);
     ::WaitForSingleObject(process_.get(), 1'000);
   }
 

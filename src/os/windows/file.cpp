@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 
 #include "os/detail/remove_file.hpp"
 #include "os/terminal.hpp"
@@ -24,7 +25,7 @@ Expected<File> file_of(Handle handle) {
   const int descriptor =
       ::_open_osfhandle(reinterpret_cast<std::intptr_t>(handle.get()), _O_BINARY | _O_NOINHERIT);
   if (descriptor < 0) return tl::unexpected(native_error(ERROR_TOO_MANY_OPEN_FILES));
-  (void)handle.release();
+  std::ignore = handle.release();
   return File(descriptor);
 }
 

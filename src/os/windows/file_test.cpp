@@ -23,10 +23,11 @@ bool has_entry_for_all_users(const Path& path) {
   std::array<void*, 512> descriptor{};
   DWORD size = 0;
   char* text = nullptr;
-  EXPECT_TRUE(::GetFileSecurityW(path.c_str(), DACL_SECURITY_INFORMATION, descriptor.data(),
-                                 sizeof descriptor, &size));
+  EXPECT_TRUE(::GetFileSecurityW(path.c_str(), DACL_SECURITY_INFORMATION,
+                                 static_cast<void*>(descriptor.data()), sizeof descriptor, &size));
   EXPECT_TRUE(::ConvertSecurityDescriptorToStringSecurityDescriptorA(
-      descriptor.data(), SDDL_REVISION_1, DACL_SECURITY_INFORMATION, &text, nullptr));
+      static_cast<void*>(descriptor.data()), SDDL_REVISION_1, DACL_SECURITY_INFORMATION, &text,
+      nullptr));
   const std::string list = text;
   ::LocalFree(text);
   return list.find(";WD)") != std::string::npos;

@@ -10,5 +10,5 @@
 // Later headers of Windows use these two, which were defined as `near` and `far`.
 #undef NEAR
 #undef FAR
-#define NEAR
-#define FAR
+#define NEAR  // NOLINT(readability-identifier-naming)
+#define FAR   // NOLINT(readability-identifier-naming)

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 
 #include <aclapi.h>
 #include <fmt/format.h>
@@ -40,7 +41,8 @@ std::string own_sid(TOKEN_INFORMATION_CLASS kind) {
   const Handle token(opened);
   std::array<PSID, 32> answer{};  // both structs begin with the pointer
   DWORD size = 0;
-  if (!::GetTokenInformation(opened, kind, answer.data(), sizeof answer, &size)) std::abort();
+  if (!::GetTokenInformation(opened, kind, static_cast<void*>(answer.data()), sizeof answer, &size))
+    std::abort();
   return sid_text(answer[0]);
 }
 
@@ -142,7 +144,7 @@ void give_to_owner_of_parent(const Path& path) {
       (::GetFileAttributesW(path.c_str()) & FILE_ATTRIBUTE_REPARSE_POINT) != 0)
     return;
   if (const auto owner = owner_of(parent); !owner.empty() && !belongs_to_other_user(path))
-    restrict_to(path, owner);
+    std::ignore = restrict_to(path, owner);
 }
 
 std::string read_failure(const std::string& /*path*/, std::error_code error) {

@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include <fmt/format.h>
@@ -45,7 +46,7 @@ void on_crash(int /*signal*/) {
   const auto count = ::RtlCaptureStackBackTrace(0, frames.size(), frames.data(), nullptr);
   auto text = fmt::format("etcd-monitor crashed: {}\n", ::GetCommandLineA());
   for (const void* frame : std::span(frames).first(count)) text += fmt::format("[{}]\n", frame);
-  write_handle(file.get(), text);
+  std::ignore = write_handle(file.get(), text);
   std::_Exit(3);
 }
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -113,7 +114,7 @@ std::shared_ptr<void> detail::install_stop_handlers(const StopRequests::Options&
 
 void exit_now(const char* message) {
   const auto print = [](void* text) -> DWORD {
-    write_handle(::GetStdHandle(STD_ERROR_HANDLE), static_cast<const char*>(text));
+    std::ignore = write_handle(::GetStdHandle(STD_ERROR_HANDLE), static_cast<const char*>(text));
     return 0;
   };
   ::WaitForSingleObject(::CreateThread(nullptr, 0, print, const_cast<char*>(message), 0, nullptr),

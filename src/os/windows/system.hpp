@@ -25,6 +25,7 @@ inline Handle own(HANDLE handle) {
 }
 
 inline HANDLE handle_of(int descriptor) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the C library returns handles as integers
   return reinterpret_cast<HANDLE>(::_get_osfhandle(descriptor));
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "os/process.hpp"
@@ -84,7 +85,7 @@ std::shared_ptr<void> hide_input() {
   ::SetConsoleMode(handle_of(kStdin), before & ~DWORD{ENABLE_ECHO_INPUT});
   return {nullptr, [before](void*) {
             ::SetConsoleMode(handle_of(kStdin), before);
-            write_output(kStderr, "\n");
+            std::ignore = write_output(kStderr, "\n");
           }};
 }
 

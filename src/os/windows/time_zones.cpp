@@ -20,7 +20,7 @@
 namespace etcdmon::os {
 
 // From embed.cmake. For each zone: its name, NUL, a 32-bit size, and its file. Then an empty name.
-extern "C" const char etcdmon_time_zones[];
+extern "C" const char etcdmon_time_zones[];  // NOLINT(readability-identifier-naming)
 
 namespace {
 
