@@ -197,8 +197,11 @@ TEST(Binary, CheckEvaluatesTheRulesOfTheMonitor) {
     return json::parse(cluster.etcdctl({"endpoint", "status", "-w=json"}))[0]["Status"]["dbSize"];
   };
   EXPECT_EQ(check({"--fail-on=warning"}).status.code, 0);
-  for (int i = 0; size() < 6'400'000; ++i) {
-    cluster.put(fmt::format("/big/{}", i), std::string(100'000, 'x'));
+  // Large values leave up to a quarter of the file free, and then the advice is to defragment.
+  constexpr int kNearlyFull = 6'400'000;
+  for (int i = 0; size() < kNearlyFull; cluster.etcdctl({"defrag"})) {
+    while (size() < kNearlyFull)
+      cluster.put(fmt::format("/big/{}", i++), std::string(100'000, 'x'));
   }
   const auto plain = check({"--max-db-size-mb=100", "--max-leader-changes=1"});
   EXPECT_EQ(plain.status.code, 0) << plain.out << plain.err;
