@@ -364,7 +364,14 @@ TEST_P(Addresses, AMemberThatAdvertisesAnAddressOfAnotherIsReported) {
   const auto knows_quorum = [](const model::ClusterView& view) {
     return view.assessment.quorum.has_quorum == true;
   };
-  monitor.until(knows_quorum, 5s, "the reachable member's reads prove quorum");
+  // At the start, a read sent to the address of m2 or m3 may count until its source is known.
+  const auto has_read = [name = cluster.member(0).name](const model::ClusterView& view) {
+    return std::ranges::any_of(view.observation.members, [&name](const auto& member) {
+      return member.entry.name == name && member.linearizable_read &&
+             member.linearizable_read->ok();
+    });
+  };
+  monitor.until(both(has_read, knows_quorum), 5s, "the reachable member's reads prove quorum");
   monitor.stays(knows_quorum, 12s, "quorum remains known");
   EXPECT_EQ(monitor.view()->assessment.quorum.voters, 3);
   EXPECT_THAT(monitor.verdicts_except({"MisAddressed"}), IsEmpty()) << monitor.report();
