@@ -60,15 +60,15 @@ std::string listing_warning(const Error& error, std::size_t kept) {
   return text;
 }
 
-std::string records_warning(const std::vector<std::string>& files, std::string_view location) {
-  const auto others = files.size() == 1 ? "" : fmt::format(" and {} more", files.size() - 1);
-  return fmt::format(
-      "cannot read the record {}{} in {}. A backup without a readable record is neither listed nor "
-      "deleted: check the record's owner, or delete both files",
-      files.front(), others, location);
-}
-
 }  // namespace
+
+std::string describe_unreadable_records(const BackupStorage& storage) {
+  const auto files = storage.unreadable_records();
+  if (files.empty()) return {};
+  const auto others = files.size() == 1 ? "" : fmt::format(" and {} more", files.size() - 1);
+  return fmt::format("cannot read the record {}{} in {}", std::ranges::max(files), others,
+                     storage.location());
+}
 
 bool is_named_like_record(std::string_view file) {
   return file.ends_with(".db.json") && file.find("Z-r") != std::string_view::npos;
@@ -132,11 +132,13 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
   std::set<StoredSegment> expired;
   for (auto& segment : expired_segments(coverage, *backups, settings.changes, now, uptime))
     expired.insert(std::move(segment));
-  if (const auto unreadable = storage.unreadable_records(); unreadable.empty()) {
+  if (const auto unreadable = describe_unreadable_records(storage); unreadable.empty()) {
     for (auto& segment : segments_before_backups(coverage, *backups))
       expired.insert(std::move(segment));
   } else if (deletion.warning.empty()) {
-    deletion.warning = records_warning(unreadable, storage.location());
+    deletion.warning = unreadable +
+                       ". A backup without a readable record is neither listed nor deleted: check "
+                       "the record's owner, or delete both files";
   }
   for (const auto& segment : expired) {
     const auto removed = co_await changes.remove(segment.name);

@@ -59,6 +59,9 @@ class BackupStorage {
   virtual std::vector<std::string> unreadable_records() const { return {}; }
 };
 
+/// A clause that names the newest of the storage's unreadable_records(); empty: there are none.
+std::string describe_unreadable_records(const BackupStorage& storage);
+
 /// Whether the name ends like that of a record: see backup_name().
 bool is_named_like_record(std::string_view file);
 

@@ -275,6 +275,21 @@ class BadDays(BackupCase):
             self.assertEqual(refused.returncode, 1, refused.stdout)
             self.assertIn("this user cannot read the backup records", refused.stderr)
 
+    def test_every_command_names_a_backup_that_it_leaves_out(self) -> None:
+        self.start_cluster(1)
+        self.backup_json("now", "--no-verify")
+        self.cluster.ctl("put", "a", "1")
+        newest = self.backup_json("now", "--no-verify")
+        (self.backups / f"{newest['name']}.json").write_text("{")
+        for code, *arguments in ((0, "list"), (0, "verify"), (0, "restore-plan"), (0, "fetch", f"--output={self.folder / 'copy.db'}"),
+                                 (1, "extract", f"--rev={newest['revision']}", f"--file={self.folder / 'extracted.db'}")):
+            with self.subTest(arguments[0]):
+                done = self.backup(*arguments)
+                self.assertEqual(done.returncode, code, done.stderr)
+                self.assertEqual(done.stderr.count(f"cannot read the record {newest['name']}.json"), 1, done.stderr)
+        by_path = self.backup_json("restore-plan", str(self.backups / newest["name"]))
+        self.assertEqual(by_path["backup"]["revision"], newest["revision"])
+
     def test_files_of_others_stay(self) -> None:
         self.start_cluster(1)
         self.write_config(keep_count=1)

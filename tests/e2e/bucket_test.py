@@ -124,6 +124,12 @@ class Credentials(BucketCase):
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertEqual(len(self.service.requests), 3 + 5 + 1, "three pages, each object, and the list of the change log")
 
+    def test_the_newest_damaged_record_is_named(self) -> None:
+        self.service.objects.update({f"prod/prod-2026010{day}T000000Z-r7.db.json": b"{" for day in (1, 2)})
+        done = self.run_backup("list")
+        self.assertEqual((done.returncode, json.loads(done.stdout)["backups"]), (0, []))
+        self.assertIn("cannot read the record prod-20260102T000000Z-r7.db.json and 1 more in ", done.stderr)
+
     def test_a_service_that_does_not_answer_is_named(self) -> None:
         self.service.delay = 60
         self.backup["timeout"] = "10s"

@@ -11,6 +11,7 @@
 #include "backup/directory_storage.hpp"
 #include "backup/restore_plan.hpp"
 #include "backup/work_directory.hpp"
+#include "base/printable_text.hpp"
 #include "cli/command/command.hpp"
 #include "cli/target/connection_hint.hpp"
 #include "launcher/scratch_dir.hpp"
@@ -54,6 +55,15 @@ Result<std::unique_ptr<backup::BackupStorage>> open_backup_storage(const BackupR
       backup::BucketStorage::Options{.bucket = settings.s3,
                                      .cluster = cluster,
                                      .work_directory = local_work_directory(request, cluster)});
+}
+
+void warn_about_unreadable_records(const backup::BackupStorage& storage) {
+  const auto unreadable = backup::describe_unreadable_records(storage);
+  if (unreadable.empty()) return;
+  print_warning(
+      "{}. A backup without a readable record is left out: to restore it, pass the path of its "
+      "snapshot to `backup restore-plan`",
+      printable_line(unreadable));
 }
 
 std::string receiving_directory(const BackupRequest& request, const std::string& cluster,

@@ -44,6 +44,9 @@ struct BackupRequest {
 Result<std::unique_ptr<backup::BackupStorage>> open_backup_storage(const BackupRequest& request,
                                                                    const std::string& cluster);
 
+/// Call it after BackupStorage::list(): a backup that was left out may be the newest one.
+void warn_about_unreadable_records(const backup::BackupStorage& storage);
+
 /// A local directory for snapshots that are not encrypted yet: that of the storage may be on
 /// another machine.
 std::string receiving_directory(const BackupRequest& request, const std::string& cluster,

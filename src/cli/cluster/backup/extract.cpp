@@ -99,6 +99,7 @@ Result<ExtractedFile> extract_to_file(const BackupRequest& request, const std::s
   StoredChanges changes(request, cluster, *storage, stop,
                         std::chrono::steady_clock::now() + request.settings.backup.timeout);
   ETCDMON_TRY(const auto stored, changes.list());
+  warn_about_unreadable_records(*storage);
   ctl::TransferProgress progress;
   if (os::is_terminal(os::kStderr)) changes.report_to(std::ref(progress));
   UnfinishedSnapshot output(directory, stop);

@@ -70,6 +70,7 @@ class StoredBackups {
   /// if the record says so. `parent`: of the temporary directory; empty: the usual one.
   Result<RestoreSource> fetch_best(const std::string& parent) {
     ETCDMON_TRY(auto backups, wait_for(storage_.list()));
+    warn_about_unreadable_records(storage_);
     while (true) {
       auto choice = backup::choose_for_restore(backups, request_.backup);
       if (!choice) return with_context(std::move(choice).error(), storage_.location());

@@ -73,6 +73,7 @@ Result<ChosenBackup> choose_backup(const BackupRequest& request, const std::stri
     return open_backup_file(request.backup, {unpack_directory(request.settings), &stop});
   ETCDMON_TRY(auto storage, open_backup_storage(request, cluster));
   ETCDMON_TRY(const auto backups, run_on(request.loop, storage->list()));
+  warn_about_unreadable_records(*storage);
   ETCDMON_TRY(auto record,
               backup::choose_for_verification(backups, request.backup, storage->location()));
   auto scratch = storage->work_directory();
@@ -266,6 +267,7 @@ Result<Exit> list_backups(const BackupRequest& request) {
       code = backup_failed(cluster->name, backups->error());
       continue;
     }
+    warn_about_unreadable_records(**storage);
     backup::BackupsPage page{.cluster = cluster->name,
                              .location = (*storage)->location(),
                              .backups = **std::move(backups)};
