@@ -209,11 +209,13 @@ run_part() {
     macos)
       build_for macos
       tests/e2e/self_contained_test.py build/macos/bin/etcd-monitor
-      TIDY_BUILD=build/macos scripts/lint/tidy.sh src/os/{macos,portable}/*.?pp
+      # This preset builds no tests: the part `portable` checks them.
+      TIDY_BUILD=build/macos find src/os/{macos,portable} -name '*.?pp' ! -name '*_test.cpp' -exec scripts/lint/tidy.sh {} +
       ;;
     portable)
       build_for portable
       scripts/test/quick-test.sh portable
+      TIDY_BUILD=build/portable scripts/lint/tidy.sh src/os/macos/*_test.cpp
       ;;
     conda) make test PACKAGES=conda ;;
     headers)
