@@ -17,10 +17,10 @@ std::string counted(std::int64_t number) {
   return human_number(static_cast<double>(number));
 }
 
-std::string describe_deletion(const MassDeletion& deletion) {
+std::string describe_deletion(const MassDeletion& deletion, const FormatTime& format_time) {
   return fmt::format("a mass deletion: {} of {} keys were deleted, beginning at {}",
                      counted(deletion.keys), counted(deletion.keys_before),
-                     to_rfc3339(deletion.began));
+                     format_time(deletion.began));
 }
 
 // Tries until it succeeds, or until the files that remain do not cover the point.
@@ -167,7 +167,7 @@ class Extractor {
     auto& notes = result.notes;
     if (result.deletion) {
       notes.push_back(fmt::format("This state is after {}. For the state before it, use --rev={}.",
-                                  describe_deletion(*result.deletion),
+                                  describe_deletion(*result.deletion, to_rfc3339),
                                   result.deletion->intact_revision));
     }
     for (const auto& fault : faults_)
@@ -246,7 +246,8 @@ Result<Extraction> extract(StoredFiles stored, HistoryFiles& files, const PointI
 }
 
 std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFiles& files,
-                                           const BackupRecord& backup, const std::string& command) {
+                                           const BackupRecord& backup, const std::string& command,
+                                           const FormatTime& format_time) {
   const auto coverage = coverage_of(stored.segments, stored.backups);
   const auto stretch = std::ranges::find_if(coverage.stretches, [&backup](const Stretch& each) {
     return std::ranges::count(each.backups, backup.name, &BackupRecord::name) > 0;
@@ -267,9 +268,10 @@ std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFil
   }
   if (later.revision <= backup.revision) return lines;
   lines.push_back(fmt::format("The change log has {} more revisions, up to {}.",
-                              counted(later.revision - backup.revision), to_rfc3339(later.time)));
+                              counted(later.revision - backup.revision), format_time(later.time)));
   if (later.deletion) {
-    lines.back() += fmt::format(" They include {}.", describe_deletion(*later.deletion));
+    lines.back() +=
+        fmt::format(" They include {}.", describe_deletion(*later.deletion, format_time));
     if (later.deletion->intact_revision > backup.revision) {
       lines.emplace_back("To restore the state just before that deletion:");
       lines.push_back(command_for(later.deletion->intact_revision));

@@ -38,9 +38,12 @@ using OpenOutput = std::function<Result<snapshot::BoltWriter::Append>()>;
 Result<Extraction> extract(StoredFiles stored, HistoryFiles& files, const PointInTime& point,
                            const std::string& backup, const OpenOutput& open_output);
 
+using FormatTime = std::function<std::string(WallTime)>;
+
 /// For a restore from `backup`: how the change log would lose less. Empty: it would not.
-/// `command`: `restore-plan` with the user's flags.
+/// `command`: `restore-plan` with the user's flags. `format_time`: as in the rest of the plan.
 std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFiles& files,
-                                           const BackupRecord& backup, const std::string& command);
+                                           const BackupRecord& backup, const std::string& command,
+                                           const FormatTime& format_time);
 
 }  // namespace etcdmon::backup

@@ -90,7 +90,8 @@ struct PointInTimeTest : testing::Test, HistoryFiles {
     return snapshot::test::buckets_in(output) == store.buckets(store.revision() - 1);
   }
   std::vector<std::string> offer() {
-    return offer_later_state(stored, *this, stored.backups.front(), "plan");
+    return offer_later_state(stored, *this, stored.backups.front(), "plan",
+                             [](WallTime) { return "TIME"; });
   }
   std::string proof() {
     const auto& newest = stored.backups.back();
@@ -238,7 +239,7 @@ TEST_F(PointInTimeTest, AFailureOfTheStorageDoesNotBlameAFile) {
 
 TEST_F(PointInTimeTest, OffersTheLatestState) {
   const auto names = make_usual_log();
-  EXPECT_THAT(offer(), ElementsAre(HasSubstr("25 more revisions"), "  plan --rev=30"));
+  EXPECT_THAT(offer(), ElementsAre(HasSubstr("25 more revisions, up to TIME."), "  plan --rev=30"));
   segments[names[2]] = Error{ErrorCode::kFailedPrecondition, "it is encrypted"};
   EXPECT_THAT(offer(), Contains(HasSubstr("unknown whether they include a mass deletion")));
   damage(names[2]);
@@ -257,8 +258,9 @@ TEST_F(PointInTimeTest, NeverProposesAMassDeletionSilently) {
     for (int key = 2; key <= 30; ++key) store.commit({{fmt::format("/k/{}", key)}});
     store.put("later", "v");
     capture(31, store.revision());
-    EXPECT_THAT(offer(), ElementsAre(HasSubstr("29 of 29 keys were deleted"), HasSubstr("before"),
-                                     "  plan --rev=30", HasSubstr("without the deleted keys"),
+    EXPECT_THAT(offer(), ElementsAre(HasSubstr("29 of 29 keys were deleted, beginning at TIME."),
+                                     HasSubstr("before"), "  plan --rev=30",
+                                     HasSubstr("without the deleted keys"),
                                      fmt::format("  plan --rev={}", store.revision())));
     EXPECT_THAT(extract_at({.revision = store.revision()}).value().notes,
                 Contains(HasSubstr("For the state before it, use --rev=30")));

@@ -7,6 +7,7 @@
 
 #include "cli/cluster/backup/plan.hpp"
 #include "cli/cluster/backup/stored_changes.hpp"
+#include "cli/output/style.hpp"
 
 namespace etcdmon::cli {
 
@@ -87,7 +88,8 @@ std::vector<std::string> offer_less_loss(const BackupRequest& request, const std
     return {fmt::format("The change log may have later changes, but it cannot be listed: {}.",
                         stored.error().message)};
   }
-  return backup::offer_later_state(*stored, changes, source.contents.record, command);
+  return backup::offer_later_state(*stored, changes, source.contents.record, command,
+                                   [](WallTime time) { return timeline_time(time); });
 }
 
 }  // namespace etcdmon::cli
