@@ -11,6 +11,8 @@ namespace etcdmon::client {
 namespace {
 
 // Programs contain the layout of these types. After a change, increase SOVERSION in CMakeLists.txt.
+// The sums are those of libstdc++.
+#ifdef __GLIBCXX__
 template <class... T>
 constexpr std::size_t kSizes = (sizeof(T) + ...);
 static_assert(kSizes<Config, Client, Watch, Lease, Lock, OpenWatch, OpenLease, AcquireLock, Event,
@@ -23,6 +25,7 @@ static_assert(
 static_assert(
     kSizes<SortedList, LeaseTimeToLive, LeaseTime, GetLeader, Alarm, AlarmList, DisarmAlarms> ==
     210);
+#endif
 
 TEST(ClientRequests, AnEmptyPrefixIsNotAllKeys) {
   EXPECT_EQ(KeyRange::prefix("").key, "");

@@ -1,6 +1,5 @@
 #include "replay/reader.hpp"
 
-#include <charconv>
 #include <cstring>
 #include <limits>
 #include <set>
@@ -11,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/recorded_fields.hpp"
+#include "os/from_chars.hpp"
 
 namespace etcdmon::replay {
 
@@ -107,11 +107,11 @@ class LineReader {
 
   template <class T>
   T digits() {
-    T value{};
-    const auto [end, error] = std::from_chars(at_, line_.c_str() + line_.size(), value);
+    std::conditional_t<std::is_floating_point_v<T>, double, T> value{};
+    const auto [end, error] = os::from_chars(at_, line_.c_str() + line_.size(), value);
     require(error == std::errc(), "invalid number");
     at_ = end;
-    return value;
+    return static_cast<T>(value);
   }
 
   template <class T>

@@ -280,7 +280,8 @@ Result<bool> BlockHistory::maintain(WallTime now, const HistoryRetention& retent
         {HistoryResolution::kHour, retention.hours}}};
   for (const auto& [resolution, span] : kept_for) {
     // Keeps the raw values of today, which are not summarised yet.
-    const EpochMs before = std::min(deletes_at - std::chrono::milliseconds(span).count(), today);
+    const EpochMs before =
+        std::min<EpochMs>(deletes_at - std::chrono::milliseconds(span).count(), today);
     const auto of = resolution;
     auto done = tables.in_exclusive_transaction(
         [&] { return tables.remove_blocks(of, before - detail::block_duration(of)); });
