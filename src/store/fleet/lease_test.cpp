@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -130,10 +131,10 @@ struct World {
     return std::uniform_real_distribution(low, high)(random);
   }
   bool chance(double share) { return between(0, 1) < share; }
+  // With std::uniform_int_distribution, a seed would mean different days in libstdc++ and libc++.
   template <class T>
   T one_of(std::initializer_list<T> all) {
-    return *(all.begin() +
-             std::uniform_int_distribution<std::ptrdiff_t>(0, std::ssize(all) - 1)(random));
+    return *(all.begin() + ((std::uint64_t{random()} * all.size()) >> 32U));
   }
 
   void run();
