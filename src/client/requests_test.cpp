@@ -11,21 +11,23 @@ namespace etcdmon::client {
 namespace {
 
 // Programs contain the layout of these types. After a change, increase SOVERSION in CMakeLists.txt.
-// The sums are those of libstdc++.
-#ifdef __GLIBCXX__
+// The sums are those of libstdc++: the strings of libc++ are smaller.
+constexpr bool kIsOtherLibrary = sizeof(std::string) != 32;
 template <class... T>
 constexpr std::size_t kSizes = (sizeof(T) + ...);
-static_assert(kSizes<Config, Client, Watch, Lease, Lock, OpenWatch, OpenLease, AcquireLock, Event,
+static_assert(kIsOtherLibrary ||
+              kSizes<Config, Client, Watch, Lease, Lock, OpenWatch, OpenLease, AcquireLock, Event,
                      Error, Result<KeyValue>, Result<void>> == 920);
 static_assert(
+    kIsOtherLibrary ||
     kSizes<KeyValue, KeyRange, Get, List, Page, Put, PutResponse, Delete, DeleteResponse, Compare,
            Txn, TxnResponse, OperationResponse, Swap, SwapResponse, GrantLease, RevokeLease, Member,
            MemberList, MemberAdd, MemberRemove, MemberPromote, Status, MemberStatus, Health,
            EndpointHealth, Compact, Defragment, SaveSnapshot, SavedSnapshot> == 1'770);
 static_assert(
+    kIsOtherLibrary ||
     kSizes<SortedList, LeaseTimeToLive, LeaseTime, GetLeader, Alarm, AlarmList, DisarmAlarms> ==
-    210);
-#endif
+        210);
 
 TEST(ClientRequests, AnEmptyPrefixIsNotAllKeys) {
   EXPECT_EQ(KeyRange::prefix("").key, "");
