@@ -1,4 +1,4 @@
-# A tag such as v0.6.0 publishes the packages and archives of that version, if it passes the gate and each archive works on its own system.
+# A tag such as v0.7.0 publishes the packages and archives of that version, if it passes the gate and each archive works on its own system.
 name: Release
 on:
   push: {tags: ["v*"]}
