@@ -37,11 +37,13 @@ ETCDMON_FIELDS(model::KnownCluster::Endpoint, url, answered);
 ETCDMON_FIELDS(model::Observation, cluster, at, members, membership, endpoints, rivals, alarms,
                alarms_at, alarms_not_authorised, pulse_rounds, pulse_on, round_void, loop_lag,
                voided_rounds, missed_ticks, last_health_check, last_health_check_wall,
-               auth_required, login_error, probes, longest_pause, distribution, token_rejections);
+               auth_required, login_error, probes, longest_pause, distribution, token_rejections,
+               clusters);
 ETCDMON_FIELDS(model::EndpointFacts, url, answered, cluster_id, last_error, tried);
 ETCDMON_FIELDS(model::AlarmEntry, member, type);
 ETCDMON_FIELDS(model::MembershipFacts, members, confirmed_at, changed_at, cluster_id, restored_as);
 ETCDMON_FIELDS(model::RivalServer, url, name, leader, revision);
+ETCDMON_FIELDS(model::AnsweringCluster, id, url, members, revision, keys);
 ETCDMON_FIELDS(model::TokenRejection, member, issuer);
 ETCDMON_FIELDS(model::ProbeLatencies, read, write);
 ETCDMON_FIELDS(model::ProbeLatency, samples, p50_ms, p95_ms, p99_ms, unavailable);

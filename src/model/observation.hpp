@@ -54,6 +54,17 @@ struct RivalServer {
   std::int64_t revision = 0;
 };
 
+/// One of several clusters with different ids that answer at the addresses of this one.
+struct AnsweringCluster {
+  ClusterId id;
+  std::string url;                         ///< where it was asked
+  std::vector<std::string> members{};      ///< the names of those that have started; empty: unknown
+  std::optional<std::int64_t> revision{};  ///< nullopt: unknown
+  std::optional<std::int64_t> keys{};      ///< nullopt: unknown
+
+  bool operator==(const AnsweringCluster&) const = default;
+};
+
 /// A member that rejects the auth tokens of another one. Both are host and port.
 struct TokenRejection {
   std::string member;
@@ -94,6 +105,8 @@ struct Observation {
   std::optional<WritePause> longest_pause{};
   std::string distribution{};  ///< how etcd is run: "kubeadm"; empty: unknown
   std::vector<TokenRejection> token_rejections{};
+  /// Sorted by id, and including the one in `membership`. Empty while only one cluster answers.
+  std::vector<AnsweringCluster> clusters{};
 };
 
 }  // namespace etcdmon::model
