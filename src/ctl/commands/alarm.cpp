@@ -37,8 +37,7 @@ Task<ChangePlan> plan_to_disarm(CommandContext& context, const wire::AlarmRespon
     if (corrupt)
       plan.danger = fmt::format(
           "member {} has different data from the rest of the cluster, and disarming does not "
-          "repair "
-          "it: remove the member, delete its data directory and add it again",
+          "repair it: remove the member, and add it again without its old data",
           to_hex(alarm.member_id()));
   }
   if (!full) co_return plan;

@@ -20,8 +20,9 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "A member was removed from the cluster, but is still running or starting.",
        .meaning = "The other members reject it. Its ID cannot be reused, and its data directory is "
                   "no longer useful.",
-       .next = "To bring it back, stop it, delete its data directory, and add it as a new member "
-               "with `etcd-monitor member add NAME` on a healthy member.",
+       .next = "To bring it back, stop it, rename the folder `member` in its data directory and "
+               "any separate WAL directory, and add it as a new member with `etcd-monitor member "
+               "add NAME` on a healthy member.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
        .sample =
@@ -69,9 +70,9 @@ std::vector<KnownMessage> membership_messages() {
        .meaning =
            "They have each other's addresses, but different cluster IDs, and reject each other. "
            "Usually one was started with `--initial-cluster-state=new` or restored on its own.",
-       .next = "Find the member with the wrong cluster ID. Stop it, delete its data directory, and "
-               "add it "
-               "again from the cluster that has the data.",
+       .next = "Find out which cluster has your data. Stop the member of the other one, rename the "
+               "folder `member` in its data directory and any separate WAL directory, and add it "
+               "to the cluster that has the data.",
        .command = "etcd-monitor ctl endpoint status --cluster -w json",
        .runbook = "ClusterIdMismatch",
        .sample = "2026-03-01 10:00:00.000000 E | rafthttp: request cluster ID mismatch (got "
