@@ -235,5 +235,41 @@ TEST_P(NightlyDowngradeAfterDeletion, TheReleaseListsAndUndoesIt) {
 INSTANTIATE_TEST_SUITE_P(Releases, NightlyDowngradeAfterDeletion,
                          testing::ValuesIn(versions_with("saved-history")), VersionName());
 
+using NightlyDowngradeWithChangeLog = NightlyDowngrade;
+
+TEST_P(NightlyDowngradeWithChangeLog, TheReleaseExtractsEachRevision) {
+  const std::string backups = "/api/v1/backups";
+  configure(fmt::format("backup: {{directory: {}}}\n", dir_.file("backups")));
+  auto today = start(kit::monitor_binary());
+  today.until(
+      [](const nlohmann::json& page) {
+        return !page["backups"].empty() && page["changes"]["state"] == "capturing";
+      },
+      60s, "a backup and the capture", backups);
+  std::map<int, std::string> values;
+  for (const auto* value : {"one", "two", "three"}) {
+    const auto put = nlohmann::json::parse(cluster_.etcdctl({"put", "key", value, "-w=json"}));
+    values[put["header"]["revision"].get<int>()] = value;
+  }
+  today.until(
+      [&](const nlohmann::json& page) {
+        return page["changes"]["stored_revision"] == values.rbegin()->first;
+      },
+      90s, "the stored changes", backups);
+  ASSERT_TRUE(today.program().terminate()) << today.with_output("does not stop");
+
+  for (const auto& [revision, value] : values) {
+    const auto file = "--file=" + dir_.file(value + ".db");
+    kit::run_checked({released_program_, "backup", "extract", fmt::format("--rev={}", revision),
+                      file, "--config=" + dir_.file("config.yaml")});
+    EXPECT_EQ(
+        kit::run_checked({released_program_, "ctl", "get", "key", "--print-value-only", file}),
+        value + "\n");
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, NightlyDowngradeWithChangeLog,
+                         testing::ValuesIn(versions_with("state/changes.json")), VersionName());
+
 }  // namespace
 }  // namespace etcdmon::released

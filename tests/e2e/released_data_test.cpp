@@ -20,6 +20,7 @@
 #include "kit/closed_port.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/fake_http_server.hpp"
+#include "kit/installed_etcd.hpp"
 #include "kit/monitor.hpp"
 #include "kit/postgres_server.hpp"
 #include "kit/redis_server.hpp"
@@ -44,6 +45,11 @@ std::string metrics_path(const nlohmann::json& answer) {
   return fmt::format("/api/v1/metrics/history?metric={}&from={}&to={}&step={}s",
                      answer["metric"].get<std::string>(), answer["from"].get<std::string>(),
                      answer["to"].get<std::string>(), answer["step_seconds"].dump());
+}
+
+std::string writes_path(const nlohmann::json& answer) {
+  return fmt::format("/api/v1/writes?from={}&to={}", answer["from"].get<std::string>(),
+                     answer["to"].get<std::string>());
 }
 
 std::string watching(const std::string& endpoint) {
@@ -107,6 +113,18 @@ class ReleasedData : public ReleaseTest {
     return start(watching(unreachable_.address()) + kLoginAndRule + more, time_of("state"),
                  {"-u", first_line("state/login.txt")});
   }
+  void copy_backups() const {
+    std::filesystem::copy(path("backups"), dir_.file("backups"),
+                          std::filesystem::copy_options::recursive);
+  }
+  // Runs a subcommand of `backup` on that copy.
+  nlohmann::json backup(std::vector<std::string> words) const {
+    words.insert(words.begin(), {kit::monitor_binary(), "backup"});
+    words.insert(words.end(),
+                 {"--cluster-name=prod", "-w=json", "--endpoints=" + unreachable_.address(),
+                  "--backup-directory=" + dir_.file("backups")});
+    return nlohmann::json::parse(kit::run_checked(std::move(words)));
+  }
   static void expect_kept(const Monitor& monitor, const RecordedAnswer& answer) {
     EXPECT_THAT(lost_values(reworded(json(answer.file)), reworded(monitor.json(answer.path)),
                             answer.ignored),
@@ -117,6 +135,11 @@ class ReleasedData : public ReleaseTest {
   static bool has(const std::string& file) { return std::filesystem::exists(path(file)); }
   static RecordedAnswer incident_in(const std::string& file) {
     return {file, "/api/v1/incidents/" + json(file)["id"].get<std::string>(), kOfTheCluster};
+  }
+  // `problem` describes the running cluster. The mean of the bytes changes in its last digit when
+  // it is read back, also with the release itself; `bytes_over_time` is exact.
+  static RecordedAnswer writes_in(const std::string& file) {
+    return {file, writes_path(json(file)), {"problem", "bytes_per_second"}};
   }
   static std::string first_line(const std::string& file) {
     const auto all = text(file);
@@ -172,6 +195,7 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
   if (GetParam() != "0.1.0")
     answers.push_back({"state/incidents.json", "/api/v1/incidents", {"headline"}});
   if (has("state/incident.json")) answers.push_back(incident_in("state/incident.json"));
+  if (has("state/writes.json")) answers.push_back(writes_in("state/writes.json"));
   for (const auto& answer : answers) expect_kept(monitor, answer);
 
   expect_every_metric(monitor, first_line("state/token.txt"));
@@ -259,30 +283,27 @@ TEST_P(ReleasedFleetAndBackups, ANewMonitorContinuesFromTheTablesOfAPair) {
                 "the take-over", "/api/v1/silences");
   expect_kept(monitor, {"postgres/silences.json", "/api/v1/silences"});
   expect_kept(monitor, incident_in("postgres/incident.json"));
+  if (has("postgres/writes.json")) expect_kept(monitor, writes_in("postgres/writes.json"));
   if (!has("postgres/deletions.json")) return;
   // The token may not read the names of keys. The backups of the fleet were not recorded.
   const auto deletions = kit::fetch(monitor.url(kDeletions), {"-u", first_line("state/login.txt")});
   EXPECT_THAT(lost_values(json("postgres/deletions.json"), nlohmann::json::parse(deletions.body),
-                          {"backup", "recovery", "command"}),
+                          {"backup", "in_change_log", "recovery", "command"}),
               IsEmpty());
 }
 
 TEST_P(ReleasedFleetAndBackups, ABackupIsListedVerifiedAndPlanned) {
-  std::filesystem::copy(path("backups"), dir_.file("backups"),
-                        std::filesystem::copy_options::recursive);
-  const auto backup = [this](std::vector<std::string> words) {
-    words.insert(words.begin(), {kit::monitor_binary(), "backup"});
-    words.insert(words.end(),
-                 {"--cluster-name=prod", "-w=json", "--endpoints=" + unreachable_.address(),
-                  "--backup-directory=" + dir_.file("backups")});
-    return nlohmann::json::parse(kit::run_checked(std::move(words)));
-  };
+  copy_backups();
   const auto recorded = json("state/backups.json")["backups"];
   // A file that was copied since its verification counts as not verified.
   EXPECT_THAT(lost_values(recorded, backup({"list"})["backups"], {"verification"}), IsEmpty());
-  for (const auto& each : recorded)
-    EXPECT_EQ(backup({"verify", each["name"].get<std::string>()})["verification"]["state"],
-              "restored");
+  for (const auto& each : recorded) {
+    std::vector<std::string> verify{"verify", each["name"].get<std::string>()};
+    for (const auto& version : kit::installed_etcd())
+      verify.push_back("--backup-etcd-dir=" +
+                       std::filesystem::path(version.etcd).parent_path().string());
+    EXPECT_EQ(backup(std::move(verify))["verification"]["state"], "restored");
+  }
   // A backup that a deletion has caused lacks the deleted keys, so a plan passes over it.
   const auto& planned = recorded[recorded[0].contains("reason") ? 1 : 0];
   EXPECT_THAT(lost_values(planned, backup({"restore-plan"})["backup"], {"at", "restore_seconds"}),
@@ -295,24 +316,32 @@ INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFleetAndBackups,
 // From release 0.5.0 on: 100 keys under /shop/ were deleted.
 using ReleasedDeletion = ReleasedData;
 
-TEST_P(ReleasedDeletion, IsListedWithItsBackup) {
-  std::filesystem::copy(path("backups"), dir_.file("backups"),
-                        std::filesystem::copy_options::recursive);
+TEST_P(ReleasedDeletion, IsListedWithWhatSavesItsValues) {
+  copy_backups();
   const auto monitor = start_on_files("backup: {directory: " + dir_.file("backups") + "}\n");
   monitor.until(
       [](const nlohmann::json& page) {
-        return !page["deletions"].empty() && !page["deletions"][0]["backup"].is_null();
+        const auto& listed = page["deletions"];
+        return !listed.empty() &&
+               (!listed[0]["backup"].is_null() || listed[0]["in_change_log"] == true);
       },
-      20s, "the backup of the deletion", kDeletions);
+      20s, "the backup or change log of the deletion", kDeletions);
   // These two are written for each request, and the command has the path of the configuration.
   expect_kept(monitor, {"state/deletions.json", kDeletions, {"recovery", "command"}});
 }
 
 TEST_P(ReleasedDeletion, ItsBackupAndTheSavedHistoryRestoreTheKeys) {
-  const auto backup = json("state/deletions.json")["deletions"][0]["backup"].get<std::string>();
-  const std::vector<std::filesystem::path> files{
-      path("backups/prod/" + backup + ".gz"),
-      std::filesystem::directory_iterator(path("saved-history"))->path()};
+  const auto deletion = json("state/deletions.json")["deletions"][0];
+  std::vector files{std::filesystem::directory_iterator(path("saved-history"))->path()};
+  // A deletion that is in the change log does not cause a backup.
+  if (deletion["backup"].is_null()) {
+    copy_backups();
+    files.emplace_back(dir_.file("backups/extracted.db"));
+    backup({"extract", fmt::format("--rev={}", deletion["revision"].get<int>() - 1),
+            "--file=" + files.back().string()});
+  } else {
+    files.push_back(path("backups/prod/" + deletion["backup"].get<std::string>() + ".gz"));
+  }
   std::set<std::string> restored;
   for (const auto& file : files) {
     kit::EtcdCluster cluster({.members = 1});
@@ -329,6 +358,37 @@ TEST_P(ReleasedDeletion, ItsBackupAndTheSavedHistoryRestoreTheKeys) {
 
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedDeletion,
                          testing::ValuesIn(versions_with("saved-history")), VersionName());
+
+// From release 0.6.0 on.
+using ReleasedChangeLog = ReleasedData;
+
+TEST_P(ReleasedChangeLog, CoversTheSameRevisions) {
+  copy_backups();
+  const auto recorded = json("state/backups.json")["changes"];
+  const auto listed = backup({"list"})["changes"];
+  for (const auto* name : {"covered", "segments", "bytes"})
+    EXPECT_THAT(lost_values(recorded.at(name), listed.at(name), {"proof_detail"}), IsEmpty())
+        << name;
+  EXPECT_THAT(listed.at("gaps"), IsEmpty());
+}
+
+TEST_P(ReleasedChangeLog, GivesTheValueOfEachRevision) {
+  copy_backups();
+  const auto changes = json("state/changes.json");
+  ASSERT_FALSE(changes.empty());
+  for (const auto& change : changes) {
+    const auto revision = change["revision"].dump();
+    const auto file = "--file=" + dir_.file(revision + ".db");
+    backup({"extract", "--rev=" + revision, file});
+    EXPECT_EQ(kit::run_checked({kit::monitor_binary(), "ctl", "get",
+                                change["key"].get<std::string>(), "--print-value-only", file}),
+              change["value"].get<std::string>() + "\n")
+        << "revision " << revision;
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedChangeLog,
+                         testing::ValuesIn(versions_with("state/changes.json")), VersionName());
 
 using ReleasedLogin = ReleasedData;
 

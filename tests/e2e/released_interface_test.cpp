@@ -1,6 +1,9 @@
 // The interface of every release: its commands, flags, configuration keys, API operations and
 // metrics still exist.
+#include <array>
+#include <chrono>
 #include <map>
+#include <memory>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -20,6 +23,7 @@
 #include "kit/etcd_cluster.hpp"
 #include "kit/monitor.hpp"
 #include "kit/temp_dir.hpp"
+#include "model/counters.hpp"
 
 namespace etcdmon::released {
 namespace {
@@ -55,6 +59,13 @@ Names without(Names names, const Names& others) {
   return names;
 }
 
+std::vector<std::string> words_of(const std::string& command) {
+  std::vector<std::string> words;
+  std::istringstream in(command);
+  for (std::string word; in >> word;) words.push_back(word);
+  return words;
+}
+
 class ReleasedInterface : public ReleaseTest {
  protected:
   // What `etcd-monitor help` printed, by command; "" is the program itself.
@@ -81,8 +92,7 @@ Names listed_commands(const std::string& help) {
 
 TEST_P(ReleasedInterface, HasEveryCommand) {
   for (const auto& [command, help] : help_texts()) {
-    std::vector<std::string> arguments = {"help"};
-    if (!command.empty()) arguments.push_back(command);
+    auto arguments = words_of("help " + command);
     const auto missing =
         without(listed_commands(help), listed_commands(output_of(std::move(arguments))));
     EXPECT_THAT(missing, IsEmpty()) << "missing in: etcd-monitor help " << command;
@@ -103,10 +113,10 @@ Flags flags_in(const std::string& help) {
 }
 
 // A flag that no release has keeps the program from starting.
-Flags unknown_flags(std::vector<std::string> command, Flags flags) {
+Flags unknown_flags(const std::string& name, Flags flags) {
   if (flags.empty()) return flags;
+  auto command = words_of(name);
   command.insert(command.begin(), kit::monitor_binary());
-  std::erase(command, "");
   for (const auto& [flag, argument] : flags) command.push_back(argument);
   command.emplace_back("--no-such-flag");
   const auto unknown =
@@ -118,12 +128,12 @@ Flags unknown_flags(std::vector<std::string> command, Flags flags) {
 
 TEST_P(ReleasedInterface, AcceptsEveryFlag) {
   for (const auto& [command, help] : help_texts()) {
-    auto missing = unknown_flags({command}, flags_in(help));
+    auto missing = unknown_flags(command, flags_in(help));
     // Some flags belong to one subcommand ("list: prints ..."), and some exclude each other.
     for (const auto& subcommand : found_in(help, "^([a-z]+): "))
-      missing = unknown_flags({command, subcommand}, std::move(missing));
+      missing = unknown_flags(fmt::format("{} {}", command, subcommand), std::move(missing));
     std::erase_if(missing,
-                  [&](const auto& flag) { return unknown_flags({command}, {flag}).empty(); });
+                  [&](const auto& flag) { return unknown_flags(command, {flag}).empty(); });
     EXPECT_THAT(missing, IsEmpty()) << "etcd-monitor " << command;
   }
   EXPECT_THAT(output_of({"--version"}), testing::StartsWith("etcd-monitor "));
@@ -192,6 +202,16 @@ model::ClusterViewPtr view_with_all_metrics() {
   view.assessment.verdicts.emplace_back();
   view.metrics.totals.set(model::Metric::kErrorRatio, 0);
   view.metrics.db_quota = 1;
+  view.changes = model::ChangeLogFacts{.lag = std::chrono::seconds(1),
+                                       .lag_revisions = 1,
+                                       .covered_from = view.observation.at.wall,
+                                       .covered_until = view.observation.at.wall};
+  static constexpr std::array kBounds{0.001};
+  auto counters = std::make_shared<model::MemberCounters>();
+  counters->totals.fill(1);
+  counters->histograms.fill({.bounds = kBounds});
+  counters->page_current_until = counters->host_current_until = view.observation.at.steady;
+  view.members.front().counters = std::move(counters);
   for (const auto& metric : model::metric_definitions())
     view.members.front().values.set(metric.metric, 1);
   return api::test::shared(std::move(view));
