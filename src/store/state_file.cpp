@@ -9,6 +9,7 @@
 
 #include "os/permissions.hpp"
 #include "store/detail/file_lock.hpp"
+#include "store/detail/record_queries.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
 #include "store/detail/sqlite_copy.hpp"
@@ -161,15 +162,28 @@ Result<void> copy_file_and_log(const std::string& from, const std::string& to) {
   return {};
 }
 
+Result<std::vector<Record>> select_accounts(Database& database) {
+  ETCDMON_TRY(auto accounts, detail::select_records(database, Kind::kUser));
+  ETCDMON_TRY(const auto tokens, detail::select_records(database, Kind::kApiToken));
+  accounts.insert(accounts.end(), tokens.begin(), tokens.end());
+  return accounts;
+}
+
+Result<std::vector<Record>> read_accounts(const std::string& path) {
+  ETCDMON_TRY(auto database, Database::open_to_read(path));
+  return select_accounts(database);
+}
+
 // Migrates it if it is older, and merges its log, so that it can be renamed alone.
-Result<std::vector<StateTable>> prepare(const std::string& path) {
+Result<RestoredState> prepare(const std::string& path) {
   ETCDMON_TRY(auto state, open_state(path));
   ETCDMON_TRY(auto tables, check_tables(state));
   if (auto migrated = detail::migrate(state.database, detail::state_steps()); !migrated)
     return std::move(migrated).error();
+  ETCDMON_TRY(auto accounts, select_accounts(state.database));
   if (auto merged = state.database.run("PRAGMA journal_mode=DELETE"); !merged)
     return std::move(merged).error();
-  return tables;
+  return RestoredState{.tables = std::move(tables), .accounts = std::move(accounts)};
 }
 
 // Copies every readable row into a new file.
@@ -236,15 +250,17 @@ Result<RestoredState> restore_state(const std::string& path, const std::string& 
   ETCDMON_TRY(const auto lock, lock_state(path));
   const auto copy = path + ".restored";
   if (auto copied = copy_file_and_log(from, copy); !copied) return std::move(copied).error();
-  auto tables = prepare(copy);
+  auto restored = prepare(copy);
   std::error_code failure;
   std::filesystem::remove(copy + ".lock", failure);
-  if (!tables) {
+  if (!restored) {
     remove_with_logs(copy);
-    return with_context(std::move(tables).error(), from);
+    return with_context(std::move(restored).error(), from);
   }
-  RestoredState restored{.tables = *std::move(tables)};
-  ETCDMON_TRY(restored.aside, detail::replace_file(path, copy, "replaced", now));
+  // Reading would merge the log of another file into this one.
+  detail::set_aside_foreign_log(path, now);
+  if (auto accounts = read_accounts(path)) restored->replaced_accounts = *std::move(accounts);
+  ETCDMON_TRY(restored->aside, detail::replace_file(path, copy, "replaced", now));
   return restored;
 }
 

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/clock.hpp"
 #include "base/result.hpp"
+#include "store/state_store.hpp"
 
 namespace etcdmon::store {
 
@@ -36,6 +38,9 @@ Result<RepairResult> repair_state(const std::string& path, WallTime now);
 struct RestoredState {
   std::string aside;               ///< new name of the replaced file; empty: there was none
   std::vector<StateTable> tables;  ///< of the restored file
+  std::vector<Record> accounts{};  ///< its users and tokens
+  /// Those of the replaced file; nullopt: it was missing or unreadable.
+  std::optional<std::vector<Record>> replaced_accounts{};
 };
 /// Replaces the file by a copy of `from`. The old file and its logs are kept under another name.
 /// Errors: kNotFound, kDataLoss: `from` is missing or damaged, and nothing was changed;

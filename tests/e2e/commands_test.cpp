@@ -1,10 +1,13 @@
 // What all commands of the program have in common: their output, and flags that they do not use.
+#include <filesystem>
+#include <sstream>
 #include <string>
 #include <vector>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include "kit/certificates.hpp"
 #include "kit/closed_port.hpp"
@@ -109,6 +112,85 @@ TEST(StateCommand, RestoresACopy) {
   const auto missing = run({"state", "restore", dir.file("nothing")});
   EXPECT_EQ(missing.status.code, 1);
   EXPECT_THAT(run({"token", "list"}).out, HasSubstr("first")) << "nothing was changed";
+}
+
+class StateRestore : public testing::Test {
+ protected:
+  // Runs in the temporary folder, where the configuration has a relative path and directory.
+  async::ProcessResult run(const Words& words) const {
+    Words command{"env",
+                  "-C",
+                  dir_.path().string(),
+                  kit::monitor_binary(),
+                  words.front(),
+                  "--config=my config.yaml"};
+    command.insert(command.end(), words.begin() + 1, words.end());
+    auto result = kit::run_command(std::move(command), "a long password\n");
+    EXPECT_EQ(result.status.code, 0) << result.err;
+    return result;
+  }
+  Words names(const std::string& noun) const {
+    Words found;
+    const auto listed = nlohmann::json::parse(run({noun, "list", "-w=json"}).out);
+    for (const auto& account : listed.at(noun + "s")) found.push_back(account.at("name"));
+    return found;
+  }
+  // Types the indented lines in another working directory.
+  static void type_commands(const std::string& text) {
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+      if (!line.starts_with("  ")) continue;
+      const auto typed = shell(R"(etcd-monitor() { "$m" "$@"; }; cd /;)" + line);
+      EXPECT_EQ(typed.status.code, 0) << line << '\n' << typed.err;
+    }
+  }
+  void SetUp() override {
+    dir_.write(
+        "my config.yaml",
+        "storage: {directory: ann's state}\napi: {host: 127.0.0.1, auth: {enabled: true}}\n");
+  }
+
+  kit::TempDir dir_;
+};
+
+TEST_F(StateRestore, PrintsCommandsThatRemoveTheAccountsAgain) {
+  const Words revoked{"leaver", "it's $(x) *", "--help", "rotated"};
+  for (const auto& name : revoked) run({"token", "create", "--role=admin", "--", name});
+  run({"token", "create", "ann", "--role=viewer"});
+  for (const auto* name : {"ann", "leaver", "stays"}) run({"user", "add", name, "--role=admin"});
+  run({"state", "backup", "copy.db"});
+  for (const auto& name : revoked) run({"token", "revoke", "--", name});
+  run({"token", "create", "rotated", "--role=admin"});
+  run({"user", "remove", "ann"});
+  run({"user", "passwd", "leaver"});
+
+  const auto restored = run({"state", "restore", "copy.db", "-w=json"});
+  EXPECT_TRUE(nlohmann::json::accept(restored.out)) << restored.out;
+  const auto changed = restored.err.find("old secret");
+  ASSERT_NE(changed, std::string::npos) << restored.err;
+  type_commands(restored.err.substr(0, changed));
+  EXPECT_EQ(names("token"), (Words{"ann", "rotated"}));
+  EXPECT_EQ(names("user"), (Words{"leaver", "stays"}));
+  type_commands(restored.err.substr(changed));
+  EXPECT_EQ(names("token"), Words{"ann"});
+  EXPECT_EQ(names("user"), Words{"stays"});
+}
+
+TEST_F(StateRestore, WarnsAlsoIfItCannotNameTheAccounts) {
+  run({"token", "create", "leaver", "--role=admin"});
+  run({"state", "backup", "copy.db"});
+  const auto expect_warning = [this](bool is_unknown) {
+    const auto warning = run({"state", "restore", "copy.db"}).err;
+    EXPECT_THAT(warning, HasSubstr("brings back the tokens that were revoked"));
+    EXPECT_EQ(warning.find("unknown") != std::string::npos, is_unknown) << warning;
+    type_commands(warning);
+    EXPECT_EQ(names("token"), Words{"leaver"});
+  };
+  expect_warning(false);
+  dir_.write("ann's state/state.db", std::string(8192, 'x'));
+  expect_warning(true);
+  std::filesystem::remove(dir_.file("ann's state/state.db"));
+  expect_warning(true);
 }
 
 TEST(MonitorCommands, AskAnotherMonitorBehindAPrivateAuthority) {
