@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# get-kubernetes.sh: puts the programs of a Kubernetes node into .deps, for the deployment `kubeadm` of tests/matrix. Nothing is installed.
+# get-kubernetes.sh: puts the programs of a Kubernetes node into .deps, for the deployment `kubeadm` of tests/matrix
+# and for tests/e2e/revert_objects_test.py. Nothing is installed.
 #   .deps/kubernetes          kubeadm, kubelet, the control plane, kubectl and Helm, from conda-forge
 #   .deps/container-runtime   containerd, crun, the CNI plugins and busybox, from Debian 12
 #

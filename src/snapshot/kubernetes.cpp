@@ -158,6 +158,7 @@ struct WireField {
   int number = 0;
   std::uint64_t value = 0;   ///< of numbers
   std::string_view bytes{};  ///< of text, bytes and messages
+  bool is_empty = false;     ///< text, bytes or a message of length 0
 };
 
 /// nullopt: not a valid message.
@@ -181,6 +182,7 @@ std::optional<std::vector<WireField>> parse_fields(std::string_view message) {
         const auto at = static_cast<std::size_t>(in.CurrentPosition());
         good = good && size <= message.size() - at && in.Skip(static_cast<int>(size));
         if (good) wire_field.bytes = message.substr(at, size);
+        wire_field.is_empty = size == 0;
         break;
       }
       case 5:
@@ -262,6 +264,8 @@ class JsonRenderer {
       }
     }
     for (const auto& wire_field : *wire_fields) {
+      // Kubernetes writes unset text too, such as `clusterName` in every object up to 1.24.
+      if (wire_field.is_empty) continue;
       if (std::ranges::find(known, wire_field.number, &Field::number) == known.end())
         unknown[wire_field.number] += std::max<std::size_t>(1, wire_field.bytes.size());
     }

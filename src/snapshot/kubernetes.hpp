@@ -11,8 +11,8 @@
 namespace etcdmon::snapshot {
 
 /// Returns the object in one line, with the fields and names that the API server uses. Decodes the
-/// kinds of the stable APIs, and the metadata of all others; lists unknown fields under
-/// "undecoded", with their number and size. Custom resources are stored as JSON.
+/// kinds of the stable APIs, and the metadata of all others; lists unknown fields that are not
+/// empty under "undecoded", with their number and size. Custom resources are stored as JSON.
 /// An object that is stored in a beta version gets the stable one, if it can be converted.
 ///
 /// Errors: kInvalidArgument: not a Kubernetes object; kPermissionDenied: the API server encrypted

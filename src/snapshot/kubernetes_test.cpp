@@ -171,6 +171,8 @@ TEST(KubernetesJson, ListsUnknownFieldsAndRejectsOtherValues) {
   EXPECT_EQ(json_of(object("example.com/v9", "Thing", text(1, text(1, "a")) + text(2, "1234"))),
             R"({"apiVersion":"example.com/v9","kind":"Thing","metadata":{"name":"a"},)"
             R"("undecoded":{"2":"4 bytes"}})");
+  EXPECT_EQ(json_of(object("v1", "ConfigMap", text(1, text(1, "a") + text(15, "")))),
+            R"({"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}})");
   EXPECT_EQ(json_of(R"({"kind":"Custom"})"), R"({"kind":"Custom"})");
   EXPECT_EQ(json_of("k8s:enc:aescbc:v1:key1:\x01"s),
             "the API server encrypted this value (aescbc)");

@@ -53,6 +53,12 @@ foreach(part ChangeLog DamagedLog SecuredLog Revert RevertInterruptions Nightly)
 endforeach()
 set_tests_properties(CtlPast.Nightly PROPERTIES LABELS nightly TIMEOUT 900)
 
+# The commands that `ctl revert` prints, typed on a real API server.
+add_test(NAME GetKubernetes COMMAND ${PROJECT_SOURCE_DIR}/scripts/fetch/get-kubernetes.sh)
+set_tests_properties(GetKubernetes PROPERTIES FIXTURES_SETUP kubernetes LABELS e2e TIMEOUT 600)
+add_test(NAME RevertObjects COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/revert_objects_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(RevertObjects PROPERTIES FIXTURES_REQUIRED kubernetes LABELS e2e TIMEOUT 400 PROCESSORS 2 COST 60)
+
 foreach(part Secured Flags Expected Shares Objects)
   add_test(NAME NoticedDeletions.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/noticed_deletions_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(NoticedDeletions.${part} PROPERTIES LABELS e2e TIMEOUT 300)

@@ -90,7 +90,7 @@ class Deletions(unittest.TestCase):
             node.run(f"kubectl -n pay create {arguments} --dry-run=client -o yaml | kubectl apply -f -")
 
         def type_command(pattern, output, suffix=""):
-            command = re.findall(rf"^  (etcd-monitor .*{pattern}.*)$", output, re.M)[-1]
+            command = re.findall(rf"^  ({pattern}.*)$", output, re.M)[-1]
             print(output, node.run(f"{command}{suffix} 2>&1"), sep="\n", flush=True)
 
         node.run("kubectl create namespace pay")
@@ -109,8 +109,8 @@ class Deletions(unittest.TestCase):
         self.start_monitor()
         revision = json.loads(node.run(f"{CTL} get / -w json"))["header"]["revision"]
         node.run(f"{CTL} compaction {revision} --physical; {CTL} defrag")
-        type_command("undelete .*secrets/pay/login", node.run(f"{ctl} deletions 2>&1"), " --yes")
-        type_command("kubectl", node.run(f"{ctl} revert configmap/settings -n pay --to={moment} 2>&1 || true"))
+        type_command("etcd-monitor .*undelete .*secrets/pay/login", node.run(f"{ctl} deletions 2>&1"), " --yes")
+        type_command("kubectl patch", node.run(f"{ctl} revert configmap/settings -n pay --to={moment} 2>&1 || true"))
         require(lambda: node.run(read) == before, 100, "the Secret and the ConfigMap")
 
     def test_churn_is_not_reported(self):

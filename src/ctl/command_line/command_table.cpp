@@ -84,7 +84,7 @@ constexpr std::array kDecode = {
     kFileFlag,
     kFromKey,
     number("limit", "0", "maximum number of keys; 0: all"),
-    toggle("manifest", "omit what the API server sets, for `kubectl replace -f -`"),
+    toggle("manifest", "omit owners and what the API server sets, for `kubectl create -f -`"),
     kNamespace,
     kPrefix,
     number("rev", "0", "revision to read; 0: the latest")};
@@ -314,7 +314,7 @@ constexpr std::string_view kRevertDetails =
     "that were created since then stay, unless --delete-newer is given. A key that had a lease is\n"
     "written only if it still has that lease. For a Kubernetes object, it writes nothing, and "
     "prints\n"
-    "the old manifest with a kubectl command. A time needs the monitor's change log (--config); a\n"
+    "a kubectl command that patches it. A time needs the monitor's change log (--config); a\n"
     "revision may also be in the cluster or a backup. Exit code 1: some keys were not reverted.\n\n"
     "  revert /app/ --to=03:12 --config monitor.yaml --dry-run\n"
     "  revert /app/config --to=r48211\n"

@@ -11,13 +11,10 @@
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
-#include "ctl/files/key_pages.hpp"
-#include "ctl/output/object_text.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "etcd/redact.hpp"
+#include "os/temporary_file.hpp"
 #include "recovery/undo/guarded_writes.hpp"
 #include "recovery/undo/revert_plan.hpp"
-#include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -27,6 +24,7 @@ constexpr std::size_t kListedRevertKeys = 30;
 
 struct Reversion {
   recovery::RevertPlan plan{};
+  std::string word{};  ///< the key or prefix
   etcd::KeyRange range{};
   std::int64_t revision = 0;  ///< of the earlier state
   std::string again{};        ///< the same command
@@ -69,14 +67,20 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   ETCDMON_TRY(const auto roots, recovery::KubernetesRoots::in(history));
   recovery::RevertOptions options{.revision = request.file->log.revision(),
                                   .deletes_newer = request.flags.on("delete-newer"),
-                                  .ctl = commands.ctl};
+                                  .ctl = commands.ctl,
+                                  .source_flags = commands.source_flags};
+  // kubectl may be run in another directory.
+  std::error_code ignored;
+  options.patch_directory =
+      std::filesystem::absolute(history.parts.back().path, ignored).parent_path();
   if (point.time) {
     ETCDMON_TRY(const auto* const log, reader.change_log());
     if (log != nullptr && log->is_before_restore(*point.time))
       options.time_before_restore = to_rfc3339(*point.time);
   }
   ETCDMON_TRY(const bool is_key, names_one_key(request, now, options));
-  Reversion reversion{.range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
+  Reversion reversion{.word = word,
+                      .range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
                       .revision = options.revision};
   ETCDMON_TRY(reversion.plan,
               recovery::plan_revert(request.file->log, now, reversion.range, roots, options));
@@ -118,9 +122,17 @@ std::optional<Exit> check_match(const Request& request, const recovery::KeyHisto
   return Exit{ExitCode::kError, std::move(text)};
 }
 
-bool hides_manifest(const recovery::ChangedObject& object, const Printer& printer) {
-  return !printer.shows_secrets() &&
-         etcd::is_secret(to_key_value({.key = object.old.key, .value = object.old.value}));
+Result<void> save_patches(const recovery::RevertPlan& plan) {
+  for (const auto& object : plan.objects) {
+    for (const auto& [path, text] : object.files) {
+      if (const auto error = os::write_atomically(path, text)) {
+        return Error{ErrorCode::kUnavailable,
+                     fmt::format("cannot write {}: {}; --snapshot-dir selects another directory",
+                                 path.string(), error.message())};
+      }
+    }
+  }
+  return {};
 }
 
 std::vector<std::string> describe_objects(const recovery::RevertPlan& plan, std::size_t max_objects,
@@ -131,16 +143,21 @@ std::vector<std::string> describe_objects(const recovery::RevertPlan& plan, std:
       lines.emplace_back("More Kubernetes objects have changed; --dry-run lists all.");
       break;
     }
-    lines.push_back(fmt::format(
-        "Will not write {}, because only the API server may change a Kubernetes object. {}",
-        go_quoted(object.old.key),
-        hides_manifest(object, printer) ? "--show-secrets prints its old manifest."
-                                        : "Its old manifest:"));
-    if (!hides_manifest(object, printer))
-      lines.push_back(indented_object(object.manifest, true).value_or(object.manifest));
-    lines.push_back("This command restores it:\n  " + object.command);
+    for (auto& line : recovery::describe(object, printer.shows_secrets()))
+      lines.push_back(std::move(line));
   }
   return lines;
+}
+
+void append_patch_summary(GoJsonWriter& json, const recovery::ObjectPatch& patch) {
+  json.key("fields").open('[');
+  for (const auto& each : patch.fields) json.value(each.name);
+  json.close(']').key("kept").open('[');
+  for (const auto& each : patch.kept)
+    json.open('{').field("field", each.name).field("reason", each.reason).close('}');
+  json.close(']').key("notes").open('[');
+  for (const auto& note : patch.notes) json.value(note);
+  json.close(']');
 }
 
 // `written`: nullptr in a dry run.
@@ -170,8 +187,10 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
   }
   json.close(']').key("objects").open('[');
   for (const auto& each : plan.objects) {
-    json.open('{').field("key", each.old.key).field("command", each.command).key("manifest");
-    out += hides_manifest(each, printer) ? "null" : each.manifest;
+    json.open('{').field("key", each.old.key).field("command", each.command);
+    append_patch_summary(json, each.patch);
+    json.key("manifest");
+    out += each.is_secret && !printer.shows_secrets() ? "null" : each.manifest;
     json.resume().close('}');
   }
   json.close(']').key("undo_command");
@@ -215,7 +234,7 @@ ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked
                             const Printer& printer) {
   const auto& plan = reversion.plan;
   const auto max_keys = is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedRevertKeys;
-  ChangePlan change{.lines = recovery::describe(plan, max_keys),
+  ChangePlan change{.lines = recovery::describe(plan, reversion.word, max_keys),
                     .question = fmt::format("Change {}?", recovery::key_count(plan.writes.size())),
                     .danger = checked.room.danger};
   for (auto& line : describe_objects(plan, max_keys, printer))
@@ -293,6 +312,7 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   auto reversion = plan_reversion(named, reader, *point);
   if (!reversion) co_return failed(reversion.error());
   if (auto none = check_match(named, reader.history(), *reversion)) co_return *std::move(none);
+  if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
   co_return co_await apply_reversion(context, named, reader.history(), *reversion, printer);
 }
 

@@ -267,12 +267,12 @@ std::vector<std::string> warnings_about_releases(const recovery::UndeletePlan& p
   return lines;
 }
 
-ChangePlan change_of_undelete(const UndeleteSource& source, const recovery::UndeletePlan& plan,
-                              bool is_dry_run) {
-  ChangePlan change{
-      .lines = recovery::describe(
-          plan, is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedUndeleteKeys),
-      .question = fmt::format("Write {}?", recovery::key_count(plan.writes.size()))};
+ChangePlan change_of_undelete(const Request& request, const UndeleteSource& source,
+                              const recovery::UndeletePlan& plan, bool is_dry_run) {
+  ChangePlan change{.lines = recovery::describe(
+                        plan, request.arguments.empty() ? std::string() : request.arguments[0],
+                        is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedUndeleteKeys),
+                    .question = fmt::format("Write {}?", recovery::key_count(plan.writes.size()))};
   const auto revision = source.selection.revision;
   change.lines.insert(change.lines.begin(),
                       revision == 0
@@ -398,7 +398,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
     printer.line(undelete_json(plan, nullptr));
     co_return Exit{};
   }
-  auto change = change_of_undelete(source, plan, is_dry_run);
+  auto change = change_of_undelete(request, source, plan, is_dry_run);
   const auto add_danger = [&change](const std::string& danger) {
     if (!danger.empty()) change.danger += (change.danger.empty() ? "" : "; ") + danger;
   };

@@ -178,6 +178,9 @@ TEST(Manifest, OmitsWhatTheApiServerSets) {
        R"("status":{"undecoded":1},"spec":{"uid":"2"}})",
        R"({"kind":"A","apiVersion":"v1","metadata":{"name":"a"},"spec":{"uid":"2"}})"},
       {R"({"kind":"A","apiVersion":"v1","metadata":{},"status":{},"spec":{"undecoded":[]}})", ""},
+      {R"({"metadata":{"ownerReferences":[{"uid":"1"}],"annotations":{"a":"b",)"
+       R"("kubectl.kubernetes.io/last-applied-configuration":"{}"}}})",
+       R"({"metadata":{"annotations":{"a":"b"}}})"},
       {"k8s:enc:aescbc:v1:key1:x", ""},
       {"plain", ""},
   };

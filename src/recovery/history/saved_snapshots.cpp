@@ -15,6 +15,8 @@ namespace etcdmon::recovery {
 namespace {
 
 constexpr std::string_view kSavedFilePrefix = "undelete-";
+constexpr std::string_view kPatchFilePrefix = "revert-";
+constexpr std::string_view kPatchFileSuffix = ".kubectl-patch";
 constexpr std::string_view kCannotSave = "cannot save a snapshot of the history";
 constexpr std::chrono::days kSnapshotRetention{7};
 constexpr std::uint64_t kMaxSavedBytes = 8'000'000'000;
@@ -28,6 +30,10 @@ bool is_saved_file_name(std::string_view name) {
   const auto dash = name.find_first_not_of(kHex, kSavedFilePrefix.size());
   return dash != std::string_view::npos && name[dash] == '-' &&
          name.find_first_not_of(kHex, dash + 1) == dash + 17;
+}
+
+bool is_patch_file_name(std::string_view name) {
+  return name.starts_with(kPatchFilePrefix) && name.ends_with(kPatchFileSuffix);
 }
 
 std::uint64_t total_size_of(const std::vector<std::string>& paths) {
@@ -63,6 +69,10 @@ void replace_contained_snapshot(KeyHistory& history) {
 
 }  // namespace
 
+std::string patch_file_name(std::string_view id) {
+  return fmt::format("{}{}{}", kPatchFilePrefix, id, kPatchFileSuffix);
+}
+
 Error snapshot_failure(const Error& error) {
   return {error.code, fmt::format("{}: {}. This needs the root role, and space in --snapshot-dir",
                                   kCannotSave, error.message)};
@@ -83,7 +93,7 @@ SavedSnapshots::SavedSnapshots(const MonitorData& monitor, std::filesystem::path
   for (const auto& file : std::filesystem::directory_iterator(directory_, error)) {
     const auto name = file.path().filename().string();
     const auto written = file.last_write_time(error);
-    if (error || !is_saved_file_name(name)) continue;
+    if (error || !(is_saved_file_name(name) || is_patch_file_name(name))) continue;
     const bool is_part = name.find(".part.") != std::string::npos;
     if (written < now - kSnapshotRetention || (is_part && written < now - kPartRetention))
       std::filesystem::remove(file.path(), error);

@@ -50,6 +50,9 @@ class SavedSnapshots {
   Notes note_;
 };
 
+/// A file with this name in the directory of the snapshots expires like them.
+std::string patch_file_name(std::string_view id);
+
 /// Adds what a snapshot needs.
 Error snapshot_failure(const Error& error);
 bool is_snapshot_failure(const Error& error);

@@ -1,5 +1,9 @@
 #include "recovery/history/stored_object.hpp"
 
+#include <algorithm>
+#include <array>
+#include <utility>
+
 #include <google/protobuf/io/coded_stream.h>
 #include <nlohmann/json.hpp>
 
@@ -12,6 +16,9 @@ namespace etcdmon::recovery {
 namespace {
 
 constexpr std::string_view kEncryptionMark = "k8s:enc:";
+constexpr auto kServerMetadata = std::to_array<std::string_view>(
+    {"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
+     "deletionGracePeriodSeconds", "managedFields", "selfLink"});
 
 // Null if the object lacks the path.
 const nlohmann::json& object_field(const nlohmann::json& object, const char* path) {
@@ -89,15 +96,25 @@ std::optional<StoredObject> read_object(std::string_view value) {
                      object_field(json, "/spec/jobTemplate").is_object();
   if (object.kind == "PersistentVolumeClaim") object.volume = object_text(json, "/spec/volumeName");
   if (object.kind == "PersistentVolume") object.claim = object_text(json, "/spec/claimRef/uid");
+  if (object.kind == "HorizontalPodAutoscaler")
+    object.scale_target = object_text(json, "/spec/scaleTargetRef/kind") + '/' +
+                          object_text(json, "/spec/scaleTargetRef/name");
   if (object.kind == "Service") object.allocations = allocations_of(json);
   return object;
 }
 
-std::optional<std::string> manifest_of(std::string_view value) {
+bool is_set_by_api_server(std::string_view field) {
+  constexpr std::string_view kMetadata = "metadata.";
+  return field == "status" || (field.starts_with(kMetadata) &&
+                               std::ranges::find(kServerMetadata, field.substr(kMetadata.size())) !=
+                                   kServerMetadata.end());
+}
+
+std::optional<std::string> whole_json_of(std::string_view value) {
   // Writing JSON is recursive.
   constexpr int kMaxNesting = 200;
   using Json = nlohmann::ordered_json;
-  const auto text = snapshot::kubernetes_json(value);
+  auto text = snapshot::kubernetes_json(value);
   if (!text) return std::nullopt;
   bool is_whole = true;
   bool is_status = false;
@@ -111,11 +128,23 @@ std::optional<std::string> manifest_of(std::string_view value) {
   };
   auto object = Json::parse(*text, check, false);
   if (!is_whole || !object.is_object() || !object["metadata"].is_object()) return std::nullopt;
+  return *std::move(text);
+}
+
+std::optional<std::string> manifest_of(std::string_view value) {
+  using Json = nlohmann::ordered_json;
+  const auto text = whole_json_of(value);
+  if (!text) return std::nullopt;
+  auto object = Json::parse(*text);
   object.erase("status");
-  for (const auto* const name :
-       {"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
-        "deletionGracePeriodSeconds", "managedFields", "selfLink"})
-    object["metadata"].erase(name);
+  auto& metadata = object["metadata"];
+  for (const auto name : kServerMetadata) metadata.erase(std::string(name));
+  // If the owners are gone, the garbage collector deletes the object.
+  metadata.erase("ownerReferences");
+  // kubectl would record the whole manifest there, and its next apply would remove most of it.
+  if (const auto found = metadata.find("annotations");
+      found != metadata.end() && found->is_object())
+    found->erase(std::string(kLastAppliedAnnotation));
   return object.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -1,4 +1,5 @@
-// recovery/history/stored_object.hpp: what `undelete` needs to know about a Kubernetes object.
+// recovery/history/stored_object.hpp: what `undelete` and `revert` need to know
+// about a Kubernetes object.
 #pragma once
 
 #include <optional>
@@ -23,6 +24,7 @@ struct StoredObject {
   std::optional<WallTime> deleted{};  ///< when its deletion was requested
   std::string release{};              ///< of Helm, which installed it: "NAMESPACE/NAME"
   bool is_uninstalling = false;       ///< of the record of a Helm release
+  std::string scale_target{};         ///< of a HorizontalPodAutoscaler: "Deployment/web"
 
   bool is_owned_pod() const { return kind == "Pod" && !owners.empty(); }
 };
@@ -30,8 +32,18 @@ struct StoredObject {
 /// nullopt: not a Kubernetes object, or encrypted.
 std::optional<StoredObject> read_object(std::string_view value);
 
-/// The object in JSON, without the fields that the API server sets: the input for `kubectl
-/// replace`. nullopt: not a Kubernetes object, encrypted, or with fields that cannot be decoded.
+/// Where a client-side `kubectl apply` records its file.
+inline constexpr std::string_view kLastAppliedAnnotation =
+    "kubectl.kubernetes.io/last-applied-configuration";
+
+/// Whether no client can set a field, such as "status" or "metadata.uid".
+bool is_set_by_api_server(std::string_view field);
+
+/// The object in JSON. nullopt: not a Kubernetes object, encrypted, nested too deeply, or with
+/// fields outside its status that cannot be decoded.
+std::optional<std::string> whole_json_of(std::string_view value);
+
+/// As whole_json_of(), but only what is safe for `kubectl create`.
 std::optional<std::string> manifest_of(std::string_view value);
 
 bool is_terminating_object(std::string_view value);

@@ -184,7 +184,8 @@ Task<Result<void>> block_unknown_encryptions(etcd::MemberConnections& context, U
     if (!write.is_kubernetes() || !unknown[write.path().prefix].contains(encryption)) return {};
     if (encryption.empty()) {
       return "The value is not encrypted, unlike all others of its resource, so the API server may "
-             "be unable to read it. Create the object from the output of `decode --file`";
+             "be unable to read it. Create the object from the output of `decode --manifest "
+             "--file`";
     }
     return fmt::format(
         "No other value of the resource is encrypted with {}, so the API server may no longer have "
@@ -236,8 +237,8 @@ Task<Result<void>> block_taken_allocations(etcd::MemberConnections& context, std
       continue;
     }
     obstacles[write->entry.key] = fmt::format(
-        "The {} now belongs to the Service {}. Delete that Service first, or create this one "
-        "again with kubectl",
+        "The {} now belongs to the Service {}. Create this one again with kubectl, and let "
+        "Kubernetes choose another",
         *taken, go_quoted(holders[*taken].substr(prefix.size())));
   }
   plan.block([&obstacles](const PlannedWrite& write) { return obstacles[write.entry.key]; });

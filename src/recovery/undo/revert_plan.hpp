@@ -3,10 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "recovery/undo/object_patch.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 
 namespace etcdmon::recovery {
@@ -16,7 +20,14 @@ struct RevertOptions {
   bool deletes_newer = false;
   /// For --at, if that state is from before a restore, where revisions are ambiguous. Else empty.
   std::string time_before_restore{};
-  std::string ctl{};  ///< the program with its flags, for printed commands
+  std::string ctl{};           ///< the program with its flags, for printed commands
+  std::string source_flags{};  ///< with which `undelete` finds the same snapshots
+  std::filesystem::path patch_directory{};
+  /// Whether an object of the same resource that is not to be reverted has the encryption key of an
+  /// old value. plan_revert() sets it.
+  std::function<bool(const snapshot::KeyEntry& old)> is_key_in_use{};
+  /// Whether a HorizontalPodAutoscaler targets the object. plan_revert() sets it.
+  std::function<bool(const snapshot::KeyEntry& now)> is_autoscaled{};
 };
 
 /// A Kubernetes object that has changed. Only the API server may update it, since it validates the
@@ -24,7 +35,11 @@ struct RevertOptions {
 struct ChangedObject {
   KeyVersion old{};
   std::string manifest{};  ///< JSON
-  std::string command{};   ///< replaces the object with kubectl
+  bool is_secret = false;
+  ObjectPatch patch{};
+  std::string command{};  ///< applies the patch with kubectl
+  /// What the command reads, by path: patches that are too long or too secret for a command line.
+  std::map<std::filesystem::path, std::string> files{};
 };
 
 /// Lifetime: has views of the files of both states.
@@ -52,9 +67,11 @@ bool is_single_key(std::string_view word, bool exists, const RevertOptions& opti
 /// Compares the keys in `range` at the last revisions of both logs.
 Result<RevertPlan> plan_revert(const JoinedLog& then, const JoinedLog& now,
                                const etcd::KeyRange& range, const KubernetesRoots& roots,
-                               const RevertOptions& options);
+                               RevertOptions options);
 
 /// For people, without `objects`. Each list has at most `max_keys` keys.
-std::vector<std::string> describe(const RevertPlan& plan, std::size_t max_keys);
+std::vector<std::string> describe(const RevertPlan& plan, std::string_view target,
+                                  std::size_t max_keys);
+std::vector<std::string> describe(const ChangedObject& object, bool shows_secrets);
 
 }  // namespace etcdmon::recovery

@@ -31,6 +31,23 @@ const char* why_unchecked(const PlannedWrite& write) {
   return "The key belongs to Kubernetes, but its value is damaged or has an unknown format";
 }
 
+constexpr std::size_t kListedFolders = 50;
+constexpr std::size_t kMaxFolderDepth = 8;
+
+// A folder ends with the last of the first `depth` slashes from `start` on, or else before `start`.
+std::map<std::string_view, std::size_t> count_by_folder(const std::vector<PlannedWrite>& writes,
+                                                        std::size_t start, std::size_t depth) {
+  std::map<std::string_view, std::size_t> folders;
+  for (const auto& write : writes) {
+    const auto key = write.entry.key;
+    auto end = key.find('/', start);
+    for (std::size_t level = 1; level < depth && end != std::string_view::npos; ++level)
+      end = key.find('/', end + 1);
+    ++folders[key.substr(0, key.rfind('/', end) + 1)];
+  }
+  return folders;
+}
+
 }  // namespace
 
 std::string command_to_read(const PrintedCommands& commands, const ValueSource& source,
@@ -170,7 +187,32 @@ void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutK
   }
 }
 
-std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys) {
+void append_folders(std::vector<std::string>& lines, const std::vector<PlannedWrite>& writes,
+                    std::string_view target, std::size_t max_keys) {
+  if (writes.size() <= max_keys) return;
+  auto common = writes.front().entry.key;
+  for (const auto& write : writes) {
+    const auto end = std::ranges::mismatch(common, write.entry.key).in1;
+    common = common.substr(0, static_cast<std::size_t>(end - common.begin()));
+  }
+  // The first level tells "/shop/" from "/shop2/", so it is never cut short.
+  const auto start =
+      !target.empty() && common.starts_with(target) ? target.size() - 1 : common.size();
+  auto folders = count_by_folder(writes, start, 1);
+  for (std::size_t depth = 2; depth <= kMaxFolderDepth; ++depth) {
+    auto deeper = count_by_folder(writes, start, depth);
+    if (deeper.size() > kListedFolders || deeper == folders) break;
+    folders = std::move(deeper);
+  }
+  lines.emplace_back("They are in these folders:");
+  for (const auto& [folder, count] : folders) {
+    lines.push_back(fmt::format("  {}  {}", folder.empty() ? "(no folder)" : go_quoted(folder),
+                                key_count(count)));
+  }
+}
+
+std::vector<std::string> describe(const UndeletePlan& plan, std::string_view target,
+                                  std::size_t max_keys) {
   std::vector<std::string> lines;
   if (!plan.writes.empty())
     lines.push_back(fmt::format("Will write {}:", key_count(plan.writes.size())));
@@ -179,6 +221,7 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys
     return fmt::format("{}  {}, from revision {}", go_quoted(entry.key),
                        human_bytes(entry.value.size()), entry.revision);
   });
+  append_folders(lines, plan.writes, target, max_keys);
   append_left_out(lines, plan.left_out, max_keys);
   if (plan.existing > 0)
     lines.push_back(fmt::format("Will not overwrite {} in the cluster.", key_count(plan.existing)));
@@ -187,8 +230,8 @@ std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys
                                 key_count(plan.different.size())));
     for (const auto& each : plan.different) lines.push_back("  " + each.command);
     lines.emplace_back(
-        "`ctl revert KEY --to=rREVISION` restores the old value of a plain key. For an encrypted "
-        "object, delete it, and then undelete its key with --rev and any --file from above.");
+        "`ctl revert KEY --to=rREVISION` restores the old value of a plain key. For a Kubernetes "
+        "object, it checks whether the old value can return, and prints the commands.");
   }
   lines.insert(lines.end(), plan.notes.begin(), plan.notes.end());
   return lines;

@@ -103,11 +103,16 @@ std::string key_count(std::size_t keys);
 /// Appends at most `max_keys` of `count` indented lines.
 void append_limited(std::vector<std::string>& lines, std::size_t count, std::size_t max_keys,
                     const std::function<std::string(std::size_t)>& line);
+/// If there are more than `max_keys` writes, appends all their folders, as deep as fits a screen.
+/// `target`: the key, prefix or name that the user gave.
+void append_folders(std::vector<std::string>& lines, const std::vector<PlannedWrite>& writes,
+                    std::string_view target, std::size_t max_keys);
 /// Appends the keys or their commands, grouped by reason.
 void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutKey>& left_out,
                      std::size_t max_keys);
 
 /// For people. Each list has at most `max_keys` keys, except for that of the different keys.
-std::vector<std::string> describe(const UndeletePlan& plan, std::size_t max_keys);
+std::vector<std::string> describe(const UndeletePlan& plan, std::string_view target,
+                                  std::size_t max_keys);
 
 }  // namespace etcdmon::recovery
