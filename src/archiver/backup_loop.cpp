@@ -95,6 +95,7 @@ Result<void> BackupLoop::add_new() {
     cluster.capture = std::make_unique<CaptureProcess>(
         CaptureProcess::Parts{.executor = executor_,
                               .host = host_,
+                              .notes = tracker_,
                               .cluster = name,
                               .on_backup_needed = [&cluster] { cluster.changed.set(); },
                               .logger = logger_});

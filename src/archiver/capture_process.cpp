@@ -25,6 +25,7 @@ constexpr Duration kLongestFlush = 5s;
 constexpr Duration kPulseCheck = 1s;
 constexpr Duration kFirstRestart = 1s;
 constexpr Duration kLongestRestart = 1min;
+constexpr auto kBasisNote = backup::BackupTracker::Note::kBacklogBasis;
 
 std::optional<std::int64_t> leader_revision(const model::ClusterViewPtr& view) {
   if (!view) return std::nullopt;
@@ -102,8 +103,17 @@ Task<> CaptureProcess::supervise() {
   }
 }
 
+std::vector<std::string> CaptureProcess::arguments() const {
+  std::vector<std::string> words{"capture"};
+  if (const auto basis = parts_.notes.note(parts_.cluster, kBasisNote);
+      backup::parse_backlog_basis(basis))
+    words.push_back("--basis=" + basis);
+  if (tracker_.must_skip_backlog()) words.emplace_back("--skip-backlog");
+  return words;
+}
+
 Task<std::string> CaptureProcess::run(std::string configuration) {
-  auto started = start_backup_command(parts_.executor, {"capture"});
+  auto started = start_backup_command(parts_.executor, arguments());
   if (!started) co_return "its process cannot be started: " + started.error().message;
   const auto child = child_ = *std::move(started);
   has_reported_ = has_ended_ = false;
@@ -175,6 +185,9 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   // A new process has not read the storage yet, and what is stored has not changed.
   if (report.listed_at == WallTime() && report.log.state == CaptureState::kStarting) return;
   const auto before = tracker_.status({});
+  const auto saved = backup::parse_backlog_basis(parts_.notes.note(parts_.cluster, kBasisNote));
+  if (report.basis.differs_from(saved.value_or(backup::BacklogBasis())))
+    parts_.notes.set_note(parts_.cluster, kBasisNote, to_string(report.basis));
   const bool needed_backup = tracker_.backup_due().has_value();
   tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
   log_changes(before);

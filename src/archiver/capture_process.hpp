@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "archiver/capture_tracker.hpp"
 #include "archiver/host.hpp"
@@ -17,12 +18,13 @@ namespace etcdmon::archiver {
 /// Starts the process again if it ends, stops reporting, or is stuck. Publishes its state.
 ///
 /// Threads:  the loop only.
-/// Lifetime: stop() must have completed before destruction; the host outlives it.
+/// Lifetime: stop() must have completed before destruction; the references outlive it.
 class CaptureProcess {
  public:
   struct Parts {
     Executor executor;
     Host& host;
+    backup::BackupTracker& notes;
     std::string cluster;
     std::function<void()> on_backup_needed;
     Logger logger;
@@ -53,6 +55,7 @@ class CaptureProcess {
   Task<std::string> run(std::string configuration);
   Task<> read_reports(std::shared_ptr<async::Subprocess> child);
   Task<> read_messages(std::shared_ptr<async::Subprocess> child);
+  std::vector<std::string> arguments() const;
   void accept(backup::CaptureReport report);
   void log_changes(const backup::ChangeLogStatus& before);
   void publish();

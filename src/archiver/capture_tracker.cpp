@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 using backup::CaptureState;
 
 constexpr Duration kLongestBehind = 30s;
+constexpr Duration kLongestSending = 3min;
 // Each check also stores a segment and lists the storage.
 constexpr Duration kCheckAgainAfter = 5s;
 constexpr Duration kFirstBackupWait = 10s;
@@ -26,6 +27,14 @@ constexpr int kRestPerBackup = 10;
 bool is_watching(const backup::ChangeLogStatus& log) {
   return log.state == CaptureState::kCapturing || log.state == CaptureState::kCatchingUp ||
          log.state == CaptureState::kAwaitingBackup;
+}
+
+bool has_shrunk(const model::Observation& seen, const backup::BacklogBasis& basis) {
+  return std::ranges::any_of(seen.members, [&basis](const model::MemberFacts& member) {
+    if (member.entry.id != basis.member || member.missed > 0 || !member.status) return false;
+    const auto bytes = static_cast<std::int64_t>(member.status->db_size_in_use.value_or(0));
+    return bytes > 0 && basis.database_bytes - bytes > backup::BacklogGauge::kMaxBytes / 2;
+  });
 }
 
 }  // namespace
@@ -51,12 +60,15 @@ void CaptureTracker::add(backup::CaptureReport report, std::optional<std::int64_
     failure_.clear();
   is_complete_ = is_watching(log) && log.state != CaptureState::kCatchingUp &&
                  !report_.has_unsaved && log.lag_revisions == 0;
+  if (is_complete_ || log.stored_revision != failed_.stored_revision)
+    failed_ = {.stored_revision = log.stored_revision};
   complete_until_ =
       is_complete_ ? std::optional(now.wall) : std::max(complete_until_, report_.stored_until);
 }
 
 void CaptureTracker::fail(const std::string& why) {
   failure_ = why;
+  if (!report_.log.member.empty()) ++failed_.processes;
   report_.log.member.clear();
   report_.log.lag_revisions.reset();
   report_.need = backup::BackupNeed::kNone;
@@ -66,7 +78,7 @@ void CaptureTracker::fail(const std::string& why) {
 }
 
 bool CaptureTracker::is_stuck(SteadyTime now) const {
-  return behind_ && now - behind_->since >= kLongestBehind;
+  return behind_ && now - behind_->since >= (pulses_.lags ? kLongestBehind : kLongestSending);
 }
 
 bool CaptureTracker::add_pulse(const model::Observation& seen,
@@ -80,9 +92,12 @@ bool CaptureTracker::add_pulse(const model::Observation& seen,
         return member.entry.name == watched &&
                (member.missed > 0 || (member.status && member.status->revision < expected));
       });
+  pulses_.lags = lags;
   if (!lags) pulses_.is_checked = false;
-  if (!lags || pulses_.is_checked || now < pulses_.next_check) return false;
-  pulses_.is_checked = true;
+  const bool needs_check =
+      lags ? !pulses_.is_checked : is_complete_ && has_shrunk(seen, report_.basis);
+  if (!needs_check || now < pulses_.next_check) return false;
+  pulses_.is_checked = lags;
   pulses_.next_check = now + kCheckAgainAfter;
   return true;
 }

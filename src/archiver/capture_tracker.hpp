@@ -25,10 +25,16 @@ class CaptureTracker {
            const Now& now);
   /// The process has ended or was restarted. It is stalled until a new one works.
   void fail(const std::string& why);
-  /// The watched member has fallen behind the leader, which the capture cannot see by itself.
+  /// Two processes in a row have failed while they were watching, without storing anything in
+  /// between. A third one would probably fail at the same revision.
+  bool must_skip_backlog() const { return failed_.processes >= 2; }
+  /// The watched member has fallen behind the leader, which the capture cannot see by itself. If
+  /// the member has the changes, it gets minutes to send them, since a new watch would add to its
+  /// work.
   bool is_stuck(SteadyTime now) const;
   /// True when the watched member begins to miss pulses or to lag. The capture must then check it,
-  /// since a member that is cut off looks like an idle cluster from there.
+  /// since a member that is cut off looks like an idle cluster from there. Also true when its
+  /// database has shrunk, which the capture must measure.
   bool add_pulse(const model::Observation& seen, std::optional<std::int64_t> leader_revision,
                  SteadyTime now);
 
@@ -60,7 +66,13 @@ class CaptureTracker {
     std::uint64_t rounds = 0;
     std::optional<std::int64_t> leader_revision{};  ///< in that round
     bool is_checked = false;                        ///< since the member was last up to date
+    bool lags = false;                              ///< the watched member, in that round
     SteadyTime next_check{};
+  };
+
+  struct Failures {
+    int processes = 0;
+    std::optional<std::int64_t> stored_revision{};
   };
 
   std::optional<Duration> lag(WallTime now) const;
@@ -71,6 +83,7 @@ class CaptureTracker {
   bool is_complete_ = false;                ///< at the last report
   std::optional<Target> behind_;            ///< the leader's revision that it has yet to reach
   Pulses pulses_;
+  Failures failed_;
   WallTime backup_ended_{};
   std::vector<SteadyTime> extra_backups_;
   SteadyTime next_extra_backup_{};

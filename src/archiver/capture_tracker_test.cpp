@@ -13,13 +13,27 @@ using backup::CaptureState;
 struct TrackedCapture {
   Now now{.steady = SteadyTime(1h), .wall = WallTime(490'000h)};
   CaptureTracker tracker;
-  backup::CaptureReport report{.log = {.state = CaptureState::kCapturing, .revision = 100},
-                               .base_revision = 50,
-                               .stored_until = now.wall - 1h,
-                               .listed_at = now.wall};
+  backup::CaptureReport report{
+      .log = {.state = CaptureState::kCapturing, .member = "b", .revision = 100},
+      .base_revision = 50,
+      .stored_until = now.wall - 1h,
+      .listed_at = now.wall};
+  std::uint64_t rounds = 0;
 
   void wait(Duration time) { now = {now.steady + time, now.wall + time}; }
   void send(std::optional<std::int64_t> leader = 100) { tracker.add(report, leader, now); }
+  // Of the watched member.
+  bool pulse(std::optional<std::uint64_t> bytes_in_use, std::uint32_t missed = 0) {
+    model::Observation seen;
+    seen.pulse_rounds = ++rounds;
+    auto& member = seen.members.emplace_back();
+    member.entry = {.id = MemberId{2}, .name = "b"};
+    member.missed = missed;
+    member.status = model::StatusSample();
+    member.status->revision = 100;
+    member.status->db_size_in_use = bytes_in_use;
+    return tracker.add_pulse(seen, 100, now.steady);
+  }
   std::optional<Duration> lag() const { return tracker.status(now.wall).lag; }
   std::string finding(bool has_leader = true) const {
     return tracker.finding("prod", has_leader, now.steady).value_or(alert::Finding()).summary;
@@ -63,8 +77,36 @@ TEST(CaptureTracker, NoticesAMemberThatFallsBehindTheLeader) {
   }
   capture.wait(30s);
   capture.send(300);
-  EXPECT_TRUE(capture.tracker.is_stuck(capture.now.steady));
   EXPECT_EQ(capture.tracker.facts(capture.now.wall).lag_revisions, 110);
+  EXPECT_FALSE(capture.tracker.is_stuck(capture.now.steady)) << "it may be sending a huge revision";
+  EXPECT_TRUE(capture.tracker.is_stuck(capture.now.steady + 3min));
+  capture.pulse({}, 1);
+  EXPECT_TRUE(capture.tracker.is_stuck(capture.now.steady)) << "the member does not answer";
+}
+
+TEST(CaptureTracker, LeavesAGapAfterTwoFailuresAtOneRevision) {
+  TrackedCapture capture;
+  const auto fail_at = [&capture](std::int64_t stored, std::int64_t leader) {
+    capture.report.log.stored_revision = capture.report.log.revision = stored;
+    capture.send(leader);
+    capture.tracker.fail("its process has ended");
+    return capture.tracker.must_skip_backlog();
+  };
+  EXPECT_FALSE(fail_at(100, 100));
+  EXPECT_FALSE(fail_at(100, 100)) << "it had everything";
+  EXPECT_FALSE(fail_at(101, 102)) << "it has made progress";
+  EXPECT_TRUE(fail_at(101, 102));
+  EXPECT_FALSE(fail_at(103, 104));
+  capture.tracker.fail("its process cannot be started");
+  EXPECT_FALSE(capture.tracker.must_skip_backlog()) << "it did not ask etcd";
+}
+
+TEST(CaptureTracker, HasAnIdleDatabaseMeasuredWhenItShrinks) {
+  TrackedCapture capture;
+  capture.report.basis = {.member = MemberId{2}, .database_bytes = 600'000'000};
+  capture.send();
+  EXPECT_FALSE(capture.pulse(590'000'000));
+  EXPECT_TRUE(capture.pulse(20'000));
 }
 
 TEST(CaptureTracker, TheLagCountsAgainAfterTheClockWasSetBack) {
@@ -87,7 +129,6 @@ TEST(CaptureTracker, HasTheWatchedMemberCheckedOnceWhenItIsCutOff) {
                 {120, 105, 0, 9s, false}, {120, 120, 0, 1s, false}, {120, 120, 1, 1s, true},
                 {120, 120, 0, 1s, false}, {120, 120, 1, 1s, false}, {120, 120, 2, 3s, true}};
   TrackedCapture capture;
-  capture.report.log.member = "b";
   capture.send();
   model::Observation seen;
   seen.members.resize(2);

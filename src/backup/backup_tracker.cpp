@@ -1,5 +1,6 @@
 #include "backup/backup_tracker.hpp"
 
+#include <array>
 #include <charconv>
 #include <sstream>
 #include <string_view>
@@ -17,6 +18,7 @@ namespace {
 constexpr std::string_view kInDirectory = "directory/";
 constexpr std::string_view kMade = "made/";
 constexpr std::string_view kFailures = "failures/";
+constexpr std::array<std::string_view, 2> kNotes{"backlog/", "inventory/"};
 
 store::Record record_of(std::string key, WallTime at) {
   return {store::Kind::kBackup, std::move(key), fmt::format("{}", at.time_since_epoch().count())};
@@ -58,6 +60,11 @@ void BackupTracker::restore(const store::Record& record, const std::string& name
                             Cluster& cluster) const {
   if (record.key.starts_with(kFailures)) {
     cluster.failures = parse_failures(record.body);
+    return;
+  }
+  for (std::size_t i = 0; i < kNotes.size(); ++i) {
+    if (!record.key.starts_with(kNotes.at(i))) continue;
+    cluster.notes[static_cast<Note>(i)] = record.body;
     return;
   }
   std::int64_t time = 0;
@@ -143,6 +150,21 @@ void BackupTracker::set_failures(const std::string& name, const ScheduleState& s
   change.put.push_back({store::Kind::kBackup, std::string(kFailures) + name,
                         fmt::format("{} {} {}", state.failures, time, state.why)});
   scope_.spawn("failed backups", save(std::move(change)));
+}
+
+std::string BackupTracker::note(const std::string& name, Note kind) const {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end() || !found->second.notes.contains(kind)) return {};
+  return found->second.notes.at(kind);
+}
+
+void BackupTracker::set_note(const std::string& name, Note kind, std::string text) {
+  if (std::exchange(clusters_[name].notes[kind], text) == text) return;
+  store::Change change;
+  change.put.push_back({store::Kind::kBackup,
+                        std::string(kNotes.at(static_cast<std::size_t>(kind))) + name,
+                        std::move(text)});
+  scope_.spawn("note on backups", save(std::move(change)));
 }
 
 void BackupTracker::set_made(const std::string& name, model::BackupFacts facts) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -51,6 +52,14 @@ class BackupTracker {
   /// The failed attempts of the schedule, which survive a restart. `newest` is not saved.
   ScheduleState failures(const std::string& cluster) const;
   void set_failures(const std::string& cluster, const ScheduleState& state);
+  /// Other facts that survive a restart. Earlier releases ignore a text that is not a number.
+  enum class Note : std::uint8_t {
+    kBacklogBasis,
+    kInventory,
+  };
+  /// Empty: there is none.
+  std::string note(const std::string& cluster, Note kind) const;
+  void set_note(const std::string& cluster, Note kind, std::string text);
   /// After backups were disabled.
   void forget_made(const std::string& cluster);
 
@@ -64,6 +73,7 @@ class BackupTracker {
     /// Time of the last usable backup of this monitor, or since when there is known to be none.
     std::optional<WallTime> last_made;
     ScheduleState failures;  ///< at the start
+    std::map<Note, std::string> notes;
   };
 
   void restore(const store::Record& record, const std::string& name, Cluster& cluster) const;

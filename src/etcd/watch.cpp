@@ -17,10 +17,16 @@ constexpr async::RetryPolicy kBackoff{.base = std::chrono::milliseconds(50),
                                       .floor = std::chrono::milliseconds(10)};
 
 bool may_reconnect_after(const Error& error) {
+  // Each member would send the same response again.
+  if (error.code == ErrorCode::kResourceExhausted && error.cause == Cause::kLocal) return false;
   return error.cause != Cause::kNone || is_temporary(error) || is_not_authorised(error);
 }
 
 }  // namespace
+
+bool needs_fragments(const ClusterConnectionOptions& options) {
+  return options.max_message < ClusterConnectionOptions().max_message;
+}
 
 Watch::Watch(ClusterConnection& connection, WatchOptions options)
     : connection_(&connection),

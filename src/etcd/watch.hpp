@@ -18,17 +18,27 @@ class WatchResponse;
 namespace etcdmon::etcd {
 
 class ClusterConnection;
+struct ClusterConnectionOptions;
 
 struct WatchOptions {
   KeyRange range{};
   std::int64_t start_revision = 0;  ///< 0: only new events. Below 0: refused by newer members
   bool previous = false;            ///< events include the key-value pair before the change
   bool progress_notify = false;     ///< an empty response about every ten minutes without events
-  bool fragment = false;            ///< split a large revision into several responses
+  bool fragment = false;            ///< split a large response; see needs_fragments()
   bool no_put = false;
   bool no_delete = false;
   bool reconnect = true;  ///< false: a broken stream is an error; an expired token is still renewed
 };
+
+/// Whether the user has limited the size of responses, so that a large one must be split. No other
+/// watch should ask for that: etcd measures a fragment again for each event that it adds, which
+/// takes minutes for the deletion of 100,000 keys, and continues after the watch was closed.
+bool needs_fragments(const ClusterConnectionOptions& options);
+
+/// A watch that starts further back costs too much, whatever its range: for each 1,000 revisions
+/// that etcd sends, it reads all changes since the start while writes wait.
+inline constexpr std::int64_t kMaxWatchBacklog = 10'000;
 
 /// If the stream breaks, the watch continues at the next endpoint with the event after the last one
 /// that next() returned.
@@ -42,8 +52,9 @@ class Watch {
 
   /// The next response. It has events, except for the first one, which confirms the watch, and for
   /// progress notifications. Waits without limit.
-  /// Errors: kOutOfRange: the next revision was compacted, see compact_revision(); errors with
-  ///         which the server cancelled the watch. An unreachable cluster is not an error.
+  /// Errors: kOutOfRange: the next revision was compacted, see compact_revision();
+  ///         kResourceExhausted: the response is too large; errors with which the server cancelled
+  ///         the watch. An unreachable cluster is not an error.
   /// Cancel: ends the watch.
   Task<Result<wire::WatchResponse>> next();
 

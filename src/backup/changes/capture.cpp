@@ -134,20 +134,26 @@ Task<Duration> Capture::read_storage() {
   stored_.listing = *std::move(listing);
   stored_.listed_at = now.wall;
   stored_.expired.clear();
-  if (!watch_) {
-    stored_.trouble.clear();
-    stored_.last = last_segment(stored_.listing.segments);
-    recorder_.emplace(spool_, stored_.last);
-    watch_.emplace(ChangeWatch::Parts{.executor = executor_,
-                                      .find_cluster = options_.find_cluster,
-                                      .known = options_.known,
-                                      .recorder = *recorder_,
-                                      .spool = spool_,
-                                      .on_change = [this] { on_watch_changed(); }});
-    scope_.spawn("watch", watch_->run());
-  }
+  if (!watch_) start_watch();
   plan(0);
   co_return Duration(0);
+}
+
+void Capture::start_watch() {
+  const auto& [segments, backups] = stored_.listing;
+  stored_.trouble.clear();
+  stored_.last = last_segment(segments);
+  const auto backup_bytes = static_cast<std::int64_t>(backups.empty() ? 0 : backups.front().bytes);
+  stored_.basis = options_.basis.value_or(BacklogBasis{.database_bytes = backup_bytes});
+  recorder_.emplace(spool_, stored_.last, stored_.basis);
+  if (options_.skips_backlog) recorder_->end_chain(ChainCause::kBehind);
+  watch_.emplace(ChangeWatch::Parts{.executor = executor_,
+                                    .find_cluster = options_.find_cluster,
+                                    .known = options_.known,
+                                    .recorder = *recorder_,
+                                    .spool = spool_,
+                                    .on_change = [this] { on_watch_changed(); }});
+  scope_.spawn("watch", watch_->run());
 }
 
 Task<Duration> Capture::store(FinishedSegment segment) {
@@ -242,8 +248,11 @@ void Capture::set_state(CaptureReport& report) const {
 }
 
 void Capture::report() {
+  if (spool_.is_drained() && stored_.last && stored_.last->chain == recorder_->chain())
+    stored_.basis = recorder_->backlog().basis();
   CaptureReport now{.log = stored_.status,
                     .listed_at = stored_.listed_at.value_or(WallTime()),
+                    .basis = stored_.basis,
                     .has_unsaved = spool_.open_since() || !spool_.is_drained()};
   if (stored_.last) now.stored_until = stored_.last->until;
   if (watch_ && recorder_->chain() && !recorder_->end()) {
@@ -256,9 +265,12 @@ void Capture::report() {
   }
   set_state(now);
   const auto silence = steady_time() - reported_at_;
-  // The revision alone is no reason for more than a line a second.
+  // Progress alone is no reason for more than a line a second.
   auto known = reported_;
-  if (silence < 900ms) known.log.revision = now.log.revision;
+  if (silence < 900ms) {
+    known.log.revision = now.log.revision;
+    known.basis = now.basis;
+  }
   if (now == known && silence < kLongestSilence) return;
   options_.on_report(now);
   reported_ = std::move(now);

@@ -30,6 +30,10 @@ class Capture {
     BackupSettings settings{};
     ChangeWatch::FindCluster find_cluster{};
     model::KnownCluster known{};
+    /// The last one that an earlier process has reported; nullopt: use the newest backup.
+    std::optional<BacklogBasis> basis{};
+    /// Earlier processes have failed at the next revision, so a new chain begins.
+    bool skips_backlog = false;
     /// Called after each change, and at least every ten seconds.
     std::function<void(const CaptureReport&)> on_report{};
     std::function<void(const std::string&)> on_warning{};
@@ -51,6 +55,7 @@ class Capture {
     std::optional<WallTime> listed_at{};  ///< nullopt: not yet
     SteadyTime next_listing{};
     std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start
+    BacklogBasis basis{};                 ///< at about the end of `last`
     std::deque<StoredSegment> expired{};  ///< no longer in `listing`, but not deleted yet
     std::optional<SteadyTime> busy_since{};
     std::string trouble{};
@@ -64,6 +69,7 @@ class Capture {
   /// Returns how long to wait before the next step.
   Task<Duration> storage_step();
   Task<Duration> read_storage();
+  void start_watch();
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_one();
   void plan(std::uint64_t next_bytes);

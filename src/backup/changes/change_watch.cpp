@@ -13,6 +13,7 @@
 #include "etcd/address_book.hpp"
 #include "etcd/errors.hpp"
 #include "etcd/lease.hpp"
+#include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
 #include "etcd/watch.hpp"
 #include "wire/lease.pb.h"
@@ -26,6 +27,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kCallTimeout = 5s;
+// For past changes. etcd reads a million deleted keys within seconds.
+constexpr Duration kLongestWait = 1min;
 constexpr Duration kFirstRetry = 50ms;
 constexpr Duration kLongestRetry = 5s;
 // etcd hashes the password for each login.
@@ -57,14 +60,13 @@ Task<Result<bool>> is_compacted(etcd::ClusterConnection& connection, std::int64_
   co_return read.error();
 }
 
-ChangeBatch batch_of(wire::WatchResponse& response) {
-  ChangeBatch batch{.member_revision = response.header().revision(),
-                    .is_fragment = response.fragment()};
+ChangeBatch batch_of(const wire::WatchResponse& response) {
+  ChangeBatch batch{.member_revision = response.header().revision()};
   batch.changes.reserve(static_cast<std::size_t>(response.events_size()));
-  for (auto& event : *response.mutable_events()) {
-    auto& kv = *event.mutable_kv();
-    batch.changes.push_back({.key = std::move(*kv.mutable_key()),
-                             .value = std::move(*kv.mutable_value()),
+  for (const auto& event : response.events()) {
+    const auto& kv = event.kv();
+    batch.changes.push_back({.key = kv.key(),
+                             .value = kv.value(),
                              .revision = kv.mod_revision(),
                              .create_revision = kv.create_revision(),
                              .version = kv.version(),
@@ -72,6 +74,14 @@ ChangeBatch batch_of(wire::WatchResponse& response) {
                              .is_deletion = event.type() == wire::Event::DELETE});
   }
   return batch;
+}
+
+// Sizes are best compared at the same member.
+DatabaseSize size_to_compare(const etcd::ClusterState& cluster, MemberId measured,
+                             MemberId watched) {
+  const auto* member = cluster.find(measured);
+  if (member == nullptr || !member->up) member = cluster.find(watched);
+  return {.member = member->id, .revision = member->revision, .bytes = member->db_size_in_use};
 }
 
 std::vector<net::Endpoint> endpoints_of_members(const std::vector<model::MemberEntry>& members) {
@@ -200,9 +210,23 @@ Task<Error> ChangeWatch::watch_once() {
     co_await session->ended.wait();
     co_await scope.close();
     session_.reset();
+    note_end(*session);
   }
   co_await session->connection.close();
   co_return session->why;
+}
+
+void ChangeWatch::note_end(const Session& session) {
+  auto& recorder = parts_.recorder;
+  const auto& why = session.why;
+  if (recorder.end() || parts_.spool.is_full()) return;
+  const bool is_too_large = why.code == ErrorCode::kResourceExhausted && why.cause == Cause::kLocal;
+  const bool was_catching_up = !recorder.is_caught_up();
+  if (is_too_large || (was_catching_up && why.cause == Cause::kTimeout)) {
+    recorder.end_chain(ChainCause::kBehind);
+  } else if (was_catching_up && !member_.empty() && !etcd::is_not_authorised(why)) {
+    recorder.note_broken_watch();
+  }
 }
 
 Task<Result<std::int64_t>> ChangeWatch::find_start(Session& session) {
@@ -211,18 +235,18 @@ Task<Result<std::int64_t>> ChangeWatch::find_start(Session& session) {
   if (recorder.position() > 1)
     has_compacted = co_await is_compacted(session.connection, recorder.position() - 1);
   if (!has_compacted) co_return has_compacted.error();
-  const auto head = co_await read_head(session.connection, 0, call_deadline());
+  auto head = co_await read_head(session.connection, 0, call_deadline());
   if (!head) co_return head.error();
+  head->size = size_to_compare(session.cluster, recorder.backlog().basis().member, failed_);
   co_return recorder.connect(*head, *has_compacted, SystemClock{}.now());
 }
 
 Task<> ChangeWatch::receive(Session& session, std::int64_t start) {
-  etcd::Watch watch(session.connection,
-                    {.range = etcd::KeyRange::all(), .start_revision = start, .fragment = true});
+  etcd::Watch watch(session.connection, {.range = etcd::KeyRange::all(), .start_revision = start});
   // The watch would continue by itself, without proof that the history is still the same.
   watch.on_interrupted([&session](const Error& why) { session.end(why); });
   while (!session.ended.is_set()) {
-    auto response = co_await watch.next();
+    const auto response = co_await watch.next();
     if (session.ended.is_set()) co_return;
     if (!response) {
       if (response.error().code == ErrorCode::kOutOfRange)
@@ -243,6 +267,7 @@ Task<> ChangeWatch::receive(Session& session, std::int64_t start) {
     auto batch = batch_of(*response);
     const auto recorded = co_await record(session, std::move(batch));
     if (!recorded) session.end(recorded.error());
+    session.heard_at = std::chrono::steady_clock::now();
   }
 }
 
@@ -260,10 +285,26 @@ Task<Result<void>> ChangeWatch::record(Session& session, ChangeBatch batch) {
     if (*is_lost) recorder.end_chain(ChainCause::kCompacted);
   }
   const auto before = std::tuple(recorder.is_caught_up(), parts_.spool.is_drained());
-  if (!recorder.add(std::move(batch), arrival)) co_return chain_has_ended(recorder);
+  if (!recorder.add(batch, arrival)) co_return chain_has_ended(recorder);
   if (parts_.spool.unknown_lease()) session.has_new_lease.set();
   if (before != std::tuple(recorder.is_caught_up(), parts_.spool.is_drained())) parts_.on_change();
+  // Before the next response is read: once its buffers are empty, etcd reads the whole backlog.
+  if (recorder.needs_size()) co_await measure(session, call_deadline());
   co_return Result<void>{};
+}
+
+Task<> ChangeWatch::measure(Session& session, Deadline deadline) {
+  etcd::Maintenance maintenance(session.connection);
+  const auto status = co_await maintenance.status(deadline);
+  if (session.ended.is_set()) co_return;
+  DatabaseSize size;
+  if (status) {
+    size = {.member = MemberId{status->header().member_id()},
+            .revision = status->header().revision(),
+            .bytes = status->db_size_in_use()};
+  }
+  parts_.recorder.measure(size);
+  if (parts_.recorder.end()) session.end(chain_has_ended(parts_.recorder));
 }
 
 Task<> ChangeWatch::read_leases(Session& session) {
@@ -296,10 +337,13 @@ Task<> ChangeWatch::supervise(Session& session) {
     if (recorder.needs_confirmation()) {
       session.heard_at = now;
       co_await settle(now + kCallTimeout);
-    } else if ((member_.empty() || !recorder.is_caught_up()) &&
-               now - session.heard_at > kCallTimeout) {
-      recorder.give_up_waiting();
-      session.end({ErrorCode::kDeadlineExceeded, "the member does not send the expected changes"});
+    } else if (member_.empty() || !recorder.is_caught_up()) {
+      const auto silence = now - session.heard_at;
+      if (silence > kCallTimeout) recorder.note_silence();
+      if (recorder.end() || silence > kLongestWait) {
+        session.end({ErrorCode::kDeadlineExceeded, "the member does not send the expected changes",
+                     Cause::kTimeout});
+      }
     }
   }
 }
@@ -312,6 +356,7 @@ Task<> ChangeWatch::settle(Deadline deadline) {
   if (!head || session->ended.is_set()) co_return;
   parts_.recorder.note_running(std::chrono::steady_clock::now());
   parts_.recorder.confirm(*head);
+  co_await measure(*session, deadline);
   while (parts_.recorder.position() < head->revision && !session->ended.is_set() &&
          std::chrono::steady_clock::now() < deadline)
     co_await async::sleep_for(5ms);

@@ -21,8 +21,12 @@ namespace etcdmon::backup {
 /// `failed`, and is a follower. Null: there is none.
 const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed);
 
+/// etcd finishes its work for a watch even if that was closed. So a watch that times out is never
+/// repeated: the chain ends instead.
+///
 /// Cost to etcd: one watcher; one read of a single key for each segment and for each response that
-/// is behind; one LeaseTimeToLive for each new lease. An idle cluster gets no requests.
+/// is behind; one Status for each segment and for each 4 MiB of changes; one LeaseTimeToLive for
+/// each new lease. An idle cluster gets no requests.
 ///
 /// Threads:  the loop only.
 /// Lifetime: until the process ends, as Capture.
@@ -66,6 +70,9 @@ class ChangeWatch {
   Task<Result<std::int64_t>> find_start(Session& session);
   Task<> receive(Session& session, std::int64_t start);
   Task<Result<void>> record(Session& session, ChangeBatch batch);
+  Task<> measure(Session& session, Deadline deadline);
+  /// Decides whether the changes that the watch has failed to deliver are requested again.
+  void note_end(const Session& session);
   Task<> read_leases(Session& session);
   Task<> supervise(Session& session);
 

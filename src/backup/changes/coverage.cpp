@@ -143,7 +143,7 @@ std::string_view explanation_of(ChainCause cause) {
     case ChainCause::kCompacted:
       return "etcd no longer had these changes, after a compaction or a restore";
     case ChainCause::kBehind:
-      return "the capture was too far behind to catch up without slowing etcd down";
+      return "catching up would have slowed etcd down, or had failed";
     case ChainCause::kRestored:
       return "the cluster was restored or replaced";
     case ChainCause::kStorage:

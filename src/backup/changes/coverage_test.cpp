@@ -343,6 +343,7 @@ TEST(ChangeLogStatus, SurvivesTheWayToTheMonitor) {
                        .need = BackupNeed::kBase,
                        .stored_until = at_hour(9),
                        .listed_at = at_hour(9),
+                       .basis = {MemberId{0xab}, 20'480, 312},
                        .has_unsaved = true};
   report.log.state = CaptureState::kAwaitingBackup;
   EXPECT_EQ(parse_capture_report(to_json_text(report)).value(), report);

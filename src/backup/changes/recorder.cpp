@@ -19,7 +19,7 @@ constexpr std::chrono::seconds kLongestRead{1};
 // An empty cluster is at revision 1, which has no changes.
 constexpr std::int64_t kFirstChange = 2;
 
-std::string mark_of(const std::vector<WatchedChange>& changes) {
+std::string mark_of(std::span<const snapshot::KeyEntry> changes) {
   std::string all;
   for (const auto& change : changes) {
     fmt::format_to(std::back_inserter(all), "{} {} {} {} {} {} {}\n", change.revision,
@@ -31,24 +31,16 @@ std::string mark_of(const std::vector<WatchedChange>& changes) {
   return sha256_hex(all);
 }
 
-std::vector<snapshot::KeyEntry> entries_of(const std::vector<WatchedChange>& changes) {
-  std::vector<snapshot::KeyEntry> entries;
-  entries.reserve(changes.size());
-  for (const auto& change : changes) {
-    entries.push_back({.key = change.key,
-                       .value = change.value,
-                       .revision = change.revision,
-                       .create_revision = change.create_revision,
-                       .version = change.version,
-                       .lease = change.lease,
-                       .is_deletion = change.is_deletion});
-  }
-  return entries;
+std::size_t bytes_of(std::span<const snapshot::KeyEntry> changes) {
+  std::size_t bytes = 0;
+  for (const auto& change : changes) bytes += change.key.size() + change.value.size();
+  return bytes;
 }
 
 }  // namespace
 
-Recorder::Recorder(Spool& spool, const std::optional<SegmentName>& last) : spool_(spool) {
+Recorder::Recorder(Spool& spool, const std::optional<SegmentName>& last, const BacklogBasis& basis)
+    : spool_(spool), backlog_(basis) {
   if (!last) return;
   chain_ = last->chain;
   position_ = origin_ = last->last;
@@ -64,7 +56,7 @@ std::optional<ChainCause> Recorder::why_not_continued(const ClusterHead& head, b
   if (end_) return end_;
   if (chain_->began > now.wall + kLongestPause || is_from_future(until_, now.wall))
     return ChainCause::kClock;
-  if (head.revision - position_ > kMaxBacklog)
+  if (backlog_.is_too_large(head.revision - position_, head.size))
     return has_compacted ? ChainCause::kCompacted : ChainCause::kBehind;
   // Without a revision to compare, the cluster may have been restored meanwhile.
   if (mark_.empty() && position_ >= kFirstChange && head.revision != position_)
@@ -81,6 +73,8 @@ void Recorder::begin_chain(const ClusterHead& head) {
   position_ = origin_ = head.revision;
   mark_.clear();
   until_ = head.at;
+  failures_.broken_at.reset();
+  backlog_.restart(head.size);
 }
 
 std::int64_t Recorder::connect(const ClusterHead& head, bool has_compacted, const Now& now) {
@@ -96,45 +90,51 @@ std::int64_t Recorder::connect(const ClusterHead& head, bool has_compacted, cons
             .is_held_up = watch_.is_held_up && head.revision > position_};
   running_at_ = now.steady;
   confirmation_ = head;
-  return std::max(position_, kFirstChange);
+  backlog_.measure(head.size, position_);
+  const bool skips_head = mark_.empty() && failures_.avoids_past;
+  return std::max(position_ + (skips_head ? 1 : 0), kFirstChange);
 }
 
 void Recorder::end_chain(ChainCause cause) {
   const bool is_overdue = cause == ChainCause::kCompacted || cause == ChainCause::kBehind;
   if (!end_) end_ = is_overdue && watch_.is_held_up ? ChainCause::kStorage : cause;
   confirmation_.reset();
+  // The newest revision may be the costly one.
+  if (cause == ChainCause::kBehind) failures_.avoids_past = true;
 }
 
 bool Recorder::may_lack_deletions(const ChangeBatch& batch) const {
   const auto first = batch.changes.front().revision;
   // A repetition is compared, and the backup of a new chain has the first revision.
-  if (!watch_.unfinished.empty() || first <= position_) return false;
+  if (first <= position_) return false;
   return first < batch.member_revision || first <= watch_.late_until;
 }
 
-bool Recorder::add(ChangeBatch batch, const Now& now) {
+bool Recorder::add(const ChangeBatch& batch, const Now& now) {
   // Otherwise each later segment would claim to be complete up to that future time.
   if (is_from_future(until_, now.wall)) end_chain(ChainCause::kClock);
   if (end_) return false;
   note_running(now.steady);
   if (batch.changes.front().revision < batch.member_revision)
     watch_.late_until = std::max(watch_.late_until, batch.member_revision);
-  auto& unfinished = watch_.unfinished;
-  for (auto& change : batch.changes) {
-    const bool begins_next = !unfinished.empty() && unfinished.front().revision != change.revision;
-    if (begins_next && !finish_revision(now)) return false;
-    watch_.unfinished_bytes += change.key.size() + change.value.size();
-    unfinished.push_back(std::move(change));
+  for (std::span rest(batch.changes); !rest.empty();) {
+    const auto next = std::ranges::find_if(
+        rest, [&rest](const auto& change) { return change.revision != rest.front().revision; });
+    if (!add_revision({rest.begin(), next}, now)) return false;
+    rest = {next, rest.end()};
   }
-  if (!batch.is_fragment && !finish_revision(now)) return false;
-  if (watch_.unfinished_bytes > snapshot::kMaxSegmentBytes) end_chain(ChainCause::kSkipped);
-  if (batch.member_revision - position_ > kMaxBacklog) end_chain(ChainCause::kBehind);
+  if (backlog_.is_too_large(batch.member_revision - position_)) end_chain(ChainCause::kBehind);
   return !end_;
 }
 
-bool Recorder::finish_revision(const Now& now) {
-  const auto changes = std::exchange(watch_.unfinished, {});
-  watch_.unfinished_bytes = 0;
+void Recorder::measure(const DatabaseSize& size) {
+  if (needs_size() && backlog_.is_too_large(size.revision - position_, size))
+    end_chain(ChainCause::kBehind);
+  watch_.was_paused = false;
+  backlog_.measure(size, position_);
+}
+
+bool Recorder::add_revision(std::span<const snapshot::KeyEntry> changes, const Now& now) {
   const auto revision = changes.front().revision;
   auto mark = mark_of(changes);
   if (watch_.expected == Expected::kRepetition) {
@@ -148,11 +148,15 @@ bool Recorder::finish_revision(const Now& now) {
         .revision = revision,
         .time = now.wall,
         .is_late = watch_.is_in_doubt || revision <= watch_.late_until};
-    if ((!is_beginning && revision != position_ + 1) ||
-        !spool_.add(*chain_, stamp, entries_of(changes), mark, now.steady)) {
+    const bool follows = is_beginning || revision == position_ + 1;
+    if (!follows || !spool_.add(*chain_, stamp, changes, mark, now.steady)) {
       end_chain(ChainCause::kSkipped);
+      // It is too large, and would be so again.
+      failures_.avoids_past = follows;
       return false;
     }
+    failures_.avoids_past = false;
+    if (!is_beginning) backlog_.add(revision, changes.size(), bytes_of(changes));
     if (!stamp.is_late) until_ = std::max(until_, now.wall);
   }
   // The first segment of a chain is closed at once, so that a restart can continue the chain.
@@ -161,13 +165,20 @@ bool Recorder::finish_revision(const Now& now) {
   position_ = revision;
   mark_ = std::move(mark);
   apply_confirmation();
-  if (is_caught_up()) watch_.is_held_up = false;
+  if (is_caught_up()) {
+    watch_.is_held_up = false;
+    failures_ = {};
+  }
   if (is_first || spool_.is_segment_full()) close_segment(now.steady);
   return true;
 }
 
-void Recorder::give_up_waiting() {
+void Recorder::note_silence() {
   if (!is_verified() && watch_.has_compacted) end_chain(ChainCause::kCompacted);
+}
+
+void Recorder::note_broken_watch() {
+  if (std::exchange(failures_.broken_at, position_) == position_) end_chain(ChainCause::kBehind);
 }
 
 void Recorder::note_read(SteadyTime now) {
@@ -190,7 +201,8 @@ void Recorder::apply_confirmation() {
 }
 
 void Recorder::note_running(SteadyTime now) {
-  if (now - std::exchange(running_at_, now) > kLongestPause) watch_.is_in_doubt = true;
+  if (now - std::exchange(running_at_, now) > kLongestPause)
+    watch_.is_in_doubt = watch_.was_paused = true;
   if (watch_.read_since && now - *watch_.read_since > kLongestRead) watch_.is_in_doubt = true;
 }
 

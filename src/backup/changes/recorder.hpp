@@ -2,54 +2,43 @@
 // chain ends. Pure.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "backup/changes/backlog.hpp"
 #include "backup/changes/segment_name.hpp"
 #include "backup/changes/spool.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::backup {
 
-/// One event of a watch. A deletion has only `key` and `revision`.
-struct WatchedChange {
-  std::string key{};
-  std::string value{};
-  std::int64_t revision = 0;
-  std::int64_t create_revision = 0;
-  std::int64_t version = 0;
-  std::int64_t lease = 0;
-  bool is_deletion = false;
-};
-
-/// A response with events.
+/// A response with events. It has whole revisions, and points into the response.
 struct ChangeBatch {
-  std::vector<WatchedChange> changes{};  ///< not empty
-  std::int64_t member_revision = 0;      ///< from the header; may be ahead of the changes
-  bool is_fragment = false;              ///< its last revision may continue in the next one
+  std::vector<snapshot::KeyEntry> changes{};  ///< not empty; a deletion has only key and revision
+  std::int64_t member_revision = 0;           ///< from the header; may be ahead of the changes
 };
 
 /// The result of a linearizable read.
 struct ClusterHead {
   ClusterId id{};
   std::int64_t revision = 0;
-  WallTime at{};  ///< when the read was sent
+  WallTime at{};        ///< when the read was sent
+  DatabaseSize size{};  ///< at about that time; only connect() reads it
 };
 
 /// Adds only whole revisions, each of which follows the one before. Whatever it cannot prove to be
-/// the continuation of its chain ends the chain; the next connect() then begins a new one.
+/// the continuation of its chain ends the chain; the next connect() then begins a new one. So do
+/// changes that would cost etcd too much, or that it has failed to send: the new chain then asks
+/// only for future changes.
 ///
 /// Lifetime: the spool outlives it.
 class Recorder {
  public:
-  /// For each 1,000 revisions that etcd sends, it reads the whole backlog while writes wait.
-  static constexpr std::int64_t kMaxBacklog = 10'000;
-
-  /// `last`: the newest stored segment; nullopt: there is none.
-  Recorder(Spool& spool, const std::optional<SegmentName>& last);
+  /// `last`: the newest stored segment; nullopt: there is none. `basis` belongs to it.
+  Recorder(Spool& spool, const std::optional<SegmentName>& last, const BacklogBasis& basis = {});
 
   /// Returns the revision at which the new watch must start. `has_compacted`: etcd no longer has
   /// the revision before position(), so it may have removed a part of that one too.
@@ -59,9 +48,15 @@ class Recorder {
   /// unless the revision before it can still be read.
   bool may_lack_deletions(const ChangeBatch& batch) const;
   /// False: the chain has ended, and the watch must be closed.
-  bool add(ChangeBatch batch, const Now& now);
-  /// The watch sends nothing, although there are revisions to come.
-  void give_up_waiting();
+  bool add(const ChangeBatch& batch, const Now& now);
+  /// The watch may have fallen behind, in a storm or while this process was paused.
+  bool needs_size() const { return backlog_.needs_size() || watch_.was_paused; }
+  /// Can end the chain only if needs_size(). Otherwise the growth is that of a response on its way.
+  void measure(const DatabaseSize& size);
+  /// The watch has sent nothing for some seconds. Ends the chain if a compaction explains that.
+  void note_silence();
+  /// The watch has broken while etcd was sending past changes. They are requested only once more.
+  void note_broken_watch();
   void end_chain(ChainCause cause);
   /// Before the watch is closed because the spool is full.
   void blame_storage() { watch_.is_held_up = true; }
@@ -78,6 +73,7 @@ class Recorder {
   /// Closes the open segment, if there is one.
   void close_segment(SteadyTime now);
 
+  const BacklogGauge& backlog() const { return backlog_; }
   /// nullopt: there was none yet.
   const std::optional<Chain>& chain() const { return chain_; }
   /// Why the chain has ended; nullopt: it has not.
@@ -93,7 +89,7 @@ class Recorder {
  private:
   /// What the first revision of a watch must be.
   enum class Expected : std::uint8_t {
-    kBeginning,   ///< position(), or the next one if a compaction has removed it
+    kBeginning,   ///< position(), or the next one if it was compacted or not requested
     kRepetition,  ///< position(), with the same changes
     kNext,
   };
@@ -104,14 +100,18 @@ class Recorder {
     bool is_in_doubt = false;                ///< changes may be late
     std::optional<SteadyTime> read_since{};  ///< the first read after the last confirm()
     bool is_held_up = false;
-    std::vector<WatchedChange> unfinished{};  ///< of one revision
-    std::size_t unfinished_bytes = 0;
+    bool was_paused = false;  ///< since the last measure()
+  };
+  /// Lasts across watches.
+  struct Failures {
+    std::optional<std::int64_t> broken_at{};  ///< position() when the last watch broke
+    bool avoids_past = false;                 ///< until the new chain has a revision
   };
 
   std::optional<ChainCause> why_not_continued(const ClusterHead& head, bool has_compacted,
                                               const Now& now) const;
   void begin_chain(const ClusterHead& head);
-  bool finish_revision(const Now& now);
+  bool add_revision(std::span<const snapshot::KeyEntry> changes, const Now& now);
   void apply_confirmation();
 
   Spool& spool_;
@@ -124,6 +124,8 @@ class Recorder {
   std::optional<ClusterHead> confirmation_;
   SteadyTime running_at_{};
   WatchState watch_;
+  Failures failures_;
+  BacklogGauge backlog_;
 };
 
 }  // namespace etcdmon::backup

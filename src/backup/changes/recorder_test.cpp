@@ -19,7 +19,9 @@ struct WatchPlay {
 
   std::int64_t connect(std::int64_t revision, bool has_compacted = false, std::uint64_t id = 7) {
     now.wall += 1s;
-    return recorder->connect({ClusterId{id}, revision, now.wall}, has_compacted, now);
+    return recorder->connect(
+        {ClusterId{id}, revision, now.wall, {MemberId{1}, revision, database_bytes}}, has_compacted,
+        now);
   }
   ChangeBatch batch(const std::vector<std::int64_t>& revisions, std::int64_t header = 0) const {
     ChangeBatch made{.member_revision = header == 0 ? revisions.back() : header};
@@ -29,11 +31,6 @@ struct WatchPlay {
   }
   bool send(const std::vector<std::int64_t>& revisions, std::int64_t header = 0) {
     return recorder->add(batch(revisions, header), now);
-  }
-  void send_fragment(const std::vector<std::int64_t>& revisions) {
-    auto fragment = batch(revisions);
-    fragment.is_fragment = true;
-    recorder->add(std::move(fragment), now);
   }
   void store() {
     while (const auto* const segment = spool.front(now.steady)) {
@@ -75,6 +72,7 @@ struct WatchPlay {
   Now now{.steady = {}, .wall = test::kNow};
   std::string value = "v";
   std::int64_t lease = 0;
+  std::int64_t database_bytes = 20'000;
   std::vector<FinishedSegment> stored;
 };
 
@@ -86,20 +84,58 @@ const struct {
 } kWatchCases[] = {
     {"idle", [](WatchPlay&) {}, ""},
     {"a transaction is one revision", [](WatchPlay& p) { p.send({12, 12, 12}); }, "; start: 12+3"},
-    {"a fragment waits for the rest",
+    {"a broken watch is repeated once",
      [](WatchPlay& p) {
-       p.send_fragment({12, 12});
-       p.close();
-       p.send({12});
-     },
-     "; start: 12+3"},
-    {"half a revision is requested again",
-     [](WatchPlay& p) {
-       p.send_fragment({12, 12});
+       p.connect(12);
+       p.recorder->note_broken_watch();
        EXPECT_EQ(p.connect(12), 11);
-       p.send({11, 12, 12, 12});
+       p.send({11, 12});
      },
-     "; start: 12+3L"},
+     "; start: 12L"},
+    {"and again if it has made progress",
+     [](WatchPlay& p) {
+       p.connect(13);
+       p.recorder->note_broken_watch();
+       p.connect(13);
+       p.send({11, 12}, 13);
+       p.recorder->note_broken_watch();
+       EXPECT_EQ(p.connect(13), 12);
+     },
+     "; start: 12L"},
+    {"a revision that fails twice is not requested by the next chain either",
+     [](WatchPlay& p) {
+       for (int attempt = 0; attempt < 2; ++attempt) {
+         p.connect(12);
+         p.recorder->note_broken_watch();
+       }
+       EXPECT_EQ(p.connect(12), 13);
+       EXPECT_EQ(p.connect(12), 13);
+       p.send({13});
+       EXPECT_EQ(p.connect(13), 13) << "now it has a revision to compare";
+     },
+     "; behind: 13"},
+    {"the database has grown too much meanwhile",
+     [](WatchPlay& p) {
+       p.database_bytes += 600'000'000;
+       EXPECT_EQ(p.connect(2'000), 2'001);
+       p.send({2'001});
+     },
+     "; behind: 2001"},
+    {"a storm began while the process was paused",
+     [](WatchPlay& p) {
+       p.now.steady += 10s;
+       p.send({12});
+       EXPECT_TRUE(p.recorder->needs_size());
+       p.recorder->measure({MemberId{1}, 2'000, 600'000'000});
+       EXPECT_FALSE(p.send({13}));
+     },
+     "; start: 12L"},
+    {"a huge deletion is on its way",
+     [](WatchPlay& p) {
+       p.recorder->measure({MemberId{1}, 100, 600'000'000});
+       EXPECT_TRUE(p.send({12}));
+     },
+     "; start: 12"},
     {"a missing revision",
      [](WatchPlay& p) {
        EXPECT_FALSE(p.send({13}));
@@ -149,7 +185,7 @@ const struct {
     {"the same in an idle cluster",
      [](WatchPlay& p) {
        p.connect(11, true);
-       p.recorder->give_up_waiting();
+       p.recorder->note_silence();
        p.connect(11, true);
        p.send({12});
      },
@@ -163,24 +199,24 @@ const struct {
     {"as far behind as allowed", [](WatchPlay& p) { EXPECT_EQ(p.connect(10'011), 11); }, ""},
     {"further behind",
      [](WatchPlay& p) {
-       p.connect(10'012);
-       p.send({10'012});
+       EXPECT_EQ(p.connect(10'012), 10'013);
+       p.send({10'013});
      },
-     "; behind: 10012L"},
+     "; behind: 10013"},
     {"it falls behind while it runs",
      [](WatchPlay& p) {
        EXPECT_FALSE(p.send({12}, 20'000));
        p.connect(20'000);
-       p.send({20'000});
+       p.send({20'001});
      },
-     "; start: 12L; behind: 20000L"},
+     "; start: 12L; behind: 20001"},
     {"behind because of the storage",
      [](WatchPlay& p) {
        p.recorder->blame_storage();
        p.connect(20'000);
-       p.send({20'000});
+       p.send({20'001});
      },
-     "; storage: 20000L"},
+     "; storage: 20001"},
     {"the clock was set back",
      [](WatchPlay& p) {
        p.now.wall -= 1h;

@@ -19,7 +19,7 @@ inline constexpr std::string_view kChangesFolder = "changes";
 enum class ChainCause : std::uint8_t {
   kStart,      ///< there was no earlier chain
   kCompacted,  ///< etcd had compacted the next revisions
-  kBehind,     ///< catching up would have loaded etcd too much
+  kBehind,     ///< catching up would have loaded etcd too much, or has failed
   kRestored,   ///< the cluster has another history
   kStorage,    ///< the segments could not be stored
   kSkipped,    ///< the watch skipped a revision, or sent one that cannot be stored

@@ -178,6 +178,7 @@ CaptureReport report_in(const json& value) {
           .base_revision = optional_in<std::int64_t>(value, "base_revision"),
           .stored_until = optional_time_in(value, "stored_until"),
           .listed_at = optional_time_in(value, "listed_at").value(),
+          .basis = parse_backlog_basis(value.at("basis").get<std::string>()).value(),
           .has_unsaved = value.at("unsaved").get<bool>(),
           .lacks_cluster = value.at("lacks_cluster").get<bool>()};
 }
@@ -255,6 +256,7 @@ std::string to_json_text(const CaptureReport& report) {
   value["base_revision"] = optional_json(report.base_revision);
   value["stored_until"] = optional_json(report.stored_until);
   value["listed_at"] = to_rfc3339(report.listed_at);
+  value["basis"] = to_string(report.basis);
   value["unsaved"] = report.has_unsaved;
   value["lacks_cluster"] = report.lacks_cluster;
   return one_line(value);

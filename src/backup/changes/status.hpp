@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/changes/backlog.hpp"
 #include "backup/changes/coverage.hpp"
 #include "backup/changes/room.hpp"
 #include "backup/settings.hpp"
@@ -75,6 +76,7 @@ struct CaptureReport {
   std::optional<std::int64_t> base_revision{};  ///< see RoomPlan
   std::optional<WallTime> stored_until{};       ///< of the last segment
   WallTime listed_at{};                         ///< `need` ignores backups that ended later
+  BacklogBasis basis{};                         ///< at about the last stored revision
   bool has_unsaved = false;
   bool lacks_cluster = false;  ///< it is stalled because no member serves the watch
 

@@ -171,8 +171,9 @@ Task<Result<void>> mirror(CommandContext& context, const Request& request,
     if (!copied) co_return copied.error();
     revision = *copied;
   }
-  etcd::WatchOptions options{
-      .range = std::move(range), .start_revision = revision + 1, .fragment = true};
+  etcd::WatchOptions options{.range = std::move(range),
+                             .start_revision = revision + 1,
+                             .fragment = etcd::needs_fragments(context.connection_options())};
   co_return co_await copy_changes(context, std::move(options), mapping, destination);
 }
 

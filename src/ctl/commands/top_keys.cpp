@@ -26,8 +26,8 @@ constexpr std::chrono::minutes kMaxDuration{10};
 
 /// Shared with the task that watches, because Ctrl-C may end either of them first.
 struct ChangeCounter {
-  ChangeCounter(etcd::ClusterConnection& connection, const Grouping& grouping)
-      : watch(connection, {.range = etcd::KeyRange::prefix(grouping.prefix), .fragment = true}),
+  ChangeCounter(etcd::ClusterConnection& connection, const Grouping& grouping, bool fragment)
+      : watch(connection, {.range = etcd::KeyRange::prefix(grouping.prefix), .fragment = fragment}),
         writes(grouping) {
     watch.on_interrupted([this](const Error& error) { last_error = error; });
   }
@@ -76,7 +76,8 @@ Task<Exit> run_top_keys(CommandContext& context, const Request& request, Printer
   const auto member = co_await connect_to_follower(context);
   Terminal::note(fmt::format("For {}, {} will send every change with its value to this program.",
                              format_duration(duration), member.name));
-  const auto counter = std::make_shared<ChangeCounter>(*member.connection, options->grouping);
+  const auto counter = std::make_shared<ChangeCounter>(
+      *member.connection, options->grouping, etcd::needs_fragments(context.connection_options()));
   const auto begun = steady_clock::now();
   context.side_tasks().spawn("top-keys", count_changes(counter));
   co_await wait_for(*counter, begun + duration);

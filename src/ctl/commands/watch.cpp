@@ -28,14 +28,15 @@ WatchEnvironment watch_environment() {
   return {variable("ETCDCTL_WATCH_KEY"), variable("ETCDCTL_WATCH_RANGE_END")};
 }
 
-tl::expected<etcd::WatchOptions, Exit> options_of(const Request& request,
+tl::expected<etcd::WatchOptions, Exit> options_of(const CommandContext& context,
+                                                  const Request& request,
                                                   const WatchTarget& target) {
   const auto& flags = request.flags;
   etcd::WatchOptions options{.range = {target.key, target.range_end.value_or("")},
                              .start_revision = flags.number("rev"),
                              .previous = flags.on("prev-kv"),
                              .progress_notify = flags.on("progress-notify"),
-                             .fragment = true};
+                             .fragment = etcd::needs_fragments(context.connection_options())};
   if (flags.on("prefix")) {
     if (target.range_end)
       return tl::unexpected(bad_arguments("`range_end` and `--prefix` are mutually exclusive"));
@@ -126,7 +127,7 @@ Task<Exit> watch_interactively(CommandContext& context, async::TaskScope& watche
     } else if (const auto* exit = std::get_if<Exit>(&parsed)) {
       co_return *exit;
     } else if (const auto* asked = std::get_if<WatchLine>(&parsed)) {
-      auto options = options_of(asked->request, asked->target);
+      auto options = options_of(context, asked->request, asked->target);
       if (!options) {
         Terminal::note(fmt::format("Invalid command {} ({})", **line, options.error().message));
         continue;
@@ -150,7 +151,7 @@ Task<Exit> run_watch(CommandContext& context, const Request& request, Printer& p
     co_return co_await watch_interactively(context, context.side_tasks(), printer);
   const auto target = watch_target(request, watch_environment());
   if (!target) co_return target.error();
-  auto options = options_of(request, *target);
+  auto options = options_of(context, request, *target);
   if (!options) co_return options.error();
   auto watch = std::make_shared<etcd::Watch>(context.cluster(), *std::move(options));
   co_return co_await print_events(context, std::move(watch), target->command, printer);

@@ -22,6 +22,7 @@ constexpr double kWatchesOfApiServer = 20;
 constexpr std::size_t kMaxObjectName = 253;
 constexpr std::chrono::seconds kBetweenConnections{5};
 constexpr std::chrono::minutes kAfterFailedRead{1};
+constexpr std::chrono::seconds kLongestDelivery{15};
 
 bool is_serving(const model::MemberFacts& member) {
   return member.connection.state == model::ConnectionFacts::State::kUp && member.missed == 0 &&
@@ -68,14 +69,20 @@ ObjectWatch::ObjectWatch(Parts parts)
 
 void ObjectWatch::follow(const model::ClusterView& view, std::int64_t keys) {
   const bool is_needed = may_have_api_server(view);
+  const auto now = view.observation.at.steady;
   if (connection_) {
-    const bool works = std::ranges::any_of(view.observation.members, [this](const auto& member) {
+    const auto& members = view.observation.members;
+    const auto watched = std::ranges::find_if(members, [this](const auto& member) {
       return member.entry.id == member_ && is_serving(member);
     });
-    if (!is_needed || !works) ended_.set();
+    if (!is_needed || watched == members.end()) {
+      ended_.set();
+    } else if (!ended_.is_set() && now - reached_.at >= kLongestDelivery) {
+      for (auto& position : resume_at_) position = std::max(position, reached_.revision + 1);
+      reached_ = {.revision = watched->status->revision, .at = now};
+    }
     return;
   }
-  const auto now = view.observation.at.steady;
   if (!is_needed || now < not_before_ || keys < fewest_keys_ || scope_.stopping()) return;
   const auto* const member = serving_member(view);
   if (member == nullptr) return;
@@ -85,7 +92,9 @@ void ObjectWatch::follow(const model::ClusterView& view, std::int64_t keys) {
   // After a restore, the old position may be in the future.
   const auto next = member->status->revision + 1;
   for (auto& position : resume_at_)
-    if (root_.empty() || position > next) position = next;
+    if (root_.empty() || position > next || next - position > etcd::kMaxWatchBacklog)
+      position = next;
+  reached_ = {};
   connection_ = *std::move(connection);
   member_ = member->entry.id;
   ended_.reset();
@@ -139,7 +148,7 @@ Task<> ObjectWatch::watch(std::string prefix, std::string kind, std::int64_t& po
                                      .start_revision = position,
                                      .previous = true,
                                      .progress_notify = true,
-                                     .fragment = true});
+                                     .reconnect = false});
   while (true) {
     const auto response = co_await changes.next();
     if (!response && etcd::is_not_authorised(response.error())) {
@@ -147,7 +156,7 @@ Task<> ObjectWatch::watch(std::string prefix, std::string kind, std::int64_t& po
       co_return;
     }
     // An event at the compacted revision would lack its previous value.
-    position = std::max(changes.next_revision(), changes.compact_revision() + 1);
+    position = std::max({position, changes.next_revision(), changes.compact_revision() + 1});
     if (!response) break;
     for (const auto& event : response->events()) {
       if (!event.kv().key().starts_with(prefix) || !begins_deletion(event)) continue;

@@ -47,6 +47,14 @@ class ObjectWatch {
   const std::string& root() const { return root_; }
 
  private:
+  /// A revision of the watched member. A watch without events does not tell how far it has come, so
+  /// the next one would have etcd read up to ten minutes of all writes. It starts here instead,
+  /// once the events up to this revision have had time to arrive.
+  struct Reached {
+    std::int64_t revision = 0;
+    SteadyTime at{};
+  };
+
   Task<> run(std::int64_t keys);
   Task<> watch(std::string prefix, std::string kind, std::int64_t& position);
   void log_refusal(const std::string& prefix, const Error& error) const;
@@ -59,6 +67,7 @@ class ObjectWatch {
   MemberId member_{};
   std::string root_;
   std::array<std::int64_t, 2> resume_at_{};  ///< the next revision of each watch
+  Reached reached_;
   SteadyTime not_before_{};
   /// A cluster without namespaces is checked again only when its keys have doubled.
   std::int64_t fewest_keys_ = 0;

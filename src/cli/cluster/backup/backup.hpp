@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "app/settings.hpp"
+#include "backup/changes/backlog.hpp"
 #include "backup/changes/point_in_time.hpp"
 #include "backup/storage.hpp"
 #include "cli/command/command.hpp"
@@ -26,6 +27,12 @@ struct PlanRequest {
   std::vector<config::FlagValue> given{};  ///< all flags of the command line
 };
 
+/// See backup::Capture::Options.
+struct CaptureRequest {
+  std::optional<backup::BacklogBasis> basis{};
+  bool skips_backlog = false;
+};
+
 struct BackupRequest {
   Loop& loop;
   const app::Settings& settings;
@@ -38,6 +45,7 @@ struct BackupRequest {
   const StartUp* start_up = nullptr;              ///< of the command
   std::optional<backup::PointInTime> point{};     ///< `extract` and `restore-plan`
   std::string file{};                             ///< `extract` and `fetch`
+  CaptureRequest capture{};
 };
 
 /// Errors: kFailedPrecondition: no place for backups is configured.

@@ -68,6 +68,8 @@ Result<Exit> capture_changes(const BackupRequest& request) {
              return discover_root_connection(cluster, resolver);
            },
        .known = cluster.known,
+       .basis = request.capture.basis,
+       .skips_backlog = request.capture.skips_backlog,
        .on_report = &print_capture_report,
        .on_warning =
            [&cluster](const auto& text) { print_warning("{}: {}", cluster.name, text); }});

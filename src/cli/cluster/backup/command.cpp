@@ -29,6 +29,11 @@ Result<backup::Reason> known_reason(const std::string& name) {
   return usage_error("unknown reason \"{}\"; use deletion or mass_deletion", name);
 }
 
+Result<backup::BacklogBasis> backlog_basis(const std::string& text) {
+  if (const auto basis = backup::parse_backlog_basis(text)) return *basis;
+  return usage_error("\"{}\" is not a `basis` from the output of this command", text);
+}
+
 Result<std::vector<model::MemberEntry>> list_of_members(const std::string& text) {
   if (auto members = backup::parse_initial_cluster(text)) return members;
   return usage_error("\"{}\" is not a list of NAME=PEER_URL", text);
@@ -52,6 +57,22 @@ struct FetchOptions : BackupOptions {
     // Released programs take the two formats as the value of this flag.
     const auto path = file.text();
     if (path != "simple" && path != "json" && path != "-") request.file = path;
+  }
+};
+
+struct CaptureOptions : BackupOptions {
+  Flag<backup::BacklogBasis> basis{
+      *this,
+      {"basis", "value",
+       "The last `basis` that an earlier capture has printed. It is used to estimate the size of "
+       "the changes that were missed."},
+      backlog_basis};
+  Switch skip_backlog{*this, "skip-backlog",
+                      "Leave a gap instead of requesting the changes that were missed."};
+
+  void add_to(BackupRequest& request) const override {
+    if (basis) request.capture.basis = *basis;
+    request.capture.skips_backlog = static_cast<bool>(skip_backlog);
   }
 };
 
@@ -235,7 +256,7 @@ Command backup_command() {
            {"create"}},
           {.name = "capture",
            .summary = "store all changes beside the backups; the monitor runs this command",
-           .action = on_backups<capture_changes>,
+           .action = on_backups<capture_changes, CaptureOptions>,
            .about = "Stores all changes of a cluster beside its backups, and prints its state "
                     "as lines of JSON.\nThe monitor runs this command. SIGHUP stores the "
                     "received changes now; SIGTERM stores them and exits."},
