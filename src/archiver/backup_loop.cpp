@@ -43,9 +43,9 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   return records;
 }
 
-// Or requested by a user. The backup of a deletion must not postpone the schedule.
+// Or requested by a user. Other backups must not postpone the schedule.
 const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
-  const auto found = std::ranges::find(backups, false, &backup::BackupRecord::follows_deletion);
+  const auto found = std::ranges::find(backups, Reason::kNone, &backup::BackupRecord::reason);
   return found == backups.end() ? nullptr : &*found;
 }
 
@@ -55,6 +55,11 @@ void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
   page.location = json.value("location", std::string());
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
                      .value_or(backup::ChangeLogStatus());
+}
+
+std::string_view occasion_of(const backup::BackupRecord& made) {
+  if (made.is_extra()) return " for the change log";
+  return made.follows_deletion() ? " after a deletion" : "";
 }
 
 // A sentence about the gap in the change log that this backup ends; empty: there is none.
@@ -277,7 +282,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
   }
   const bool is_scheduled =
       interval > Duration(0) && next_backup(cluster.schedule, interval, now.wall) <= now.wall;
-  co_await make_backup(name, Reason::kNone, !is_scheduled);
+  co_await make_backup(name, is_scheduled ? Reason::kNone : Reason::kChangeLog);
   co_return now.wall;
 }
 
@@ -300,7 +305,7 @@ Task<> BackupLoop::verify_new(std::string name) {
   std::set<std::string> pending;
   const auto* const newest = newest_scheduled(cluster.page.backups);
   for (const auto& backup : cluster.page.backups) {
-    if ((&backup == newest || backup.follows_deletion()) &&
+    if ((&backup == newest || backup.reason != Reason::kNone) &&
         backup.verification.state == Verification::State::kPending)
       pending.insert(backup.name);
   }
@@ -402,8 +407,7 @@ void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) co
   if (cluster.reported && newest > *cluster.reported) {
     const auto& made = backups.front();
     auto text = fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
-                            made.follows_deletion() ? " after a deletion" : "",
-                            human_bytes(made.bytes), made.revision);
+                            occasion_of(made), human_bytes(made.bytes), made.revision);
     if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
     text += gap_before(made, cluster.capture->tracker().report().log);
     publish_event(name, std::move(text));
@@ -426,12 +430,13 @@ Task<Result<void>> BackupLoop::report(std::string cluster, WallTime at) {
   co_return reported;
 }
 
-Task<> BackupLoop::make_backup(std::string name, Reason reason, bool is_extra) {
+Task<> BackupLoop::make_backup(std::string name, Reason reason) {
   auto& cluster = clusters_.at(name);
   auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
   const auto began = SystemClock{}.now();
   const auto output = co_await run(name, "now", std::move(flag));
-  cluster.capture->tracker().note_backup(began, SystemClock{}.now(), is_extra, output.has_value());
+  cluster.capture->tracker().note_backup(began, SystemClock{}.now(), reason == Reason::kChangeLog,
+                                         output.has_value());
   if (output) {
     cluster.capture->refresh();
     forget_failures(name, cluster);

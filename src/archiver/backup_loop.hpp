@@ -101,10 +101,8 @@ class BackupLoop : public api::BackupService {
   Task<Result<void>> read_backups(std::string name);
   /// nullopt: neither the schedule nor the change log needs a backup.
   std::optional<WallTime> next_due(const Cluster& cluster, const Now& now) const;
-  /// `is_extra`: only the change log needs it.
-  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone,
-                     bool is_extra = false);
-  /// The newest backup, and all that follow a deletion.
+  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
+  /// The newest scheduled backup, and all others that have a reason.
   Task<> verify_new(std::string name);
   /// Verifies an older backup again, if that is due.
   Task<> repeat_verification(std::string name);

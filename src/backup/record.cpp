@@ -152,6 +152,7 @@ BackupRecord record_of(const json& value) {
     record.newest_entry = value.at("newest_entry").get<std::int64_t>();
   if (value.contains("cluster_id")) record.cluster_id = ClusterId{id_of(value.at("cluster_id"))};
   record.reason = parse_reason(value.value("reason", std::string()));
+  if (value.value("for_change_log", false)) record.reason = Reason::kChangeLog;
   record.compact_revision = value.value("compact_revision", std::int64_t{0});
   if (value.contains("lacks_v2_data")) record.lacks_v2_data = value.at("lacks_v2_data").get<bool>();
   if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
@@ -224,11 +225,12 @@ std::string_view name_of(State state) {
 
 std::string_view name_of(Reason reason) {
   if (reason == Reason::kNone) return {};
+  if (reason == Reason::kChangeLog) return "change_log";
   return reason == Reason::kDeletion ? "deletion" : "mass_deletion";
 }
 
 Reason parse_reason(std::string_view name) {
-  for (const auto reason : {Reason::kDeletion, Reason::kMassDeletion})
+  for (const auto reason : {Reason::kDeletion, Reason::kMassDeletion, Reason::kChangeLog})
     if (name_of(reason) == name) return reason;
   return Reason::kNone;
 }
@@ -305,6 +307,8 @@ std::string to_json_text(const BackupRecord& record) {
   if (record.newest_entry) value["newest_entry"] = *record.newest_entry;
   if (record.cluster_id) value["cluster_id"] = to_hex(*record.cluster_id);
   if (record.follows_deletion()) value["reason"] = name_of(record.reason);
+  // Released programs take any `reason` for a deletion.
+  if (record.is_extra()) value["for_change_log"] = true;
   if (record.compact_revision > 0) value["compact_revision"] = record.compact_revision;
   if (record.lacks_v2_data) value["lacks_v2_data"] = *record.lacks_v2_data;
   if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;

@@ -86,8 +86,9 @@ enum class Reason : std::uint8_t {
   kNone,
   kDeletion,  ///< of a Kubernetes namespace or custom resource definition
   kMassDeletion,
+  kChangeLog,  ///< an extra backup: the log needed one to continue from, or to make room
 };
-std::string_view name_of(Reason reason);     ///< "", "deletion", "mass_deletion"
+std::string_view name_of(Reason reason);     ///< "", "deletion", "mass_deletion", "change_log"
 Reason parse_reason(std::string_view name);  ///< kNone: unknown
 
 struct BackupRecord {
@@ -131,7 +132,8 @@ struct BackupRecord {
   const std::string& file_sha256() const;
   /// Orders backups as they were made.
   WallTime order_time() const { return corrected_time.value_or(taken_at); }
-  bool follows_deletion() const { return reason != Reason::kNone; }
+  bool follows_deletion() const { return reason != Reason::kNone && !is_extra(); }
+  bool is_extra() const { return reason == Reason::kChangeLog; }
   bool is_good() const { return verification.state == Verification::State::kRestored; }
   bool is_bad() const { return verification.state == Verification::State::kFailed; }
   /// It was restored, or could not be verified.

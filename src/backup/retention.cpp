@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <tuple>
@@ -76,31 +77,86 @@ std::vector<BackupRecord> expired_after_deletions(const std::vector<BackupRecord
   return expired;
 }
 
+// The last backup before each loss of data, and the last good one until then.
+std::set<std::string> exempt_after_losses(const std::vector<BackupRecord>& newest_first) {
+  const auto losses = find_losses(newest_first);
+  std::set<std::string> names;
+  bool lacks_good = false;
+  for (const auto& backup : newest_first) {
+    const bool is_before_loss =
+        !backup.loss_after.empty() ||
+        std::ranges::find(losses, backup.name, &DataLoss::backup) != losses.end();
+    if (!is_before_loss && !(lacks_good && backup.is_good())) continue;
+    lacks_good = !backup.is_good();
+    names.insert(backup.name);
+  }
+  return names;
+}
+
+// If there are too many, those with which the change log begins stay longest.
+std::vector<BackupRecord> expired_extras(const std::vector<BackupRecord>& backups,
+                                         const std::vector<Age>& ages, const Retention& retention) {
+  const auto dispensable = dispensable_backups(backups);
+  std::vector<BackupRecord> expired;
+  std::vector<BackupRecord> wanted;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < backups.size(); ++i) {
+    const auto& backup = backups[i];
+    if (!backup.is_extra()) continue;
+    if (std::ranges::count(dispensable, backup.name, &BackupRecord::name) == 0) {
+      ++kept;
+      continue;
+    }
+    const bool is_unused =
+        retention.in_change_log && !retention.in_change_log->contains(backup.name);
+    const bool too_old =
+        retention.keep_for > Duration(0) && ages[i].without_outage > retention.keep_for;
+    (is_unused || too_old || backup.is_bad() ? expired : wanted).push_back(backup);
+  }
+  std::ranges::stable_partition(wanted, [&retention](const BackupRecord& backup) {
+    return std::ranges::count(retention.bases, backup.name) > 0;
+  });
+  for (auto& backup : wanted)
+    if (retention.keep_extra > 0 && ++kept > retention.keep_extra)
+      expired.push_back(std::move(backup));
+  return expired;
+}
+
 }  // namespace
+
+std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups) {
+  std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
+  std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
+  auto needed = exempt_after_losses(backups);
+  for (const auto newest :
+       {backups.begin(), std::ranges::find(backups, false, &BackupRecord::is_bad),
+        std::ranges::find(backups, true, &BackupRecord::is_good)})
+    if (newest != backups.end()) needed.insert(newest->name);
+  std::erase_if(backups, [&needed](const BackupRecord& backup) {
+    return !backup.is_extra() || needed.contains(backup.name);
+  });
+  return backups;
+}
 
 std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Retention& retention, WallTime now,
                                           const Uptime& uptime) {
   std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
-  auto expired = expired_after_deletions(backups, ages_of(backups, now, uptime), retention);
+  const auto all_ages = ages_of(backups, now, uptime);
+  auto expired = expired_after_deletions(backups, all_ages, retention);
+  std::ranges::move(expired_extras(backups, all_ages, retention), std::back_inserter(expired));
   std::erase_if(backups, std::mem_fn(&BackupRecord::follows_deletion));
+  const auto exempt = exempt_after_losses(backups);
+  std::erase_if(backups, std::mem_fn(&BackupRecord::is_extra));
   const auto ages = ages_of(backups, now, uptime);
   auto reserved = reserved_backups(backups, ages, retention);
   std::size_t kept = 0;
   std::size_t bad = 0;
   bool good_kept = false;
-  const auto losses = find_losses(backups);
-  bool lacks_good_before_loss = false;
   for (std::size_t i = 0; i < backups.size(); ++i) {
     const auto& backup = backups[i];
     const bool is_reserved = reserved.erase(&backup) > 0;
-    const bool is_before_loss =
-        !backup.loss_after.empty() ||
-        std::ranges::find(losses, backup.name, &DataLoss::backup) != losses.end();
-    if (is_before_loss || (lacks_good_before_loss && backup.is_good())) {
-      lacks_good_before_loss = !backup.is_good();
-      continue;
-    }
+    if (exempt.contains(backup.name)) continue;
     if (backup.is_bad()) {
       ++bad;
       // Without a limit, a test that always fails would fill the disk.

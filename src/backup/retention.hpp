@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +20,12 @@ struct Retention {
   std::size_t keep_weekly = 0;
   /// Of the backups that follow a deletion, for each Reason. They are not part of `keep_count`.
   std::size_t keep_deletions = 0;
+  /// Of the extra backups of the change log, which are not part of `keep_count` either; 0: no
+  /// limit.
+  std::size_t keep_extra = 0;
+  /// Names of the backups that stored changes continue or lead to; nullopt: unknown. Other extra
+  /// backups are of no use.
+  std::optional<std::set<std::string>> in_change_log{};
   /// Names of the backups with which the change log begins, or begins again after a gap; the newest
   /// first. If daily backups are kept, these get up to half of the remaining `keep_count`.
   std::vector<std::string> bases{};
@@ -27,6 +35,8 @@ struct Retention {
 /// newest one that is not known to be bad. Bad ones do not count, and are deleted once there is a
 /// newer good one or `keep_count` newer bad ones. The last one before a loss of data (see
 /// find_losses()) is always kept, as is the last good one until then; neither counts.
+///
+/// Backups with a Reason have limits of their own, so they never displace the others.
 ///
 /// Daily and weekly backups are part of `keep_count`, and the newest backups get the rest. Days and
 /// weeks without a backup do not count.
@@ -38,6 +48,10 @@ struct Retention {
 std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Retention& retention, WallTime now,
                                           const Uptime& uptime);
+
+/// Of the extra backups, those that may be deleted for lack of space: all but the newest backup,
+/// the newest good one, and those before a loss of data.
+std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups);
 
 /// Names the newest backup with a time in the future, and what to do; empty: there is none.
 std::string clock_notice(const std::vector<BackupRecord>& backups, WallTime now);

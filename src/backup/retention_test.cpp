@@ -66,6 +66,53 @@ TEST(BackupsOfDeletions, DisplaceOnlyThoseWithTheSameReason) {
   EXPECT_EQ(summarize(backups, "").last, backups[5].taken_at) << "they must not hide BackupAge";
 }
 
+// Three daily backups, and then a storm with eight extra ones: "1h.db" to "8h.db".
+TEST(ExtraBackups, HaveLimitsOfTheirOwn) {
+  using Backups = std::vector<BackupRecord>;
+  const struct {
+    const char* name;
+    void (*change)(Backups&, Retention&);
+    const char* kept;
+  } table[] = {
+      {"the newest", [](Backups&, Retention&) {}, "123"},
+      {"no limit", [](Backups&, Retention& r) { r.keep_extra = 0; }, "12345678"},
+      {"the log begins with one", [](Backups&, Retention& r) { r.bases = {"7h.db"}; }, "127"},
+      {"their changes are gone", [](Backups&, Retention& r) { r.in_change_log = {{"2h.db"}}; },
+       "12"},
+      {"the newest good one",
+       [](Backups& b, Retention& r) {
+         r.in_change_log.emplace();
+         for (std::size_t i = 0; i < 4; ++i) b[i].verification.state = kUnknown;
+       },
+       "15"},
+      {"the last one before a loss", [](Backups& b, Retention&) { b[5].revision = 9; }, "126"},
+  };
+  for (const auto& row : table) {
+    Backups backups;
+    for (int hours = 1; hours <= 8; ++hours)
+      backups.emplace_back(record(hours, kGood)).reason = Reason::kChangeLog;
+    backups = backups + daily(3, 1);
+    auto retention = BackupSettings{.keep_count = 3}.retention();
+    row.change(backups, retention);
+    for (const auto& backup : expired_backups(backups, retention, kNow, {})) {
+      EXPECT_TRUE(backup.is_extra()) << row.name << ": " << backup.name;
+      std::erase(backups, backup);
+    }
+    std::string kept;
+    for (const auto& backup : backups)
+      if (backup.is_extra()) kept += backup.name.front();
+    EXPECT_EQ(kept, row.kept) << row.name;
+  }
+}
+
+TEST(ExtraBackups, CanBeRestoredAndAreNoDeletionsToEarlierReleases) {
+  auto extra = record(1, kGood);
+  extra.reason = Reason::kChangeLog;
+  EXPECT_EQ(summarize({extra, record(9, kGood)}, "").last, extra.taken_at);
+  EXPECT_THAT(to_json_text(extra), testing::Not(testing::HasSubstr("reason")));
+  EXPECT_TRUE(parse_record(to_json_text(extra)).value().is_extra());
+}
+
 TEST(BackupsThatBeginTheChangeLog, AreKeptLikeDailyOnes) {
   const auto backups = regular(12);
   Retention retention{.keep_count = 5, .keep_daily = 1};

@@ -224,6 +224,8 @@ Retention BackupSettings::retention() const {
   constexpr std::uint32_t kDays = 14;
   constexpr std::uint32_t kWeeks = 4;
   constexpr std::uint32_t kRecent = 10;
+  // Room for the change log takes up to five.
+  constexpr std::uint32_t kExtra = 6;
   // A small `keep_count` asks for the newest backups.
   const bool has_room =
       keep_count >= keep_daily.value_or(kDays) + keep_weekly.value_or(kWeeks) + kRecent;
@@ -231,7 +233,8 @@ Retention BackupSettings::retention() const {
           .keep_for = keep_for,
           .keep_daily = keep_daily.value_or(has_room ? kDays : 0),
           .keep_weekly = keep_weekly.value_or(has_room ? kWeeks : 0),
-          .keep_deletions = on_deletion.keep_count};
+          .keep_deletions = on_deletion.keep_count,
+          .keep_extra = std::min(keep_count, kExtra)};
 }
 
 std::vector<config::ValidationError> BackupSettings::check() const {

@@ -49,6 +49,17 @@ std::set<std::string> possible_bases(std::vector<BackupRecord> backups,
   return names;
 }
 
+Retention retention_beside(const Coverage& coverage, const BackupSettings& settings) {
+  auto retention = settings.retention();
+  auto& in_log = retention.in_change_log.emplace();
+  for (const auto& stretch : coverage.stretches) {
+    for (const auto& backup : stretch.backups) in_log.insert(backup.name);
+    if (stretch.is_restorable() && stretch.last > stretch.backups.front().revision)
+      retention.bases.insert(retention.bases.begin(), stretch.backups.front().name);
+  }
+  return retention;
+}
+
 std::string listing_warning(const Error& error, std::size_t kept) {
   auto text = fmt::format("the change log cannot be listed: {}", error.message);
   if (kept > 0) {
@@ -106,11 +117,8 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
                                         segments.error().code != ErrorCode::kPermissionDenied);
   std::optional<Error> failure;
   const auto known = segments.value_or(std::vector<StoredSegment>());
-  auto retention = settings.retention();
-  for (const auto& stretch : coverage_of(known, *backups).stretches) {
-    if (stretch.is_restorable() && stretch.last > stretch.backups.front().revision)
-      retention.bases.insert(retention.bases.begin(), stretch.backups.front().name);
-  }
+  auto retention = retention_beside(coverage_of(known, *backups), settings);
+  if (is_unknown) retention.in_change_log.reset();
   Deletion deletion;
   auto outdated = expired_backups(*backups, retention, now, uptime);
   if (is_unknown) {

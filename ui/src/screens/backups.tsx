@@ -47,6 +47,7 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
       <td>
         <code>{backup.name}</code>
         {backup.reason && <div className="second">after a {backup.reason.replace("_", " ")}</div>}
+        {backup.for_change_log && <div className="second">for the change log</div>}
       </td>
     </tr>
   );

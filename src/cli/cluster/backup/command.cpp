@@ -26,7 +26,7 @@ Result<std::string> restorable_distribution(const std::string& name) {
 Result<backup::Reason> known_reason(const std::string& name) {
   if (const auto reason = backup::parse_reason(name); reason != backup::Reason::kNone)
     return reason;
-  return usage_error("unknown reason \"{}\"; use deletion or mass_deletion", name);
+  return usage_error("unknown reason \"{}\"; use deletion, mass_deletion or change_log", name);
 }
 
 Result<backup::BacklogBasis> backlog_basis(const std::string& text) {
@@ -80,11 +80,12 @@ struct BackupNowOptions : BackupOptions {
   Switch no_verify{*this, "no-verify",
                    "Leave verification to the monitor or to `verify`. An encrypted backup is still "
                    "verified, since that is not possible later."};
-  Flag<backup::Reason> reason{
-      *this,
-      {"reason", "name",
-       "deletion or mass_deletion. Such a backup is kept as `backup.on_deletion` specifies."},
-      known_reason};
+  Flag<backup::Reason> reason{*this,
+                              {"reason", "name",
+                               "deletion or mass_deletion: the backup is kept as "
+                               "`backup.on_deletion` specifies. change_log: "
+                               "it is kept while the change log needs it."},
+                              known_reason};
 
   void add_to(BackupRequest& request) const override {
     request.verifies = !no_verify;

@@ -203,7 +203,9 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
   const bool has_encrypted = std::ranges::any_of(
       page.backups, [](const BackupRecord& backup) { return backup.encryption.has_value(); });
   if (has_encrypted) rows[0].emplace_back("ENCRYPTED FOR");
-  const bool has_reason = std::ranges::any_of(page.backups, &BackupRecord::follows_deletion);
+  const bool has_reason = std::ranges::any_of(page.backups, [](const BackupRecord& backup) {
+    return backup.reason != backup::Reason::kNone;
+  });
   if (has_reason) rows[0].emplace_back("REASON");
   for (const auto& backup : page.backups) {
     rows.push_back({backup.name, human_duration(now - backup.taken_at), human_bytes(backup.bytes),
@@ -211,7 +213,8 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
                     to_string(backup.verification)});
     if (has_encrypted) rows.back().push_back(keys_of(backup));
     if (has_reason)
-      rows.back().emplace_back(backup.follows_deletion() ? name_of(backup.reason) : "-");
+      rows.back().emplace_back(backup.reason == backup::Reason::kNone ? "-"
+                                                                      : name_of(backup.reason));
   }
   fmt::print("{}", columns(std::move(rows)));
   if (page.backups.front().lacks_v2_data.value_or(false))
