@@ -56,6 +56,20 @@ fs::path DirectoryStorage::record_path(const BackupRecord& record) const {
   return (directory_ / fs::path(record.name).filename()) += kRecordEnding;
 }
 
+std::optional<std::uint64_t> DirectoryStorage::free_bytes() const {
+  std::error_code failure;
+  const auto space = fs::space(directory_, failure);
+  // Some network file systems report a capacity of 0.
+  if (failure || space.capacity == 0) return std::nullopt;
+  std::uint64_t bytes = space.available;
+  for (fs::recursive_directory_iterator entry(work_directory(), failure), end;
+       !failure && entry != end; entry.increment(failure)) {
+    std::error_code no_file;
+    if (const auto size = entry->file_size(no_file); !no_file) bytes += size;
+  }
+  return bytes;
+}
+
 Result<BackupRecord> read_record_of(const fs::path& snapshot) {
   auto path = snapshot;
   path += kRecordEnding;

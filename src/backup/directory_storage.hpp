@@ -17,6 +17,7 @@ class DirectoryStorage final : public BackupStorage {
 
   std::string location() const override { return directory_.string(); }
   std::string work_directory() const override { return (directory_ / ".unfinished").string(); }
+  std::optional<std::uint64_t> free_bytes() const override;
   Task<Result<std::vector<BackupRecord>>> list() override;
   Result<std::vector<BackupRecord>> read_records();  ///< the same
   std::vector<std::string> unreadable_records() const override { return unreadable_; }

@@ -11,10 +11,12 @@
 #include "backup/ages.hpp"
 #include "backup/changes/room.hpp"
 #include "backup/changes/segment_store.hpp"
+#include "backup/changes/volume.hpp"
 #include "backup/compression.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/encryption.hpp"
 #include "backup/restore_plan.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::backup {
 
@@ -155,6 +157,30 @@ Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& chan
   if (failure) co_return *std::move(failure);
   deletion.notice = clock_notice(*backups, now);
   co_return deletion;
+}
+
+Task<std::string> make_space(BackupStorage& storage, SegmentStore& changes, BackupSettings settings,
+                             std::uint64_t database_bytes) {
+  const auto free_bytes = storage.free_bytes();
+  if (!free_bytes) co_return std::string();
+  auto backups = co_await storage.list();
+  const auto segments = co_await changes.list();
+  if (!backups || !segments) co_return std::string();
+  const auto released =
+      give_way(*segments, *std::move(backups), *free_bytes, database_bytes, settings);
+  std::uint64_t bytes = 0;
+  for (const auto& segment : released.segments) {
+    const auto removed = co_await changes.remove(segment.name);
+    if (removed) bytes += segment.bytes;
+  }
+  for (const auto& backup : released.backups) {
+    const auto removed = co_await storage.remove(backup);
+    if (removed) bytes += backup.file_bytes();
+  }
+  if (bytes == 0) co_return std::string();
+  co_return fmt::format(
+      "{} had only {} free, so the oldest {} of the change log were deleted for this backup",
+      storage.location(), human_bytes(*free_bytes), human_bytes(bytes));
 }
 
 }  // namespace etcdmon::backup

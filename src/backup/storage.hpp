@@ -1,6 +1,8 @@
 // backup/storage.hpp: where the backups of one cluster are stored.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +28,9 @@ class BackupStorage {
   virtual std::string location() const = 0;
   /// A local directory on which snapshots are written before they are added. It need not exist.
   virtual std::string work_directory() const = 0;
+
+  /// For new backups, including what unfinished ones take; nullopt: unlimited or unknown.
+  virtual std::optional<std::uint64_t> free_bytes() const { return std::nullopt; }
 
   /// In the order of sort_by_age(). A backup whose file has changed is bad.
   virtual Task<Result<std::vector<BackupRecord>>> list() = 0;
@@ -88,5 +93,10 @@ struct Deletion {
 /// Errors: of the first file that could not be deleted.
 Task<Result<Deletion>> delete_expired(BackupStorage& storage, SegmentStore& changes,
                                       BackupSettings settings, WallTime now, Uptime uptime);
+
+/// Deletes what give_way() chooses, before the backup of a database of that size. Returns a clause
+/// about it; empty: there was enough space, or nothing could be deleted.
+Task<std::string> make_space(BackupStorage& storage, SegmentStore& changes, BackupSettings settings,
+                             std::uint64_t database_bytes);
 
 }  // namespace etcdmon::backup

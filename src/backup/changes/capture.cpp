@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "backup/changes/volume.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -17,6 +19,7 @@ using namespace std::chrono_literals;
 
 // Other processes take and delete backups.
 constexpr Duration kListInterval = 10min;
+constexpr Duration kProbeInterval = 10s;
 constexpr Duration kListAgainAfter = 30s;
 constexpr Duration kListAfterFlush = 100ms;
 constexpr Duration kStoreAgainAfter = 5s;
@@ -89,6 +92,7 @@ Task<> Capture::serve_storage() {
     stored_.busy_since.reset();
     report();
     if (wait <= Duration(0)) continue;
+    stored_.is_probed = false;
     // Each new segment would otherwise cause another attempt.
     if (!stored_.trouble.empty()) {
       co_await async::sleep_for(wait);
@@ -99,6 +103,7 @@ Task<> Capture::serve_storage() {
 }
 
 Task<Duration> Capture::storage_step() {
+  if (stored_.listed_at && !std::exchange(stored_.is_probed, true)) co_await probe_storage();
   const auto now = steady_time();
   const auto* const next = spool_.front(now);
   // A segment is stored first, unless it must wait for the backup that the list may show.
@@ -115,7 +120,27 @@ Task<Duration> Capture::storage_step() {
   }
   if (next != nullptr && !stored_.plan.is_full) co_return co_await store(*next);
   if (next == nullptr && !spool_.is_drained()) co_return 20ms;
-  co_return std::min(stored_.next_listing - now, kListInterval);
+  co_return std::min(stored_.next_listing - now, kProbeInterval);
+}
+
+Task<> Capture::probe_storage() {
+  const auto probe = co_await storage_.probe(stored_.listing);
+  if (!probe) co_return;
+  // The volume may be gone. What the list then shows also decides about the next segment.
+  if (probe->lacks_files) {
+    stored_.next_listing = std::min(stored_.next_listing, steady_time() - kStoreAgainAfter);
+    stored_.capacity.reset();
+    co_return;
+  }
+  auto capacity = probe->free_bytes;
+  if (capacity) {
+    for (const auto& segment : stored_.listing.segments) *capacity += segment.bytes;
+    for (const auto& segment : stored_.expired) *capacity += segment.bytes;
+  }
+  stored_.capacity = capacity;
+  const auto was_small = stored_.is_volume_small;
+  fit_to_volume();
+  if (was_small || stored_.is_volume_small) plan(0);
 }
 
 Task<Duration> Capture::read_storage() {
@@ -135,6 +160,7 @@ Task<Duration> Capture::read_storage() {
   stored_.listed_at = now.wall;
   stored_.expired.clear();
   if (!watch_) start_watch();
+  co_await probe_storage();
   plan(0);
   co_return Duration(0);
 }
@@ -168,6 +194,7 @@ Task<Duration> Capture::store(FinishedSegment segment) {
   if (bytes) stored_.listing.segments.push_back({.name = name, .bytes = *bytes});
   stored_.trouble.clear();
   stored_.last = name;
+  stored_.is_probed = false;
   spool_.pop();
   plan(0);
   co_return Duration(0);
@@ -183,9 +210,26 @@ Task<> Capture::delete_one() {
   stored_.expired.clear();
 }
 
+ChangeLogSettings Capture::fit_to_volume() {
+  auto settings = options_.settings.changes;
+  const auto& backups = stored_.listing.backups;
+  const auto database_bytes =
+      std::max(backups.empty() ? 0 : backups.front().bytes,
+               static_cast<std::uint64_t>(recorder_->backlog().basis().database_bytes));
+  const auto& capacity = stored_.capacity;
+  const auto reserved =
+      capacity ? space_for_backup(*capacity, database_bytes, options_.settings) : std::nullopt;
+  const auto left = reserved ? *capacity - *reserved : std::numeric_limits<std::uint64_t>::max();
+  stored_.is_volume_small = left < room_for_changes(settings, backups);
+  stored_.fits_extra_backup = left > database_bytes;
+  // 0 would mean the default.
+  if (stored_.is_volume_small) settings.max_size = {std::max<std::uint64_t>(left, 1)};
+  return settings;
+}
+
 void Capture::plan(std::uint64_t next_bytes) {
   auto& [segments, backups] = stored_.listing;
-  const auto& settings = options_.settings.changes;
+  const auto settings = fit_to_volume();
   const auto& chain = stored_.planned_chain = recorder_->chain();
   if (chain) {
     const bool has_stored = stored_.last && stored_.last->chain == *chain;
@@ -221,6 +265,9 @@ void Capture::set_state(CaptureReport& report) const {
   } else if (stored_.busy_since && now - *stored_.busy_since > kSlowStorage) {
     log.why =
         fmt::format("the storage has not answered for more than {}", human_duration(kSlowStorage));
+  } else if (stored_.plan.is_full && !spool_.is_drained() && stored_.is_volume_small) {
+    log.why = fmt::format("the volume has only {} for changes beside the space for the next backup",
+                          human_bytes(log.max_bytes));
   } else if (stored_.plan.is_full && !spool_.is_drained()) {
     log.why = fmt::format(
         "the changes since the last backup have filled their room of {}, `backup.changes.max_size`",
@@ -243,6 +290,8 @@ void Capture::set_state(CaptureReport& report) const {
           "`backup.interval` is 0: run `etcd-monitor backup now`, or set `backup.changes.enabled` "
           "to "
           "true";
+    } else if (!stored_.fits_extra_backup) {
+      log.why = "the volume has no space for an extra backup";
     }
   }
 }
@@ -260,7 +309,8 @@ void Capture::report() {
     now.log.revision = recorder_->position();
     now.base_revision = stored_.plan.base_revision;
     const bool is_watching = !now.log.member.empty() && recorder_->is_verified();
-    if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.settings))
+    if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.settings) &&
+        stored_.fits_extra_backup)
       now.need = stored_.plan.need;
   }
   set_state(now);

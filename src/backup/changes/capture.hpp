@@ -62,6 +62,11 @@ class Capture {
     ChangeLogStatus status{};
     std::optional<Chain> planned_chain{};
     RoomPlan plan{};
+    /// The size of the segments and the free space of a directory; nullopt: unlimited.
+    std::optional<std::uint64_t> capacity{};
+    bool is_volume_small = false;  ///< it has less room than the settings allow
+    bool fits_extra_backup = true;
+    bool is_probed = false;  ///< since the last write or wait
   };
 
   Task<> close_segments();
@@ -70,8 +75,11 @@ class Capture {
   Task<Duration> storage_step();
   Task<Duration> read_storage();
   void start_watch();
+  Task<> probe_storage();
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_one();
+  /// With a `max_size` that leaves space for the next backup.
+  ChangeLogSettings fit_to_volume();
   void plan(std::uint64_t next_bytes);
   void on_watch_changed();
   void set_state(CaptureReport& report) const;

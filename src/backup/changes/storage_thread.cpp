@@ -1,5 +1,7 @@
 #include "backup/changes/storage_thread.hpp"
 
+#include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
@@ -18,12 +20,24 @@ struct StorageThread::Stores {
   std::vector<std::string> recipients;
   std::unique_ptr<SegmentStore> segments;
   std::unique_ptr<BackupStorage> backups;
+  bool is_directory = false;
 
   Result<StorageListing> list() {
     StorageListing listing;
     ETCDMON_TRY(listing.segments, run_on(loop, segments->list()));
     ETCDMON_TRY(listing.backups, run_on(loop, backups->list()));
     return listing;
+  }
+
+  // `files`: below the folder of the backups.
+  StorageProbe probe(const std::vector<std::filesystem::path>& files) const {
+    if (!is_directory) return {};
+    const std::filesystem::path folder = backups->location();
+    return {.free_bytes = backups->free_bytes(),
+            .lacks_files = std::ranges::any_of(files, [&folder](const auto& file) {
+              std::error_code unknown;
+              return !std::filesystem::exists(folder / file, unknown) && !unknown;
+            })};
   }
 
   Result<std::uint64_t> add(FinishedSegment segment) {
@@ -49,7 +63,8 @@ StorageThread::StorageThread(const BackupSettings& settings, const std::string& 
   const auto executor = stores_->loop.get_executor();
   stores_->recipients = settings.encryption.recipients;
   stores_->segments = open_segment_store(executor, settings, cluster);
-  if (settings.s3.bucket.empty()) {
+  stores_->is_directory = settings.s3.bucket.empty();
+  if (stores_->is_directory) {
     stores_->backups = std::make_unique<DirectoryStorage>(settings.directory, cluster);
   } else {
     stores_->backups = std::make_unique<BucketStorage>(
@@ -59,6 +74,16 @@ StorageThread::StorageThread(const BackupSettings& settings, const std::string& 
 
 Task<Result<StorageListing>> StorageThread::list() {
   return pool_.run([stores = stores_] { return stores->list(); });
+}
+
+Task<Result<StorageProbe>> StorageThread::probe(const StorageListing& listing) {
+  std::vector<std::filesystem::path> files;
+  files.reserve(listing.backups.size() + 1);
+  for (const auto& backup : listing.backups) files.emplace_back(backup.file_name());
+  if (!listing.segments.empty())
+    files.push_back(std::filesystem::path(kChangesFolder) /
+                    to_string(listing.segments.back().name));
+  return pool_.run([stores = stores_, own = std::move(files)] { return stores->probe(own); });
 }
 
 Task<Result<std::uint64_t>> StorageThread::add(FinishedSegment segment) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,12 @@ struct StorageListing {
   std::vector<BackupRecord> backups{};
 };
 
+/// What a quick look at a directory shows. It says nothing about a bucket.
+struct StorageProbe {
+  std::optional<std::uint64_t> free_bytes{};  ///< see BackupStorage::free_bytes()
+  bool lacks_files = false;                   ///< the listing is outdated
+};
+
 /// Threads:  the loop only.
 /// Lifetime: as async::BlockingPool.
 /// Errors:   those of SegmentStore and BackupStorage.
@@ -27,6 +34,8 @@ class StorageThread {
   StorageThread(const BackupSettings& settings, const std::string& cluster);
 
   Task<Result<StorageListing>> list();
+  /// Looks for the backups and the last segment of `listing`.
+  Task<Result<StorageProbe>> probe(const StorageListing& listing);
   /// Encrypts the segment if its name says so. Returns the size of the file.
   /// Errors: also kOutOfRange: it is too large ever to be stored.
   Task<Result<std::uint64_t>> add(FinishedSegment segment);

@@ -80,10 +80,14 @@ BackupRecord expected_from_file(BackupRecord record, const BackupRecord& found) 
   return record;
 }
 
+std::uint64_t space_for_restore(std::uint64_t snapshot_bytes) {
+  return snapshot_bytes + kLogSpace;
+}
+
 std::optional<Verification> judge_scratch_space(const BackupRecord& expected,
                                                 const std::string& directory,
                                                 std::uint64_t available) {
-  const auto needed = expected.bytes + kLogSpace;
+  const auto needed = space_for_restore(expected.bytes);
   if (available >= needed) return std::nullopt;
   return not_verified(fmt::format("{} has {} free, but the restore needs {}", directory,
                                   human_bytes(available), human_bytes(needed)));

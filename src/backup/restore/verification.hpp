@@ -27,6 +27,7 @@ std::optional<Verification> judge_file(const BackupRecord& record, const std::st
                                        const Result<DatabaseFile>& file);
 /// What the restored member must have. `found`: the record that was read from the file.
 BackupRecord expected_from_file(BackupRecord record, const BackupRecord& found);
+std::uint64_t space_for_restore(std::uint64_t snapshot_bytes);
 std::optional<Verification> judge_scratch_space(const BackupRecord& expected,
                                                 const std::string& directory,
                                                 std::uint64_t available);

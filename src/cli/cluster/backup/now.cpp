@@ -83,6 +83,15 @@ Result<backup::Deletion> delete_expired(Loop& loop, backup::BackupStorage& stora
   return backup_timed_out(storage);
 }
 
+void make_space(const BackupRequest& request, backup::BackupStorage& storage,
+                const std::string& cluster, std::uint64_t database_bytes) {
+  const auto& settings = request.settings.backup;
+  const auto changes = backup::open_segment_store(request.loop.get_executor(), settings, cluster);
+  const auto deleted =
+      run_on(request.loop, backup::make_space(storage, *changes, settings, database_bytes));
+  if (!deleted.empty()) print_warning("{}: {}", cluster, deleted);
+}
+
 // The monitor kills a child that does not end within 1.5 s.
 void discard_unfinished(Loop& loop, backup::BackupStorage& storage) {
   const std::atomic<bool> stop = false;
@@ -274,6 +283,7 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   auto deleted = delete_expired(loop, *storage, settings.backup, cluster.name, stop, deadline);
   BackupResult result{.location = storage->location()};
   if (deleted) result.deleted = std::move(deleted->names);
+  make_space(request, *storage, cluster.name, sources.front().db_size);
   ETCDMON_TRY(auto record, receive_from_any(request, cluster, work, sources, stop, deadline));
   record.reason = request.reason;
   ETCDMON_TRY(auto file, pack_backup(request, cluster, {work, target ? *target : work}, record,
