@@ -37,6 +37,7 @@ constexpr auto kRuleGaps = std::to_array<RuleGap>({
     {alert::kPrefixGrowth, Gap::kTrends},
     {"BackupAge", Gap::kBackups},
     {alert::kBackupFailing, Gap::kBackups},
+    {alert::kBackupsMissing, Gap::kBackups},
     {alert::kChangeLogStalled, Gap::kBackups},
 });
 

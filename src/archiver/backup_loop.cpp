@@ -15,6 +15,7 @@
 #include "backup/summary.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::archiver {
 
@@ -30,6 +31,7 @@ constexpr Duration kReadInterval = 10min;
 constexpr auto kStopGrace = 1500ms;
 // Beyond `backup.timeout`, which the child applies itself.
 constexpr Duration kExtraTime = 1min;
+constexpr auto kInventoryNote = backup::BackupTracker::Note::kInventory;
 
 Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   const auto json = nlohmann::json::parse(page, nullptr, false);
@@ -96,13 +98,17 @@ Result<void> BackupLoop::add_new() {
     cluster.page.cluster = name;
     cluster.schedule = tracker_.failures(name);
     cluster.schedule.retries_at_once = true;
+    cluster.inventory = Inventory::parse(tracker_.note(name, kInventoryNote));
+    // A restart must not resolve the alert.
+    if (auto missing = cluster.inventory.finding(name))
+      host_.set_findings(name, alert::kBackupsMissing, {*std::move(missing)});
     report_failures(name, failures_in_a_row(cluster.schedule, {}));
     cluster.capture = std::make_unique<CaptureProcess>(
         CaptureProcess::Parts{.executor = executor_,
                               .host = host_,
                               .notes = tracker_,
                               .cluster = name,
-                              .on_backup_needed = [&cluster] { cluster.changed.set(); },
+                              .on_change = [&cluster] { cluster.changed.set(); },
                               .logger = logger_});
     cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
     cluster.scope->spawn("backups of " + name, serve(name));
@@ -249,6 +255,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
     cluster.is_requested = false;
     cluster.deletion = Reason::kNone;
     tracker_.forget_made(name);
+    take_inventory(name, cluster);
     forget_failures(name, cluster);
     report_failures(name, {});
     co_return later;
@@ -367,6 +374,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   if (cluster.reported && *records != cluster.page.backups) cluster.capture->refresh();
   cluster.page.backups = *std::move(records);
   read_storage_facts(*output, cluster.page);
+  take_inventory(name, cluster);
   cluster.schedule.newest.reset();
   if (const auto* const newest = newest_scheduled(cluster.page.backups))
     cluster.schedule.newest = newest->taken_at;
@@ -379,6 +387,26 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   log_wrong_clock(name, cluster);
   report_new_backup(name, cluster);
   co_return Result<void>{};
+}
+
+void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
+  const auto& settings = host_.settings();
+  Inventory::Listing listing{.location = cluster.page.location,
+                             .host = settings.directory.empty() ? "" : os::host_name(),
+                             .follows_backup = std::exchange(cluster.has_tried_backup, false),
+                             .keep_count = settings.keep_count};
+  for (const auto& backup : cluster.page.backups) listing.names.insert(backup.name);
+  const auto before = cluster.inventory;
+  cluster.inventory.add(std::move(listing), SystemClock{}.now().wall);
+  if (auto text = cluster.inventory.to_text(); text != before.to_text())
+    tracker_.set_note(name, kInventoryNote, std::move(text));
+  std::vector<alert::Finding> findings;
+  if (auto missing = cluster.inventory.finding(name)) {
+    if (!before.finding(name))
+      logger_.warn("backups have vanished", {{"cluster", name}, {"why", missing->summary}});
+    findings.push_back(*std::move(missing));
+  }
+  host_.set_findings(name, alert::kBackupsMissing, std::move(findings));
 }
 
 void BackupLoop::log_warnings(const std::string& name, Cluster& cluster,
@@ -435,6 +463,7 @@ Task<> BackupLoop::make_backup(std::string name, Reason reason) {
   auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
   const auto began = SystemClock{}.now();
   const auto output = co_await run(name, "now", std::move(flag));
+  cluster.has_tried_backup = true;
   cluster.capture->tracker().note_backup(began, SystemClock{}.now(), reason == Reason::kChangeLog,
                                          output.has_value());
   if (output) {

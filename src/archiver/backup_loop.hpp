@@ -14,6 +14,7 @@
 #include "api/cluster/backups.hpp"
 #include "archiver/capture_process.hpp"
 #include "archiver/host.hpp"
+#include "archiver/inventory.hpp"
 #include "async/event.hpp"
 #include "async/semaphore.hpp"
 #include "async/subprocess.hpp"
@@ -78,6 +79,8 @@ class BackupLoop : public api::BackupService {
   struct Cluster {
     backup::BackupsPage page{};
     backup::ScheduleState schedule{};
+    Inventory inventory{};
+    bool has_tried_backup = false;     ///< since the last listing
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
@@ -99,6 +102,7 @@ class BackupLoop : public api::BackupService {
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
+  void take_inventory(const std::string& name, Cluster& cluster);
   /// nullopt: neither the schedule nor the change log needs a backup.
   std::optional<WallTime> next_due(const Cluster& cluster, const Now& now) const;
   Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);

@@ -188,13 +188,15 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   const auto saved = backup::parse_backlog_basis(parts_.notes.note(parts_.cluster, kBasisNote));
   if (report.basis.differs_from(saved.value_or(backup::BacklogBasis())))
     parts_.notes.set_note(parts_.cluster, kBasisNote, to_string(report.basis));
+  const bool has_lost_base = tracker_.report().base_revision && !report.base_revision &&
+                             report.listed_at != tracker_.report().listed_at;
   const bool needed_backup = tracker_.backup_due().has_value();
   tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
   log_changes(before);
   publish();
   reported_.set();
   if (tracker_.is_stuck(now.steady)) reload_.set();
-  if (!needed_backup && tracker_.backup_due()) parts_.on_backup_needed();
+  if (has_lost_base || (!needed_backup && tracker_.backup_due())) parts_.on_change();
 }
 
 void CaptureProcess::log_changes(const backup::ChangeLogStatus& before) {

@@ -26,7 +26,8 @@ class CaptureProcess {
     Host& host;
     backup::BackupTracker& notes;
     std::string cluster;
-    std::function<void()> on_backup_needed;
+    /// The log needs a backup, or the one that it continued is gone.
+    std::function<void()> on_change;
     Logger logger;
   };
 

@@ -439,6 +439,9 @@ const std::vector<StepCase> kSteps = {
      "now` retries immediately.\n"
      "$ \n"
      "()"},
+    {"BackupsMissing", "", as_it_is,
+     "Check that the volume of the backups is mounted, and that no cleanup job or lifecycle rule "
+     "deletes them.\n$ \n()"},
     {"ChangeLogStalled", "", as_it_is,
      "Fix the cause named in the alert before etcd compacts its history. The capture then catches "
      "up automatically.\n$ \n()"},

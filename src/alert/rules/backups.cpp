@@ -62,6 +62,17 @@ std::vector<Rule> backup_rules() {
        .next = without_command("Fix the cause named in the alert. The monitor retries "
                                "automatically; `etcd-monitor backup now` retries immediately."),
        .relations = {.cause = kNoCause}},
+      {.name = kBackupsMissing,
+       .help = "Most of the stored backups have vanished.",
+       .tuning = after(0s, 10s),
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Backups have vanished.", .past = {"Backups had vanished."}},
+       .ended = {Condition::kNone,
+                 "The missing backups of {cluster} are back, or a day has passed. They were "
+                 "reported for {duration}."},
+       .next = without_command("Check that the volume of the backups is mounted, and that no "
+                               "cleanup job or lifecycle rule deletes them."),
+       .relations = {.cause = kNoCause}},
       {.name = kChangeLogStalled,
        .help = "Changes are not being stored in the change log.",
        .tuning = after(2min, 30s),

@@ -248,6 +248,10 @@ const std::vector<Case> kHealth = {
        s.reported["ChangeLogStalled"] = {{.summary = "The log of prod has stalled."}};
      },
      kWarn, 2min},
+    {"BackupsAreThere", "BackupsMissing", [](Scene&) {}, kSilent},
+    {"BackupsVanish", "BackupsMissing",
+     [](Scene& s) { s.reported["BackupsMissing"] = {{.summary = "3 backups have vanished."}}; },
+     kWarn, 1s},
     {"BackupsWork", "BackupFailing", [](Scene&) {}, kSilent},
     {"BenchmarksGotWorse", "BenchmarkRegression",
      [](Scene& s) { s.benchmark = {52, "P99 6.12 ms, was 4.03 ms"}; }, kWarn, 1s},

@@ -113,6 +113,12 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); }, "The last 2 backups of prod failed: no space.",
      "Backups of prod are no longer failing. They failed for 30 min."},
+    {"BackupsMissing",
+     [](Scene& s) {
+       s.reported["BackupsMissing"] = {{.summary = "3 backups of prod have vanished from /b."}};
+     },
+     [](Scene& s) { s.reported.clear(); }, "3 backups of prod have vanished from /b.",
+     "The missing backups of prod are back, or a day has passed. They were reported for 30 min."},
     {"ChangeLogStalled",
      [](Scene& s) {
        s.reported["ChangeLogStalled"] = {{.summary = "The change log of prod has stalled: full."}};
