@@ -375,6 +375,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   cluster.page.backups = *std::move(records);
   read_storage_facts(*output, cluster.page);
   take_inventory(name, cluster);
+  log_room(name, cluster);
   cluster.schedule.newest.reset();
   if (const auto* const newest = newest_scheduled(cluster.page.backups))
     cluster.schedule.newest = newest->taken_at;
@@ -407,6 +408,16 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
     findings.push_back(*std::move(missing));
   }
   host_.set_findings(name, alert::kBackupsMissing, std::move(findings));
+}
+
+void BackupLoop::log_room(const std::string& name, Cluster& cluster) const {
+  // The room follows the size of the backups.
+  const bool awaits_backup = cluster.page.backups.empty() && backs_up_for_changes(host_.settings());
+  if (awaits_backup || !cluster.capture->take_first_start()) return;
+  logger_.info("the change log is new; `backup.changes` limits its room or turns it off",
+               {{"cluster", name},
+                {"location", cluster.page.location},
+                {"room", describe_room(host_.settings(), cluster.page.backups)}});
 }
 
 void BackupLoop::log_warnings(const std::string& name, Cluster& cluster,

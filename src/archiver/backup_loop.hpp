@@ -117,6 +117,7 @@ class BackupLoop : public api::BackupService {
   void publish(const std::string& name, const Cluster& cluster);
   void log_warnings(const std::string& name, Cluster& cluster,
                     std::vector<std::string> warnings) const;
+  void log_room(const std::string& name, Cluster& cluster) const;
   /// Logs once that a backup has a time in the future.
   void log_wrong_clock(const std::string& name, Cluster& cluster) const;
   /// Also for a backup that an operator made with `etcd-monitor backup now`.

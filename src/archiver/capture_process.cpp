@@ -184,6 +184,7 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   heard_at_ = now.steady;
   // A new process has not read the storage yet, and what is stored has not changed.
   if (report.listed_at == WallTime() && report.log.state == CaptureState::kStarting) return;
+  if (!is_new_ && report.listed_at != WallTime()) is_new_ = report.log.segments == 0;
   const auto before = tracker_.status({});
   const auto saved = backup::parse_backlog_basis(parts_.notes.note(parts_.cluster, kBasisNote));
   if (report.basis.differs_from(saved.value_or(backup::BacklogBasis())))

@@ -3,7 +3,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "archiver/capture_tracker.hpp"
@@ -46,6 +48,8 @@ class CaptureProcess {
   /// Returns when the revision is stored, and after some seconds at the latest.
   Task<> wait_until_stored(std::int64_t revision);
 
+  /// True once if the first listing had no segments.
+  bool take_first_start() { return is_new_.has_value() && std::exchange(*is_new_, false); }
   bool is_on() const { return parts_.host.settings().logs_changes(); }
   CaptureTracker& tracker() { return tracker_; }
   const CaptureTracker& tracker() const { return tracker_; }
@@ -67,6 +71,7 @@ class CaptureProcess {
   bool has_reported_ = false;                 ///< so it is ready for signals
   bool has_ended_ = false;
   bool has_finding_ = false;
+  std::optional<bool> is_new_;  ///< nullopt: not listed yet
   SteadyTime heard_at_{};
   std::string last_message_;
   std::optional<WallTime> logged_gap_;  ///< its beginning

@@ -275,6 +275,17 @@ TEST(ChangeRoom, FollowsTheLargestBackup) {
   EXPECT_EQ(room_for_changes({}, backups), 1'200'000'000U);
 }
 
+TEST(ChangeRoom, IsDescribedBeforeItIsUsed) {
+  const std::vector<BackupRecord> large{{.bytes = 100'000'000}};
+  EXPECT_EQ(describe_room({}, {}),
+            "up to 256 MB, or twelve times the largest backup if that is more, and up to 6 extra "
+            "backups");
+  EXPECT_EQ(describe_room({.keep_count = 1}, large),
+            "up to 1.2 GB (twelve times the largest backup), and up to 1 extra backup");
+  EXPECT_EQ(describe_room({.interval = 0h, .changes = {.max_size = {500'000'000}}}, large),
+            "up to 500 MB");
+}
+
 TEST(ChangeRoom, AsksForABackupWhenTheLogNeedsOne) {
   using enum BackupNeed;
   const struct {

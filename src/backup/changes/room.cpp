@@ -5,7 +5,10 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "backup/ages.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::backup {
 
@@ -85,6 +88,19 @@ std::uint64_t room_for_changes(const ChangeLogSettings& settings,
   auto room = kSmallestRoom;
   for (const auto& backup : backups) room = std::max(room, kRoomInBackups * backup.bytes);
   return room;
+}
+
+std::string describe_room(const BackupSettings& settings, std::span<const BackupRecord> backups) {
+  const auto room = room_for_changes(settings.changes, backups);
+  auto text = "up to " + human_bytes(room);
+  if (settings.changes.max_size.value == 0) {
+    text += room > kSmallestRoom ? " (twelve times the largest backup)"
+                                 : ", or twelve times the largest backup if that is more";
+  }
+  if (!backs_up_for_changes(settings)) return text;
+  const auto extra = settings.retention().keep_extra;
+  if (extra == 0) return text + ", and the extra backups that it needs";
+  return fmt::format("{}, and up to {} extra backup{}", text, extra, extra == 1 ? "" : "s");
 }
 
 std::vector<StoredSegment> expired_segments(const Coverage& coverage,

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "backup/changes/coverage.hpp"
@@ -16,6 +17,10 @@ namespace etcdmon::backup {
 /// the wrong measure: after a mass deletion, the room would shrink when the log is needed most.
 std::uint64_t room_for_changes(const ChangeLogSettings& settings,
                                std::span<const BackupRecord> backups);
+
+/// "up to 256 MB, or twelve times the largest backup if that is more, and up to 6 extra backups".
+/// `backups` may be empty if they are unknown.
+std::string describe_room(const BackupSettings& settings, std::span<const BackupRecord> backups);
 
 /// The segments to delete, the oldest first. Those between two backups go together, so that the
 /// remaining ones still continue a backup. Those after the newest backup stay, and so does the last

@@ -8,6 +8,8 @@
 
 #include "app/settings_check.hpp"
 #include "app/settings_reference.hpp"
+#include "backup/changes/room.hpp"
+#include "backup/directory_storage.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/start/config_init.hpp"
@@ -31,6 +33,24 @@ struct DescribeOptions : Options {
   }
 };
 
+// A bucket is not asked, so its sentence has only the rule.
+Words change_log_notes(const app::Settings& settings) {
+  Words notes;
+  const auto& options = settings.backup;
+  if (!options.logs_changes()) return notes;
+  for (const auto& cluster : settings.clusters) {
+    std::vector<backup::BackupRecord> backups;
+    if (!options.directory.empty()) {
+      backups = backup::DirectoryStorage(options.directory, cluster.name)
+                    .read_records()
+                    .value_or(backups);
+    }
+    notes.push_back(fmt::format("the change log of {} may take {}; see `backup.changes`",
+                                cluster.name, describe_room(options, backups)));
+  }
+  return notes;
+}
+
 // Also reads the files that the settings refer to, as the monitor does at start and later.
 Result<Exit> check_settings(const ConfigOptions& options) {
   const auto& loaded = options.start.loaded;
@@ -46,13 +66,16 @@ Result<Exit> check_settings(const ConfigOptions& options) {
   auto errors = start_errors(loaded.settings, warnings);
   std::ranges::move(service_errors(loaded.settings), std::back_inserter(errors));
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
+  const auto notes = change_log_notes(loaded.settings);
   if (options.output.is_json()) {
-    print_as_json({{"valid", errors.empty()}, {"errors", errors}, {"warnings", warnings}});
+    print_as_json(
+        {{"valid", errors.empty()}, {"errors", errors}, {"warnings", warnings}, {"notes", notes}});
     return errors.empty() ? Exit::kOk : Exit::kUsage;
   }
   for (const auto& warning : warnings) fmt::print("warning: {}\n", warning);
   for (const auto& error : errors) print_issues({{{}, {}, error}});
   if (!errors.empty()) return Exit::kUsage;
+  for (const auto& note : notes) fmt::print("note: {}\n", note);
   fmt::print("the configuration is valid\n");
   return Exit::kOk;
 }
