@@ -18,11 +18,13 @@ from typing import Any, Callable, Dict, List, Tuple
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
-from driver import etcds  # noqa: E402
+from driver import bulk, etcds  # noqa: E402
 from driver.machine import Http, Program, free_port, memory_mb, wait_for  # noqa: E402
 from rig.certificates import Authority  # noqa: E402
 from s3_service import REGION, S3Service  # noqa: E402
 
+if "SmallVolume" in sys.argv and not os.environ.get("HAS_OWN_MOUNTS"):
+    os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"HAS_OWN_MOUNTS": "yes"})
 MONITOR = os.path.abspath(sys.argv.pop(1))
 PATIENCE = 90
 FAST_START = ["--heartbeat-interval=30", "--election-timeout=300"]
@@ -72,6 +74,12 @@ class CaptureCase(unittest.TestCase):
     def log(self) -> Dict[str, Any]:
         return self.api("backups")["changes"]
 
+    def alerts(self) -> List[Tuple[str, str]]:
+        return [(each["rule"], each["state"]) for each in self.api("alerts")["alerts"]]
+
+    def monitor_log(self) -> str:
+        return (self.folder / "monitor.log").read_text()
+
     def metric(self, name: str) -> float:
         page = Http("127.0.0.1", self.port).get("/metrics")[1].decode()
         return float((re.findall(rf'\netcdmon_cluster_change_log_{name}{{cluster="prod"}} (\S+)', page) or ["nan"])[0])
@@ -80,7 +88,7 @@ class CaptureCase(unittest.TestCase):
         try:
             wait_for(holds, PATIENCE, what, pause=0.1)
         except TimeoutError as error:
-            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}\n{self.log()}")
+            self.fail(f"{error}\n{self.monitor_log()}\n{self.log()}")
 
     def await_covered(self, revision: int, gaps: int = 0) -> None:
         def is_covered() -> bool:
@@ -261,10 +269,82 @@ class Room(CaptureCase):
             gzip.decompress(path.read_bytes())
 
 
-class StorageNightly(CaptureCase):
-    def alerts(self) -> List[Tuple[str, str]]:
-        return [(each["rule"], each["state"]) for each in self.api("alerts")["alerts"]]
+class Costs(CaptureCase):
+    def sent_events(self) -> float:
+        return float(re.findall(rb"\netcd_debugging_mvcc_events_total (\S+)", self.cluster.page("m1"))[0])
 
+    def test_a_large_deletion_is_sent_once_and_a_large_backlog_not_at_all(self) -> None:
+        self.start_cluster()
+        port = self.cluster.ports["m1"]
+        # The free pages hide the backlog from the size of the file, and so from that of the backup.
+        bulk.overwrite(port, b"/status", b"x" * 300_000, 300)
+        self.ctl("compaction", "--physical", str(self.put("first")))
+        bulk.put_keys(port, [b"/jobs/%0100d" % number for number in range(40_000)])
+        self.configure(on_deletion={"enabled": False}, changes={"enabled": True, "interval": "1s"})
+        self.config.write_text(json.dumps(json.loads(self.config.read_text()) | {"key_usage": {"interval": 0}}))
+        self.start_monitor()
+        self.await_covered(2)
+        self.assertRegex(self.monitor_log(), r"the change log is new.*up to .*twelve times the largest backup")
+        self.ctl("del", "--prefix", "/jobs/")
+        self.await_covered(self.put("after the deletion"))
+        self.assertLess(self.sent_events(), 41_000)
+
+        self.monitor.stop()
+        before = self.sent_events()
+        bulk.overwrite(port, b"/status", b"x" * 300_000, 260)
+        self.start_monitor()
+        self.wait("the extra backup", lambda: any(each.get("for_change_log") for each in self.api("backups")["backups"]))
+        self.await_covered(self.put("after the backlog"), gaps=1)
+        self.assertIn("would have slowed etcd down", self.log()["gaps"][0]["why"])
+        self.assertLess(self.sent_events() - before, 10)
+
+
+class SmallVolume(CaptureCase):
+    def test_the_log_gives_way_and_the_loss_of_the_volume_is_an_alert(self) -> None:
+        volume, mounted = self.folder / "volume", self.folder / "backups"
+        for folder in (volume, mounted):
+            folder.mkdir()
+        for command in (["-t", "tmpfs", "-o", "size=4m", "tmpfs", volume], ["--bind", volume, mounted]):
+            subprocess.run(["mount", *command], check=True)
+            self.addCleanup(subprocess.run, ["umount", "--lazy", command[-1]])
+        self.start_cluster()
+        self.configure(interval=0, keep_count=2)
+        self.put("first")
+        self.start_monitor()
+        self.wait("the watch", lambda: self.log()["member"])
+        self.backup("now")
+        os.kill(self.capture_pid(), signal.SIGHUP)
+        self.await_covered(2)
+        self.assertLess(self.log()["max_bytes"], 4 << 20)
+
+        for _ in range(3):
+            last = self.put("large", os.urandom(200_000))
+            self.await_covered(last)
+        self.ctl("compaction", "--physical", str(last))
+        self.ctl("defrag")
+        self.monitor.stop()
+        (volume / "another program").write_bytes(bytes(shutil.disk_usage(volume).free - 100_000))
+        self.backup("now")
+        self.assertEqual(len(self.segments()), 2, "only as many as the backup needed")
+        (volume / "another program").unlink()
+
+        self.start_monitor()
+        self.wait("both backups", lambda: len(self.api("backups")["backups"]) == 2 and self.log()["state"] == "capturing")
+        subprocess.run(["umount", "--lazy", mounted], check=True)
+        self.put("unmounted")
+        self.wait("the alert", lambda: ("BackupsMissing", "firing") in self.alerts())
+        self.assertIsNone(self.api("backups")["rpo_seconds"])
+        self.backup("now")
+        self.monitor.stop()
+        self.start_monitor()
+        self.wait("the new backup", lambda: self.api("backups")["backups"])
+        self.assertIn(("BackupsMissing", "firing"), self.alerts())
+        subprocess.run(["mount", "--bind", volume, mounted], check=True)
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the end of the alert", lambda: "BackupsMissing" not in dict(self.alerts()))
+
+
+class StorageNightly(CaptureCase):
     def test_a_bucket_that_hangs_takes_bounded_memory_and_leaves_a_reported_gap(self) -> None:
         self.start_cluster()
         service = self.start_bucket()
