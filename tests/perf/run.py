@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, parse, previous, report, rules, sampling, scraping, sizing, status_api)
+                    largest, parse, previous, report, rules, sampling, scraping, sizing, status_api, worst_hour)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -36,6 +36,7 @@ NUMBERS = {
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
+    "worst_hour": (worst_hour.measure, "what the change log costs etcd after a deletion of a million keys, and with a backlog of 600 MB"),
     "extraction": (extraction.measure, "`backup extract` of 1 GB and a million changes, against etcdutl"),
     "key_counts": (key_counts.measure, "what ten times the keys cost `ctl du`, prefix sizes and the count of keys"),
     "status_api": (status_api.measure, "CPU of a status request, against nginx"),
