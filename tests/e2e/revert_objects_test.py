@@ -225,7 +225,9 @@ class RevertObjects(KubernetesCase):
         delete_owner()
         owners = create("new password")["metadata"]["ownerReferences"]
         command = self.command_for("secret/web", then)
-        self.assertNotIn(encoded("old password"), command)
+        for flags in ([], ["--show-secrets"]):
+            plan = self.ctl("revert", "secret/web", "-n", self.namespace, f"--to=r{then}", "--dry-run", *flags, says=command)
+            self.assertEqual(encoded("old password") in plan, bool(flags))
         self.assertEqual([path.stat().st_mode & 0o077 for path in self.snapshots.glob("revert-*")], [0])
         self.shell(command)
         after = self.live("Secret")

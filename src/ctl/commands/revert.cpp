@@ -136,15 +136,14 @@ Result<void> save_patches(const recovery::RevertPlan& plan) {
 }
 
 std::vector<std::string> describe_objects(const recovery::RevertPlan& plan, std::size_t max_objects,
-                                          const Printer& printer) {
+                                          bool shows_secrets) {
   std::vector<std::string> lines;
   for (const auto& object : plan.objects) {
     if (max_objects-- == 0) {
       lines.emplace_back("More Kubernetes objects have changed; --dry-run lists all.");
       break;
     }
-    for (auto& line : recovery::describe(object, printer.shows_secrets()))
-      lines.push_back(std::move(line));
+    for (auto& line : recovery::describe(object, shows_secrets)) lines.push_back(std::move(line));
   }
   return lines;
 }
@@ -230,14 +229,16 @@ Exit report_revert(const Request& request, Reversion& reversion, recovery::Writt
           fmt::format("not reverted: {}, listed above", recovery::key_count(plan.unreverted()))};
 }
 
-ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked, bool is_dry_run,
-                            const Printer& printer) {
+ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked,
+                            const FlagValues& flags) {
+  const bool is_dry_run = flags.on("dry-run");
   const auto& plan = reversion.plan;
   const auto max_keys = is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedRevertKeys;
   ChangePlan change{.lines = recovery::describe(plan, reversion.word, max_keys),
                     .question = fmt::format("Change {}?", recovery::key_count(plan.writes.size())),
                     .danger = checked.room.danger};
-  for (auto& line : describe_objects(plan, max_keys, printer))
+  // The plan may reach a terminal or a log even if standard output is a pipe.
+  for (auto& line : describe_objects(plan, max_keys, flags.on("show-secrets")))
     change.lines.push_back(std::move(line));
   change.lines.insert(change.lines.end(), reversion.notes.begin(), reversion.notes.end());
   if (!plan.writes.empty() && !is_dry_run)
@@ -274,7 +275,7 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
     printer.line(revert_json(reversion, nullptr, printer));
     co_return Exit{};
   }
-  auto change = change_of_revert(reversion, *checked, is_dry_run, printer);
+  auto change = change_of_revert(reversion, *checked, request.flags);
   recovery::WrittenKeys written;
   if (writes.empty() && !is_dry_run) {
     for (const auto& line : change.lines) Terminal::note(line);

@@ -281,7 +281,8 @@ std::string kubectl_arguments(const json& object) {
          (name_space.empty() ? "" : " -n " + shell_word(name_space));
 }
 
-std::vector<std::string> notes_on_patch(const json& now, const ObjectPatch& patch) {
+std::vector<std::string> notes_on_patch(const json& now, const json& reverted,
+                                        const ObjectPatch& patch) {
   std::vector<std::string> notes;
   const auto& metadata = member_of(now, "metadata");
   for (const auto& owner : member_of(metadata, "ownerReferences")) {
@@ -303,6 +304,12 @@ std::vector<std::string> notes_on_patch(const json& now, const ObjectPatch& patc
     notes.emplace_back(
         "Warning: custom resources lose the fields that the old schema does not have.");
   }
+  const auto& retention =
+      member_of(member_of(reverted, "spec"), "persistentVolumeClaimRetentionPolicy");
+  if (text_of(retention, "whenScaled") == "Delete" &&
+      (changes("spec.replicas") || changes("spec.persistentVolumeClaimRetentionPolicy")))
+    notes.emplace_back(
+        "Warning: Kubernetes deletes the volume claims of pods above the old number of replicas.");
   return notes;
 }
 
@@ -331,7 +338,7 @@ std::optional<ObjectPatch> patch_to_revert(std::string_view then, std::string_vi
   const auto record = name_of_member("metadata.annotations", kLastAppliedAnnotation);
   if (std::ranges::find(patch.fields, record, &RevertedField::name) != patch.fields.end())
     drop_applied_replicas(patch.kept, reverted);
-  patch.notes = notes_on_patch(present, patch);
+  patch.notes = notes_on_patch(present, reverted, patch);
   patch.values = ascii_json(patch_of_values(present, reverted, revision));
   patch.ownership = patch_of_ownership(old, present, reverted);
   return patch;

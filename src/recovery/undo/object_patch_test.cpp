@@ -87,6 +87,20 @@ TEST(ObjectPatch, AnAutoscalerKeepsTheReplicasUnlessTheyAreZero) {
   EXPECT_EQ(summary_of(patch_to_revert(scaled(3), scaled(0), 9, true).value()), "spec.replicas");
 }
 
+TEST(ObjectPatch, WarnsIfScalingDownDeletesClaims) {
+  for (const std::string_view policy : {"Retain", "Delete"}) {
+    const auto scaled = [policy](int replicas) {
+      return object_with(
+                 "StatefulSet",
+                 fmt::format(R"({{"spec":{{"replicas":{},"persistentVolumeClaimRetentionPolicy":)"
+                             R"({{"whenScaled":"{}"}}}}}})",
+                             replicas, policy))
+          .dump();
+    };
+    EXPECT_EQ(patch_to_revert(scaled(1), scaled(3), 9).value().notes.empty(), policy == "Retain");
+  }
+}
+
 TEST(ObjectPatch, OldRecordOfKubectlDoesNotClaimTheReplicasOfAnAutoscaler) {
   const json::json_pointer record(
       "/metadata/annotations/kubectl.kubernetes.io~1last-applied-configuration");

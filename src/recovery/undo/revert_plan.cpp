@@ -354,8 +354,9 @@ std::vector<std::string> describe(const RevertPlan& plan, std::string_view targe
   }
   append_left_out(lines, plan.left_out, max_keys);
   if (!plan.newer.empty()) {
-    lines.push_back(fmt::format("Will keep {} created since then. --delete-newer deletes them:",
-                                key_count(plan.newer.size())));
+    lines.push_back(fmt::format(
+        "Will keep {} created since then. --delete-newer deletes plain keys without a lease:",
+        key_count(plan.newer.size())));
   }
   append_limited(lines, plan.newer.size(), max_keys,
                  [&plan](std::size_t i) { return go_quoted(plan.newer[i]); });
