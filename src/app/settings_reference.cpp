@@ -15,7 +15,8 @@ std::string settings_reference() {
       "Each heading is the path of a section in the YAML file, and `[]` marks a list of sections. "
       "Flags override environment variables, which override the file. A reload (SIGHUP) applies a "
       "change of a key that is marked live; other keys need a restart.\n\n"
-      "Write durations and sizes with a unit: `300ms`, `30s`, `1h30m`, `90d`; `512KiB`, `16MiB`, "
+      "Write durations and sizes with a unit: `300ms`, `30s`, `1h30m`, `90d`, `1w`; `512KiB`, "
+      "`16Mi`, "
       "`8GiB`.\n\n"
       "Every secret can be read from a file instead, for example with `password_file: "
       "/run/secrets/etcd-password`. The file is read at startup and on every reload.\n\n" +

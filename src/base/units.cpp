@@ -29,22 +29,28 @@ constexpr std::array kDurationUnits = {
     Unit{"m", 60'000'000'000},
     Unit{"h", 3'600'000'000'000},
     Unit{"d", 86'400'000'000'000},
+    Unit{"w", 604'800'000'000'000},
 };
 
 constexpr std::array kByteUnits = {
     Unit{"", 1},
     Unit{"B", 1},
     Unit{"K", 1U << 10U},
+    Unit{"kB", 1000},
     Unit{"KB", 1000},
+    Unit{"Ki", 1U << 10U},
     Unit{"KiB", 1U << 10U},
     Unit{"M", 1U << 20U},
     Unit{"MB", 1'000'000},
+    Unit{"Mi", 1U << 20U},
     Unit{"MiB", 1U << 20U},
     Unit{"G", 1U << 30U},
     Unit{"GB", 1'000'000'000},
+    Unit{"Gi", 1U << 30U},
     Unit{"GiB", 1U << 30U},
     Unit{"T", 1ULL << 40U},
     Unit{"TB", 1'000'000'000'000},
+    Unit{"Ti", 1ULL << 40U},
     Unit{"TiB", 1ULL << 40U},
 };
 
