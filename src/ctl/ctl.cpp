@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/key_argument.hpp"
+#include "base/printable_text.hpp"
 #include "ctl/command.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
 #include "os/signals.hpp"
@@ -37,6 +39,21 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
       .value_only = flags.find("print-value-only") != nullptr && flags.on("print-value-only"),
       // Programs need the stored bytes: a Secret that is saved must be fit to be written back.
       .show_secrets = flags.on("show-secrets") || !os::is_terminal(os::kStdout)};
+}
+
+Result<void> apply_escaped_flag(Request& request) {
+  if (request.flags.find("escaped") == nullptr || !request.flags.on("escaped")) return {};
+  for (auto& word : request.arguments) {
+    auto bytes = unescaped_argument(word);
+    if (!bytes) {
+      return Error{ErrorCode::kInvalidArgument,
+                   fmt::format("--escaped: '{}' has an invalid escape; write \\xNN for a byte, "
+                               "\\\\ for a backslash and \\\" for a quote",
+                               printable_line(word))};
+    }
+    word = *std::move(bytes);
+  }
+  return {};
 }
 
 Result<void> open_file_flag(Request& request) {
@@ -84,6 +101,8 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   std::fflush(stdout);
   Request request{std::move(line->flags), std::move(line->arguments), line->separator, nullptr,
                   &monitor};
+  if (const auto read = apply_escaped_flag(request); !read)
+    return print_error({ExitCode::kBadArguments, read.error().message});
   const auto path = line->command->path;
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
   if (const auto opened = open_file_flag(request); !opened) {

@@ -4,7 +4,7 @@
 #include <array>
 #include <chrono>
 
-#include "base/calendar.hpp"
+#include "base/time_text.hpp"
 #include "base/time_zone.hpp"
 
 namespace etcdmon::model {
@@ -16,23 +16,12 @@ constexpr std::array<std::string_view, 5> kImpactNames{"none", "slow", "some_fai
 constexpr std::array<std::string_view, 5> kToneNames{"ok", "notice", "warning", "critical",
                                                      "unknown"};
 
-std::string local_moment(WallTime time, WallTime now) {
-  const auto zone = TimeZone::local();
-  const auto local = zone.to_local(time);
-  const auto today = zone.to_local(now);
-  using std::chrono::days;
-  const bool is_today = std::chrono::floor<days>(local) == std::chrono::floor<days>(today);
-  const bool is_this_week = std::chrono::abs(local - today) < days(6);
-
-  const auto* const format = is_today ? "%H:%M" : is_this_week ? "%a %H:%M" : "%a %-d %b, %H:%M";
-  return calendar_text(local, format);
-}
-
 void replace(std::string& text, std::string_view name, const std::optional<WallTime>& time,
              WallTime now) {
   const auto at = text.find(name);
   if (at != std::string::npos)
-    text.replace(at, name.size(), time ? local_moment(*time, now) : "an unknown time");
+    text.replace(at, name.size(),
+                 time ? brief_time(*time, now, TimeZone::local()) : "an unknown time");
 }
 
 }  // namespace

@@ -59,11 +59,11 @@ TEST(Headline, ShowsItsTimesInTheLocalTimeZone) {
   const WallTime now(std::chrono::sys_days(std::chrono::year(2026) / 12 / 22) +
                      std::chrono::hours(9));
   for (const auto& [ago, text] : std::vector<std::pair<std::chrono::hours, std::string>>{
-           {{}, "10:00"},
-           {std::chrono::hours(10), "00:00"},
-           {std::chrono::hours(11), "Mon 23:00"},
-           {std::chrono::hours(-48), "Thu 10:00"},
-           {std::chrono::hours(240), "Sat 12 Dec, 10:00"}}) {
+           {{}, "10:00 UTC+1"},
+           {std::chrono::hours(10), "00:00 UTC+1"},
+           {std::chrono::hours(11), "2026-12-21 23:00 UTC+1"},
+           {std::chrono::hours(-48), "2026-12-24 10:00 UTC+1"},
+           {std::chrono::hours(240), "2026-12-12 10:00 UTC+1"}}) {
     const Headline headline{.text = {}, .impact = {}, .since = now - ago};
     EXPECT_EQ(with_times("It fails since {since}.", headline, now), "It fails since " + text + ".");
   }

@@ -33,10 +33,12 @@ std::vector<Row> incident_page(const ClusterData& cluster, const Size& size) {
             Style::kPlain);
   rows.emplace_back(size.width);
   rows.emplace_back(size.width).put(1, "TIMELINE", Style::kLabel);
-  constexpr std::size_t kText = 11;
+  std::size_t text_column = 11;
+  for (const auto& entry : incident.timeline)
+    text_column = std::max(text_column, moment_text(entry.at, cluster.at).size() + 2);
   for (const auto& entry : incident.timeline) {
     const auto first = rows.size();
-    add_lines(rows, size, kText, entry.text, Style::kPlain);
+    add_lines(rows, size, text_column, entry.text, Style::kPlain);
     if (rows.size() > first) rows[first].put(1, moment_text(entry.at, cluster.at), Style::kLabel);
   }
   return rows;

@@ -24,8 +24,12 @@ void add_members(Rows& rows, const Size& size, const std::vector<MaintainedRow>&
   std::size_t name = 6;
   for (const auto& member : members) name = std::max(name, ctl::display_width(member.name));
   name = std::min(name, size.width / 4);
-  const std::array<std::size_t, 6> ends{name + 3,  name + 14, name + 26,
-                                        name + 37, name + 46, name + 55};
+  // A time with a zone is wider.
+  std::size_t time = 10;
+  for (const auto& member : members) time = std::max(time, ctl::display_width(member.stopped));
+  const auto stopped = name + 27 + time;
+  const std::array<std::size_t, 6> ends{name + 3, name + 14,   name + 26,
+                                        stopped,  stopped + 9, stopped + 18};
   const auto put = [&](const MaintainedRow& member, Style names, Style states, Style others) {
     auto& row = rows.emplace_back(size.width);
     row.put(1, shorten(member.name, name), names);

@@ -87,11 +87,11 @@ TEST(ClusterData, HasTheHeadlineOfTheMonitor) {
   pages.status = status;
   const auto headline = cluster_data(pages).headline;
   EXPECT_EQ(headline.text, "Quorum is lost.");
-  EXPECT_EQ(headline.impact, "All writes have failed since 11:48.");
+  EXPECT_EQ(headline.impact, "All writes have failed since 11:48 UTC.");
   EXPECT_EQ(headline.tone, model::Tone::kCritical);
   const auto rows = cluster_rows(json{{"clusters", {status}}});
   ASSERT_EQ(rows.size(), 1U);
-  EXPECT_EQ(rows[0].text, "Quorum is lost. All writes have failed since 11:48.");
+  EXPECT_EQ(rows[0].text, "Quorum is lost. All writes have failed since 11:48 UTC.");
   EXPECT_EQ(rows[0].tone, Tone::kCritical);
 }
 
@@ -154,7 +154,7 @@ TEST(IncidentOfTheCluster, HasTheWordsOfItsPeople) {
          {"text", "In rack 4."},
          {"by", "ben"}}}}};
   const auto found = cluster_data(pages).incident;
-  EXPECT_EQ(found.headline, "Quorum is lost. All writes have failed since 14:11.");
+  EXPECT_EQ(found.headline, "Quorum is lost. All writes have failed since 14:11 UTC.");
   EXPECT_EQ(found.handling, "ann is working on it.");
   std::vector<std::string> texts;
   for (const auto& entry : found.timeline) texts.push_back(entry.text);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/calendar.hpp"
+#include "base/time_text.hpp"
 #include "base/time_zone.hpp"
 
 namespace etcdmon::top {
@@ -20,6 +21,12 @@ constexpr double kDay = 24 * kHour;
 
 std::string format_time(WallTime time, const char* format) {
   return calendar_text(TimeZone::local().to_local(time), format);
+}
+
+// The screen has little room, and a time without a zone is read as UTC.
+std::string with_zone(WallTime time, const char* format) {
+  const auto zone = zone_text(time, TimeZone::local());
+  return format_time(time, format) + (zone == "UTC" ? "" : " " + zone);
 }
 
 bool is_same_day(WallTime a, WallTime b) {
@@ -96,21 +103,21 @@ bool is_before_by_name(std::string_view one, std::string_view other) {
 }
 
 std::string clock_text(WallTime time) {
-  return format_time(time, "%H:%M:%S");
+  return with_zone(time, "%H:%M:%S");
 }
 
 std::string hour_minute_text(WallTime time) {
-  return format_time(time, "%H:%M");
+  return with_zone(time, "%H:%M");
 }
 
 std::string moment_text(WallTime time, WallTime now) {
   if (is_same_day(time, now)) return clock_text(time);
-  return format_time(time, is_same_week(time, now) ? "%a %H:%M" : "%-d %b");
+  return is_same_week(time, now) ? with_zone(time, "%a %H:%M") : format_time(time, "%-d %b");
 }
 
 std::string since_text(WallTime time, WallTime now) {
   if (is_same_day(time, now)) return hour_minute_text(time);
-  return format_time(time, is_same_week(time, now) ? "%a %H:%M" : "%-d %b");
+  return is_same_week(time, now) ? with_zone(time, "%a %H:%M") : format_time(time, "%-d %b");
 }
 
 }  // namespace etcdmon::top

@@ -18,7 +18,7 @@ namespace {
 
 constexpr int kMaxBlocks = 9;
 constexpr std::size_t kSmallHeight = 20;  // below, the members and charts need the rows
-constexpr std::size_t kClockWidth = 15;   // "live 14:32:07" between two spaces
+constexpr std::size_t kClockMargin = 7;   // "live " before the clock, and a space on each side
 
 Style style_of_band(const Scene& scene) {
   if (scene.age) return Style::kStaleBand;
@@ -89,7 +89,8 @@ FirstRow first_row(const Scene& scene, const Size& size) {
   at = row.put(at, shorten(cluster.name, size.width / 4)) + (size.is_wide() ? 3 : 2);
   if (is_notice) at = row.put(at, sign_of(Tone::kWarning), style);
   // The headline is more important than the clock.
-  const bool has_clock = at + ctl::display_width(text) + kClockWidth < size.width;
+  const bool has_clock =
+      at + ctl::display_width(text) + kClockMargin + clock_text(scene.now).size() < size.width;
   const auto used = at + ctl::display_width(text) + 1 + ctl::display_width(impact);
   const auto end = has_clock ? put_clock(row, scene, size, cluster.quorum, used) : size.width;
   const auto room = end > at + 1 ? end - at - 1 : 0;

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """ctl_past_test.py ETCD_MONITOR [TEST...]: `ctl revert`, and the commands of `ctl` that read the change log of a real monitor."""
 
+import base64
 import json
+import random
 import re
 import shutil
 import signal
@@ -136,6 +138,77 @@ class ChangeLog(PastCase):
                            ("get /k --at=r999999", 1), ("revert /k", 128), ("revert --to=10m", 128), ("revert /k --to=7", 128),
                            ("revert /k --to=10m", 1), ("revert /k --to=r1 -w=table", 4), ("undelete", 128)):
             self.ctl(*line.split(), code=code)
+
+
+class TypedAgain(PastCase):
+    ZONES = ("America/New_York", "Asia/Kathmandu", "UTC")
+    TIME = r"\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)"
+
+    def test_the_time_of_a_row_selects_that_row(self) -> None:
+        self.put({"/k": "first"})
+        self.start_monitor()
+        writers = [threading.Thread(target=self.put, args=({"/k": f"value-{number}"},)) for number in range(9)]
+        for step in (threading.Thread.start, threading.Thread.join):
+            for writer in writers:
+                step(writer)
+        last = self.contents()["/k"]
+        self.delete("/k")
+        self.moment()
+        rows = re.findall(rf'"(value-\d)"  at ({self.TIME})\n', self.ctl("history", "/k", CONFIG))
+        self.assertEqual(len(rows), len(writers))
+        for (value, at), zone in zip(rows, self.ZONES * 3):
+            self.environment["TZ"] = zone
+            self.assertEqual(self.value_at(at, "/k"), value, at)
+        self.environment["TZ"] = self.ZONES[0]
+        [at] = re.findall(rf", ({self.TIME}): ", self.ctl("deletions", "/k", CONFIG))
+        done = self.run_ctl("revert", "/k", f"--to={at}", CONFIG)
+        self.assertRegex(done.stderr, rf"^--to is {at} \(\S+-0[45]:00 local time\), .+ ago\.\n")
+        self.assertEqual(self.contents()["/k"], last, "the time of a deletion selects the state before it")
+
+    def test_the_time_of_a_backup_selects_its_state(self) -> None:
+        self.put({"/k": "saved"})
+        self.start_monitor()
+        self.put({"/k": "later"})
+        self.moment()
+        for zone in self.ZONES:
+            self.environment["TZ"] = zone
+            plan = subprocess.check_output([MONITOR, "backup", "restore-plan", CONFIG], env=self.environment, cwd=self.folder, text=True)
+            [at] = re.findall(rf"All changes after ({self.TIME})", plan)
+            self.assertEqual(self.value_at(at, "/k"), "saved", at)
+
+    def test_a_shell_passes_on_every_key(self) -> None:
+        parts = [b"\0", b"\n", b"\xff", b"-", b"--yes", b"'", b'"', b"\\", b"\\x41", b"$(true)", b" ", b"\xe2\x80\xae", "ä".encode(), b"a"]
+        choose = random.Random(1)
+        for part in parts:
+            key = part + b"".join(choose.choices(parts, k=choose.randrange(3)))
+            with self.subTest(key):
+                named = {"key": base64.b64encode(key).decode()}
+                escaped = "".join(f"\\x{byte:02x}" for byte in key)
+
+                def type_in(text: str, more: str) -> bytes:
+                    """Runs the last command in `text`, and returns its output."""
+                    command = re.findall(r"^  etcd-monitor (.*)", text, re.M)[-1]
+                    typed = subprocess.run(["sh", "-c", f'"$0" {command} {more}', MONITOR], env=self.environment, cwd=self.folder, check=True,
+                                           stdin=subprocess.DEVNULL, capture_output=True)
+                    return typed.stdout
+
+                def value() -> str:
+                    return base64.b64decode(self.call("kv/range", **named)["kvs"][0]["value"]).decode()
+
+                self.compact()
+                shutil.rmtree(self.snapshots, ignore_errors=True)
+                old = self.call("kv/put", **named, value=encoded("old"))["header"]["revision"]
+                self.call("kv/put", **named, value=encoded("new"))
+                self.assertEqual(type_in(self.run_ctl("history", "--escaped", escaped).stderr, ""), key + b"\nold\n")
+                reverted = self.ctl("revert", "--escaped", escaped, f"--to=r{old}", "--yes")
+                self.assertEqual(value(), "old")
+                type_in(reverted, "--yes")
+                self.assertEqual(value(), "new")
+                self.call("kv/deleterange", **named)
+                type_in(self.ctl("deletions"), "--yes")
+                self.assertEqual(value(), "new")
+                self.call("kv/deleterange", **named)
+        self.ctl("get", "--escaped", "\\q", code=128, says="invalid escape")
 
 
 class DamagedLog(PastCase):

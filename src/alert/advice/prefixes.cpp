@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "base/key_argument.hpp"
 
 namespace etcdmon::alert {
 
@@ -15,7 +16,7 @@ model::Advice inspect_prefix(const AdviceCase& about) {
           "hand can break the applications that use them.",
       .host = etcdctl_host(access),
       .command = fmt::format("{} du --depth=1 {}", monitor_ctl(access, answering_urls(about.facts)),
-                             shell_word(about.subject)),
+                             key_argument(about.subject)),
       .touches = "nothing; reads these keys once"};
 }
 

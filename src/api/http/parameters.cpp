@@ -9,9 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/ascii_case.hpp"
-#include "base/rfc3339.hpp"
+#include "base/moment.hpp"
 #include "base/trim.hpp"
-#include "base/units.hpp"
 #include "config/suggest.hpp"
 #include "os/from_chars.hpp"
 
@@ -84,12 +83,9 @@ Result<WallTime> time_parameter(const net::Request& request, std::string_view na
                                 WallTime default_value) {
   const auto text = request.parameter(name);
   if (!text) return default_value;
-  if (const auto ago = parse_duration(*text)) return now - *ago;
-  auto time = parse_rfc3339(*text);
+  auto time = parse_time(*text, now);
   if (time) return time;
-  return bad_parameter(fmt::format(
-      "{}: must be a time such as 2026-03-02T15:00:00Z, or a duration before now such as 24h",
-      name));
+  return bad_parameter(fmt::format("{}: must be a time such as {}", name, kTimeExamples));
 }
 
 Result<TimeRange> range_parameters(const net::Request& request, WallTime now) {

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/time_text.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -58,7 +60,7 @@ Result<const Stretch*> find_stretch(const Coverage& coverage, const PointInTime&
   return Error{
       ErrorCode::kOutOfRange,
       fmt::format("the change log does not cover {}{}{}. {}",
-                  point.time ? to_rfc3339(*point.time) : fmt::format("revision {}", point.revision),
+                  point.time ? exact_time(*point.time) : fmt::format("revision {}", point.revision),
                   why.empty() ? "" : ": ", why, describe_usable(coverage)),
       Cause::kLocal};
 }
@@ -105,7 +107,7 @@ ResolvedTime TimeSearch::result() const {
         "The changes after revision {} were captured late, at {}, so their exact times are "
         "unknown. They are left out, although some may have been made before {}. Use --rev to "
         "include them.",
-        resolved.revision, to_rfc3339(following_->time), to_rfc3339(time_));
+        resolved.revision, exact_time(following_->time), exact_time(time_));
   }
   return resolved;
 }

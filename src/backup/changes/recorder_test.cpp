@@ -326,10 +326,25 @@ TEST(Recorder, ASegmentClaimsOnlyTheTimeThatItIsKnownToCover) {
   play.send({11}, 13);
   play.recorder->confirm({ClusterId{7}, 13, play.now.wall});
   play.close();
-  EXPECT_EQ(play.stored.back().name.until, connected);
+  const auto until = [&play] {
+    return std::chrono::floor<std::chrono::milliseconds>(play.stored.back().name.until);
+  };
+  EXPECT_EQ(until(), connected);
   play.send({12, 13});
   play.close();
-  EXPECT_EQ(play.stored.back().name.until, play.now.wall);
+  EXPECT_EQ(until(), play.now.wall);
+}
+
+TEST(Recorder, RevisionsThatArriveTogetherGetDifferentTimes) {
+  WatchPlay play;
+  play.connect(10);
+  play.send({10});
+  play.now.wall += 1s;
+  play.send({11, 12});
+  play.close();
+  const auto segment = play.last();
+  EXPECT_EQ(segment.find(11)->stamp.time, play.now.wall);
+  EXPECT_EQ(segment.find(12)->stamp.time, play.now.wall + 1us);
 }
 
 TEST(Spool, ClosesAFullSegmentBetweenRevisionsAndHasALimit) {

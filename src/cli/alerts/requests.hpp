@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "cli/command/time_flag.hpp"
 #include "cli/target/monitor_options.hpp"
 
 namespace etcdmon::cli {
@@ -27,11 +28,8 @@ struct LimitOptions : QueryOptions {
 
 struct PeriodOptions : LimitOptions {
   ClusterFlag cluster{*this};
-  TextFlag from{
-      *this,
-      {"from", "time",
-       "Start time, as a timestamp (2026-03-02T15:00:00Z) or a duration before now (24h)."}};
-  TextFlag to{*this, {"to", "time", "End time, in the same format."}};
+  TimeFlag from{*this, "from", "Start time"};
+  TimeFlag to{*this, from};
 };
 
 struct NoteOptions : QueryOptions {

@@ -11,6 +11,7 @@
 #include "base/units.hpp"
 #include "cli/cause/anomalies.hpp"
 #include "cli/command/command.hpp"
+#include "cli/command/time_flag.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
@@ -27,10 +28,7 @@ constexpr std::string_view kAnomaliesPath = "/api/v1/anomalies";
 // Released scripts may pass each of these flags to every subcommand.
 struct AnomalyOptions : QueryOptions {
   ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
-  TextFlag from{
-      *this,
-      {"from", "time",
-       "For list: start time, as a timestamp (2026-12-20T03:00Z) or a duration before now (24h)."}};
+  TimeFlag from{*this, "from", "For list: start time"};
   TextFlag member{*this,
                   {"member", "name", "For mute and unmute: only the series of this member."}};
   TextFlag length{

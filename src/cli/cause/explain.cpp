@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
@@ -17,21 +18,12 @@ namespace etcdmon::cli {
 namespace {
 
 struct ExplainOptions : QueryOptions {
-  TextFlag at{*this,
-              {"at", "time",
-               "Time of the failure: 03:12 (its most recent occurrence), 2026-12-20T03:12Z, or a "
-               "duration before now (2h). Default: now."}};
+  TimeFlag at{*this, "at", "Time of the failure", "Default: now."};
   ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
 };
 
-// "2026-12-20 03:12:40 UTC"
 std::string date_and_time(const openapi::Time& time) {
-  return time ? timeline_time(time, TimeZone::utc()) + " UTC" : "";
-}
-
-// "03:12:40"
-std::string time_of_day(const openapi::Time& time) {
-  return time ? to_rfc3339(*time).substr(11, 8) : "";
+  return timeline_time(time, TimeZone::utc());
 }
 
 bool is_diagnosis(const openapi::ExplainedFinding& finding) {
@@ -48,7 +40,7 @@ void print_explanation(const openapi::Explanation& page) {
     fmt::print("What happened in {} before {}{}\n", page.cluster, at,
                std::ranges::any_of(findings, is_diagnosis) ? " (*: diagnosed at the time)" : "");
   for (const auto& finding : findings) {
-    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ', time_of_day(finding.at),
+    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ', date_and_time(finding.at),
                finding.text);
   }
   if (page.history_since)

@@ -8,6 +8,7 @@
 
 #include "base/units.hpp"
 #include "cli/command/exit.hpp"
+#include "cli/output/style.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/matcher.hpp"
 
@@ -49,47 +50,26 @@ void print_advice(const KnownMessage& message, const etcdlog::NextStep& next,
                run_by.name.empty() ? "" : " --distribution=", run_by.name);
 }
 
-std::string utc_text(WallTime at) {
-  const auto text = to_rfc3339(at);
-  return fmt::format("{} {}", text.substr(0, 10), text.substr(11, 8));
+// Empty: the line has no time.
+std::string logged_time(std::optional<WallTime> at) {
+  return timeline_time(at, TimeZone::utc());
 }
 
-// " from 2026-03-01 10:00:00 to 10:31:40 UTC"; empty: the lines have no time.
+// " from 2026-03-01T10:00:00Z to 2026-03-01T10:31:40Z"; empty: the lines have no time.
 std::string period_text(const Explanation& explanation) {
   if (!explanation.first) return {};
-  const auto from = utc_text(*explanation.first);
-  const auto to = utc_text(*explanation.last);
-  if (from == to) return fmt::format(" at {} UTC", from);
-  const bool is_same_day = from.substr(0, 10) == to.substr(0, 10);
-  return fmt::format(" from {} to {} UTC", from, is_same_day ? to.substr(11) : to);
+  const auto from = logged_time(explanation.first);
+  const auto to = logged_time(explanation.last);
+  return from == to ? " at " + from : fmt::format(" from {} to {}", from, to);
 }
 
-// Prints days only if the log has several.
-class Times {
- public:
-  explicit Times(const Explanation& explanation) {
-    if (!explanation.first) return;
-    days_ = std::chrono::floor<std::chrono::days>(*explanation.first) !=
-            std::chrono::floor<std::chrono::days>(*explanation.last);
-  }
-
-  std::string text(std::optional<WallTime> at) const {
-    if (!at) return {};
-    const auto text = utc_text(*at);
-    return days_ ? text : text.substr(11);
-  }
-
- private:
-  bool days_ = false;
-};
-
-std::string repetitions(const LoggedProblem& problem, const Times& times) {
+std::string repetitions(const LoggedProblem& problem) {
   std::vector<std::string> facts;
   if (!problem.members.empty())
     facts.push_back(fmt::format("{}", fmt::join(problem.members, ", ")));
   if (problem.count > 1) {
-    const auto until = times.text(problem.last);
-    const bool lasted = until != times.text(problem.first);
+    const auto until = logged_time(problem.last);
+    const bool lasted = until != logged_time(problem.first);
     const auto episodes =
         problem.episodes > 1 ? " in " + counted(problem.episodes, "episode") : std::string();
     facts.push_back(fmt::format("{}{}{}", counted(problem.count, "time"), episodes,
@@ -98,11 +78,11 @@ std::string repetitions(const LoggedProblem& problem, const Times& times) {
   return facts.empty() ? "" : fmt::format(" ({})", fmt::join(facts, "; "));
 }
 
-void print_problem(const LoggedProblem& problem, const Times& times, const Distribution& run_by) {
+void print_problem(const LoggedProblem& problem, const Distribution& run_by) {
   const auto& message = *problem.message;
-  const auto time = times.text(problem.first);
+  const auto time = logged_time(problem.first);
   const auto head = fmt::format("{}{}{}{}", time, time.empty() ? "" : "  ", message.headline,
-                                repetitions(problem, times));
+                                repetitions(problem));
   if (!problem.cause) {
     fmt::print("\n{}: {}\n", name_of(message.severity), head);
   } else if (message.severity == model::Severity::kCritical) {
@@ -209,9 +189,7 @@ void print_slow_requests(const Explanation& explanation) {
 void print_explained_log(const Explanation& explanation) {
   fmt::print("{}{}: {}.\n", counted(explanation.lines, "line"), period_text(explanation),
              verdict_of(explanation));
-  const Times times(explanation);
-  for (const auto& problem : explanation.problems)
-    print_problem(problem, times, *explanation.run_by);
+  for (const auto& problem : explanation.problems) print_problem(problem, *explanation.run_by);
   print_slow_requests(explanation);
   print_unknown_lines(explanation);
   print_left_out(explanation);

@@ -8,10 +8,10 @@
 
 #include "api/http/parameters.hpp"
 #include "base/moment.hpp"
-#include "base/rfc3339.hpp"
-#include "base/units.hpp"
+#include "base/time_text.hpp"
 #include "cli/cause/history_prefixes.hpp"
 #include "cli/cause/history_writes.hpp"
+#include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
@@ -23,28 +23,24 @@ namespace {
 
 struct HistoryOptions : MonitorOptions {
   HistoryOptions(ClusterFlag::Default clusters, const char* period)
-      : cluster(*this, clusters),
-        from(*this,
-             {"from", "time",
-              "Start time, as a timestamp (2026-03-02T15:00:00Z) or a duration before now (24h).",
-              period}) {}
+      : cluster(*this, clusters), from(*this, "from", "Start time", {}, period) {}
 
   OutputFlag output{*this, {"simple", "csv", "json"}};
   ClusterFlag cluster;
-  TextFlag from;
+  TimeFlag from;
 };
 
 struct EventOptions : HistoryOptions {
   EventOptions() : HistoryOptions(ClusterFlag::Default::kAll, "1h") {}
 
-  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  TimeFlag to{*this, from};
   TextFlag type{*this, {"type", "types", "Only these types, separated by commas."}};
 };
 
 struct ExportOptions : HistoryOptions {
   ExportOptions() : HistoryOptions(ClusterFlag::Default::kOnlyOne, "1h") {}
 
-  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  TimeFlag to{*this, from};
   Flag<Duration> step{*this,
                       {"step", "duration", "Interval between points. Default: about 300 points."},
                       positive_duration};
@@ -59,12 +55,8 @@ struct PrefixOptions : HistoryOptions {
 struct WritesOptions : MonitorOptions {
   OutputFlag output{*this, {"simple", "csv", "json"}};
   ClusterFlag cluster{*this, ClusterFlag::Default::kOnlyOne};
-  TextFlag from{
-      *this,
-      {"from", "time",
-       "Start time: a time of day in UTC (03:10), a timestamp (2026-03-02T03:10:00Z) or a "
-       "duration before now (24h). Default: one hour before the end."}};
-  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  TimeFlag from{*this, "from", "Start time", "Default: one hour before the end."};
+  TimeFlag to{*this, from};
 };
 
 void print_event(const openapi::Event& event, const std::string& format) {
@@ -78,18 +70,15 @@ void print_event(const openapi::Event& event, const std::string& format) {
     fmt::print("{}\r\n", line);
   } else {
     const auto severity = text_or_dash(event.severity);
-    fmt::print("{}  {}  {:<12}  {:<22}  {}\n", text_or_dash(timeline_time(event.at)),
+    fmt::print("{}  {}  {:<12}  {:<22}  {}\n",
+               event.at ? exact_time(*event.at, TimeZone::local()) : "-",
                coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
                text_or_dash(event.cluster), text_or_dash(event.type), text_or_dash(event.text));
   }
 }
 
 Result<WallTime> time_of(const TextFlag& flag, WallTime now) {
-  if (!flag) return now;
-  if (const auto ago = parse_duration(*flag)) return now - *ago;
-  if (auto time = parse_rfc3339(*flag)) return time;
-  return usage_error(
-      "--{}: use a timestamp such as 2026-03-02T15:00:00Z, or a duration such as 24h", flag.name());
+  return parse_time(flag.value_or("now"), now);
 }
 
 // If a history in memory starts after `from`, says so on standard error. `since` is the field of
@@ -189,20 +178,7 @@ Result<Exit> print_prefixes(const MonitorClient& monitor, const PrefixOptions& o
 }
 
 Result<Exit> print_writes(const MonitorClient& monitor, const WritesOptions& options) {
-  auto path = with_parameters("/api/v1/writes", {&options.cluster});
-  const auto now = SystemClock{}.now().wall;
-  for (const auto* flag : {&options.from, &options.to}) {
-    if (!*flag) continue;
-    auto time = parse_moment(**flag, now);
-    if (!time) return usage_error("--{}: {}", flag->name(), time.error().message);
-    // At 03:20, `--from=03:10 --to=03:30` does not end yesterday.
-    const bool is_time_of_day = flag->text().find_first_not_of("0123456789:") == std::string::npos;
-    if (flag == &options.to && options.from && is_time_of_day &&
-        *time < parse_moment(*options.from, now).value_or(*time))
-      *time += std::chrono::days(1);
-    // The monitor resolves a duration with its own clock.
-    path = with_parameter(path, flag->name(), parse_duration(**flag) ? **flag : to_rfc3339(*time));
-  }
+  auto path = with_parameters("/api/v1/writes", {&options.cluster, &options.from, &options.to});
   if (!options.arguments.empty()) path = with_parameter(path, "under", options.arguments[0]);
   ETCDMON_TRY(const auto page, monitor.get<openapi::WriteHistory>(path));
   const auto& format = *options.output;

@@ -17,19 +17,10 @@ namespace {
 
 constexpr std::size_t kShownWriteGaps = 3;
 
-// "2026-03-02 03:10", in UTC like the times in the summary and in --from.
-std::string writes_minute(const openapi::Time& time) {
-  return timeline_time(time, TimeZone::utc())
-      .substr(0, std::string_view("2026-03-02 03:10").size());
-}
-
-// `period`: an object with `from` and `to`.
+// `period`: an object with `from` and `to`. In UTC, like the times in the summary.
 std::string writes_period(const auto& period) {
-  const auto from = writes_minute(period.from);
-  auto to = writes_minute(period.to);
-  const auto date = from.substr(0, from.find(' ') + 1);
-  if (to.starts_with(date)) to.erase(0, date.size());
-  return fmt::format("{} to {}", from, to);
+  return fmt::format("{} to {}", timeline_time(period.from, TimeZone::utc()),
+                     timeline_time(period.to, TimeZone::utc()));
 }
 
 std::string write_rate_text(openapi::Number rate) {
@@ -118,9 +109,9 @@ std::string writes_text(const openapi::WriteHistory& page, const std::string& fo
   const auto period = writes_period(page);
   std::string out;
   if (!page.total) {
-    out = fmt::format("No writes were sampled from {} UTC.\n", period);
+    out = fmt::format("No writes were sampled from {}.\n", period);
   } else {
-    out = fmt::format("Averages from {} UTC{}.\n", period,
+    out = fmt::format("Averages from {}{}.\n", period,
                       page.before ? "; before: " + writes_period(page.before) : "");
     if (!page.summary.empty()) out += page.summary + "\n";
     if (!page.under.empty() && page.groups.empty())

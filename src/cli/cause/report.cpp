@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
+#include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/monitor_options.hpp"
 
@@ -38,11 +39,8 @@ Result<std::string> report_file(const std::string& path) {
 }
 
 struct ReportOptions : MonitorOptions {
-  TextFlag from{*this,
-                {"from", "time",
-                 "Start time: 2026-11-01, 2026-11-01T08:00:00Z, or a duration before now (7d). "
-                 "Default: 30d."}};
-  TextFlag to{*this, {"to", "time", "End time, in the same format. Default: now."}};
+  TimeFlag from{*this, "from", "Start time", "Default: 30d."};
+  TimeFlag to{*this, from};
   ClusterFlag cluster{*this};
   TextFlag format{*this,
                   {"w", "format",

@@ -11,8 +11,8 @@
 #include <boost/algorithm/string/trim.hpp>
 #include <fmt/format.h>
 
+#include "base/moment.hpp"
 #include "base/printable_text.hpp"
-#include "base/rfc3339.hpp"
 #include "config/encoding.hpp"
 #include "os/file.hpp"
 #include "os/from_chars.hpp"
@@ -60,26 +60,9 @@ std::optional<WallTime> unix_time(std::string_view text) {
                   std::chrono::nanoseconds(static_cast<std::int64_t>(rest * 1e9)));
 }
 
-std::optional<WallTime> time_of(std::string text) {
+std::optional<WallTime> time_of(const std::string& text) {
   if (const auto time = unix_time(text)) return time;
-  constexpr std::size_t kDate = 10;     // 2026-03-02
-  constexpr std::size_t kMinutes = 16;  // 2026-03-02 15:00
-  if (text.size() < kDate) return std::nullopt;
-  std::replace(text.begin(), text.begin() + kDate, '/', '-');
-  if (text.ends_with(" UTC")) text.replace(text.size() - 4, 4, "Z");
-  if (text.size() > kDate) {
-    auto zone = text.find_first_of("Zz+-", kDate);
-    if (zone == std::string::npos) {
-      zone = text.size();
-      text += 'Z';
-    }
-    // Databases write +01 and +0100.
-    if (text.size() - zone == 3) text += ":00";
-    if (text.size() - zone == 5) text.insert(text.size() - 2, 1, ':');
-    if (zone == kMinutes) text.insert(zone, ":00");
-  }
-  const auto time = parse_rfc3339(text);
-  return time ? std::optional(*time) : std::nullopt;
+  return parse_timestamp(text);
 }
 
 struct Columns {

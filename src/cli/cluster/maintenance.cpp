@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/command/login_name.hpp"
@@ -92,11 +93,8 @@ struct ExtendOptions : MaintenanceOptions {
       *this, {"for", "duration", "The time to add.", kDefaultLength}, positive_duration};
 };
 
-// "14:32" today.
 std::string moment_text(const openapi::Time& time) {
-  if (!time) return "-";
-  return model::with_times("{since}", {.text = {}, .impact = {}, .since = time},
-                           SystemClock{}.now().wall);
+  return time ? brief_time(*time, SystemClock{}.now().wall, TimeZone::local()) : "-";
 }
 
 std::string versions_text(const openapi::MaintainedMember& member) {

@@ -10,9 +10,11 @@
 #include <fmt/ranges.h>
 
 #include "async/run_on.hpp"
+#include "base/moment.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "base/version.hpp"
+#include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/target/monitor_options.hpp"
@@ -32,22 +34,21 @@ constexpr std::size_t kMetricsInOneRequest = 16;  // the limit of the API
 constexpr std::chrono::hours kMaxBundlePeriod{30 * 24};
 constexpr std::chrono::seconds kBundleScrapeTimeout{5};
 
-Result<Duration> bundle_period(const std::string& text) {
-  const auto period = parse_duration(text);
-  if (period && *period >= std::chrono::minutes(1) && *period <= kMaxBundlePeriod) return *period;
-  return usage_error("\"{}\" is not a duration from 1m to 30d", text);
-}
-
 struct BundleOptions : QueryOptions {
   TextFlag file{
       *this,
       {"file", "path", "Path of the archive to create. Default: etcd-monitor-bundle-TIME.tar.gz."},
       nonempty_text};
   ClusterFlag cluster{*this};
-  Flag<Duration> from{
-      *this,
-      {"from", "duration", "How far back to include events and metrics, at most 30d.", "6h"},
-      bundle_period};
+  TimeFlag from{*this, "from", "Start of the events and metrics", "At most 30d ago.", "6h"};
+
+  void check(Issues& issues) override {
+    if (!from) return;
+    const auto now = SystemClock{}.now().wall;
+    const auto start = parse_time(*from, now).value_or(now);
+    if (start > now - std::chrono::minutes(1) || start < now - kMaxBundlePeriod)
+      issues.push_back(from.issue(fmt::format("\"{}\" is not from 1m to 30d ago", from.text())));
+  }
 };
 
 // Names come from the monitor and the members, and must not lead out of the archive's folder.
@@ -245,7 +246,7 @@ Result<Exit> write_bundle(const MonitorClient& monitor, const BundleOptions& opt
   TarArchive archive(path, now);
   if (const auto created = archive.create(); !created)
     return Error{created.error().code, created.error().message + "; choose a path with --file"};
-  BundleWriter writer(monitor, options.settings(), archive, folder, options.from.text());
+  BundleWriter writer(monitor, options.settings(), archive, folder, *options.from);
   writer.add_monitor(clusters);
   for (const auto& cluster : clusters) {
     fmt::print(stderr, "reading {}\n", printable_line(cluster));

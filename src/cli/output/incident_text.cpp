@@ -11,7 +11,6 @@
 #include <fmt/ranges.h>
 
 #include "alert/headline/problem.hpp"
-#include "base/calendar.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/output/style.hpp"
@@ -21,10 +20,6 @@
 namespace etcdmon::cli {
 
 namespace {
-
-std::string local_text(WallTime time, const TimeZone& zone, const char* format) {
-  return calendar_text(zone.to_local(time), format);
-}
 
 std::string text_of_number(double value, std::string_view unit) {
   if (unit == "bytes") return human_bytes(static_cast<std::uint64_t>(std::max(0.0, value)));
@@ -54,11 +49,11 @@ class IncidentPage {
   std::string text() {
     line("{}: {}", story_.cluster, headline_text(story_.headline, now_));
     if (ended_) {
-      line("Incident {}, {} to {}.", story_.id, moment(started_, true), moment(*ended_));
+      line("Incident {}, {} to {}.", story_.id, moment(started_), moment(*ended_));
       add_times();
     } else {
       add_handling();
-      line("Incident {}, since {}.", story_.id, moment(started_, true));
+      line("Incident {}, since {}.", story_.id, moment(started_));
       add_next();
     }
     add_cause();
@@ -78,12 +73,7 @@ class IncidentPage {
     for (auto& row : rows) row.front().insert(0, "  ");
     out_ += columns(std::move(rows));
   }
-  // With the date if it is another day than the start.
-  std::string moment(WallTime time, bool with_date = false) const {
-    const auto date = local_text(time, zone_, "%Y-%m-%d ");
-    const bool is_same_day = date == local_text(started_, zone_, "%Y-%m-%d ");
-    return (is_same_day && !with_date ? std::string() : date) + local_text(time, zone_, "%H:%M:%S");
-  }
+  std::string moment(WallTime time) const { return timeline_time(time, zone_); }
   std::string notified_channels() const { return fmt::to_string(fmt::join(story_.notified, ", ")); }
 
   void add_handling() {

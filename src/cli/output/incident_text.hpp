@@ -12,7 +12,7 @@ namespace etcdmon::cli {
 /// Times are those of `zone`.
 std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone);
 
-/// "Quorum is lost. All writes have failed since 01:48."
+/// "Quorum is lost. All writes have failed since 01:48 UTC."
 std::string headline_text(const openapi::Headline& sent, WallTime now = SystemClock{}.now().wall);
 
 }  // namespace etcdmon::cli

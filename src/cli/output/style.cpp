@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/printable_text.hpp"
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "ctl/text/table.hpp"
 
@@ -79,8 +80,7 @@ std::string relative_time(std::optional<WallTime> time, WallTime now) {
 
 std::string timeline_time(std::optional<WallTime> time, const TimeZone& zone) {
   if (!time) return {};
-  const auto local = to_rfc3339(WallTime(zone.to_local(*time).time_since_epoch()));
-  return fmt::format("{} {}", local.substr(0, 10), local.substr(11, 8));
+  return exact_time(std::chrono::floor<std::chrono::seconds>(*time), zone);
 }
 
 std::string text_or_dash(const std::string& text) {

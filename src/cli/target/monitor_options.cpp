@@ -29,7 +29,7 @@ std::string with_parameter(const std::string& path, std::string_view name, std::
 
 std::string with_parameters(std::string path, std::initializer_list<const TextFlag*> flags) {
   for (const auto* const flag : flags)
-    if (flag->has_value()) path = with_parameter(path, flag->name(), flag->text());
+    if (flag->has_value()) path = with_parameter(path, flag->name(), **flag);
   return path;
 }
 

@@ -1,7 +1,13 @@
 #include "ctl/command_line/command_line.hpp"
 
+#include <random>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "base/key_argument.hpp"
+#include "base/printable_text.hpp"
+#include "ctl/text/words.hpp"
 
 namespace etcdmon::ctl {
 namespace {
@@ -186,6 +192,25 @@ TEST(CtlHelp, ExistsForEveryCommand) {
   EXPECT_THAT(parse_command_line(nothing, {})->help,
               HasSubstr("Usage: etcd-monitor ctl get <key>"));
   EXPECT_TRUE(std::ranges::is_sorted(command_specs(), {}, &CommandSpec::path));
+}
+
+TEST(CommandLine, APrintedKeyIsTheSameKeyWhenTypedAgain) {
+  std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp)
+  constexpr std::string_view kCommon = "-'\"\\ $/ax0";
+  for (int i = 0; i < 700; ++i) {
+    std::string key;
+    for (auto left = 1 + random() % 4; left > 0; --left)
+      key += random() % 3 == 0 ? static_cast<char>(random()) : kCommon[random() % kCommon.size()];
+    const auto text = fmt::format("{} {} --hex",
+                                  std::array{"get", "decode", "du", "history", "deletions",
+                                             "undelete", "revert"}[random() % 7],
+                                  key_argument(key));
+    ASSERT_EQ(printable_line(text), text);
+    const auto line = parse_command_line(split_words(text).value(), {});
+    ASSERT_TRUE(line && line->arguments.size() == 1 && line->flags.on("hex")) << text;
+    const auto& word = line->arguments[0];
+    ASSERT_EQ(line->flags.on("escaped") ? unescaped_argument(word) : word, key) << text;
+  }
 }
 
 }  // namespace

@@ -26,6 +26,8 @@ constexpr Flag kCluster = toggle("cluster", "all members of the cluster, not onl
 // For commands that select keys.
 constexpr Flag kPrefix = toggle("prefix", "all keys with this prefix");
 constexpr Flag kFromKey = toggle("from-key", "all keys starting from this one");
+// For the commands that other commands print: see base/key_argument.hpp.
+constexpr Flag kEscaped = toggle("escaped", R"(the key has escapes, as in lists: '/a\x00b\n')");
 // For commands that accept the names of Kubernetes objects instead of keys.
 constexpr Flag kAllNamespaces = {"all-namespaces", kSwitch, "false",
                                  "Kubernetes objects in all namespaces or in none: nodes -A", 'A'};
@@ -81,6 +83,7 @@ constexpr std::array kDecode = {
     kAllNamespaces,
     kAtFlag,
     text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
+    kEscaped,
     kFileFlag,
     kFromKey,
     number("limit", "0", "maximum number of keys; 0: all"),
@@ -117,6 +120,7 @@ constexpr std::array kDu = {
     kAllNamespaces,
     kAtFlag,
     number("depth", "2", "number of path segments below the prefix to group by"),
+    kEscaped,
     kFileFlag,
     kNamespace,
     number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
@@ -132,6 +136,7 @@ constexpr std::array kGet = {
     kAtFlag,
     text("consistency", "l", "l: linearizable; s: serializable, without quorum"),
     toggle("count-only", "print only the number of keys (with -w fields)"),
+    kEscaped,
     kFileFlag,
     kFromKey,
     toggle("keys-only", "do not print values"),
@@ -149,7 +154,8 @@ constexpr std::array kGet = {
     toggle("stream", "for etcdctl compatibility: keys are always printed as they arrive")};
 constexpr Flag kSnapshotDir =
     text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor");
-constexpr std::array kHistoryFlags = {kAllNamespaces, kFileFlag, kNamespace, kSnapshotDir};
+constexpr std::array kHistoryFlags = {kAllNamespaces, kEscaped, kFileFlag, kNamespace,
+                                      kSnapshotDir};
 constexpr std::array kKeepAlive = {toggle("once", "renew the lease once and exit")};
 constexpr std::array kTimeToLive = {toggle("keys", "print the attached keys too")};
 constexpr std::array kLock = {
@@ -198,26 +204,23 @@ constexpr std::array kTopKeys = {
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
 constexpr Flag kAlwaysPrefix =
     toggle("prefix", "the argument is a prefix, even if it is also a key");
-constexpr std::array kDeletionsFlags = {kAllNamespaces, kFileFlag, kNamespace, kAlwaysPrefix,
-                                        kSnapshotDir};
+constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,      kFileFlag,
+                                        kNamespace,     kAlwaysPrefix, kSnapshotDir};
 constexpr std::array kUndelete = {
-    kAllNamespaces,
-    number("deletion", "0", "undo only the deletion that includes this revision"),
-    kDryRun,
-    kFileFlag,
-    kNamespace,
-    kAlwaysPrefix,
-    number("rev", "0", "select the keys that existed at this revision"),
-    kSnapshotDir,
-    kYes};
+    kAllNamespaces, number("deletion", "0", "undo only the deletion that includes this revision"),
+    kDryRun,        kEscaped,
+    kFileFlag,      kNamespace,
+    kAlwaysPrefix,  number("rev", "0", "select the keys that existed at this revision"),
+    kSnapshotDir,   kYes};
 constexpr std::array kRevertFlags = {
     kAllNamespaces,
     toggle("delete-newer", "also delete newer keys; a prefix then needs a trailing / or --prefix"),
     kDryRun,
+    kEscaped,
     kNamespace,
     kAlwaysPrefix,
     kSnapshotDir,
-    text("to", "", "a time in UTC (03:12), how long ago (10m), or a revision (r48211)"),
+    text("to", "", "a time, such as 03:12 (UTC) or 10m (ago), or a revision (r48211)"),
     kYes};
 constexpr std::array kUserAdd = {
     Flag{"interactive", kSwitch, "true",

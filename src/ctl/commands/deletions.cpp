@@ -21,7 +21,7 @@ std::string deletions_json(const recovery::KeyHistory& history,
   json.open('{').key("deletions").open('[');
   for (const auto& each : search.deleted.deletions) {
     json.open('{').field("first_revision", each.first).field("last_revision", each.last);
-    write_time_fields(json, each.time);
+    write_time_fields(json, recovery::printed_time(each));
     if (each.cascade) {
       json.field("name", each.cascade->name);
     } else {

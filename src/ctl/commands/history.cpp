@@ -58,6 +58,9 @@ class HistoryLines {
   /// Whether the key exists after the last line.
   bool exists() const { return exists_; }
 
+  /// Whether the time of some line may select another version.
+  bool has_vague_time() const { return has_vague_time_; }
+
   /// The key was deleted after the last line, at an unknown revision.
   void set_deleted() { exists_ = false; }
 
@@ -90,6 +93,9 @@ class HistoryLines {
     const bool is_exact = time && time->earliest == time->latest;
     if (deleted && !is_exact && !recovery::is_terminating_object(previous_.kv.value()))
       time = recovery::ChangeTime{*deleted, *deleted};
+    // Release 0.6.0 stored the same time for revisions that arrived together.
+    has_vague_time_ |= time && (!is_exact || time->latest <= latest_time_);
+    if (time) latest_time_ = time->latest;
     const auto when = time ? "  at " + recovery::time_text(*time) : std::string();
     if (!printer_.shows_secrets()) etcd::redact(kv);
     if (as_json_) return print_json(kv, change, size, time);
@@ -133,7 +139,9 @@ class HistoryLines {
   Version previous_;
   Version last_;
   std::int64_t revision_ = 0;
+  WallTime latest_time_;
   bool exists_ = false;
+  bool has_vague_time_ = false;
 };
 
 // Prints the changes before `end`. Says where they are from, and where some may be missing.
@@ -308,6 +316,12 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
   if (compacted > 0)
     Terminal::note(fmt::format("The history before revision {} has been compacted.", compacted));
   for (const auto& line : reader.describe_coverage()) Terminal::note(line);
+  if (lines.has_vague_time()) {
+    Terminal::note(fmt::format(
+        "Some times are not exact enough to select their version. Give --at or --to its revision "
+        "instead, such as r{}.",
+        lines.revision()));
+  }
   if (const auto command = lines.command_for_old_value(); !command.empty())
     Terminal::note("This command prints the previous value:\n  " + command);
   if (request.file && !request.flags.is_set("file")) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/shell_word.hpp"
+#include "base/time_text.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/member_metric.hpp"
 #include "ctl/context/state_folder.hpp"
@@ -99,7 +100,6 @@ Exit reading_failed(CommandContext& context, const Error& error) {
 }
 
 Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name) {
-  // Printed times have milliseconds, and must name the same state when they are typed again.
   const auto now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
   const auto point = recovery::parse_point_in_time(flags.text(name), now);
   if (!point) return misuse(fmt::format("--{}: {}", name, point.error().message));
@@ -112,10 +112,10 @@ Task<Parsed<recovery::SharedDatabase>> read_state(CommandContext& context,
   const auto state = co_await reader.state_at(context, context.files(), point);
   if (!state) co_return tl::unexpected(reading_failed(context, state.error()));
   auto named = **state;
-  named.name = point.time ? fmt::format("the state of {}", to_rfc3339(*point.time))
+  named.name = point.time ? fmt::format("the state of {}", exact_time(*point.time))
                           : std::string("the earlier state");
   Terminal::note(fmt::format("Source: revision {}{}, from {}{}.", named.log.revision(),
-                             point.time ? ", the state of " + to_rfc3339(*point.time) : "",
+                             point.time ? ", the state of " + exact_time(*point.time) : "",
                              (*state)->name, named.log.has_changes() ? " and the change log" : ""));
   if (reader.is_from_other_cluster((*state)->name)) {
     co_return tl::unexpected(

@@ -6,7 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "base/key_argument.hpp"
 #include "base/shell_word.hpp"
+#include "base/time_text.hpp"
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/history_flags.hpp"
@@ -76,7 +78,7 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   if (point.time) {
     ETCDMON_TRY(const auto* const log, reader.change_log());
     if (log != nullptr && log->is_before_restore(*point.time))
-      options.time_before_restore = to_rfc3339(*point.time);
+      options.time_before_restore = exact_time(*point.time);
   }
   ETCDMON_TRY(const bool is_key, names_one_key(request, now, options));
   Reversion reversion{.word = word,
@@ -85,14 +87,14 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   ETCDMON_TRY(reversion.plan,
               recovery::plan_revert(request.file->log, now, reversion.range, roots, options));
   const auto command = [&](const std::string& to, bool deletes_newer) {
-    return fmt::format("{} revert --to={}{}{}{} {}{}", commands.ctl, shell_word(to),
+    return fmt::format("{} revert --to={}{}{}{} {}", commands.ctl, shell_word(to),
                        deletes_newer ? " --delete-newer" : "",
                        is_key || word.ends_with('/') ? "" : " --prefix", commands.source_flags,
-                       word.starts_with('-') ? "-- " : "", shell_word(word));
+                       key_argument(word));
   };
   // Not as the user wrote it, since "10m" would name another time.
   reversion.again =
-      command(point.time ? to_rfc3339(*point.time) : fmt::format("r{}", point.revision),
+      command(point.time ? exact_time(*point.time) : fmt::format("r{}", point.revision),
               options.deletes_newer);
   const auto& writes = reversion.plan.writes;
   reversion.undo =
@@ -298,6 +300,10 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   if (auto wrong = check_revert_request(request)) co_return *std::move(wrong);
   const auto point = parse_point_flag(request.flags, "to");
   if (!point) co_return point.error();
+  if (const auto& time = point->time) {
+    Terminal::note(fmt::format("--to is {}.",
+                               explain_time(*time, SystemClock{}.now().wall, TimeZone::local())));
+  }
   // The snapshot is both the present state for the plan, and a copy of what will be replaced.
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
   const auto saved = co_await reader.use_cluster(context, context.files());

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "base/calendar.hpp"
 #include "base/key_prefix.hpp"
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "prefixes/writes/rise.hpp"
 
@@ -80,9 +80,7 @@ std::optional<NamedKeys> find_majority(const WritePeriod& written, const WritePe
 }
 
 std::string minute_text(WallTime time, WallTime now) {
-  const std::chrono::local_seconds utc(
-      std::chrono::floor<std::chrono::minutes>(time).time_since_epoch());
-  return calendar_text(utc, now - time < 20h ? "%H:%M" : "%Y-%m-%d %H:%M");
+  return brief_time(time, now, TimeZone::utc());
 }
 
 // An estimate has no more than two significant digits.
@@ -102,12 +100,12 @@ std::string rise_text(std::string_view subject, const RateRise& rise, bool is_by
   const auto start = minute_text(rise.since, now);
   const auto end = rise.until ? minute_text(std::min(*rise.until, now), now) : start;
   if (!rise.has_start)
-    return fmt::format("{} reached {} a second {} UTC, and then fell to {}.", subject, rate,
+    return fmt::format("{} reached {} a second {}, and then fell to {}.", subject, rate,
                        end == start ? "at " + start : fmt::format("from {} to {}", start, end),
                        amount(rise.usual_rate));
   const auto ending = end == start ? ", for less than a minute" : ", until " + end;
-  return fmt::format("{} rose from {} to {} a second at {} UTC{}.", subject,
-                     amount(rise.usual_rate), rate, start, rise.until ? ending : "");
+  return fmt::format("{} rose from {} to {} a second at {}{}.", subject, amount(rise.usual_rate),
+                     rate, start, rise.until ? ending : "");
 }
 
 // "About 90 %"
@@ -191,10 +189,10 @@ alert::LeadingWrites find_retained_writes(const WritePeriod& retained, double db
                                           WallTime now) {
   const auto keys = find_majority(retained, {}, &WriteLoad::bytes);
   if (!keys || size_in_database(keys->load) < kExplainingShare * db_size) return {};
-  return describe_majority(*keys, retained, &WriteLoad::bytes,
-                           retained.seconds > 0 ? fmt::format("data written since {} UTC",
-                                                              minute_text(retained.start, now))
-                                                : "recently written data");
+  return describe_majority(
+      *keys, retained, &WriteLoad::bytes,
+      retained.seconds > 0 ? fmt::format("data written since {}", minute_text(retained.start, now))
+                           : "recently written data");
 }
 
 std::optional<alert::RapidGrowth> find_growing_group(const WritePeriod& written, double growth) {

@@ -25,7 +25,8 @@ TEST(LeadingWrites, NameTheKeysWithOverHalfOfTheWritesOrOfTheirRise) {
     const char* sentence;
   } table[] = {
       {"Ended", WriteMinutes::storm(40), 0min,
-       "Writes rose from 40 to 610 a second at 03:12 UTC, until 03:24. About 95 % of them went to "
+       "Writes rose from 40 to 610 a second at 03:12 UTC, until 03:24 UTC. About 95 % of them went "
+       "to "
        "widgets.example.com in the namespace shop, probably from widget-operator."},
       {"Lasts", WriteMinutes::storm(20), 19min,
        "Writes rose from 40 to 610 a second at 03:12 UTC. About 95 % of them went to "
@@ -37,7 +38,7 @@ TEST(LeadingWrites, NameTheKeysWithOverHalfOfTheWritesOrOfTheirRise) {
        0min, "Writes rose from 0 to 500 a second at 03:03 UTC. Nearly all of them went to /a/b/."},
       {"BeganBeforeTheMonitor", WriteMinutes(9).write(0, 9, 2, "/b/x").write(0, 3, 298, "/a/x"),
        0min,
-       "Writes reached 300 a second from 03:00 to 03:03 UTC, and then fell to 2. Nearly all of "
+       "Writes reached 300 a second from 03:00 UTC to 03:03 UTC, and then fell to 2. Nearly all of "
        "them "
        "went to /a/."},
       {"LargerValues",

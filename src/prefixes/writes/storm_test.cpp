@@ -142,7 +142,7 @@ TEST(Storm, HasTheSameRatesInTheSummaryAndInEachReport) {
     EXPECT_THAT(shop.summary(), StartsWith(rise + ". "));
     shop.run_until(begin + 60, 298);
     shop.run_until(begin + 200);
-    EXPECT_THAT(shop.summary(), StartsWith(rise + ", until 03:04. "));
+    EXPECT_THAT(shop.summary(), StartsWith(rise + ", until 03:04 UTC. "));
     EXPECT_FALSE(shop.rises.empty());
     for (const auto& each : shop.rises) ASSERT_THAT(each.sentence, StartsWith(rise));
   }
@@ -165,7 +165,7 @@ TEST(Storm, AShortOneIsReportedWithALowerBound) {
     shop.run_until(179, 1'000, orders);
     shop.run_until(300, 0, orders);
     EXPECT_THAT(shop.summary(),
-                testing::HasSubstr("to at least 600 a second at 03:02 UTC, until 03:03."));
+                testing::HasSubstr("to at least 600 a second at 03:02 UTC, until 03:03 UTC."));
     EXPECT_FALSE(shop.rises.empty()) << orders;
     EXPECT_FALSE(shop.is_rising) << orders;
   }

@@ -10,6 +10,7 @@
 
 #include "backup/encryption.hpp"
 #include "base/moment.hpp"
+#include "base/time_text.hpp"
 #include "etcd/kv.hpp"
 #include "wire/rpc.pb.h"
 
@@ -312,7 +313,7 @@ Task<Result<SharedDatabase>> HistoryReader::state_at_time(etcd::MemberConnection
       co_return Error{ErrorCode::kOutOfRange,
                       fmt::format("the changes up to {} are not stored. The newest stored state is "
                                   "from {}: specify r{} for it",
-                                  to_rfc3339(time), to_rfc3339(end->time), end->revision)};
+                                  exact_time(time), to_rfc3339(end->time), end->revision)};
     }
     if (is_first) {
       options_.note(fmt::format(

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::recovery {
@@ -12,6 +13,7 @@ std::chrono::seconds margin_of(const ChangeTime& time) {
 }
 
 std::string middle_of(const ChangeTime& time) {
+  if (time.earliest == time.latest) return exact_time(time.latest);
   return to_rfc3339(std::chrono::floor<std::chrono::seconds>(time.earliest + margin_of(time)));
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/command.hpp"
+#include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 
@@ -198,7 +199,7 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
 
 std::string ctl_arguments(const NoticedDeletion& deletion) {
   if (deletion.is_mass()) return "deletions";
-  return fmt::format("undelete {} --deletion={}", shell_word(deletion.target), deletion.revision);
+  return fmt::format("undelete {} --deletion={}", key_argument(deletion.target), deletion.revision);
 }
 
 bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now) {

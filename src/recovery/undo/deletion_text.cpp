@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "base/go_text.hpp"
+#include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
-#include "base/shell_word.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 
 namespace etcdmon::recovery {
@@ -20,11 +20,8 @@ constexpr std::ptrdiff_t kLargestDeletions = 10;
 // Smaller deletions matter less than that of a namespace, definition or release.
 constexpr std::size_t kManyDeletedKeys = 100;
 
-// Ends before the first byte that cannot be typed.
 std::string_view folder_of_deletion(const Deletion& deletion) {
-  auto folder = deletion.prefix.substr(0, deletion.prefix.rfind('/') + 1);
-  while (printable_line(folder) != folder) folder.remove_suffix(1);
-  return folder;
+  return deletion.prefix.substr(0, deletion.prefix.rfind('/') + 1);
 }
 
 // The argument, and whether it is a prefix.
@@ -34,8 +31,7 @@ std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const De
     const auto root = target.roots.root_of_names();
     if (root && *root == target.roots.path_of(cascade->key).root) return {cascade->name, false};
   }
-  if (deletion.keys == 1 && printable_line(deletion.prefix) == deletion.prefix)
-    return {std::string(deletion.prefix), false};
+  if (deletion.keys == 1) return {std::string(deletion.prefix), false};
   const auto folder = folder_of_deletion(deletion);
   const bool is_one_place = deletion.resources.empty()
                                 ? folder.size() > 1
@@ -59,7 +55,8 @@ std::string summary_of_deletion(const Deletion& deletion) {
   auto text = deletion.first == deletion.last
                   ? fmt::format("Revision {}", deletion.first)
                   : fmt::format("Revisions {} to {}", deletion.first, deletion.last);
-  text += fmt::format(", {}: {}", deletion.time ? time_text(*deletion.time) : "time unknown",
+  const auto time = printed_time(deletion);
+  text += fmt::format(", {}: {}", time ? time_text(*time) : "time unknown",
                       subject_of_deletion(deletion));
   std::vector<std::string> kinds;
   for (const auto& [resource, count] : deletion.resources)
@@ -72,6 +69,16 @@ std::string summary_of_deletion(const Deletion& deletion) {
 
 }  // namespace
 
+std::optional<ChangeTime> printed_time(const Deletion& deletion) {
+  const auto& time = deletion.time;
+  // A whole second is a deletionTimestamp, which is already rounded down.
+  if (!time || time->earliest != time->latest ||
+      time->latest == std::chrono::floor<std::chrono::seconds>(time->latest))
+    return time;
+  const auto before = time->latest - std::chrono::microseconds(1);
+  return ChangeTime{before, before};
+}
+
 std::string undelete_command(const PrintedCommands& commands, const UndeleteTarget& target,
                              const Deletion& deletion) {
   const auto [word, is_prefix] = argument_for(target, deletion);
@@ -79,9 +86,7 @@ std::string undelete_command(const PrintedCommands& commands, const UndeleteTarg
   if (is_prefix && !word.empty() && !word.ends_with('/')) options += " --prefix";
   options += commands.source_flags;
   if (word.empty()) return fmt::format("{} undelete {}", commands.ctl, options);
-  return fmt::format("{} undelete {}", commands.ctl,
-                     word.starts_with('-') ? options + " -- " + shell_word(word)
-                                           : shell_word(word) + ' ' + options);
+  return fmt::format("{} undelete {} {}", commands.ctl, key_argument(word), options);
 }
 
 std::vector<std::string> describe_deletions(const PrintedCommands& commands,

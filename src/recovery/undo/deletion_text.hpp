@@ -8,6 +8,9 @@
 
 namespace etcdmon::recovery {
 
+/// The last moment before the deletion, so that `revert --to` with it brings back every key.
+std::optional<ChangeTime> printed_time(const Deletion& deletion);
+
 std::string undelete_command(const PrintedCommands& commands, const UndeleteTarget& target,
                              const Deletion& deletion);
 

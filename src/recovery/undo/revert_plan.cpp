@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/go_text.hpp"
+#include "base/key_argument.hpp"
 #include "base/shell_word.hpp"
 #include "base/stable_hash.hpp"
 #include "base/units.hpp"
@@ -26,10 +27,6 @@ bool belongs_to_kubernetes(const KeyEntry* entry, const KubernetesRoots& roots) 
   const auto path = roots.path_of(entry->key);
   return has_kubernetes_mark(entry->value) ||
          (!path.prefix.empty() && (path.has_api_server || read_object(entry->value)));
-}
-
-std::string key_argument(std::string_view key) {
-  return (key.starts_with('-') ? "-- " : "") + shell_word(key);
 }
 
 std::string command_to_print(const KeyEntry& then, const RevertOptions& options) {

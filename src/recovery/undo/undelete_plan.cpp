@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/go_text.hpp"
+#include "base/key_argument.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 
@@ -55,15 +56,15 @@ std::string command_to_read(const PrintedCommands& commands, const ValueSource& 
   auto where = fmt::format("{}{}", source.is_change_log ? "--at=r" : "--rev=",
                            std::max(old.revision, source.compact_revision));
   if (!source.file.empty()) where.insert(0, "--file=" + shell_word(source.file) + ' ');
-  return fmt::format("{} {} {} {}{}{}", source.file.empty() ? commands.ctl : commands.ctl_for_files,
+  return fmt::format("{} {} {} {}{}", source.file.empty() ? commands.ctl : commands.ctl_for_files,
                      read_object(old.value) ? "decode" : "get", where,
                      old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
-                     old.key.starts_with('-') ? "-- " : "", shell_word(old.key));
+                     key_argument(old.key));
 }
 
 std::string command_to_undelete(const KeyHistory& history, const KeyVersion& old) {
   const auto source = history.source_of(old.key);
-  return fmt::format("{} undelete {} {}--rev={}", history.commands.ctl, shell_word(old.key),
+  return fmt::format("{} undelete {} {}--rev={}", history.commands.ctl, key_argument(old.key),
                      source.file.empty() ? "" : "--file=" + shell_word(source.file) + ' ',
                      std::max(old.revision, source.compact_revision));
 }

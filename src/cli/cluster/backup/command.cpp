@@ -93,17 +93,16 @@ struct BackupNowOptions : BackupOptions {
   }
 };
 
-// In milliseconds, so that a printed command means the same time.
 Result<WallTime> past_time(const std::string& text) {
-  ETCDMON_TRY(const auto time, parse_moment(text, SystemClock{}.now().wall));
-  return std::chrono::floor<std::chrono::milliseconds>(time);
+  return parse_moment(text,
+                      std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall));
 }
 
 struct PointOptions : BackupOptions {
   Flag<WallTime> at{
       *this,
       {"at", "time",
-       fmt::format("Use the change log to get the state at this time. {}", backup::kTimeForms)},
+       fmt::format("Use the change log to get the state at this time, such as {}.", kTimeExamples)},
       past_time};
   Flag<std::int64_t> revision{
       *this,

@@ -7,6 +7,7 @@
 
 #include "base/file_error.hpp"
 #include "base/printable_text.hpp"
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/stored_changes.hpp"
 #include "cli/command/interrupt.hpp"
@@ -79,7 +80,7 @@ nlohmann::json extraction_json(const std::string& cluster, const ExtractedFile& 
           {"file", file.path},
           {"bytes", file.bytes},
           {"sha256", file.sha256},
-          {"time", to_rfc3339(extraction.time)},
+          {"time", exact_time(extraction.time)},
           {"revision", extraction.revision},
           {"compact_revision", extraction.database.compact_revision},
           {"keys", extraction.keys},
@@ -95,6 +96,10 @@ Result<ExtractedFile> extract_to_file(const BackupRequest& request, const std::s
                                       const std::string& directory, const std::string& file,
                                       const std::atomic<bool>& stop) {
   if (auto is_new = refuse_existing_file(file); !is_new) return is_new.error();
+  if (const auto& time = request.point->time) {
+    fmt::print(stderr, "--at is {}.\n",
+               explain_time(*time, SystemClock{}.now().wall, TimeZone::local()));
+  }
   ETCDMON_TRY(const auto storage, open_backup_storage(request, cluster));
   StoredChanges changes(request, cluster, *storage, stop,
                         std::chrono::steady_clock::now() + request.settings.backup.timeout);
@@ -121,7 +126,7 @@ Result<ExtractedFile> extract_to_file(const BackupRequest& request, const std::s
 
 std::string describe_extraction(const backup::Extraction& extraction) {
   return fmt::format("revision {} ({}), from {} and {} later change{}", extraction.revision,
-                     to_rfc3339(extraction.time), extraction.base.name,
+                     exact_time(extraction.time), extraction.base.name,
                      human_number(static_cast<double>(extraction.changes)),
                      extraction.changes == 1 ? "" : "s");
 }

@@ -14,6 +14,7 @@
 #include "backup/restore_scripts.hpp"
 #include "backup/work_directory.hpp"
 #include "base/printable_text.hpp"
+#include "base/time_text.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/output/style.hpp"
@@ -69,10 +70,10 @@ Result<PlannedRestore> plan_restore(const BackupRequest& request,
   const auto current = find_members(request, cluster, stop);
   ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
   const auto& record = source.contents.record;
-  PlannedRestore planned{.cluster = cluster.name,
-                         .candidates = backup::list_candidates(source, current),
-                         .summary = backup::describe_loss(cluster.name, source, current,
-                                                          timeline_time(record.taken_at))};
+  PlannedRestore planned{
+      .cluster = cluster.name,
+      .candidates = backup::list_candidates(source, current),
+      .summary = backup::describe_loss(cluster.name, source, current, plan_time(record.taken_at))};
 
   const auto options = backup::complete_options(
       {.data_dir = cluster.data_dir,
@@ -173,7 +174,7 @@ json to_json(const PlannedRestore& planned) {
     candidates.push_back({{"name", each.name},
                           {"kind", each.is_member ? "member" : "backup"},
                           {"chosen", each.is_chosen},
-                          {"time", each.time ? json(to_rfc3339(*each.time)) : json()},
+                          {"time", each.time ? json(exact_time(*each.time)) : json()},
                           {"revision", each.revision ? json(*each.revision) : json()},
                           {"keys", each.keys ? json(*each.keys) : json()}});
   }
@@ -244,7 +245,7 @@ void print_command_with_scripts(const BackupRequest& request, const PlannedResto
   const auto& cluster = planned.cluster;
   auto [command, lacks_password] = repeat_command(request, cluster, request.backup, {"at"});
   // "10m" would be another time by then.
-  if (request.point && request.point->time) command += " --at=" + to_rfc3339(*request.point->time);
+  if (request.point && request.point->time) command += " --at=" + exact_time(*request.point->time);
   const bool is_one_of_several = request.clusters.size() > 1;
   const auto directory = unused_directory(is_one_of_several ? "restore-" + cluster : "restore");
   fmt::print(

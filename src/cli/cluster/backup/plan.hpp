@@ -45,6 +45,10 @@ Result<backup::RestoreSource> extract_restore_source(const BackupRequest& reques
                                                      const std::string& directory,
                                                      const std::atomic<bool>& stop);
 
+/// In the local zone, and in milliseconds like the times of backups and segments. The time of a
+/// mass deletion is thus just before its first change.
+std::string plan_time(WallTime time);
+
 /// The lines of backup::offer_later_state(), if `source` is a stored backup.
 std::vector<std::string> offer_less_loss(const BackupRequest& request, const std::string& cluster,
                                          const backup::RestoreSource& source,

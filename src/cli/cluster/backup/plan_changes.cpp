@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/time_text.hpp"
 #include "cli/cluster/backup/plan.hpp"
 #include "cli/cluster/backup/stored_changes.hpp"
-#include "cli/output/style.hpp"
 
 namespace etcdmon::cli {
 
@@ -74,6 +74,10 @@ Result<backup::RestoreSource> extract_restore_source(const BackupRequest& reques
   return source;
 }
 
+std::string plan_time(WallTime time) {
+  return exact_time(std::chrono::floor<std::chrono::milliseconds>(time), TimeZone::local());
+}
+
 std::vector<std::string> offer_less_loss(const BackupRequest& request, const std::string& cluster,
                                          const backup::RestoreSource& source,
                                          const std::string& command,
@@ -88,8 +92,7 @@ std::vector<std::string> offer_less_loss(const BackupRequest& request, const std
     return {fmt::format("The change log may have later changes, but it cannot be listed: {}.",
                         stored.error().message)};
   }
-  return backup::offer_later_state(*stored, changes, source.contents.record, command,
-                                   [](WallTime time) { return timeline_time(time); });
+  return backup::offer_later_state(*stored, changes, source.contents.record, command, plan_time);
 }
 
 }  // namespace etcdmon::cli
