@@ -189,8 +189,9 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   const auto saved = backup::parse_backlog_basis(parts_.notes.note(parts_.cluster, kBasisNote));
   if (report.basis.differs_from(saved.value_or(backup::BacklogBasis())))
     parts_.notes.set_note(parts_.cluster, kBasisNote, to_string(report.basis));
-  const bool has_lost_base = tracker_.report().base_revision && !report.base_revision &&
-                             report.listed_at != tracker_.report().listed_at;
+  const auto base = tracker_.report().base_revision;
+  const bool has_lost_base =
+      base && report.base_revision != base && report.listed_at != tracker_.report().listed_at;
   const bool needed_backup = tracker_.backup_due().has_value();
   tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
   log_changes(before);
