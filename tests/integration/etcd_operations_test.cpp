@@ -331,21 +331,6 @@ TEST_P(EtcdOperations, WatchLosesAndRepeatsNothingAcrossLeaderKills) {
     ASSERT_EQ(seen[i], first + static_cast<std::int64_t>(i) / kBatch);
 }
 
-TEST_P(EtcdOperations, WatchDoesNotAskAgainForAResponseThatIsTooLarge) {
-  EtcdCluster cluster(options(1));
-  auto channel = channel_to(cluster.endpoints());
-  EXPECT_FALSE(needs_fragments(channel));
-  channel.max_message = 1'000;
-  EXPECT_TRUE(needs_fragments(channel));
-  BlockingClient etcd(channel);
-  const auto first = put_at_last(etcd, std::string(2'000, 'k'));
-  Watch watch(etcd.connection(), {.range = KeyRange::all(), .start_revision = first});
-  auto response = etcd(watch.next());
-  if (response && response->created()) response = etcd(watch.next());
-  ASSERT_FALSE(response);
-  EXPECT_EQ(response.error().code, ErrorCode::kResourceExhausted);
-}
-
 TEST_P(EtcdOperations, WatchOfACompactedRevisionSaysWhereToBegin) {
   EtcdCluster cluster(options(1));
   BlockingClient etcd(channel_to(cluster.endpoints()));

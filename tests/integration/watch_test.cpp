@@ -13,6 +13,7 @@
 #include "kit/etcd_cluster.hpp"
 #include "kit/python_peer.hpp"
 #include "wire/lease.pb.h"
+#include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
 namespace etcdmon::etcd {
@@ -43,6 +44,22 @@ TEST_P(WatchRefusals, AWatchWithoutAValidLoginEnds) {
     ASSERT_FALSE(response);
     EXPECT_TRUE(is_not_authorised(response.error())) << response.error().message;
   }
+}
+
+TEST_P(WatchRefusals, AResponseThatIsTooLargeIsNotRequestedAgain) {
+  const kit::EtcdCluster cluster(kit::EtcdCluster::Options{.version = GetParam(), .members = 1});
+  auto options = to_local_port(cluster.port(0));
+  EXPECT_FALSE(needs_fragments(options));
+  options.max_message = 1'000;
+  EXPECT_TRUE(needs_fragments(options));
+  BlockingClient client(options);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  ASSERT_TRUE(client(Kv(client.connection()).put({.key = std::string(2'000, 'k')}, deadline)));
+  Watch watch(client.connection(), {.range = KeyRange::all(), .start_revision = 2});
+  auto response = client(watch.next());
+  if (response && response->created()) response = client(watch.next());
+  ASSERT_FALSE(response);
+  EXPECT_EQ(response.error().code, ErrorCode::kResourceExhausted);
 }
 
 TEST(WatchPosition, DropsOldEventsAfterAReconnect) {

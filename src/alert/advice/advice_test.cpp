@@ -1,3 +1,4 @@
+// lint: allow(source-size): one table, with a row for the next step of each rule
 #include "alert/advice/advice.hpp"
 
 #include <functional>
