@@ -15,6 +15,7 @@
 #include "backup/summary.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::archiver {
 
@@ -30,6 +31,7 @@ constexpr Duration kReadInterval = 10min;
 constexpr auto kStopGrace = 1500ms;
 // Beyond `backup.timeout`, which the child applies itself.
 constexpr Duration kExtraTime = 1min;
+constexpr auto kInventoryNote = backup::BackupTracker::Note::kInventory;
 
 Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   const auto json = nlohmann::json::parse(page, nullptr, false);
@@ -43,9 +45,9 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
   return records;
 }
 
-// Or requested by a user. The backup of a deletion must not postpone the schedule.
+// Or requested by a user. Other backups must not postpone the schedule.
 const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
-  const auto found = std::ranges::find(backups, false, &backup::BackupRecord::follows_deletion);
+  const auto found = std::ranges::find(backups, Reason::kNone, &backup::BackupRecord::reason);
   return found == backups.end() ? nullptr : &*found;
 }
 
@@ -55,6 +57,11 @@ void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
   page.location = json.value("location", std::string());
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
                      .value_or(backup::ChangeLogStatus());
+}
+
+std::string_view occasion_of(const backup::BackupRecord& made) {
+  if (made.is_extra()) return " for the change log";
+  return made.follows_deletion() ? " after a deletion" : "";
 }
 
 // A sentence about the gap in the change log that this backup ends; empty: there is none.
@@ -91,12 +98,17 @@ Result<void> BackupLoop::add_new() {
     cluster.page.cluster = name;
     cluster.schedule = tracker_.failures(name);
     cluster.schedule.retries_at_once = true;
+    cluster.inventory = Inventory::parse(tracker_.note(name, kInventoryNote));
+    // A restart must not resolve the alert.
+    if (auto missing = cluster.inventory.finding(name))
+      host_.set_findings(name, alert::kBackupsMissing, {*std::move(missing)});
     report_failures(name, failures_in_a_row(cluster.schedule, {}));
     cluster.capture = std::make_unique<CaptureProcess>(
         CaptureProcess::Parts{.executor = executor_,
                               .host = host_,
+                              .notes = tracker_,
                               .cluster = name,
-                              .on_backup_needed = [&cluster] { cluster.changed.set(); },
+                              .on_change = [&cluster] { cluster.changed.set(); },
                               .logger = logger_});
     cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
     cluster.scope->spawn("backups of " + name, serve(name));
@@ -243,6 +255,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
     cluster.is_requested = false;
     cluster.deletion = Reason::kNone;
     tracker_.forget_made(name);
+    take_inventory(name, cluster);
     forget_failures(name, cluster);
     report_failures(name, {});
     co_return later;
@@ -276,7 +289,7 @@ Task<WallTime> BackupLoop::step(std::string name) {
   }
   const bool is_scheduled =
       interval > Duration(0) && next_backup(cluster.schedule, interval, now.wall) <= now.wall;
-  co_await make_backup(name, Reason::kNone, !is_scheduled);
+  co_await make_backup(name, is_scheduled ? Reason::kNone : Reason::kChangeLog);
   co_return now.wall;
 }
 
@@ -299,7 +312,7 @@ Task<> BackupLoop::verify_new(std::string name) {
   std::set<std::string> pending;
   const auto* const newest = newest_scheduled(cluster.page.backups);
   for (const auto& backup : cluster.page.backups) {
-    if ((&backup == newest || backup.follows_deletion()) &&
+    if ((&backup == newest || backup.reason != Reason::kNone) &&
         backup.verification.state == Verification::State::kPending)
       pending.insert(backup.name);
   }
@@ -361,6 +374,8 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   if (cluster.reported && *records != cluster.page.backups) cluster.capture->refresh();
   cluster.page.backups = *std::move(records);
   read_storage_facts(*output, cluster.page);
+  take_inventory(name, cluster);
+  log_room(name, cluster);
   cluster.schedule.newest.reset();
   if (const auto* const newest = newest_scheduled(cluster.page.backups))
     cluster.schedule.newest = newest->taken_at;
@@ -373,6 +388,36 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   log_wrong_clock(name, cluster);
   report_new_backup(name, cluster);
   co_return Result<void>{};
+}
+
+void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
+  const auto& settings = host_.settings();
+  Inventory::Listing listing{.location = cluster.page.location,
+                             .host = settings.directory.empty() ? "" : os::host_name(),
+                             .follows_backup = std::exchange(cluster.has_tried_backup, false),
+                             .keep_count = settings.keep_count};
+  for (const auto& backup : cluster.page.backups) listing.names.insert(backup.name);
+  const auto before = cluster.inventory;
+  cluster.inventory.add(std::move(listing), SystemClock{}.now().wall);
+  if (auto text = cluster.inventory.to_text(); text != before.to_text())
+    tracker_.set_note(name, kInventoryNote, std::move(text));
+  std::vector<alert::Finding> findings;
+  if (auto missing = cluster.inventory.finding(name)) {
+    if (!before.finding(name))
+      logger_.warn("backups have vanished", {{"cluster", name}, {"why", missing->summary}});
+    findings.push_back(*std::move(missing));
+  }
+  host_.set_findings(name, alert::kBackupsMissing, std::move(findings));
+}
+
+void BackupLoop::log_room(const std::string& name, Cluster& cluster) const {
+  // The room follows the size of the backups.
+  const bool awaits_backup = cluster.page.backups.empty() && backs_up_for_changes(host_.settings());
+  if (awaits_backup || !cluster.capture->take_first_start()) return;
+  logger_.info("the change log is new; `backup.changes` limits its room or turns it off",
+               {{"cluster", name},
+                {"location", cluster.page.location},
+                {"room", describe_room(host_.settings(), cluster.page.backups)}});
 }
 
 void BackupLoop::log_warnings(const std::string& name, Cluster& cluster,
@@ -401,8 +446,7 @@ void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) co
   if (cluster.reported && newest > *cluster.reported) {
     const auto& made = backups.front();
     auto text = fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
-                            made.follows_deletion() ? " after a deletion" : "",
-                            human_bytes(made.bytes), made.revision);
+                            occasion_of(made), human_bytes(made.bytes), made.revision);
     if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
     text += gap_before(made, cluster.capture->tracker().report().log);
     publish_event(name, std::move(text));
@@ -425,12 +469,14 @@ Task<Result<void>> BackupLoop::report(std::string cluster, WallTime at) {
   co_return reported;
 }
 
-Task<> BackupLoop::make_backup(std::string name, Reason reason, bool is_extra) {
+Task<> BackupLoop::make_backup(std::string name, Reason reason) {
   auto& cluster = clusters_.at(name);
   auto flag = reason == Reason::kNone ? std::string() : fmt::format("--reason={}", name_of(reason));
   const auto began = SystemClock{}.now();
   const auto output = co_await run(name, "now", std::move(flag));
-  cluster.capture->tracker().note_backup(began, SystemClock{}.now(), is_extra, output.has_value());
+  cluster.has_tried_backup = true;
+  cluster.capture->tracker().note_backup(began, SystemClock{}.now(), reason == Reason::kChangeLog,
+                                         output.has_value());
   if (output) {
     cluster.capture->refresh();
     forget_failures(name, cluster);

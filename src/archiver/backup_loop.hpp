@@ -14,6 +14,7 @@
 #include "api/cluster/backups.hpp"
 #include "archiver/capture_process.hpp"
 #include "archiver/host.hpp"
+#include "archiver/inventory.hpp"
 #include "async/event.hpp"
 #include "async/semaphore.hpp"
 #include "async/subprocess.hpp"
@@ -78,6 +79,8 @@ class BackupLoop : public api::BackupService {
   struct Cluster {
     backup::BackupsPage page{};
     backup::ScheduleState schedule{};
+    Inventory inventory{};
+    bool has_tried_backup = false;     ///< since the last listing
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
@@ -99,12 +102,11 @@ class BackupLoop : public api::BackupService {
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
+  void take_inventory(const std::string& name, Cluster& cluster);
   /// nullopt: neither the schedule nor the change log needs a backup.
   std::optional<WallTime> next_due(const Cluster& cluster, const Now& now) const;
-  /// `is_extra`: only the change log needs it.
-  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone,
-                     bool is_extra = false);
-  /// The newest backup, and all that follow a deletion.
+  Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
+  /// The newest scheduled backup, and all others that have a reason.
   Task<> verify_new(std::string name);
   /// Verifies an older backup again, if that is due.
   Task<> repeat_verification(std::string name);
@@ -115,6 +117,7 @@ class BackupLoop : public api::BackupService {
   void publish(const std::string& name, const Cluster& cluster);
   void log_warnings(const std::string& name, Cluster& cluster,
                     std::vector<std::string> warnings) const;
+  void log_room(const std::string& name, Cluster& cluster) const;
   /// Logs once that a backup has a time in the future.
   void log_wrong_clock(const std::string& name, Cluster& cluster) const;
   /// Also for a backup that an operator made with `etcd-monitor backup now`.

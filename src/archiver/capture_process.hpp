@@ -3,7 +3,10 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "archiver/capture_tracker.hpp"
 #include "archiver/host.hpp"
@@ -17,14 +20,16 @@ namespace etcdmon::archiver {
 /// Starts the process again if it ends, stops reporting, or is stuck. Publishes its state.
 ///
 /// Threads:  the loop only.
-/// Lifetime: stop() must have completed before destruction; the host outlives it.
+/// Lifetime: stop() must have completed before destruction; the references outlive it.
 class CaptureProcess {
  public:
   struct Parts {
     Executor executor;
     Host& host;
+    backup::BackupTracker& notes;
     std::string cluster;
-    std::function<void()> on_backup_needed;
+    /// The log needs a backup, or the one that it continued is gone.
+    std::function<void()> on_change;
     Logger logger;
   };
 
@@ -43,6 +48,8 @@ class CaptureProcess {
   /// Returns when the revision is stored, and after some seconds at the latest.
   Task<> wait_until_stored(std::int64_t revision);
 
+  /// True once if the first listing had no segments.
+  bool take_first_start() { return is_new_.has_value() && std::exchange(*is_new_, false); }
   bool is_on() const { return parts_.host.settings().logs_changes(); }
   CaptureTracker& tracker() { return tracker_; }
   const CaptureTracker& tracker() const { return tracker_; }
@@ -53,6 +60,7 @@ class CaptureProcess {
   Task<std::string> run(std::string configuration);
   Task<> read_reports(std::shared_ptr<async::Subprocess> child);
   Task<> read_messages(std::shared_ptr<async::Subprocess> child);
+  std::vector<std::string> arguments() const;
   void accept(backup::CaptureReport report);
   void log_changes(const backup::ChangeLogStatus& before);
   void publish();
@@ -63,6 +71,7 @@ class CaptureProcess {
   bool has_reported_ = false;                 ///< so it is ready for signals
   bool has_ended_ = false;
   bool has_finding_ = false;
+  std::optional<bool> is_new_;  ///< nullopt: not listed yet
   SteadyTime heard_at_{};
   std::string last_message_;
   std::optional<WallTime> logged_gap_;  ///< its beginning

@@ -6,18 +6,17 @@
 
 #include <fmt/format.h>
 
+#include "base/key_argument.hpp"
 #include "base/shell_word.hpp"
+#include "base/time_text.hpp"
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
-#include "ctl/files/key_pages.hpp"
-#include "ctl/output/object_text.hpp"
 #include "ctl/text/go_json_writer.hpp"
-#include "etcd/redact.hpp"
+#include "os/temporary_file.hpp"
 #include "recovery/undo/guarded_writes.hpp"
 #include "recovery/undo/revert_plan.hpp"
-#include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -27,6 +26,7 @@ constexpr std::size_t kListedRevertKeys = 30;
 
 struct Reversion {
   recovery::RevertPlan plan{};
+  std::string word{};  ///< the key or prefix
   etcd::KeyRange range{};
   std::int64_t revision = 0;  ///< of the earlier state
   std::string again{};        ///< the same command
@@ -69,26 +69,32 @@ Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader
   ETCDMON_TRY(const auto roots, recovery::KubernetesRoots::in(history));
   recovery::RevertOptions options{.revision = request.file->log.revision(),
                                   .deletes_newer = request.flags.on("delete-newer"),
-                                  .ctl = commands.ctl};
+                                  .ctl = commands.ctl,
+                                  .source_flags = commands.source_flags};
+  // kubectl may be run in another directory.
+  std::error_code ignored;
+  options.patch_directory =
+      std::filesystem::absolute(history.parts.back().path, ignored).parent_path();
   if (point.time) {
     ETCDMON_TRY(const auto* const log, reader.change_log());
     if (log != nullptr && log->is_before_restore(*point.time))
-      options.time_before_restore = to_rfc3339(*point.time);
+      options.time_before_restore = exact_time(*point.time);
   }
   ETCDMON_TRY(const bool is_key, names_one_key(request, now, options));
-  Reversion reversion{.range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
+  Reversion reversion{.word = word,
+                      .range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
                       .revision = options.revision};
   ETCDMON_TRY(reversion.plan,
               recovery::plan_revert(request.file->log, now, reversion.range, roots, options));
   const auto command = [&](const std::string& to, bool deletes_newer) {
-    return fmt::format("{} revert --to={}{}{}{} {}{}", commands.ctl, shell_word(to),
+    return fmt::format("{} revert --to={}{}{}{} {}", commands.ctl, shell_word(to),
                        deletes_newer ? " --delete-newer" : "",
                        is_key || word.ends_with('/') ? "" : " --prefix", commands.source_flags,
-                       word.starts_with('-') ? "-- " : "", shell_word(word));
+                       key_argument(word));
   };
   // Not as the user wrote it, since "10m" would name another time.
   reversion.again =
-      command(point.time ? to_rfc3339(*point.time) : fmt::format("r{}", point.revision),
+      command(point.time ? exact_time(*point.time) : fmt::format("r{}", point.revision),
               options.deletes_newer);
   const auto& writes = reversion.plan.writes;
   reversion.undo =
@@ -118,29 +124,41 @@ std::optional<Exit> check_match(const Request& request, const recovery::KeyHisto
   return Exit{ExitCode::kError, std::move(text)};
 }
 
-bool hides_manifest(const recovery::ChangedObject& object, const Printer& printer) {
-  return !printer.shows_secrets() &&
-         etcd::is_secret(to_key_value({.key = object.old.key, .value = object.old.value}));
+Result<void> save_patches(const recovery::RevertPlan& plan) {
+  for (const auto& object : plan.objects) {
+    for (const auto& [path, text] : object.files) {
+      if (const auto error = os::write_atomically(path, text)) {
+        return Error{ErrorCode::kUnavailable,
+                     fmt::format("cannot write {}: {}; --snapshot-dir selects another directory",
+                                 path.string(), error.message())};
+      }
+    }
+  }
+  return {};
 }
 
 std::vector<std::string> describe_objects(const recovery::RevertPlan& plan, std::size_t max_objects,
-                                          const Printer& printer) {
+                                          bool shows_secrets) {
   std::vector<std::string> lines;
   for (const auto& object : plan.objects) {
     if (max_objects-- == 0) {
       lines.emplace_back("More Kubernetes objects have changed; --dry-run lists all.");
       break;
     }
-    lines.push_back(fmt::format(
-        "Will not write {}, because only the API server may change a Kubernetes object. {}",
-        go_quoted(object.old.key),
-        hides_manifest(object, printer) ? "--show-secrets prints its old manifest."
-                                        : "Its old manifest:"));
-    if (!hides_manifest(object, printer))
-      lines.push_back(indented_object(object.manifest, true).value_or(object.manifest));
-    lines.push_back("This command restores it:\n  " + object.command);
+    for (auto& line : recovery::describe(object, shows_secrets)) lines.push_back(std::move(line));
   }
   return lines;
+}
+
+void append_patch_summary(GoJsonWriter& json, const recovery::ObjectPatch& patch) {
+  json.key("fields").open('[');
+  for (const auto& each : patch.fields) json.value(each.name);
+  json.close(']').key("kept").open('[');
+  for (const auto& each : patch.kept)
+    json.open('{').field("field", each.name).field("reason", each.reason).close('}');
+  json.close(']').key("notes").open('[');
+  for (const auto& note : patch.notes) json.value(note);
+  json.close(']');
 }
 
 // `written`: nullptr in a dry run.
@@ -170,8 +188,10 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
   }
   json.close(']').key("objects").open('[');
   for (const auto& each : plan.objects) {
-    json.open('{').field("key", each.old.key).field("command", each.command).key("manifest");
-    out += hides_manifest(each, printer) ? "null" : each.manifest;
+    json.open('{').field("key", each.old.key).field("command", each.command);
+    append_patch_summary(json, each.patch);
+    json.key("manifest");
+    out += each.is_secret && !printer.shows_secrets() ? "null" : each.manifest;
     json.resume().close('}');
   }
   json.close(']').key("undo_command");
@@ -211,14 +231,16 @@ Exit report_revert(const Request& request, Reversion& reversion, recovery::Writt
           fmt::format("not reverted: {}, listed above", recovery::key_count(plan.unreverted()))};
 }
 
-ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked, bool is_dry_run,
-                            const Printer& printer) {
+ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked,
+                            const FlagValues& flags) {
+  const bool is_dry_run = flags.on("dry-run");
   const auto& plan = reversion.plan;
   const auto max_keys = is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedRevertKeys;
-  ChangePlan change{.lines = recovery::describe(plan, max_keys),
+  ChangePlan change{.lines = recovery::describe(plan, reversion.word, max_keys),
                     .question = fmt::format("Change {}?", recovery::key_count(plan.writes.size())),
                     .danger = checked.room.danger};
-  for (auto& line : describe_objects(plan, max_keys, printer))
+  // The plan may reach a terminal or a log even if standard output is a pipe.
+  for (auto& line : describe_objects(plan, max_keys, flags.on("show-secrets")))
     change.lines.push_back(std::move(line));
   change.lines.insert(change.lines.end(), reversion.notes.begin(), reversion.notes.end());
   if (!plan.writes.empty() && !is_dry_run)
@@ -255,7 +277,7 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
     printer.line(revert_json(reversion, nullptr, printer));
     co_return Exit{};
   }
-  auto change = change_of_revert(reversion, *checked, is_dry_run, printer);
+  auto change = change_of_revert(reversion, *checked, request.flags);
   recovery::WrittenKeys written;
   if (writes.empty() && !is_dry_run) {
     for (const auto& line : change.lines) Terminal::note(line);
@@ -278,6 +300,10 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   if (auto wrong = check_revert_request(request)) co_return *std::move(wrong);
   const auto point = parse_point_flag(request.flags, "to");
   if (!point) co_return point.error();
+  if (const auto& time = point->time) {
+    Terminal::note(fmt::format("--to is {}.",
+                               explain_time(*time, SystemClock{}.now().wall, TimeZone::local())));
+  }
   // The snapshot is both the present state for the plan, and a copy of what will be replaced.
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
   const auto saved = co_await reader.use_cluster(context, context.files());
@@ -293,6 +319,7 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   auto reversion = plan_reversion(named, reader, *point);
   if (!reversion) co_return failed(reversion.error());
   if (auto none = check_match(named, reader.history(), *reversion)) co_return *std::move(none);
+  if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
   co_return co_await apply_reversion(context, named, reader.history(), *reversion, printer);
 }
 

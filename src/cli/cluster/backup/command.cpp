@@ -26,7 +26,12 @@ Result<std::string> restorable_distribution(const std::string& name) {
 Result<backup::Reason> known_reason(const std::string& name) {
   if (const auto reason = backup::parse_reason(name); reason != backup::Reason::kNone)
     return reason;
-  return usage_error("unknown reason \"{}\"; use deletion or mass_deletion", name);
+  return usage_error("unknown reason \"{}\"; use deletion, mass_deletion or change_log", name);
+}
+
+Result<backup::BacklogBasis> backlog_basis(const std::string& text) {
+  if (const auto basis = backup::parse_backlog_basis(text)) return *basis;
+  return usage_error("\"{}\" is not a `basis` from the output of this command", text);
 }
 
 Result<std::vector<model::MemberEntry>> list_of_members(const std::string& text) {
@@ -55,15 +60,32 @@ struct FetchOptions : BackupOptions {
   }
 };
 
+struct CaptureOptions : BackupOptions {
+  Flag<backup::BacklogBasis> basis{
+      *this,
+      {"basis", "value",
+       "The last `basis` that an earlier capture has printed. It is used to estimate the size of "
+       "the changes that were missed."},
+      backlog_basis};
+  Switch skip_backlog{*this, "skip-backlog",
+                      "Leave a gap instead of requesting the changes that were missed."};
+
+  void add_to(BackupRequest& request) const override {
+    if (basis) request.capture.basis = *basis;
+    request.capture.skips_backlog = static_cast<bool>(skip_backlog);
+  }
+};
+
 struct BackupNowOptions : BackupOptions {
   Switch no_verify{*this, "no-verify",
                    "Leave verification to the monitor or to `verify`. An encrypted backup is still "
                    "verified, since that is not possible later."};
-  Flag<backup::Reason> reason{
-      *this,
-      {"reason", "name",
-       "deletion or mass_deletion. Such a backup is kept as `backup.on_deletion` specifies."},
-      known_reason};
+  Flag<backup::Reason> reason{*this,
+                              {"reason", "name",
+                               "deletion or mass_deletion: the backup is kept as "
+                               "`backup.on_deletion` specifies. change_log: "
+                               "it is kept while the change log needs it."},
+                              known_reason};
 
   void add_to(BackupRequest& request) const override {
     request.verifies = !no_verify;
@@ -71,17 +93,16 @@ struct BackupNowOptions : BackupOptions {
   }
 };
 
-// In milliseconds, so that a printed command means the same time.
 Result<WallTime> past_time(const std::string& text) {
-  ETCDMON_TRY(const auto time, parse_moment(text, SystemClock{}.now().wall));
-  return std::chrono::floor<std::chrono::milliseconds>(time);
+  return parse_moment(text,
+                      std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall));
 }
 
 struct PointOptions : BackupOptions {
   Flag<WallTime> at{
       *this,
       {"at", "time",
-       fmt::format("Use the change log to get the state at this time. {}", backup::kTimeForms)},
+       fmt::format("Use the change log to get the state at this time, such as {}.", kTimeExamples)},
       past_time};
   Flag<std::int64_t> revision{
       *this,
@@ -235,7 +256,7 @@ Command backup_command() {
            {"create"}},
           {.name = "capture",
            .summary = "store all changes beside the backups; the monitor runs this command",
-           .action = on_backups<capture_changes>,
+           .action = on_backups<capture_changes, CaptureOptions>,
            .about = "Stores all changes of a cluster beside its backups, and prints its state "
                     "as lines of JSON.\nThe monitor runs this command. SIGHUP stores the "
                     "received changes now; SIGTERM stores them and exits."},
