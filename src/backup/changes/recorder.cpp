@@ -146,8 +146,7 @@ bool Recorder::add_revision(std::span<const snapshot::KeyEntry> changes, const N
     const bool is_beginning = watch_.expected == Expected::kBeginning && revision == position_;
     const snapshot::RevisionStamp stamp{
         .revision = revision,
-        // Revisions that arrive together get different times, so that a time selects each one.
-        .time = std::max(now.wall, until_ + std::chrono::microseconds(1)),
+        .time = now.wall,
         .is_late = watch_.is_in_doubt || revision <= watch_.late_until};
     const bool follows = is_beginning || revision == position_ + 1;
     if (!follows || !spool_.add(*chain_, stamp, changes, mark, now.steady)) {
@@ -158,7 +157,7 @@ bool Recorder::add_revision(std::span<const snapshot::KeyEntry> changes, const N
     }
     failures_.avoids_past = false;
     if (!is_beginning) backlog_.add(revision, changes.size(), bytes_of(changes));
-    if (!stamp.is_late) until_ = stamp.time;
+    if (!stamp.is_late) until_ = std::max(until_, now.wall);
   }
   // The first segment of a chain is closed at once, so that a restart can continue the chain.
   const bool is_first = mark_.empty();

@@ -326,25 +326,10 @@ TEST(Recorder, ASegmentClaimsOnlyTheTimeThatItIsKnownToCover) {
   play.send({11}, 13);
   play.recorder->confirm({ClusterId{7}, 13, play.now.wall});
   play.close();
-  const auto until = [&play] {
-    return std::chrono::floor<std::chrono::milliseconds>(play.stored.back().name.until);
-  };
-  EXPECT_EQ(until(), connected);
+  EXPECT_EQ(play.stored.back().name.until, connected);
   play.send({12, 13});
   play.close();
-  EXPECT_EQ(until(), play.now.wall);
-}
-
-TEST(Recorder, RevisionsThatArriveTogetherGetDifferentTimes) {
-  WatchPlay play;
-  play.connect(10);
-  play.send({10});
-  play.now.wall += 1s;
-  play.send({11, 12});
-  play.close();
-  const auto segment = play.last();
-  EXPECT_EQ(segment.find(11)->stamp.time, play.now.wall);
-  EXPECT_EQ(segment.find(12)->stamp.time, play.now.wall + 1us);
+  EXPECT_EQ(play.stored.back().name.until, play.now.wall);
 }
 
 TEST(Spool, ClosesAFullSegmentBetweenRevisionsAndHasALimit) {

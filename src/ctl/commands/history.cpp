@@ -93,7 +93,7 @@ class HistoryLines {
     const bool is_exact = time && time->earliest == time->latest;
     if (deleted && !is_exact && !recovery::is_terminating_object(previous_.kv.value()))
       time = recovery::ChangeTime{*deleted, *deleted};
-    // Release 0.6.0 stored the same time for revisions that arrived together.
+    // A time that two versions share selects the later one.
     has_vague_time_ |= time && (!is_exact || time->latest <= latest_time_);
     if (time) latest_time_ = time->latest;
     const auto when = time ? "  at " + recovery::time_text(*time) : std::string();
