@@ -175,9 +175,9 @@ TEST(PrintedTimes, AreTheSameTimesWhenTypedAgain) {
 TEST(ExplainTime, AddsTheLocalTimeIfItDiffers) {
   const auto now = sunday_morning();
   const auto time = *parse_moment("10:36", now);
-  EXPECT_EQ(explain_time(time, now, TimeZone::utc()), "2026-12-19T10:36:00Z, 23 h ago");
+  EXPECT_EQ(explain_time(time, now, TimeZone::utc()), "2026-12-19 10:36:00 UTC, 23 h ago");
   EXPECT_EQ(explain_time(time, now, TimeZone::find("America/New_York").value()),
-            "2026-12-19T10:36:00Z (2026-12-19T05:36:00-05:00 local time), 23 h ago");
+            "2026-12-19 10:36:00 UTC (2026-12-19 05:36:00 -05:00 local time), 23 h ago");
 }
 
 TEST(ParseUnits, TakesThoseOfKubernetesAndPrometheus) {

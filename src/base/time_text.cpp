@@ -24,26 +24,27 @@ std::string text_at_offset(WallTime time, std::chrono::minutes offset, const cha
   return calendar_text(std::chrono::local_seconds(seconds + offset), format);
 }
 
-std::string exact_at_offset(WallTime time, std::chrono::minutes offset) {
-  auto text = text_at_offset(time, offset, "%Y-%m-%dT%H:%M:%S");
-  auto fraction =
+// ".120375"; empty for a whole second.
+std::string fraction_text(WallTime time) {
+  auto digits =
       fmt::format("{:09}", (time - std::chrono::floor<std::chrono::seconds>(time)).count());
-  while (fraction.ends_with("000")) fraction.resize(fraction.size() - 3);
-  if (!fraction.empty()) text += '.' + fraction;
-  const auto minutes = std::abs(offset.count());
-  if (minutes == 0) return text + 'Z';
-  return fmt::format("{}{}{:02}:{:02}", text, offset.count() < 0 ? '-' : '+', minutes / 60,
-                     minutes % 60);
+  while (digits.ends_with("000")) digits.resize(digits.size() - 3);
+  return digits.empty() ? digits : '.' + digits;
 }
 
 }  // namespace
 
 std::string exact_time(WallTime time) {
-  return exact_at_offset(time, {});
+  return text_at_offset(time, {}, "%Y-%m-%dT%H:%M:%S") + fraction_text(time) + 'Z';
 }
 
 std::string exact_time(WallTime time, const TimeZone& zone) {
-  return exact_at_offset(time, printed_offset(time, zone));
+  const auto offset = printed_offset(time, zone);
+  const auto text = text_at_offset(time, offset, "%Y-%m-%d %H:%M:%S") + fraction_text(time);
+  const auto minutes = std::abs(offset.count());
+  if (minutes == 0) return text + " UTC";
+  return fmt::format("{} {}{:02}:{:02}", text, offset.count() < 0 ? '-' : '+', minutes / 60,
+                     minutes % 60);
 }
 
 std::string brief_time(WallTime time, WallTime now, const TimeZone& zone) {
@@ -63,7 +64,7 @@ std::string zone_text(WallTime time, const TimeZone& zone) {
 }
 
 std::string explain_time(WallTime time, WallTime now, const TimeZone& local) {
-  auto text = exact_time(time);
+  auto text = exact_time(time, TimeZone::utc());
   if (const auto there = exact_time(time, local); there != text)
     text += fmt::format(" ({} local time)", there);
   // In seconds, since the nanoseconds between distant times overflow.

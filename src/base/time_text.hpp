@@ -11,7 +11,7 @@ namespace etcdmon {
 /// RFC 3339 with as many digits as the time has, for a time that selects a state:
 /// "2026-03-02T03:12:44.120375Z". to_rfc3339() rounds down, and may select the state before.
 std::string exact_time(WallTime time);
-/// The same in a zone: "2026-03-01T22:12:44-05:00".
+/// The same for people, in a zone: "2026-03-01 22:12:44 -05:00".
 std::string exact_time(WallTime time, const TimeZone& zone);
 
 /// For sentences, to the minute: "14:32 UTC-5" today, otherwise "2026-03-01 14:32 UTC-5".
@@ -19,8 +19,8 @@ std::string brief_time(WallTime time, WallTime now, const TimeZone& zone);
 /// "UTC", "UTC-5" or "UTC+5:30".
 std::string zone_text(WallTime time, const TimeZone& zone);
 
-/// How a typed time was understood: "2026-03-02T03:12:00Z (2026-03-01T22:12:00-05:00 local time),
-/// 23 h ago".
+/// How a typed time was understood: "2026-03-02 03:12:00 UTC (2026-03-01 22:12:00 -05:00 local
+/// time), 23 h ago".
 std::string explain_time(WallTime time, WallTime now, const TimeZone& local);
 
 }  // namespace etcdmon

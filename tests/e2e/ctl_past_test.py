@@ -142,7 +142,7 @@ class ChangeLog(PastCase):
 
 class TypedAgain(PastCase):
     ZONES = ("America/New_York", "Asia/Kathmandu", "UTC")
-    TIME = r"\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)"
+    TIME = r"\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z| UTC| [+-]\d\d:\d\d)"
 
     def test_the_time_of_a_row_selects_that_row(self) -> None:
         self.put({"/k": "first"})
@@ -162,7 +162,7 @@ class TypedAgain(PastCase):
         self.environment["TZ"] = self.ZONES[0]
         [at] = re.findall(rf", ({self.TIME}): ", self.ctl("deletions", "/k", CONFIG))
         done = self.run_ctl("revert", "/k", f"--to={at}", CONFIG)
-        self.assertRegex(done.stderr, rf"^--to is {at} \(\S+-0[45]:00 local time\), .+ ago\.\n")
+        self.assertRegex(done.stderr, rf"^--to is {at[:10]} {at[11:-1]} UTC \(.+ -0[45]:00 local time\), .+ ago\.\n")
         self.assertEqual(self.contents()["/k"], last, "the time of a deletion selects the state before it")
 
     def test_the_time_of_a_backup_selects_its_state(self) -> None:

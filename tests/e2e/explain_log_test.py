@@ -37,9 +37,9 @@ class Files(unittest.TestCase):
         packed = gzip.compress(LINE.encode())
         zstd = subprocess.run(["zstd"], input=LINE.encode(), capture_output=True, check=True).stdout
         table = [
-            ("text.log", LINE.encode(), 0, "1 line at 2026-03-01T10:00:00Z: 1 matters.", ""),
+            ("text.log", LINE.encode(), 0, "1 line at 2026-03-01 10:00:00 UTC: 1 matters.", ""),
             ("two.log", (LINE + LINE.replace("10:00:00", "10:31:40")).encode(), 0,
-             "2 lines from 2026-03-01T10:00:00Z to 2026-03-01T10:31:40Z: 2 matter.", ""),
+             "2 lines from 2026-03-01 10:00:00 UTC to 2026-03-01 10:31:40 UTC: 2 matter.", ""),
             ("calm.log", LINE.replace("warn", "info").replace("slow fdatasync", "ready").encode(), 0, "no known problems", ""),
             ("last line without an end", LINE.strip().encode(), 0, FOUND, ""),
             ("windows.log", b"\xef\xbb\xbf" + LINE.replace("\n", "\r\n").encode(), 0, FOUND, ""),

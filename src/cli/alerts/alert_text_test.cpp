@@ -61,9 +61,9 @@ TEST(StoryText, ListsEventsInOrder) {
             "runbook   etcd-monitor rules show NoLeader\n"
             "acked     by ops, 2 min 47 s ago\n"
             "\n"
-            "2026-03-02T03:12:47Z  firing    critical   no leader for 3 s\n"
-            "2026-03-02T03:12:47Z  -> slack  retry      HTTP 503\n"
-            "2026-03-02T03:12:48Z  -> slack  delivered  in 31 ms\n");
+            "2026-03-02 03:12:47 UTC  firing    critical   no leader for 3 s\n"
+            "2026-03-02 03:12:47 UTC  -> slack  retry      HTTP 503\n"
+            "2026-03-02 03:12:48 UTC  -> slack  delivered  in 31 ms\n");
 }
 
 TEST(AlertsText, HasALineAndASummaryEach) {

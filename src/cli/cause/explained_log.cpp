@@ -55,7 +55,7 @@ std::string logged_time(std::optional<WallTime> at) {
   return timeline_time(at, TimeZone::utc());
 }
 
-// " from 2026-03-01T10:00:00Z to 2026-03-01T10:31:40Z"; empty: the lines have no time.
+// " from 2026-03-01 10:00:00 UTC to 2026-03-01 10:31:40 UTC"; empty: the lines have no time.
 std::string period_text(const Explanation& explanation) {
   if (!explanation.first) return {};
   const auto from = logged_time(explanation.first);

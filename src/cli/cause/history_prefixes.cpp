@@ -65,7 +65,7 @@ std::string csv_of(const std::vector<openapi::KeyUsagePrefix>& rows) {
   return out;
 }
 
-// "Counting keys since 2026-03-02T00:00:00Z: 420000 of 1000000 so far."
+// "Counting keys since 2026-03-02 00:00:00 UTC: 420000 of 1000000 so far."
 std::string progress_text(const openapi::KeyUsageProgress& progress, const std::string& problem) {
   auto text =
       fmt::format("Counting keys since {}: {}{} so far.\n", timeline_time(progress.begun_at),

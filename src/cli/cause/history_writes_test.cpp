@@ -27,8 +27,9 @@ std::string printed_writes(const prefixes::test::WriteMinutes& minutes, const st
 TEST(HistoryWrites, PrintsTheSentenceTheTableAndItsLimits) {
   auto storm = prefixes::test::WriteMinutes::storm(24);
   const auto text = printed_writes(storm, "simple");
-  EXPECT_THAT(text, testing::StartsWith(
-                        "Averages from 2026-03-02T03:12:00Z to 2026-03-02T03:24:00Z; before: "));
+  EXPECT_THAT(text,
+              testing::StartsWith(
+                  "Averages from 2026-03-02 03:12:00 UTC to 2026-03-02 03:24:00 UTC; before: "));
   EXPECT_THAT(text, testing::HasSubstr("\nWrites rose from 40 to 610 a second at 03:12 UTC."));
   EXPECT_THAT(text, contains_pattern("\n  key shop/cart +570 +0 +79 kB/s +widget-operator\n"));
   EXPECT_THAT(text, testing::EndsWith("Reads and failed transactions are not included.\n"));
@@ -36,7 +37,7 @@ TEST(HistoryWrites, PrintsTheSentenceTheTableAndItsLimits) {
   EXPECT_THAT(printed_writes(storm, "csv"), testing::HasSubstr("\r\n'=sum/,,,"));
   EXPECT_THAT(printed_writes(storm, "simple"), testing::Not(testing::HasSubstr("\x1b")));
   EXPECT_EQ(printed_writes(prefixes::test::WriteMinutes(0), "simple", "the cluster has no leader"),
-            "No writes were sampled from 2026-03-02T03:12:00Z to 2026-03-02T03:24:00Z.\n"
+            "No writes were sampled from 2026-03-02 03:12:00 UTC to 2026-03-02 03:24:00 UTC.\n"
             "Writes are not being sampled now: the cluster has no leader.\n");
 }
 

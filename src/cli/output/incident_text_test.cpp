@@ -34,7 +34,7 @@ std::string printed(const json& story) {
 TEST(IncidentText, SaysWhatToDoWhileItIsOpen) {
   EXPECT_EQ(printed(open_incident()), R"(ledger: The database is full. It lasts.
 ann is working on it: freeing space
-Incident 7c1f20-1, since 2026-12-22T00:48:07Z.
+Incident 7c1f20-1, since 2026-12-22 00:48:07 UTC.
 
 Next step
   Free space.
@@ -45,19 +45,20 @@ Next step
 
 Possible cause
   The disk was full.
-  Free disk space of m3  9.1 GB -> 0 B  since 2026-12-22T00:20:00Z
+  Free disk space of m3  9.1 GB -> 0 B  since 2026-12-22 00:20:00 UTC
 
 Timeline
-  2026-12-21T23:36:20Z  m2 is down.
-  2026-12-22T00:52:40Z  ann acknowledged it
-  2026-12-22T00:55:02Z  ben: 10 min [2J more
+  2026-12-21 23:36:20 UTC  m2 is down.
+  2026-12-22 00:52:40 UTC  ann acknowledged it
+  2026-12-22 00:55:02 UTC  ben: 10 min [2J more
 )");
 }
 
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
-  EXPECT_THAT(printed(story), testing::HasSubstr("Possible cause (ended 2026-12-22T00:56:00Z)\n"));
+  EXPECT_THAT(printed(story),
+              testing::HasSubstr("Possible cause (ended 2026-12-22 00:56:00 UTC)\n"));
 }
 
 TEST(IncidentText, DoesNotSayNeverForStepsThatAnOlderMonitorOmits) {
@@ -81,7 +82,7 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   story["ended_by"] = "m2 answers again.";
   story["likely_cause"] = nullptr;
   const auto text = printed(story);
-  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22T00:47:07Z to 2026-12-22T01:42:19Z.
+  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22 00:47:07 UTC to 2026-12-22 01:42:19 UTC.
 
   alert sent           after 15 s         slack
   acknowledged         after 4 min 33 s   ann

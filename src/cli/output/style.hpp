@@ -25,7 +25,7 @@ std::string columns(std::vector<std::vector<std::string>> rows);
 
 /// For lists: "3 min 40 s ago" or "in 2 h". Empty if the time is unknown.
 std::string relative_time(std::optional<WallTime> time, WallTime now = SystemClock{}.now().wall);
-/// For timelines, whose entries may be seconds apart: "2026-03-02T03:12:44+01:00". Empty if the
+/// For timelines, whose entries may be seconds apart: "2026-03-02 03:12:44 +01:00". Empty if the
 /// time is unknown.
 std::string timeline_time(std::optional<WallTime> time, const TimeZone& zone = TimeZone::local());
 
