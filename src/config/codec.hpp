@@ -97,7 +97,7 @@ template <class Rep, class Period>
 struct Codec<std::chrono::duration<Rep, Period>> {
   using Unit = std::chrono::duration<Rep, Period>;
   static TypeDoc type() {
-    return {"duration", "string", R"(^(0|([0-9.]+(ns|us|µs|ms|s|m|h|d))+)$)", {}};
+    return {"duration", "string", R"(^(0|([0-9.]+(ns|us|µs|ms|s|m|h|d|w))+)$)", {}};
   }
   static Result<Unit> parse(const Node& node) {
     const auto exact = detail::parse_duration_value(node);

@@ -21,9 +21,6 @@ struct PointInTime {
   std::optional<WallTime> time{};
   std::int64_t revision = 0;  ///< if there is no time
 };
-/// For the help of `--at`.
-inline constexpr std::string_view kTimeForms =
-    "A time in UTC (03:12, 2026-12-20T03:12:44Z), or how long ago (10m).";
 
 /// A sentence with the times and revisions that can be restored, or that there are none.
 std::string describe_usable(const Coverage& coverage);
