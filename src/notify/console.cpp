@@ -152,7 +152,7 @@ void Console::print(const model::Notification& message) {
 }
 
 void Console::note(const model::ClusterView& view) {
-  router_.note_outage(view.cluster, view.assessment);
+  router_.note_judgement(view.cluster, view.assessment);
 }
 
 void Console::print(const std::string& cluster, const std::vector<AlertEvent>& events,

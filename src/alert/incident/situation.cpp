@@ -81,6 +81,15 @@ bool implies(const Fact& cause, const Fact& effect) {
   }
 }
 
+// A member that flaps, restarts or rejects new connections still serves some requests, so a reader
+// does not expect it to stay down. The exception is a notification about this very absence, such as
+// a crash loop in which no start succeeds.
+bool is_worse_than_told(const Fact& fact, const Fact& told) {
+  if (fact.topic != Topic::kLostMember || !is_same_problem(fact, told)) return false;
+  if (!find_rule(fact.rule)->absence || find_rule(told.rule)->absence) return false;
+  return !told.is_current || (told.sent_at && fact.since > *told.sent_at);
+}
+
 bool is_outage(const Fact& fact) {
   return is_one_of(fact.topic, {Topic::kNoQuorum, Topic::kFullDatabase, Topic::kCorruptAlarm});
 }
@@ -132,7 +141,7 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
     // A partition is critical only because of the outage that it causes.
     if (is_consequence(fact) || (fact.topic == Topic::kNetwork && cause.topic == Topic::kNoQuorum))
       worst.severity = std::max(worst.severity, cause.severity);
-    if (!implies(cause, fact)) continue;
+    if (!implies(cause, fact) || is_worse_than_told(fact, cause)) continue;
     is_expected = true;
     worst.impact = std::max(worst.impact, expected_impact(cause, fact));
     worst.severity = std::max(worst.severity, cause.severity);
@@ -171,9 +180,13 @@ bool fades_after(const Fact& cause, const Fact& effect) {
   return may_fade && !are_alike && accounts_for(cause, effect);
 }
 
-bool may_hold(const Fact& fact, model::Evidence evidence) {
-  return evidence != model::Evidence::kHidden ||
-         !is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom, Topic::kNetwork});
+std::optional<Fact> what_still_holds(Fact fact, model::Evidence evidence) {
+  fact.is_current = evidence == model::Evidence::kFound;
+  if (evidence != model::Evidence::kHidden) return fact;
+  if (is_one_of(fact.topic, {Topic::kDisk, Topic::kSymptom})) return std::nullopt;
+  // A cut link still accounts for the lost redundancy, but not for slow or failed requests.
+  if (fact.topic == Topic::kNetwork) fact.impact = Impact::kNone;
+  return fact;
 }
 
 int filling_stage(const Fact& fact) {

@@ -29,6 +29,7 @@ struct Fact {
   double slowness = 0;  ///< its latency as a multiple of the limit; 0: it measures none
   WallTime since{};
   std::optional<WallTime> sent_at{};  ///< of the last notification that showed it
+  bool is_current = true;             ///< its rule still finds it
 };
 
 Fact fact_of(const model::NotifiedAlert& alert);
@@ -62,9 +63,9 @@ bool is_over(const Fact& ended, const Situation& present);
 bool accounts_for(const Fact& cause, const Fact& effect);
 /// Whether `effect` may outlast `cause` by itself, since its measurement covers some time.
 bool fades_after(const Fact& cause, const Fact& effect);
-/// Whether the fact of an alert that fires can account for others. The slow disk or the cut link
-/// of a member that is down cannot.
-bool may_hold(const Fact& fact, model::Evidence evidence);
+/// The part of a notified fact that can still account for others. The slow disk of a member that is
+/// down accounts for nothing.
+std::optional<Fact> what_still_holds(Fact fact, model::Evidence evidence);
 /// How close a database is to being full, from 1 (it grows) to 3 (it is full); 0: another problem.
 int filling_stage(const Fact& fact);
 /// Whether two facts are the same kind of problem, also if they concern different members.

@@ -43,6 +43,23 @@ TEST(Situation, DecidesWhatIsNews) {
       {"another member", {"MemberUnreachable", "a"}, {"MemberUnreachable", "b"}, kMemberLost},
       {"the same member", {"MemberHung", "a"}, {"CrashLoop", "a"}, {}},
       {"its requests fail now", {"MemberUnreachable", "a"}, {"MemberHung", "a"}, kImpactRises},
+      {"it stays down after it flapped",
+       {"MemberFlapping", "a"},
+       {"MemberUnreachable", "a", kWarning, 2, 1s},
+       kMemberLost},
+      {"it hangs after it restarted",
+       {"CrashLoop", "a"},
+       {"MemberHung", "a", kWarning, 2, 1s},
+       kMemberLost},
+      {"it dies after it rejected connections",
+       {"NewConnectionsFailing", "a"},
+       {"MemberUnreachable", "a", kWarning, 2, 1s},
+       kMemberLost},
+      {"no start of a crash loop succeeds", {"CrashLoop", "a"}, {"MemberUnreachable", "a"}, {}},
+      {"it dies after it hung",
+       {"MemberHung", "a"},
+       {"MemberUnreachable", "a", kWarning, 2, 1s},
+       {}},
       {"a member that an outage named", outage, {"MemberUnreachable", "a"}, {}},
       {"a member that kept failing before it", outage, {"MemberFlapping", "a"}, kMemberLost},
       {"a member that a warning named", {"QuorumAtRisk"}, {"MemberUnreachable", "a"}, {}},
@@ -112,6 +129,16 @@ TEST(Situation, DecidesWhatIsNews) {
     sent.sent_at = kSentAt;
     EXPECT_EQ(reason_to_send(fact_of(added), {sent}), row.reason) << row.name;
   }
+}
+
+TEST(Situation, AMemberThatNeverReturnsFromItsLastFailureIsNews) {
+  const auto flapping = alert_that({"MemberFlapping", "a"});
+  const auto down = alert_that({"MemberUnreachable", "a"});
+  auto sent = fact_of(flapping);
+  sent.sent_at = kSentAt;
+  EXPECT_EQ(
+      reason_to_send(fact_of(down), {what_still_holds(sent, model::Evidence::kHidden).value()}),
+      Reason::kMemberLost);
 }
 
 TEST(Situation, DecidesWhichEndIsNews) {

@@ -108,11 +108,12 @@ class NewsFinder {
   void note_sent(const GroupEntry& entry) {
     if (!is_known(entry)) return;
     const auto fact = known_fact(entry, *sent_about(entry));
-    if (!stands_alone(entry) && may_hold(fact, context_of(entry).evidence))
-      known_of(entry.alert.cluster).push_back(fact);
-    else if (!stands_alone(entry) && fact.topic == Topic::kNetwork)
-      // It still accounts for the lost redundancy, but no longer for slow or failed requests.
-      known_of(entry.alert.cluster).emplace_back(fact).impact = Impact::kNone;
+    const auto& context = context_of(entry);
+    const auto holds =
+        what_still_holds(fact, entry.alert.resolved ? Evidence::kEnding : context.evidence);
+    // What has refuted an end is a new problem, which needs its own reminders and escalation.
+    if (holds && !stands_alone(entry) && !context.is_end_refuted)
+      known_of(entry.alert.cluster).push_back(*holds);
     thread_of(entry).is_open = true;
     thread_of(entry).pages.insert(page_of(entry));
     knows_any_ = true;
@@ -179,7 +180,11 @@ class NewsFinder {
     const auto* const sent = sent_about(entry);
     const bool is_followed = sent != nullptr && sent->is_firing();
     if (entry.alert.resolved) {
-      if (is_followed && !sent->end_shown) news_.updated.push_back(&entry);
+      if (!context_of(entry).is_end_refuted) {
+        if (is_followed && !sent->end_shown) news_.updated.push_back(&entry);
+      } else if (is_known(entry)) {
+        thread.unconfirmed = std::max(thread.unconfirmed, sent->impact);
+      }
       return;
     }
     const auto evidence = context_of(entry).evidence;
@@ -213,6 +218,7 @@ class NewsFinder {
   void find_good_news(GroupEntry& entry) {
     const auto* const sent = sent_about(entry);
     if (!entry.alert.resolved || sent == nullptr || !sent->needs_resolved_message()) return;
+    if (context_of(entry).is_end_refuted && delay(kRecheckEnd)) return;
     auto& thread = thread_of(entry);
     const auto fact = known_fact(entry, *sent);
     if (!stands_alone(entry) && !is_over(fact, thread.present)) return;

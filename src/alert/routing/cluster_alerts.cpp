@@ -30,10 +30,8 @@ Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& gr
     if (other.group == &group || other.entry->alert.resolved || sent == nullptr ||
         !sent->is_known())
       continue;
-    if (const auto fact = known_fact(*other.entry, *sent); may_hold(fact, other.evidence))
-      known.push_back(fact);
-    else if (fact.topic == Topic::kNetwork)
-      known.emplace_back(fact).impact = model::Impact::kNone;
+    if (const auto fact = what_still_holds(known_fact(*other.entry, *sent), other.evidence))
+      known.push_back(*fact);
   }
   return known;
 }

@@ -93,6 +93,9 @@ class GroupStepper {
   const AlertContext& context_of(const GroupEntry& entry) const {
     return contexts_.at(entry.alert.id);
   }
+  bool has_ended(const GroupEntry& entry) const {
+    return entry.alert.resolved && !context_of(entry).is_end_refuted;
+  }
   bool is_escalated() const { return group_.escalated || escalates_; }
   std::optional<WallTime> wall_time(std::optional<SteadyTime> time) const {
     if (!time) return std::nullopt;
@@ -266,7 +269,7 @@ Entries GroupStepper::ended_with(const ChannelNews& news) const {
     const auto fact = fact_of(entry.alert);
     const bool seems_over = thread->second || context.fades_until || is_consequence(fact) ||
                             fact.impact > model::Impact::kSlow;
-    if (entry.alert.resolved || (seems_over && !is_only_muted && !filter.keeps_groups))
+    if (has_ended(entry) || (seems_over && !is_only_muted && !filter.keeps_groups))
       entries.push_back(&entry);
   }
   return entries;
@@ -327,7 +330,7 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   const auto& ends = !filter.accepts_resolved() ? Entries() : is_update ? news.updated : ended;
   for (const auto* entry : ends) {
     const auto* const sent = entry->sent_to(news.channel);
-    if (!entry->alert.resolved || !(is_update || sent->needs_resolved_message())) continue;
+    if (!has_ended(*entry) || !(is_update || sent->needs_resolved_message())) continue;
     auto& alert = message.alerts.emplace_back(entry->alert);
     alert.severity = std::max(alert.severity, sent->highest);
   }
@@ -335,7 +338,7 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   if (!filter.keeps_incidents || is_update) return message;
   // An alert that fades or is muted must not keep a page open.
   for (const auto* entry : ends) {
-    if (entry->alert.resolved || !entry->sent_to(news.channel)->is_known()) continue;
+    if (has_ended(*entry) || !entry->sent_to(news.channel)->is_known()) continue;
     auto alert = entry->alert;
     alert.resolved = true;
     alert.ends_at = now_.wall;
@@ -421,14 +424,14 @@ void GroupStepper::record_ends(const ChannelNews& news, const Entries& ended) {
   for (auto* entry : ended) {
     auto& sent = entry->sent.at(news.channel);
     sent.state = State::kResolved;
-    sent.is_implied = sent.is_implied || !entry->alert.resolved;
+    sent.is_implied = sent.is_implied || !has_ended(*entry);
     sent.at = now_;
   }
   // The channel shows the whole group as resolved now. Pagers close each incident by itself.
   if (!news.firing.empty() || filter.keeps_incidents) return;
   for (auto& [id, entry] : group_.entries) {
     const auto sent = entry.sent.find(news.channel);
-    if (entry.alert.resolved || sent == entry.sent.end() || !sent->second.is_known() ||
+    if (has_ended(entry) || sent == entry.sent.end() || !sent->second.is_known() ||
         !(filter.keeps_groups || context_of(entry).muted))
       continue;
     sent->second.state = State::kClosed;

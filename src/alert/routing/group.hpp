@@ -59,6 +59,8 @@ struct GroupEntry {
   std::vector<std::string> handed_to{};
   /// Since when escalation counts: the alert is critical, and its channels were notified.
   std::optional<Now> critical_since;
+  /// The last judgement of its cluster, if that contradicts its resolved text. Not saved.
+  std::optional<SteadyTime> end_refuted_at{};
 
   /// For at least one channel.
   bool is_firing_somewhere() const;
@@ -91,8 +93,8 @@ struct AlertContext {
   bool is_consequence = false;  ///< by a default inhibition rule
   model::Evidence evidence = model::Evidence::kFound;
   std::optional<WallTime> fades_until{};  ///< see the function of this name
-  /// It is resolved, but its condition holds again, or its member has stopped answering since.
-  bool is_end_in_doubt = false;
+  bool is_end_in_doubt = false;           ///< it is resolved, but pending again
+  bool is_end_refuted = false;            ///< it is resolved, but its text is not true at present
   std::optional<std::string> acknowledged_by;
   bool is_worse_than_acknowledged = false;         ///< it is more severe, or fired later
   std::optional<WallTime> acknowledgement_ends{};  ///< the first of several

@@ -20,6 +20,8 @@ namespace {
 
 // After a restart, a reminder waits until it is known whether its problem continues.
 constexpr std::chrono::minutes kEvaluated{1};
+// A cluster that was removed from the configuration is not judged again.
+constexpr std::chrono::minutes kJudgementCounts{10};
 // As routes name it in the configuration.
 constexpr const char* kNoChannel = "none";
 
@@ -244,15 +246,6 @@ void NotificationRouter::join_group(const Route& route, const IncidentRecord& in
   schedule(key, now.steady);
 }
 
-// Whether the member is down or hangs.
-bool NotificationRouter::is_missing(const std::string& cluster, const std::string& member) const {
-  return !member.empty() && std::ranges::any_of(catalogue(), [&](const Rule& rule) {
-    if (rule.topic != Topic::kLostMember) return false;
-    const auto id = fingerprint(cluster, rule.name, member);
-    return pending_.contains(id) || find_firing(id) != nullptr;
-  });
-}
-
 void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   const auto found = firing_.find(alert_id);
   const auto firing = std::move(found->second);
@@ -281,8 +274,24 @@ void NotificationRouter::resolve_in(const std::string& group_key, const std::str
   auto& entry = group->second.entries[alert_id];
   entry.alert.resolved = true;
   entry.alert.ends_at = now.wall;
+  entry.end_refuted_at.reset();
   changed_groups_.insert(group_key);
   schedule(group_key, now.steady);
+}
+
+void NotificationRouter::note_judgement(const std::string& cluster,
+                                        const model::Assessment& assessment) {
+  if (const auto& since = assessment.outage_since)
+    incidents_.note_outage(cluster, {*since, assessment.at.wall});
+  const auto keys = groups_by_cluster_.find(cluster);
+  if (keys == groups_by_cluster_.end()) return;
+  for (const auto& key : keys->second) {
+    for (auto& [id, entry] : groups_.at(key).entries) {
+      if (!entry.alert.resolved || entry.alert.cluster != cluster) continue;
+      const bool is_refuted = refutes_end(assessment, entry.alert);
+      entry.end_refuted_at = is_refuted ? std::optional(assessment.at.steady) : std::nullopt;
+    }
+  }
 }
 
 void NotificationRouter::note_removed_member(const std::string& cluster, MemberId member) {
@@ -405,15 +414,14 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
     context.is_consequence = inhibitor_.inhibited_by(alert.labels).has_value();
     const auto* const record = incidents_.of(id);
     context.is_cause = record != nullptr && record->incident.cause == id;
-    const auto topic = fact_of(alert).topic;
+    // It may fire again in another group.
+    context.is_end_refuted = alert.resolved && entry.end_refuted_at &&
+                             now.steady - *entry.end_refuted_at < kJudgementCounts;
     if (const auto* const firing = find_firing(id); firing == nullptr) {
-      // "s1 is fast again" is not known while it is down.
-      context.is_end_in_doubt =
-          pending_.contains(id) || ((topic == Topic::kSymptom || topic == Topic::kSideEffect) &&
-                                    is_missing(alert.cluster, alert.subject));
+      context.is_end_in_doubt = pending_.contains(id);
     } else {
       context.evidence = firing->evidence;
-      if (topic == Topic::kOwn) continue;
+      if (fact_of(alert).topic == Topic::kOwn) continue;
       const auto [others, is_new] = clusters.try_emplace(alert.cluster);
       if (is_new) others->second = alerts_of(alert.cluster);
       context.fades_until = fades_until(others->second, alert, now.wall);

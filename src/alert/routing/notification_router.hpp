@@ -46,11 +46,9 @@ class NotificationRouter {
   void handle(const model::AlertEvent& event, Now now);
   /// The condition of a pending alert no longer holds.
   void forget_pending(const std::string& alert_id) { pending_.erase(alert_id); }
-  /// Call it after each judgement, so that incidents also count outages that cause no alert.
-  void note_outage(const std::string& cluster, const model::Assessment& assessment) {
-    if (const auto& since = assessment.outage_since)
-      incidents_.note_outage(cluster, {*since, assessment.at.wall});
-  }
+  /// Call it after each judgement. Incidents also count outages that cause no alert, and a delayed
+  /// resolved notification is sent only while its text is true.
+  void note_judgement(const std::string& cluster, const model::Assessment& assessment);
   /// Ends of its alerts that are not sent yet must not say that it works.
   void note_removed_member(const std::string& cluster, MemberId member);
   /// New values and texts of an alert that fires, for later messages.
@@ -147,7 +145,6 @@ class NotificationRouter {
   void leave_group(FiringAlert& firing, const std::set<std::string>& joined, const std::string& key,
                    Now now);
   void join_group(const Route& route, const IncidentRecord& incident, FiringAlert& firing, Now now);
-  bool is_missing(const std::string& cluster, const std::string& member) const;
   ClusterAlerts alerts_of(const std::string& cluster) const;
   Contexts contexts_of(const NotificationGroup& group, Now now) const;
   void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;

@@ -47,6 +47,22 @@ std::string_view problem_of_member(const model::Assessment& assessment, std::siz
   return answers ? "" : "it is not responding";
 }
 
+std::string_view problem_of_member(const model::Assessment& assessment, std::size_t member,
+                                   Condition needs) {
+  if (const auto trouble = problem_of_member(assessment, member); !trouble.empty()) return trouble;
+  // Such a member writes nothing, so nothing is slow on it.
+  const bool is_cut_off =
+      std::ranges::count(assessment.partition.cut_off, assessment.members[member].name) > 0;
+  return needs == kMemberHasLoad && is_cut_off ? "it cannot reach the leader" : "";
+}
+
+// The first sign that an outage returns. Its proof takes several seconds more.
+bool are_all_voters_in_doubt(const model::Assessment& assessment) {
+  return std::ranges::none_of(assessment.members, [](const model::MemberAssessment& member) {
+    return member.voter && member.state.responds() && member.state.settled;
+  });
+}
+
 // The state of the cluster is known.
 std::string_view problem_of_cluster(const model::Assessment& assessment, Condition needs) {
   const auto& quorum = assessment.quorum;
@@ -57,6 +73,8 @@ std::string_view problem_of_cluster(const model::Assessment& assessment, Conditi
   if (assessment.leader.disputed) return "two members claim to be the leader";
   const bool needs_writes = needs == kMemberHasLoad || needs == kWritesWork;
   if (needs_writes && assessment.service.writes == false) return "it refuses all writes";
+  if (needs == kWritesWork && are_all_voters_in_doubt(assessment))
+    return "its reads are timing out";
   return {};
 }
 
@@ -67,13 +85,6 @@ bool may_be_at_risk(const model::Assessment& assessment) {
            return member.voter && member.state == model::State::kUnknown &&
                   member.state.is_silent();
          });
-}
-
-// The first sign that an outage returns. Its proof takes several seconds more.
-bool are_all_voters_in_doubt(const model::Assessment& assessment) {
-  return std::ranges::none_of(assessment.members, [](const model::MemberAssessment& member) {
-    return member.voter && member.state.responds() && member.state.settled;
-  });
 }
 
 // The links of a member are not known to work while it is down, or has only just returned. But a
@@ -155,13 +166,8 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
   if (concerns_member && member) {
     if (assessment.members[*member].state.contact == model::Contact::kUntried) return Doubt{};
-    if (const auto trouble = problem_of_member(assessment, *member); !trouble.empty())
+    if (const auto trouble = problem_of_member(assessment, *member, needs); !trouble.empty())
       return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
-    // Such a member writes nothing, so nothing is slow on it.
-    if (needs == kMemberHasLoad &&
-        std::ranges::count(assessment.partition.cut_off, alert.subject) > 0)
-      return doubt(fmt::format("{} of {}", alert.subject, alert.cluster),
-                   "it cannot reach the leader");
   }
   if (needs == kMemberWorks || (concerns_member && !member)) return std::nullopt;
   if (assessment.quorum.voters == 0) return std::nullopt;
@@ -172,13 +178,34 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   // Metrics prove the end of a load problem also where the monitor may not read keys.
   if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
   auto trouble = problem_of_cluster(assessment, needs);
-  if (trouble.empty() && needs == kWritesWork && are_all_voters_in_doubt(assessment))
-    trouble = "its reads are timing out";
   if (trouble.empty() && needs == kLinksWork) trouble = problem_of_links(input, alert);
   if (trouble.empty())
     return unless(rule->meaning.problem != ProblemKind::kOneMoreFailure ||
                   !may_be_at_risk(assessment));
   return doubt("The cluster " + alert.cluster, trouble);
+}
+
+bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert& resolved) {
+  const auto* const rule = find_rule(resolved.rule);
+  const auto needs = rule == nullptr ? kNone : rule->ended.needs;
+  if (needs == kNone || needs == kAnyMemberAnswers || needs == kMemberConnects) return false;
+  if (needs == kMemberWorks || needs == kMemberHasLoad) {
+    const auto id = resolved.labels.find("member_id");
+    const auto& members = assessment.members;
+    const auto member = std::ranges::find_if(members, [&](const model::MemberAssessment& each) {
+      return id != resolved.labels.end() && id->second == to_hex(each.id);
+    });
+    if (member == members.end()) return false;
+    const auto index = static_cast<std::size_t>(member - members.begin());
+    if (member->state.contact != model::Contact::kUntried &&
+        !problem_of_member(assessment, index, needs).empty())
+      return true;
+    if (needs == kMemberWorks) return false;
+  }
+  if (assessment.quorum.voters == 0) return false;
+  return assessment.outage_since || assessment.service.reads == false ||
+         !problem_of_cluster(assessment, needs).empty() ||
+         (needs == kLinksWork && model::is_cut(assessment.partition));
 }
 
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending) {

@@ -7,6 +7,7 @@
 
 #include "alert/rule_input.hpp"
 #include "model/alert.hpp"
+#include "model/notification.hpp"
 
 namespace etcdmon::alert {
 
@@ -25,6 +26,9 @@ struct Doubt {
 };
 /// nullopt: the problem of the alert is over if its rule does not find it.
 std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert& alert);
+/// Whether the text of a resolved alert is known to be untrue now, by the same conditions. Its
+/// notification may be sent minutes after the alert has resolved.
+bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert& resolved);
 
 /// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);

@@ -207,7 +207,7 @@ Task<> AlertNotifier::run() {
 void AlertNotifier::handle_judgement(const std::string& cluster,
                                      const model::Assessment& assessment,
                                      const std::vector<model::Event>& changes) {
-  router_.note_outage(cluster, assessment);
+  router_.note_judgement(cluster, assessment);
   for (const auto& change : changes) {
     if (change.kind == model::EventKind::kMemberRemoved)
       router_.note_removed_member(cluster, change.member);
