@@ -7,6 +7,7 @@
 
 #include "alert/rules/reported.hpp"
 #include "collect/judge/durations.hpp"
+#include "collect/membership.hpp"
 
 namespace etcdmon::app {
 
@@ -111,6 +112,14 @@ bool has_no_member(const model::ClusterView& view) {
          });
 }
 
+// Another cluster has answered, but it is not confirmed yet, or not known what each one holds.
+bool awaits_other_cluster(const model::ClusterView& view) {
+  const bool is_reported = view.assessment.has_verdict(model::Check::kClusterIdMismatch) ||
+                           view.assessment.has_verdict(model::Check::kSplitBrain);
+  return collect::has_other_cluster(view.observation) &&
+         (!is_reported || view.observation.clusters.empty());
+}
+
 // For findings that do not affect health. The quota is on the first page of metrics, and the cause
 // of slowness needs a second one.
 Duration time_for_details(const model::ClusterView& view) {
@@ -163,7 +172,7 @@ bool SingleRun::is_complete(const model::ClusterView& view, SteadyTime now) {
     doubts_end_ = std::max(doubts_end_, *since + kDoubtLasts);
   constexpr std::chrono::seconds kRetryEndpoints{3};
   if (now - started_ >= kRetryEndpoints && has_no_member(view)) return true;
-  if (!view.assessment.service.settled) return false;
+  if (!view.assessment.service.settled || awaits_other_cluster(view)) return false;
   if (!first_settled_) first_settled_ = now;
   return now - *first_settled_ >= time_for_details(view) && !awaits_confirmation(view);
 }

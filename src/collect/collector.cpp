@@ -232,6 +232,7 @@ void Collector::follow_up() {
            (watch->answering() || (watch->has_url() && !watch->facts().pulse));
   }));
   if (membership_.has_new_answers()) update_watches();
+  check_for_other_clusters();
 }
 
 Task<> Collector::repeat_pulse() {
@@ -273,6 +274,19 @@ void Collector::check_for_successor() {
   membership_.start_over();
   alarms_.forget();
   update_watches();
+}
+
+void Collector::check_for_other_clusters() {
+  const auto& watches = watches_.list();
+  auto addresses =
+      addresses_of_clusters(membership_.facts(), facts_of(watches), membership_.endpoints());
+  if (watches.empty() || !clusters_.is_due(addresses, steady_clock::now())) return;
+  scope_.spawn("cluster survey", survey_clusters(watches.front(), std::move(addresses)));
+}
+
+Task<> Collector::survey_clusters(WatchPtr watch, std::map<ClusterId, std::string> addresses) {
+  co_await clusters_.run(std::move(watch), std::move(addresses));
+  changed(Urgency::kNow);
 }
 
 void Collector::on_health_check_due(const Timeline::Due& due) {
@@ -387,6 +401,7 @@ model::Observation Collector::observe(Now now) const {
   observation.membership = membership_.facts();
   observation.endpoints = membership_.endpoints();
   observation.rivals = rivals_.found();
+  observation.clusters = clusters_.found();
   alarms_.describe(observation);
   ports_.describe(observation);
   observation.pulse_rounds = pulses_.completed;

@@ -7,6 +7,7 @@
 
 #include "async/task_scope.hpp"
 #include "collect/alarm_check.hpp"
+#include "collect/cluster_survey.hpp"
 #include "collect/distribution_check.hpp"
 #include "collect/hash_check.hpp"
 #include "collect/latency_probes.hpp"
@@ -108,6 +109,8 @@ class Collector {
   Task<> check_hashes();
 
   void check_for_successor();
+  void check_for_other_clusters();
+  Task<> survey_clusters(WatchPtr watch, std::map<ClusterId, std::string> addresses);
 
   Schedule& schedule_;
   Logger logger_;
@@ -118,6 +121,7 @@ class Collector {
   MemberWatches watches_;
   MemberListCheck member_list_{membership_};
   RivalCheck rivals_;
+  ClusterSurvey clusters_;
   PortCheck ports_;
   AlarmCheck alarms_;
   DistributionCheck distribution_;

@@ -44,6 +44,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   void start();
   /// Closes all connections; running requests are cancelled.
   Task<> retire();
+  bool is_retired() const { return retired_; }
   /// Takes a new entry of the member list. New URLs are used when the present one fails.
   void update(WatchTarget target);
 

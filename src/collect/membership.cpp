@@ -36,6 +36,10 @@ std::optional<std::string> likely_client_url(const model::MemberEntry& unstarted
   return likely ? std::optional(likely->url()) : std::nullopt;
 }
 
+bool is_other_cluster(const model::MembershipFacts& list, ClusterId id) {
+  return !id.none() && list.cluster_id && id != *list.cluster_id;
+}
+
 }  // namespace
 
 bool is_listed(const model::MembershipFacts& list, MemberId id) {
@@ -46,6 +50,37 @@ bool have_common_member(const std::vector<model::MemberEntry>& a,
                         const std::vector<model::MemberEntry>& b) {
   constexpr auto kId = &model::MemberEntry::id;
   return std::ranges::find_first_of(a, b, {}, kId, kId) != a.end();
+}
+
+ClusterId cluster_of(const model::MemberFacts& member) {
+  return member.status ? member.status->cluster_id : member.answered_cluster;
+}
+
+bool is_in_other_cluster(const model::MembershipFacts& list, const model::MemberFacts& member) {
+  const auto found = cluster_of(member);
+  // An endpoint is no member yet, and a restored cluster continues those that have kept their ids.
+  if (member.status && (member.entry.id.none() || found == list.restored_as)) return false;
+  return is_other_cluster(list, found);
+}
+
+bool has_other_cluster(const model::MembershipFacts& list,
+                       const std::vector<const model::MemberFacts*>& watched,
+                       const std::vector<model::EndpointFacts>& endpoints) {
+  const auto answers_for_other = [&list](const model::MemberFacts* member) {
+    return is_in_other_cluster(list, *member);
+  };
+  const auto leads_to_other = [&list](const model::EndpointFacts& endpoint) {
+    return is_other_cluster(list, endpoint.cluster_id.value_or(ClusterId{}));
+  };
+  return !list.restored_as && (std::ranges::any_of(watched, answers_for_other) ||
+                               std::ranges::any_of(endpoints, leads_to_other));
+}
+
+bool has_other_cluster(const model::Observation& seen) {
+  std::vector<const model::MemberFacts*> watched;
+  watched.reserve(seen.members.size());
+  for (const auto& member : seen.members) watched.push_back(&member);
+  return has_other_cluster(seen.membership, watched, seen.endpoints);
 }
 
 bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched) {
@@ -155,8 +190,7 @@ void add_missing_attributes(std::vector<model::MemberEntry>& members,
 bool finds_new_member(const model::MembershipFacts& list, const model::MemberFacts& member) {
   const auto& status = member.status;
   const auto id = status ? status->member_id : member.answered_by;
-  const auto cluster = status ? status->cluster_id : member.answered_cluster;
-  return !id.none() && cluster == list.cluster_id && !is_listed(list, id);
+  return !id.none() && cluster_of(member) == list.cluster_id && !is_listed(list, id);
 }
 
 bool contradicts(const model::MembershipFacts& list, const model::MemberFacts& member) {

@@ -64,6 +64,17 @@ void add_missing_attributes(std::vector<model::MemberEntry>& members,
 bool is_listed(const model::MembershipFacts& list, MemberId id);
 bool have_common_member(const std::vector<model::MemberEntry>& a,
                         const std::vector<model::MemberEntry>& b);
+/// The cluster of the last answer at the member's address; none(): there was no answer.
+ClusterId cluster_of(const model::MemberFacts& member);
+/// True if another cluster answers at the member's address. Member ids follow from the peer URLs,
+/// so the server there may have the id of this member.
+bool is_in_other_cluster(const model::MembershipFacts& list, const model::MemberFacts& member);
+/// True if another cluster has answered at one of these addresses, and is not this one after a
+/// restore.
+bool has_other_cluster(const model::MembershipFacts& list,
+                       const std::vector<const model::MemberFacts*>& watched,
+                       const std::vector<model::EndpointFacts>& endpoints);
+bool has_other_cluster(const model::Observation& seen);
 /// True if a voter of the member list has answered its last pulse.
 bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched);
 /// The addresses at which a server with the cluster's id answers that is not in the list, and the

@@ -164,7 +164,7 @@ std::optional<ClusterId> MembershipTracker::find_successor(
   std::size_t replaced = 0;
   for (const auto* member : members) {
     if (!member->pulse || !member->pulse->ok()) continue;
-    const auto found = member->status ? member->status->cluster_id : member->answered_cluster;
+    const auto found = cluster_of(*member);
     const bool is_stranger = !member->answered_by.none() && !is_listed(member->answered_by);
     if ((found == facts_.cluster_id && !is_stranger) || found != successor.value_or(found))
       return std::nullopt;

@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """split_brain_test.py ETCD_MONITOR: the first member of a cluster is replaced, and starts without data but with its old flags, as kubeadm's
-manifest makes it do. It then leads a second cluster with the same id. Servers that were started with etcd's defaults even have the same member id."""
+manifest makes it do. It then leads a second cluster with the same id. Servers that were started with etcd's defaults even have the same member id.
+Members that were listed without `member add` form a second cluster with another id."""
 
 import json
 import os
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 from typing import Any, Dict, List
@@ -38,12 +41,15 @@ class SplitBrain(unittest.TestCase):
         self.addCleanup(program.stop)
         return program
 
-    def start_member(self, number: int) -> Program:
-        initial = ",".join(f"cp{each}={url(each, 2380)}" for each in range(1, number + 1))
-        member = self.start(
+    def launch(self, number: int, size: int, state: str) -> Program:
+        initial = ",".join(f"cp{each}={url(each, 2380)}" for each in range(1, size + 1))
+        return self.start(
             str(ETCD), f"--name=cp{number}", f"--data-dir={self.folder}/cp{number}", f"--listen-client-urls={url(number)}",
             f"--advertise-client-urls={url(number)}", f"--listen-peer-urls={url(number, 2380)}", f"--initial-advertise-peer-urls={url(number, 2380)}",
-            f"--initial-cluster={initial}", f"--initial-cluster-state={'new' if number == 1 else 'existing'}", log=f"cp{number}")
+            f"--initial-cluster={initial}", f"--initial-cluster-state={state}", log=f"cp{number}")
+
+    def start_member(self, number: int) -> Program:
+        member = self.launch(number, number, "new" if number == 1 else "existing")
         self.insist(number, "endpoint", "health")
         return member
 
@@ -101,6 +107,33 @@ class SplitBrain(unittest.TestCase):
         result = self.check(1, 2, 3)
         self.assertEqual((result["code"], result["checks"][0]), (1, "SplitBrain"))
         self.assertFalse({"DuplicateEndpoint", "DataRolledBack"} & set(result["checks"]))
+
+    def test_an_empty_majority_is_not_taken_for_the_real_cluster(self) -> None:
+        members = {1: self.start_member(1), 2: self.launch(2, 3, "new"), 3: self.launch(3, 3, "new")}
+        for key in "abc":
+            self.insist(1, "put", key, "value")
+        for number in (2, 3):
+            self.insist(number, "endpoint", "health")
+
+        def check(*late: int) -> Dict[str, Any]:
+            for number in late:
+                os.kill(members[number].pid, signal.SIGSTOP)
+                threading.Timer(0.3, os.kill, (members[number].pid, signal.SIGCONT)).start()
+            done = subprocess.run([MONITOR, "check", "-w=json", "--endpoints=" + ",".join(map(url, members))], capture_output=True, text=True)
+            self.assertEqual(done.returncode, 1, done.stdout)
+            return json.loads(done.stdout)
+
+        for late in ((1,), (2, 3)):
+            result = check(*late)
+            self.assertRegex(result["verdicts"][0]["summary"],
+                             rf"2 different clusters: cp1 \({url(1)}, 3 keys, revision 4\) \| cp2 and cp3 \(\S+, 0 keys, revision 1\)")
+        subprocess.run(["bash", "-ec", result["next"]["command"]], cwd=self.folder, check=True, capture_output=True,
+                       env={"PATH": f"{ETCD.parent}:{os.environ['PATH']}"})
+        self.assertEqual(len(list(self.folder.glob("*.db"))), 2, "the next step saves both clusters")
+
+        for command in ("user add root:secret", "user grant-role root root", "auth enable"):
+            self.insist(1, *command.split())
+        self.assertRegex(check(1)["verdicts"][0]["summary"], rf"{url(1)}[^|]* \(?keys unknown")
 
     def test_an_empty_twin_is_critical(self) -> None:
         first = self.start_member(1)

@@ -269,20 +269,6 @@ const std::vector<StepCase> kSteps = {
      "anything or delete any data.\n"
      "10.0.0.1, s2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.3 2380\n"
      "(nothing)"},
-    {"ClusterIdMismatch", "", s3_never_started,
-     "Check which cluster responds there. If it is just the new member, it has formed its own "
-     "cluster: stop it, move its data directory away, and start it with "
-     "`--initial-cluster-state=existing`. Otherwise, correct the address.\n"
-     "$ etcdctl --endpoints=http://10.0.0.3:2379 member list -w table\n"
-     "(nothing)",
-     "http://10.0.0.3:2379"},
-    {"ClusterIdMismatch", "", s3_is_down,
-     "Check which cluster responds there. If it is your member with an empty database, stop it "
-     "now. After a restore, stop the members that were left out of it. Otherwise, correct the "
-     "address.\n"
-     "$ etcdctl --endpoints=http://10.0.0.9:2379 member list -w table\n"
-     "(nothing)",
-     "http://10.0.0.9:2379"},
     {"AlarmNospace", "s2", as_it_is,
      "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
      "disk needs free space for a copy of the data. If the database soon fills up again, delete "

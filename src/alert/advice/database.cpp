@@ -287,6 +287,20 @@ Advice save_both_leaders(const AdviceCase& about) {
           .touches = std::string(kSaves)};
 }
 
+Advice save_each_cluster(const AdviceCase& about) {
+  std::string text =
+      "If an address is wrong, correct it. Otherwise, do not move or delete any data yet: stop the "
+      "clients that write, and save a snapshot of each cluster. Then follow the runbook, and keep "
+      "the cluster that has your keys, even if it has fewer members.";
+  if (about.facts.clusters.empty()) return {.text = std::move(text)};
+  std::vector<std::string> lines;
+  for (const auto& server : about.facts.clusters) lines.push_back(save_command(about, server));
+  return {.text = std::move(text),
+          .host = etcdctl_host(about.access),
+          .command = script(about.access, lines),
+          .touches = std::string(kSaves)};
+}
+
 Advice make_backup(const AdviceCase& about) {
   const auto& members = about.facts.members;
   const auto usable = [](const AdvisedMember& member) {

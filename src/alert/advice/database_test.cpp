@@ -17,5 +17,22 @@ TEST(AutoCompaction, IsNotAdvisedForTheDemoWhichSetsIt) {
   }
 }
 
+TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {
+  model::Observation seen;
+  seen.clusters = {{ClusterId{0xa1}, "http://10.0.0.1:2379", {"m1"}, 4, 300},
+                   {ClusterId{0xb2}, "http://10.0.0.2:2379", {}, {}, {}}};
+  AdvisedCluster cluster;
+  cluster.facts.clusters = advice_facts(seen, {}).clusters;
+  // The cluster that answered first may wait for the member that has the data.
+  cluster.down("s1")["s1"].reach = model::Reach::kUnstarted;
+  for (const auto* member : {"", "s1"}) {
+    const auto advice = cluster.advice("ClusterIdMismatch", member);
+    EXPECT_THAT(advice.text, testing::HasSubstr("do not move or delete any data yet"));
+    EXPECT_EQ(advice.command,
+              "etcdctl --endpoints=http://10.0.0.1:2379 snapshot save ./m1-a1.db\n"
+              "etcdctl --endpoints=http://10.0.0.2:2379 snapshot save ./b2.db");
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -135,6 +135,13 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
     server.name = printable_line(rival.name);
     server.url = rival.url;
   }
+  for (const auto& cluster : seen.clusters) {
+    auto& server = facts.clusters.emplace_back();
+    // Both clusters may have a member with this name.
+    server.name = (cluster.members.empty() ? "" : printable_line(cluster.members.front()) + "-") +
+                  to_hex(cluster.id);
+    server.url = cluster.url;
+  }
   for (const auto& endpoint : seen.endpoints) {
     facts.endpoints.push_back(endpoint.url);
     if (!endpoint.last_error) continue;

@@ -90,6 +90,8 @@ struct AdviceFacts {
   std::string login_fix{};  ///< the same for a login that fails
   /// One server of each second cluster that has the id of this one; only name and URL are known.
   std::vector<AdvisedMember> rivals{};
+  /// The same for each of several clusters with different ids, including this one.
+  std::vector<AdvisedMember> clusters{};
   Filling filling{};
   /// How to get the data back, if the cluster has lost it. No text: the backups are unknown.
   std::optional<model::Advice> recovery{};

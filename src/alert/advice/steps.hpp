@@ -41,7 +41,6 @@ model::Advice find_crash_reason(const AdviceCase& about);
 model::Advice correct_client_url(const AdviceCase& about);
 model::Advice start_missing_voters(const AdviceCase& about);
 model::Advice start_or_remove_unstarted(const AdviceCase& about);
-model::Advice look_at_other_cluster(const AdviceCase& about);
 model::Advice promote_learner(const AdviceCase& about);
 model::Advice add_members_again(const AdviceCase& about);
 model::Advice repair_links(const AdviceCase& about);
@@ -71,6 +70,7 @@ model::Advice compact_once(const AdviceCase& about);
 model::Advice defragment_member(const AdviceCase& about);
 model::Advice save_member_with_other_data(const AdviceCase& about);
 model::Advice save_both_leaders(const AdviceCase& about);
+model::Advice save_each_cluster(const AdviceCase& about);
 model::Advice make_backup(const AdviceCase& about);
 
 // prefixes.cpp: prefixes that grow out of line.

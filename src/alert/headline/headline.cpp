@@ -319,7 +319,11 @@ auto place_of(ProblemKind kind, Impact level) {
 }
 
 bool comes_before(const Problem& a, const Problem& b) {
-  const auto place = [](const Problem& one) { return place_of(one.kind, level_of(one)); };
+  const auto place = [](const Problem& one) {
+    // Two clusters are as bad as two leaders, and the other problems may concern the empty one.
+    const bool has_two_clusters = one.rule == name_of(model::Check::kClusterIdMismatch);
+    return place_of(has_two_clusters ? ProblemKind::kTwoLeaders : one.kind, level_of(one));
+  };
   if (place(a) != place(b)) return place(a) < place(b);
   const auto rank = [](const Problem& problem) {
     const auto until = problem.until.value_or(WallTime::max());

@@ -321,6 +321,13 @@ TEST(ClusterHeadlineOfACutLink, DoesNotSayThatRequestsFailIfAllReachTheLeader) {
   EXPECT_EQ(headline.impact, "Applications work.");
 }
 
+TEST(ClusterHeadlineOfTwoClusters, DoesNotSayThatApplicationsWork) {
+  ClusterState cluster(3);
+  cluster.tolerates(0).finds(Check::kClusterIdMismatch, kCritical, "infra1");
+  EXPECT_EQ(headline_of(cluster.derives_service().view).text,
+            "The addresses lead to different clusters.");
+}
+
 TEST(AlertHeadline, DoesNotRepeatSlownessThatAnOutageHasHidden) {
   const ClusterState cluster;
   auto alert = cluster.alert_of("HighLatency", kWarning, "infra2");

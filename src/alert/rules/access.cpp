@@ -14,16 +14,17 @@ std::vector<Rule> access_rules() {
        .help = "Endpoints belong to different clusters.",
        .tuning = after(0s, 30s),
        .check = Check::kClusterIdMismatch,
-       .meaning = {.headline = "An address points to another cluster.",
+       .meaning = {.headline = "The addresses lead to different clusters.",
                    .level = model::Impact::kWrongData,
-                   .impact =
-                       "Applications that use it have been reading the wrong data since {since}.",
-                   .past = {"An address pointed to another cluster.",
-                            "Applications that used it read the wrong data for {lasted}."}},
+                   .impact = "Applications have been reading different data, depending on the "
+                             "address, since {since}.",
+                   .past = {"The addresses led to different clusters.",
+                            "Applications read different data, depending on the address, for "
+                            "{lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "{subject} no longer points to a cluster other than {cluster}. It did so for "
                  "{duration}."},
-       .next = {&look_at_other_cluster},
+       .next = {&save_each_cluster},
        .relations = {.explains = {{.rules = {"MisAddressed", "EndpointUnusable",
                                              "MemberListDisagreement",
                                              "LeaderViewDisagreement"}}}}},

@@ -25,11 +25,8 @@ void report_member(const CheckContext& context, std::size_t i, VerdictCollector&
   if (!subject.listed) return;
   const auto name = context.input.name_of(subject);
   if (reach.reach == Reach::kMisAddressed) {
-    const auto& cluster = context.input.observation.membership.cluster_id;
-    const bool foreign =
-        cluster && !facts.answered_cluster.none() && facts.answered_cluster != *cluster;
     // For another cluster there is ClusterIdMismatch.
-    if (!foreign) {
+    if (!is_in_other_cluster(context.input.observation.membership, facts)) {
       verdicts.add(
           {Check::kMisAddressed, Severity::kWarning, id, subject.label,
            fmt::format("{} is not monitored: its address points to {}.", name,

@@ -143,7 +143,8 @@ const CheckCase kCheckCases[] = {
      "The members of test run etcd 3.5 and 3.7, a mix that etcd does not support.",
      [](TestCluster& c) { c["b"].version = "3.7.1", c.run(1); }},
     {Check::kClusterIdMismatch, "c", kCritical,
-     "c should belong to test, but is part of another cluster.",
+     "The addresses of test lead to 2 different clusters: a and b (keys unknown, revision unknown) "
+     "| c (keys unknown, revision unknown).",
      [](TestCluster& c) { c["c"].other_member = {MemberId{99}, ClusterId{88}}, c.run(2); }},
     {Check::kMemberListDisagreement, "b", kWarning,
      "b of test has a different member list from the rest of the cluster.",

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/printable_text.hpp"
 #include "collect/judge/checks.hpp"
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
@@ -20,52 +21,82 @@ namespace {
 
 constexpr std::uint32_t kConfirmed = 2;  // samples
 
-ClusterId cluster_of(const model::MemberFacts& facts) {
-  return facts.status ? facts.status->cluster_id : facts.answered_cluster;
-}
-
 std::uint64_t sample_id(SteadyTime at) {
   return static_cast<std::uint64_t>(at.time_since_epoch().count());
 }
 
-void add_foreign(const CheckContext& context, const std::string& where, MemberId member,
-                 ClusterId found, ClusterId expected, VerdictCollector& verdicts) {
-  const auto& entry = context.memory.pending.observe(
-      Check::kClusterIdMismatch, where, context.input.observation.pulse_rounds, context.input.now);
-  if (entry.samples < kConfirmed) return;
-  verdicts.add({Check::kClusterIdMismatch, Severity::kCritical, member, where,
-                fmt::format("{} should belong to {}, but is part of another cluster.", where,
-                            context.input.cluster()),
-                fmt::format("Its cluster id is {}, expected {}: the address is wrong, or the "
-                            "member was recreated as part of another cluster.",
-                            to_hex(found), to_hex(expected)),
-                entry.since});
+// A member or an endpoint, and the cluster that answers there.
+struct Responder {
+  std::string label;
+  MemberId member;
+  ClusterId cluster;
+};
+
+std::vector<Responder> find_responders(const JudgeInput& input) {
+  std::vector<Responder> found;
+  for (const auto& subject : input.subjects) {
+    const auto cluster = cluster_of(*subject.facts);
+    if (!cluster.none()) found.push_back({subject.label, subject.facts->entry.id, cluster});
+  }
+  for (const auto& endpoint : input.observation.endpoints) {
+    if (!endpoint.cluster_id || endpoint.cluster_id->none()) continue;
+    const bool is_watched = std::ranges::any_of(input.subjects, [&](const Subject& subject) {
+      return same_authority(subject.facts->endpoint, endpoint.url) &&
+             cluster_of(*subject.facts) == *endpoint.cluster_id;
+    });
+    if (!is_watched) found.push_back({endpoint.url, {}, *endpoint.cluster_id});
+  }
+  return found;
 }
 
-void report_cluster_ids(const CheckContext& context, VerdictCollector& verdicts) {
-  const auto& observation = context.input.observation;
-  // The addresses are right, and no member has to be stopped.
-  if (observation.membership.restored_as) return;
-  ClusterId expected = observation.membership.cluster_id.value_or(ClusterId{});
-  for (const auto& subject : context.input.subjects) {
-    const ClusterId own = cluster_of(*subject.facts);
-    if (own.none()) continue;
-    if (expected.none()) expected = own;
-    if (own != expected) {
-      add_foreign(context, subject.label, subject.facts->entry.id, own, expected, verdicts);
-    }
+// "m2 and m3 (http://10.0.0.2:2379, 0 keys, revision 1)"
+std::string describe_cluster(const JudgeInput& input, ClusterId id,
+                             const std::vector<Responder>& responders) {
+  const auto& surveyed = input.observation.clusters;
+  const auto found = std::ranges::find(surveyed, id, &model::AnsweringCluster::id);
+  auto cluster = found == surveyed.end() ? model::AnsweringCluster{.id = id, .url = {}} : *found;
+  if (cluster.members.empty()) {
+    for (const auto& responder : responders)
+      if (responder.cluster == id) cluster.members.push_back(responder.label);
   }
-  if (expected.none()) return;
-  for (const auto& endpoint : observation.endpoints) {
-    if (!endpoint.cluster_id || endpoint.cluster_id->none() || *endpoint.cluster_id == expected)
-      continue;
-    const bool already_reported =
-        std::ranges::any_of(context.input.subjects, [&](const Subject& subject) {
-          return same_authority(subject.facts->endpoint, endpoint.url) &&
-                 cluster_of(*subject.facts) == *endpoint.cluster_id;
-        });
-    if (!already_reported)
-      add_foreign(context, endpoint.url, {}, *endpoint.cluster_id, expected, verdicts);
+  std::vector<std::string> facts;
+  if (!cluster.url.empty() && std::ranges::count(cluster.members, cluster.url) == 0)
+    facts.push_back(cluster.url);
+  facts.push_back(!cluster.keys        ? "keys unknown"
+                  : *cluster.keys == 1 ? "1 key"
+                                       : fmt::format("{} keys", *cluster.keys));
+  facts.push_back(cluster.revision ? fmt::format("revision {}", *cluster.revision)
+                                   : "revision unknown");
+  return fmt::format("{} ({})",
+                     cluster.members.empty() ? "members that are not responding"
+                                             : printable_line(join_names(cluster.members)),
+                     fmt::join(facts, ", "));
+}
+
+// The cluster that the monitor watches may only have answered first, and empty members may be the
+// majority. So the text is the same whichever it watches, and calls none of them the wrong one.
+void report_cluster_ids(const CheckContext& context, VerdictCollector& verdicts) {
+  const auto& input = context.input;
+  if (!has_other_cluster(input.observation)) return;
+  const auto responders = find_responders(input);
+  const auto watched = input.observation.membership.cluster_id.value_or(ClusterId{});
+  std::set<ClusterId> ids{watched};
+  for (const auto& responder : responders) ids.insert(responder.cluster);
+  std::vector<std::string> sides;
+  for (const auto id : ids) sides.push_back(describe_cluster(input, id, responders));
+  std::ranges::sort(sides);
+  for (const auto& [label, member, cluster] : responders) {
+    if (cluster == watched) continue;
+    const auto& entry = context.memory.pending.observe(Check::kClusterIdMismatch, label,
+                                                       input.observation.pulse_rounds, input.now);
+    if (entry.samples < kConfirmed) continue;
+    verdicts.add({Check::kClusterIdMismatch, Severity::kCritical, member, label,
+                  fmt::format("The addresses of {} lead to {} different clusters: {}.",
+                              input.cluster(), ids.size(), fmt::join(sides, " | ")),
+                  fmt::format("The cluster id at {} is {}. The other findings describe cluster {}, "
+                              "which responded first and may not be the one with your data.",
+                              label, to_hex(cluster), to_hex(watched)),
+                  entry.since});
   }
 }
 
@@ -306,7 +337,8 @@ HashGroups group_hashes(const CheckContext& context) {
   HashGroups groups;
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
-    if (!subject.voter) continue;
+    if (!subject.voter || is_in_other_cluster(context.input.observation.membership, *subject.facts))
+      continue;
     for (const auto& sample : subject.facts->hash_history) {
       auto& votes = groups[{sample.revision, sample.compact_revision, sample.version}];
       // The last of several hashes at one revision counts.

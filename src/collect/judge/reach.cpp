@@ -155,10 +155,7 @@ ReachResult from_failed_attempt(const model::MemberFacts& facts, const ReachMemo
 
 ReachResult from_status(const JudgeInput& input, const model::MemberFacts& facts) {
   const bool other_member = !facts.answered_by.none() && facts.answered_by != facts.entry.id;
-  const auto& cluster = input.observation.membership.cluster_id;
-  const bool foreign =
-      !facts.answered_cluster.none() && cluster && facts.answered_cluster != *cluster;
-  if (other_member || foreign) {
+  if (other_member || is_in_other_cluster(input.observation.membership, facts)) {
     const auto who = facts.answered_by.none() ? facts.entry.id : facts.answered_by;
     return {Reach::kMisAddressed, Cause::kNone,
             fmt::format("member {} answers at {}", to_hex(who), facts.endpoint)};

@@ -143,7 +143,7 @@ TEST_F(SingleFaults, AnotherClusterAnswers) {
   EXPECT_TRUE(cluster.has(Check::kClusterIdMismatch, "c"));
   EXPECT_FALSE(cluster.has(Check::kMisAddressed, "c"));
   EXPECT_THAT(cluster.verdict(Check::kClusterIdMismatch, "c").detail,
-              HasSubstr("cluster id is 58, expected 4d"));
+              HasSubstr("The cluster id at c is 58. The other findings describe cluster 4d"));
 }
 
 TEST_F(SingleFaults, AnEndpointOfAnotherCluster) {

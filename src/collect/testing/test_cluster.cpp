@@ -190,7 +190,7 @@ void TestCluster::answer(SimMember& member, MemberFacts& facts) {
   model::StatusSample status;
   status.sent = now_;
   status.received = facts.pulse->finished;
-  status.cluster_id = *observation.membership.cluster_id;
+  status.cluster_id = member.cluster.value_or(*observation.membership.cluster_id);
   status.member_id = member.entry.id;
   status.version = member.version;
   status.leader = member.leader;

@@ -41,7 +41,8 @@ struct SimMember {
   double start_time = 1'000;
   bool defragmenting = false;
   std::pair<MemberId, ClusterId> other_member;  ///< answers at its address instead
-  bool metrics = true;                          ///< /metrics can be read
+  std::optional<ClusterId> cluster;  ///< it has its id, but belongs to this other cluster
+  bool metrics = true;               ///< /metrics can be read
   bool receives_snapshot = false;
   double watchers = 0;
   double leases = 0;

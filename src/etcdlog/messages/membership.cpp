@@ -70,10 +70,10 @@ std::vector<KnownMessage> membership_messages() {
        .meaning =
            "They have each other's addresses, but different cluster IDs, and reject each other. "
            "Usually one was started with `--initial-cluster-state=new` or restored on its own.",
-       .next = "Find out which cluster has your data. Stop the member of the other one, rename the "
-               "folder `member` in its data directory and any separate WAL directory, and add it "
-               "to the cluster that has the data.",
-       .command = "etcd-monitor ctl endpoint status --cluster -w json",
+       .next = "Do not move or delete any data until you know which cluster has your keys: it may "
+               "be this member, even if it is alone. With the client URLs of all members in "
+               "`--endpoints`, this command shows the members and keys of each cluster.",
+       .command = "etcd-monitor check",
        .runbook = "ClusterIdMismatch",
        .sample = "2026-03-01 10:00:00.000000 E | rafthttp: request cluster ID mismatch (got "
                  "7e27652122e8b2ae want cdf818194e3a8c32)"},
