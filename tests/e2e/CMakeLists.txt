@@ -36,6 +36,9 @@ set_tests_properties(ExplainLog PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)
 add_test(NAME SplitBrain COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/split_brain_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(SplitBrain PROPERTIES LABELS e2e TIMEOUT 240 COST 60)
 
+add_test(NAME RunbookMoves COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/runbook_moves_test.py)
+set_tests_properties(RunbookMoves PROPERTIES LABELS e2e TIMEOUT 120)
+
 add_test(NAME WrongPort COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/wrong_port_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(WrongPort PROPERTIES LABELS e2e TIMEOUT 120)
 
