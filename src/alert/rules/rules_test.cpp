@@ -250,7 +250,7 @@ const std::vector<Case> kHealth = {
      kWarn, 2min},
     {"BackupsAreThere", "BackupsMissing", [](Scene&) {}, kSilent},
     {"BackupsVanish", "BackupsMissing",
-     [](Scene& s) { s.reported["BackupsMissing"] = {{.summary = "3 backups have vanished."}}; },
+     [](Scene& s) { s.reported["BackupsMissing"] = {{.summary = "3 backups of prod are gone."}}; },
      kWarn, 1s},
     {"BackupsWork", "BackupFailing", [](Scene&) {}, kSilent},
     {"BenchmarksGotWorse", "BenchmarkRegression",
