@@ -11,6 +11,8 @@ from .machine import Http, Program, free_port, scratch, tool, wait_for
 from .report import Section
 
 GOAL = 1.5
+# etcd gives a request 5 s and two election timeouts, which is not enough for the deletion.
+LONG_REQUESTS = ["--election-timeout=20000"]
 
 
 class Trial:
@@ -87,13 +89,13 @@ def measure(quick: bool) -> Section:
         "worst_hour", "The change log in etcd's worst hour",
         "One member and a monitor with backups, against the same without a change log or a backup on deletion. One request deletes a million keys; or 2,000 values of "
         "300 kB are written while the monitor is stopped, and then it starts. Both count from these writes until ten seconds after the log is whole again. "
-        "Memory is the peak of RssAnon.", quick=quick)
+        "Memory is the peak of RssAnon. The backlog leaves a gap, so its CPU includes the extra backup of 600 MB.", quick=quick)
     rows = []
     for version in etcds.versions()[-1 if quick else -2:]:
         for name, story in (("deletion", deletion), ("backlog", backlog)):
             costs = []
             for has_log in (False, True):
-                with scratch() as folder, etcds.Cluster(version, Path(folder), members=1) as cluster:
+                with scratch() as folder, etcds.Cluster(version, Path(folder), members=1, flags=LONG_REQUESTS) as cluster:
                     costs.append(story(Trial(cluster, has_log), 5 if quick else 1))
             off, on = costs
             for index, what in enumerate(("CPU", "memory")):
