@@ -43,6 +43,17 @@ bool has_changed_since(const fs::path& file, const std::optional<WallTime>& time
   return changed_at > *time && changed_at <= now;
 }
 
+// The lock file is empty.
+bool has_data(const fs::path& directory) {
+  std::error_code failure;
+  for (fs::recursive_directory_iterator entry(directory, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    std::error_code no_file;
+    if (const auto size = entry->file_size(no_file); !no_file && size > 0) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 DirectoryStorage::DirectoryStorage(const fs::path& root, const std::string& cluster)
@@ -57,17 +68,13 @@ fs::path DirectoryStorage::record_path(const BackupRecord& record) const {
 }
 
 std::optional<std::uint64_t> DirectoryStorage::free_bytes() const {
+  const bool was_in_use = has_data(work_directory());
   std::error_code failure;
   const auto space = fs::space(directory_, failure);
   // Some network file systems report a capacity of 0.
-  if (failure || space.capacity == 0) return std::nullopt;
-  std::uint64_t bytes = space.available;
-  for (fs::recursive_directory_iterator entry(work_directory(), failure), end;
-       !failure && entry != end; entry.increment(failure)) {
-    std::error_code no_file;
-    if (const auto size = entry->file_size(no_file); !no_file) bytes += size;
-  }
-  return bytes;
+  if (failure || space.capacity == 0 || was_in_use || has_data(work_directory()))
+    return std::nullopt;
+  return space.available;
 }
 
 Result<BackupRecord> read_record_of(const fs::path& snapshot) {

@@ -29,7 +29,7 @@ class BackupStorage {
   /// A local directory on which snapshots are written before they are added. It need not exist.
   virtual std::string work_directory() const = 0;
 
-  /// For new backups, including what unfinished ones take; nullopt: unlimited or unknown.
+  /// nullopt: unlimited, or unknown while a backup is being taken or verified.
   virtual std::optional<std::uint64_t> free_bytes() const { return std::nullopt; }
 
   /// In the order of sort_by_age(). A backup whose file has changed is bad.

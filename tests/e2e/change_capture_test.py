@@ -315,7 +315,8 @@ class SmallVolume(CaptureCase):
         self.backup("now")
         os.kill(self.capture_pid(), signal.SIGHUP)
         self.await_covered(2)
-        self.assertLess(self.log()["max_bytes"], 4 << 20)
+        self.wait("the room that the volume leaves", lambda: self.log()["max_bytes"] < 4 << 20)
+        self.assertRegex(self.backup("list"), r"of at most [34](\.\d)? MB")
 
         for _ in range(3):
             last = self.put("large", os.urandom(200_000))

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
-#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -132,11 +131,10 @@ Task<> Capture::probe_storage() {
     stored_.capacity.reset();
     co_return;
   }
-  auto capacity = probe->free_bytes;
-  if (capacity) {
-    for (const auto& segment : stored_.listing.segments) *capacity += segment.bytes;
-    for (const auto& segment : stored_.expired) *capacity += segment.bytes;
-  }
+  if (!probe->free_bytes) co_return;
+  auto capacity = *probe->free_bytes;
+  for (const auto& segment : stored_.listing.segments) capacity += segment.bytes;
+  for (const auto& segment : stored_.expired) capacity += segment.bytes;
   stored_.capacity = capacity;
   const auto was_small = stored_.is_volume_small;
   fit_to_volume();
@@ -216,10 +214,7 @@ ChangeLogSettings Capture::fit_to_volume() {
   const auto database_bytes =
       std::max(backups.empty() ? 0 : backups.front().bytes,
                static_cast<std::uint64_t>(recorder_->backlog().basis().database_bytes));
-  const auto& capacity = stored_.capacity;
-  const auto reserved =
-      capacity ? space_for_backup(*capacity, database_bytes, options_.settings) : std::nullopt;
-  const auto left = reserved ? *capacity - *reserved : std::numeric_limits<std::uint64_t>::max();
+  const auto left = space_for_changes(stored_.capacity, database_bytes, options_.settings);
   stored_.is_volume_small = left < room_for_changes(settings, backups);
   stored_.fits_extra_backup = left > database_bytes;
   // 0 would mean the default.
@@ -241,6 +236,12 @@ void Capture::plan(std::uint64_t next_bytes) {
         plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall, read_uptime());
   }
   auto expired = std::exchange(stored_.plan.expired, {});
+  if (stored_.is_volume_small && !expired.empty()) {
+    options_.on_warning(fmt::format(
+        "the changes until {} are being deleted: the volume has only {} for them beside the space "
+        "for the next backup",
+        to_rfc3339(expired.back().name.until), human_bytes(settings.max_size.value)));
+  }
   stored_.expired.insert(stored_.expired.end(), expired.begin(), expired.end());
   std::ranges::sort(expired);
   std::erase_if(segments,

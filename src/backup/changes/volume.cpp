@@ -1,6 +1,7 @@
 #include "backup/changes/volume.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "backup/changes/coverage.hpp"
@@ -21,6 +22,14 @@ std::optional<std::uint64_t> space_for_backup(std::uint64_t capacity, std::uint6
   const auto to_verify = to_take + (is_verified_here ? space_for_restore(database_bytes) : 0);
   if (to_verify <= capacity) return to_verify;
   return to_take <= capacity ? std::optional(to_take) : std::nullopt;
+}
+
+std::uint64_t space_for_changes(std::optional<std::uint64_t> capacity, std::uint64_t database_bytes,
+                                const BackupSettings& settings) {
+  constexpr auto kNoLimit = std::numeric_limits<std::uint64_t>::max();
+  if (!capacity) return kNoLimit;
+  const auto reserved = space_for_backup(*capacity, database_bytes, settings);
+  return reserved ? *capacity - *reserved : kNoLimit;
 }
 
 ReleasedFiles give_way(std::span<const StoredSegment> segments, std::vector<BackupRecord> backups,

@@ -18,6 +18,11 @@ namespace etcdmon::backup {
 std::optional<std::uint64_t> space_for_backup(std::uint64_t capacity, std::uint64_t database_bytes,
                                               const BackupSettings& settings);
 
+/// What that leaves for the log; the largest number: there is no limit. `capacity`: the size of its
+/// segments and the free space; nullopt: unknown.
+std::uint64_t space_for_changes(std::optional<std::uint64_t> capacity, std::uint64_t database_bytes,
+                                const BackupSettings& settings);
+
 struct ReleasedFiles {
   std::vector<StoredSegment> segments{};
   std::vector<BackupRecord> backups{};

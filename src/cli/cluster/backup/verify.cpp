@@ -10,6 +10,7 @@
 #include "async/run_on.hpp"
 #include "backup/changes/proof.hpp"
 #include "backup/changes/segment_store.hpp"
+#include "backup/changes/volume.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
@@ -226,6 +227,7 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
 // The backups are listed even if the change log cannot be read.
 backup::ChangeLogStatus read_change_log(const BackupRequest& request,
                                         const backup::BackupsPage& page,
+                                        std::optional<std::uint64_t> free_bytes,
                                         const std::atomic<bool>& stop, Deadline deadline) {
   const auto& settings = request.settings.backup;
   const auto store =
@@ -236,6 +238,11 @@ backup::ChangeLogStatus read_change_log(const BackupRequest& request,
   const auto coverage =
       backup::coverage_of(segments->value_or(std::vector<backup::StoredSegment>()), page.backups);
   auto status = backup::status_of(coverage, page.backups, settings.changes);
+  if (free_bytes && !page.backups.empty()) {
+    status.max_bytes = std::min(
+        status.max_bytes,
+        space_for_changes(*free_bytes + status.bytes, page.backups.front().bytes, settings));
+  }
   if (!settings.logs_changes()) backup::set_off(status, settings);
   if (!*segments) status.why = "cannot be read: " + segments->error().message;
   return status;
@@ -274,7 +281,8 @@ Result<Exit> list_backups(const BackupRequest& request) {
     backup::BackupsPage page{.cluster = cluster->name,
                              .location = (*storage)->location(),
                              .backups = **std::move(backups)};
-    page.changes = read_change_log(request, page, interrupt.stop(), deadline);
+    page.changes =
+        read_change_log(request, page, (*storage)->free_bytes(), interrupt.stop(), deadline);
     if (interrupt.stop()) return Exit::kInterrupted;
     if (request.json) {
       all.push_back(json::parse(to_json_text(page, now)));
