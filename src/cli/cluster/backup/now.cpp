@@ -22,6 +22,7 @@
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
 #include "cli/target/v2_store.hpp"
+#include "collect/membership.hpp"
 #include "ctl/terminal/transfer_progress.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "os/terminal.hpp"
@@ -276,6 +277,13 @@ Result<BackupResult> back_up(const BackupRequest& request, const app::ClusterSet
   std::vector<std::string> warnings;
   ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), stop, warnings));
   ETCDMON_TRY(const auto sources, backup::choose_sources(*view));
+  if (collect::has_other_cluster(view->observation)) {
+    warnings.push_back(
+        fmt::format("{}: the endpoints lead to different clusters, and this backup is of the one "
+                    "with {}, which "
+                    "may not have your data. `etcd-monitor check` shows the keys of each",
+                    cluster.name, sources.front().name));
+  }
   for (const auto& warning : warnings) print_warning("{}", warning);
   if (auto usable = check_storage(loop, *storage, stop, deadline); !usable)
     return std::move(usable).error();
