@@ -151,7 +151,8 @@ Command state_command() {
           "state.db contains firing alerts, a record of sent notifications, undelivered "
           "notifications, users and tokens.\nA running monitor writes state.db.backup once a day. "
           "Stop the monitor before a repair or restore.\nA restore also brings back revoked "
-          "tokens, removed users and old passwords.\n\nExit code 0: valid, copied, restored, "
+          "tokens, removed users, old passwords, and silences that you have ended.\n\nExit code 0: "
+          "valid, copied, restored, "
           "or completely repaired; 1: otherwise; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor state check --config=/etc/etcd-monitor/config.yaml\n"
