@@ -73,8 +73,9 @@ std::vector<const backup::BackupRecord*> bases_for(const backup::Stretch& stretc
 
 // The messages about times are written for `backup extract`. In `ctl`, --rev asks the cluster.
 std::string without_rev_flag(std::string text) {
-  for (const auto& [flag, own] : {std::pair<std::string_view, std::string_view>{"--rev=", "r"},
-                                  {"--rev", "a revision, such as r48211,"}}) {
+  for (const auto& [flag, own] :
+       {std::pair<std::string_view, std::string_view>{"--rev=", "r"},
+        {"--rev", "a revision from `ctl history`, with r before its number,"}}) {
     if (const auto at = text.find(flag); at != std::string::npos)
       text.replace(at, flag.size(), own);
   }
