@@ -74,7 +74,7 @@ class RecordedCauses(unittest.TestCase):
 
         self.cluster.start(victim)
         self.wait("the end of the cause", lambda: findings()[0]["ended_at"] and incident()["likely_cause"]["ended_at"])
-        self.assertRegex(self.printed("explain"), rf"\* \S+ +diagnosed: {stopped}.*\(ended after ")
+        self.assertRegex(self.printed("explain"), rf"\* \S+ \S+ \S+ +diagnosed: {stopped}.*\(ended after ")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"Most likely cause \(ended .*\)\n +{stopped}")
         self.assertIn(stopped, json.dumps(self.api("report?format=json")["incidents"]))
 
