@@ -115,9 +115,11 @@ Differences lost_values(const nlohmann::json& recorded, const nlohmann::json& to
     if (ignored.contains(name)) continue;
     const auto here = fmt::format("{}/{}", path, name);
     const auto member = today.find(name);
+    // The monitor ends an open cause within seconds, since the recorded cluster is gone.
+    const bool may_have_ended = value.is_null() && here.ends_with("/likely_cause/ended_at");
     if (member == today.end()) {
       lost.push_back(fmt::format("{}: missing, was {}", here, shortened(value)));
-    } else {
+    } else if (!may_have_ended) {
       std::ranges::move(lost_values(value, *member, ignored, here), std::back_inserter(lost));
     }
   }
