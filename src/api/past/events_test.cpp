@@ -210,7 +210,7 @@ TEST_F(EventsTest, RejectsInvalidQueries) {
     int status;
     const char* expected;
   } rows[] = {
-      {"?from=yesterday", 400, "24h"},
+      {"?from=yesterday", 400, "10m (ago)"},
       {"?from=1m&to=2m", 400, "must not be after"},
       {"?limit=0", 400, "1 to 1000"},
       {"?cursor=x", 400, "next_cursor"},
