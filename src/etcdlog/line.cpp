@@ -78,6 +78,25 @@ void read_prefix(LogLine& line) {
   if (!line.member.empty()) line.process = field_of(text, "SYSLOG_IDENTIFIER");
 }
 
+// "etcd 10:00:00.12 WARN  ==> text", perhaps behind a prefix.
+struct BitnamiLine {
+  string_view level;  ///< empty in the welcome banner
+  string_view text;
+};
+
+std::optional<BitnamiLine> as_bitnami_line(string_view line) {
+  constexpr std::size_t kPrefix = 200;
+  auto head = line.substr(0, kPrefix);
+  head = head.substr(0, head.find('{'));
+  if (head.find("etcd ") == kNone) return std::nullopt;
+  static const RE2 kStart(R"((?:^|\s)etcd \d\d:\d\d:\d\d\.\d\d(?: +|$)(?:([A-Z]+) +==> ?)?)",
+                          RE2::Latin1);
+  re2::StringPiece rest(head.data(), head.size());
+  re2::StringPiece level;
+  if (!RE2::FindAndConsume(&rest, kStart, &level)) return std::nullopt;
+  return BitnamiLine{{level.data(), level.size()}, line.substr(head.size() - rest.size())};
+}
+
 struct LevelName {
   string_view name;
   SourceLevel level;
@@ -151,6 +170,16 @@ string_view without_prefix(string_view line) {
   return begin == kNone ? string_view() : line.substr(begin, line.find('\t', begin) - begin);
 }
 
+// Also without the time and level of Bitnami's scripts, or of Patroni ("10:00:00,123 ERROR: ").
+string_view text_of(string_view line) {
+  if (const auto bitnami = as_bitnami_line(line)) return bitnami->text;
+  static const RE2 kPatroni(R"([-\d]{10} [:\d]{8},\d{3} [A-Z]+: )", RE2::Latin1);
+  const auto text = without_prefix(line);
+  re2::StringPiece rest(text.data(), text.size());
+  RE2::Consume(&rest, kPatroni);
+  return {rest.data(), rest.size()};
+}
+
 // "E0301 10:00:00.123456       1 status.go:71] …", perhaps behind a prefix.
 SourceLevel klog_level(string_view head) {
   const auto source = head.find(".go:");
@@ -222,6 +251,7 @@ LogLine LineParser::parse(string_view line) {
   }
   LogLine parsed{.text = line};
   read_prefix(parsed);
+  parsed.from_bitnami = as_bitnami_line(line).has_value();
   if (const auto time = times_.find(line)) {
     parsed.at = time->at;
     parsed.year_is_assumed = !times_.knows_year();
@@ -230,6 +260,8 @@ LogLine LineParser::parse(string_view line) {
 }
 
 SourceLevel level_of(string_view line) {
+  if (const auto bitnami = as_bitnami_line(line))
+    return std::max(named_level(bitnami->level), SourceLevel::kInfo);
   for (const string_view name : {"level", "severity", "levelname"}) {
     const auto level = named_level(field_of(line, name));
     if (level != SourceLevel::kNone) return level;
@@ -279,7 +311,7 @@ std::string message_of(string_view line) {
   }
   const auto error = field_of(line, "error");
   if (message.empty())
-    message = without_prefix(line);
+    message = text_of(line);
   else if (!error.empty())
     message = fmt::format("{}: {}", message, error);
   remove_escapes(message);

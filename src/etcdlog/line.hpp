@@ -17,11 +17,12 @@ struct LogLine {
   std::string_view member{};     ///< the host, pod or container in its prefix; empty: none
   std::string_view process{};    ///< "etcd" of the journal's "etcd[812]: "; empty: none
   bool from_compose = false;     ///< it has the prefix of docker compose
+  bool from_bitnami = false;     ///< the scripts of Bitnami's image wrote it, which omit the date
   bool year_is_assumed = false;  ///< no line so far had a year
 };
 
 /// Reads JSON and text logs of etcd, also with the prefixes of journald, kubectl, docker and
-/// container runtimes.
+/// container runtimes, and the logs of the programs around etcd.
 class LineParser {
  public:
   explicit LineParser(TimeReader times) : times_(std::move(times)) {}

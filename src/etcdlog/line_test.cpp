@@ -60,8 +60,27 @@ const std::vector<LineCase> kLines{
      SourceLevel::kWarn, "a"},
     {"JsonWithSpaces", R"({"severity": "ERROR", "message": "a"})", "", "", SourceLevel::kError,
      "a"},
-    {"LevelAsWord", "etcd 10:00:00.12 ERROR ==> a", "", "", SourceLevel::kError,
-     "etcd 10:00:00.12 ERROR ==> a"},
+    {"LevelAsWord", "app 10:00:00.12 ERROR ==> a", "", "", SourceLevel::kError,
+     "app 10:00:00.12 ERROR ==> a"},
+    {"Bitnami", "etcd 10:00:00.12 ERROR ==> a", "", "", SourceLevel::kError, "a"},
+    {"BitnamiColoured",
+     "\x1b[38;5;6metcd \x1b[38;5;5m10:00:00.12 \x1b[0m\x1b[38;5;3mWARN \x1b[0m ==> a", "", "",
+     SourceLevel::kWarn, "a"},
+    {"BitnamiBanner", "etcd 10:00:00.12 Welcome", "", "", SourceLevel::kInfo, "Welcome"},
+    {"BitnamiEmpty", "etcd 10:00:00.12", "", "", SourceLevel::kInfo, ""},
+    {"BitnamiInCompose", "etcd  | etcd 10:00:00.12 INFO ==> a {b}", "", "etcd", SourceLevel::kInfo,
+     "a {b}"},
+    {"BitnamiWithPrefixAndTime",
+     "[pod/etcd-1/etcd] 2026-03-01T10:00:00.125Z etcd 10:00:00.12 DEBUG ==> a",
+     "2026-03-01T10:00:00.125Z", "etcd-1", SourceLevel::kInfo, "a"},
+    {"Patroni", "2026-03-01 11:00:00,250 WARNING: a", "2026-03-01T10:00:00.250Z", "",
+     SourceLevel::kWarn, "a"},
+    {"PatroniInJournal", "Mar  1 11:00:00 db1 patroni[7]: 2026-03-01 11:00:00,250 ERROR: a",
+     "2026-03-01T10:00:00Z", "db1", SourceLevel::kError, "a"},
+    {"Milvus", R"([2026/03/01 18:00:00.250 +08:00] [WARN] [etcd/etcd_kv.go:656] ["a"] [key=b])",
+     "2026-03-01T10:00:00.250Z", "", SourceLevel::kWarn, R"(["a"] [key=b])"},
+    {"DashBehindTheTime", "2026-03-01 11:00:00 - a", "2026-03-01T10:00:00Z", "", SourceLevel::kNone,
+     "2026-03-01 11:00:00 - a"},
     {"LevelInBrackets", "[crit] 7#7: a", "", "", SourceLevel::kFatal, "[crit] 7#7: a"},
     {"LeapDay", "Feb 29 11:00:00 m1 etcd[812]: a", "2024-02-29T10:00:00Z", "m1", SourceLevel::kNone,
      "a"},
@@ -86,6 +105,7 @@ TEST_P(Lines, AreParsed) {
   const auto parsed = parser.parse(expected.line);
   EXPECT_EQ(parsed.at ? to_rfc3339(*parsed.at) : "", expected.at);
   EXPECT_EQ(parsed.member, expected.member);
+  EXPECT_EQ(parsed.from_bitnami, expected.name.starts_with("Bitnami"));
   EXPECT_EQ(level_of(parsed.text), expected.level);
   EXPECT_EQ(message_of(parsed.text), expected.message);
 }

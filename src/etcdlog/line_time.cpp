@@ -75,20 +75,21 @@ class Cursor {
     return hour + minute + second + fraction;
   }
 
-  // "Z", "+0100", "+01:00" or " UTC". nullopt: none.
+  // "Z", " UTC", "+0100" or "+01:00". Milvus puts a space before the offset. nullopt: none.
   std::optional<seconds> zone() {
     if (skip('Z')) return seconds(0);
     if (text_.substr(std::min(position_, text_.size())).starts_with(" UTC")) {
       position_ += 4;
       return seconds(0);
     }
-    if (peek() != '+' && peek() != '-') return std::nullopt;
-    Cursor offset(text_, position_ + 1);
+    Cursor offset(text_, position_);
+    offset.skip(' ');
+    const int sign = offset.peek() == '-' ? -1 : 1;
+    offset.expect("+-");
     const hours hour(offset.number(2));
     offset.skip(':');
     const minutes minute(offset.number(2));
     if (offset.failed()) return std::nullopt;
-    const int sign = peek() == '-' ? -1 : 1;
     position_ = offset.position();
     return sign * seconds(hour + minute);
   }
