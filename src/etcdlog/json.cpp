@@ -27,7 +27,7 @@ json fields_of(const KnownMessage& message, const NextStep& next) {
           {"runbook", message.runbook.empty() ? json() : json(alert::runbook_of(message.runbook))},
           {"written_by", message.written_by.empty() ? "etcd" : message.written_by},
           {"etcd_versions", message.written_by.empty() ? json(versions_of(message)) : json()},
-          {"level", text_or_null(name_of(message.level))}};
+          {"level", text_or_null(message.written_by.empty() ? name_of(message.level) : "")}};
 }
 
 json findings_of(const Explanation& explanation) {

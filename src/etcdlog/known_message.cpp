@@ -14,10 +14,12 @@ namespace {
 
 std::vector<KnownMessage> all_messages() {
   // Specific causes first: "no space left on device" explains more than "failed to save".
+  // An application's message explains more than the timeout in it, but less than etcd's reason.
   constexpr std::array kParts{&machine_messages,     &certificate_messages, &data_messages,
-                              &surrounding_messages, &membership_messages,  &start_messages,
-                              &quota_messages,       &leader_messages,      &network_messages,
-                              &access_messages,      &request_messages,     &unspecific_messages};
+                              &surrounding_messages, &bitnami_messages,     &membership_messages,
+                              &start_messages,       &quota_messages,       &leader_messages,
+                              &access_messages,      &application_messages, &network_messages,
+                              &request_messages,     &unspecific_messages};
   std::vector<KnownMessage> all;
   for (const auto part : kParts) {
     auto messages = part();

@@ -24,7 +24,7 @@ struct LogText {
   static constexpr int kLastMinor = 7;
 };
 
-/// The level in etcd's source. Texts that other programs write have none.
+/// The level in etcd's source. Texts that other programs write have none, except harmless warnings.
 enum class SourceLevel : std::uint8_t { kNone, kInfo, kWarn, kError, kFatal, kPanic };
 std::string_view name_of(SourceLevel level);  ///< "warn"; empty for kNone
 

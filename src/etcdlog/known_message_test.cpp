@@ -150,7 +150,11 @@ TEST(KnownMessages, AreComplete) {
     EXPECT_THAT(message.headline, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.meaning, testing::EndsWith(".")) << message.name();
     EXPECT_THAT(message.next, testing::EndsWith(".")) << message.name();
-    EXPECT_EQ(message.level == SourceLevel::kNone, !message.written_by.empty()) << message.name();
+    const bool is_harmless_warning =
+        message.severity == model::Severity::kInfo && message.level == SourceLevel::kWarn;
+    EXPECT_EQ(message.level != SourceLevel::kNone,
+              message.written_by.empty() || is_harmless_warning)
+        << message.name();
     EXPECT_THAT(std::string(message.command),
                 testing::Not(contains_pattern("journalctl|systemctl|crictl")));
     EXPECT_TRUE(message.command.empty() || message.lookup == Lookup::kNone) << message.name();

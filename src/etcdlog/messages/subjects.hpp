@@ -7,6 +7,7 @@
 
 namespace etcdmon::etcdlog {
 
+inline constexpr std::string_view kCheck = "etcd-monitor check";
 inline constexpr std::string_view kShowStatus =
     "etcd-monitor ctl endpoint status --cluster -w table";
 inline constexpr std::string_view kShowHealth = "etcd-monitor ctl endpoint health --cluster";
@@ -23,6 +24,8 @@ std::vector<KnownMessage> network_messages();
 std::vector<KnownMessage> access_messages();
 std::vector<KnownMessage> request_messages();
 std::vector<KnownMessage> surrounding_messages();
+std::vector<KnownMessage> bitnami_messages();
+std::vector<KnownMessage> application_messages();
 /// Texts that any unknown error may contain.
 std::vector<KnownMessage> unspecific_messages();
 

@@ -1,4 +1,4 @@
-// What other programs write about etcd: systemd, Kubernetes, K3s, Rancher.
+// What other programs write about etcd: systemd, kubeadm, K3s, Rancher.
 #include "etcdlog/messages/subjects.hpp"
 
 namespace etcdmon::etcdlog {
@@ -64,7 +64,7 @@ std::vector<KnownMessage> surrounding_messages() {
        .headline = "The Kubernetes installer did not get a response from etcd.",
        .meaning = "It only knows that etcd did not become healthy. The reason is in the log of the "
                   "etcd containers.",
-       .next = "Read that log on each control plane node.",
+       .next = "Run `etcd-monitor check --hosts`, or read that log on each control plane node.",
        .lookup = Lookup::kLog,
        .runbook = "QuorumLost",
        .sample =
