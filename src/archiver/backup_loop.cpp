@@ -281,30 +281,18 @@ Task<WallTime> BackupLoop::step(std::string name) {
   if (host_.settings().verify.enabled) co_await verify_new(name);
   const auto now = SystemClock{}.now();
   if (cluster.deletion != Reason::kNone) co_return now.wall;
-  const auto next = cluster.page.next = next_due(cluster, now);
-  if (!next || *next > now.wall) {
-    // It may take long, and the change log is without a backup meanwhile.
-    if (!cluster.capture->tracker().backup_due()) co_await repeat_verification(name);
-    co_return next.value_or(later);
-  }
-  const bool is_scheduled =
-      interval > Duration(0) && next_backup(cluster.schedule, interval, now.wall) <= now.wall;
-  co_await make_backup(name, is_scheduled ? Reason::kNone : Reason::kChangeLog);
-  co_return now.wall;
-}
-
-std::optional<WallTime> BackupLoop::next_due(const Cluster& cluster, const Now& now) const {
-  const Duration interval = host_.settings().interval;
-  std::optional<WallTime> next;
-  if (interval > Duration(0)) next = next_backup(cluster.schedule, interval, now.wall);
   const auto needed = cluster.capture->tracker().backup_due();
-  if (!needed) return next;
-  auto failures = cluster.schedule;
-  failures.newest.reset();
-  const auto due =
-      std::max<WallTime>(next_backup(failures, next ? interval : Duration(1h), now.wall),
-                         now.wall + (*needed - now.steady));
-  return std::min(due, next.value_or(due));
+  std::optional<WallTime> needed_at;
+  if (needed) needed_at = now.wall + (*needed - now.steady);
+  const auto due = backup::due_backup(cluster.schedule, interval, needed_at, now.wall);
+  cluster.page.next = due ? std::optional(due->at) : std::nullopt;
+  if (!due || due->at > now.wall) {
+    // It may take long, and the change log is without a backup meanwhile.
+    if (!needed) co_await repeat_verification(name);
+    co_return due ? due->at : later;
+  }
+  co_await make_backup(name, due->reason);
+  co_return now.wall;
 }
 
 Task<> BackupLoop::verify_new(std::string name) {

@@ -103,8 +103,6 @@ class BackupLoop : public api::BackupService {
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
   void take_inventory(const std::string& name, Cluster& cluster);
-  /// nullopt: neither the schedule nor the change log needs a backup.
-  std::optional<WallTime> next_due(const Cluster& cluster, const Now& now) const;
   Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
   /// The newest scheduled backup, and all others that have a reason.
   Task<> verify_new(std::string name);

@@ -74,7 +74,7 @@ Error refusal_of(const net::HttpReply& reply) {
 
 BucketClient::BucketClient(Executor executor, Options options)
     : options_(std::move(options)),
-      address_(address_of(options_.bucket, CredentialPlaces::of_process())),
+      address_(address_of(options_.bucket, options_.places)),
       outbound_(executor),
       client_(outbound_) {}
 
@@ -82,7 +82,7 @@ Task<Result<Credentials>> BucketClient::credentials() {
   const auto now = SystemClock{}.now().wall;
   if (credentials_ && (!credentials_->expires || *credentials_->expires > now + kRenewBefore))
     co_return *credentials_;
-  const auto source = find_credentials(options_.bucket, CredentialPlaces::of_process());
+  const auto source = find_credentials(options_.bucket, options_.places);
   if (!source) co_return source.error();
   if (const auto* const known = std::get_if<Credentials>(&*source)) {
     credentials_ = *known;
@@ -114,6 +114,7 @@ Task<Result<net::HttpReply>> BucketClient::attempt(const Request& request) {
     http.headers.emplace_back("Content-MD5", Secret(*md5));
   if (!request.range.empty()) http.headers.emplace_back("Range", Secret(request.range));
   sign_request(http, *keys, address_.region, SystemClock{}.now().wall);
+  if (options_.transport) co_return co_await options_.transport(std::move(http));
   const auto timeout = is_transfer ? kTransferTimeout : kAnswerTimeout;
   co_return co_await client_.send(std::move(http), std::chrono::steady_clock::now() + timeout);
 }
@@ -142,26 +143,6 @@ Task<Result<net::HttpReply>> BucketClient::send(Request request) {
     if (!wait) co_return error;
     co_await async::sleep_for(*wait);
   }
-}
-
-Task<Result<std::map<std::string, std::uint64_t>>> BucketClient::list(std::string prefix) {
-  std::map<std::string, std::uint64_t> sizes;
-  std::string token;
-  do {
-    Request request{.method = "GET"};
-    if (!token.empty()) request.query = "continuation-token=" + net::percent_encoded(token) + "&";
-    request.query += "delimiter=%2F&list-type=2&prefix=" + net::percent_encoded(prefix);
-    const auto page = co_await send(std::move(request));
-    if (!page) co_return page.error();
-    auto objects = detail::parse_object_list(page->body);
-    if (!objects) co_return std::move(objects).error();
-    if (!token.empty() && objects->next_token == token)
-      co_return Error{ErrorCode::kUnavailable,
-                      "the service returned the same page of its object list twice"};
-    sizes.merge(objects->sizes);
-    token = std::move(objects->next_token);
-  } while (!token.empty());
-  co_return sizes;
 }
 
 }  // namespace etcdmon::backup

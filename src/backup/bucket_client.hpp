@@ -2,8 +2,7 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
-#include <map>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -18,10 +17,13 @@ namespace etcdmon::backup {
 /// Threads:  the loop of `executor`.
 class BucketClient {
  public:
+  using Transport = std::function<Task<Result<net::HttpReply>>(net::HttpRequest)>;
   struct Options {
     BucketSettings bucket{};
     Duration first_retry = std::chrono::seconds(1);
     std::size_t max_body = 0;  ///< longer answers are truncated
+    Transport transport{};     ///< empty: the network
+    CredentialPlaces places = CredentialPlaces::of_process();
   };
   struct Request {
     std::string method{};
@@ -37,10 +39,6 @@ class BucketClient {
   /// Errors: kNotFound; kPermissionDenied: also without credentials; kUnavailable: after all
   /// attempts. The message names the reason of the service.
   Task<Result<net::HttpReply>> send(Request request);
-
-  /// The sizes of the objects with this prefix, by key, without those in deeper folders.
-  /// Errors: those of send().
-  Task<Result<std::map<std::string, std::uint64_t>>> list(std::string prefix);
 
   /// Why the last attempt failed; empty: it succeeded. Explains a time-out.
   const std::string& trouble() const { return trouble_; }

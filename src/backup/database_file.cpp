@@ -1,9 +1,10 @@
 #include "backup/database_file.hpp"
 
 #include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <utility>
 
-#include "backup/directory_storage.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
@@ -95,7 +96,19 @@ bool continues_history(const std::string& later, const std::string& earlier,
 Result<BackupRecord> read_record_beside(std::string_view path) {
   for (const std::string_view ending : {".age", ".gz"})
     if (path.ends_with(ending)) path.remove_suffix(ending.size());
-  return read_record_of(path);
+  const auto name = std::string(path) + ".json";
+  std::ifstream file(std::filesystem::path(name), std::ios::binary);
+  if (!file) {
+    std::error_code ignored;
+    if (std::filesystem::exists(name, ignored))
+      return Error{ErrorCode::kPermissionDenied, "cannot read " + name, Cause::kLocal};
+    return Error{ErrorCode::kNotFound, "no file " + name, Cause::kLocal};
+  }
+  auto record = parse_record(std::string{std::istreambuf_iterator<char>(file), {}});
+  if (!record) return with_context(std::move(record).error(), name);
+  if (record->name == std::filesystem::path(path).filename()) return record;
+  return Error{ErrorCode::kInvalidArgument, name + " is the record of " + record->name,
+               Cause::kLocal};
 }
 
 }  // namespace etcdmon::backup

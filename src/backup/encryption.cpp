@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
@@ -103,6 +104,16 @@ Result<void> check_encrypted_file(const BackupRecord& record, const std::string&
   if (sum == record.file_sha256()) return {};
   return Error{ErrorCode::kDataLoss,
                record.file_name() + " has changed since it was written: its SHA-256 differs",
+               Cause::kLocal};
+}
+
+Result<void> require_decrypted(const std::string& path) {
+  if (!path.ends_with(".age")) return {};
+  const auto copy = shell_word("/var/tmp/" + std::filesystem::path(path).stem().string());
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("{} is encrypted. Decrypt it first: (umask 077 && age --decrypt "
+                           "--identity KEY_FILE --output {} {})",
+                           path, copy, shell_word(path)),
                Cause::kLocal};
 }
 

@@ -33,6 +33,9 @@ Task<Result<void>> decrypt_backup(BackupRecord record, std::string from, std::st
 /// Errors: kDataLoss: it has changed; kNotFound, kPermissionDenied.
 Result<void> check_encrypted_file(const BackupRecord& record, const std::string& path);
 
+/// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
+Result<void> require_decrypted(const std::string& path);
+
 /// Encrypts an empty text. Errors: those of encrypt_file().
 Task<Result<void>> check_recipients(std::vector<std::string> recipients);
 

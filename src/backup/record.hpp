@@ -123,6 +123,10 @@ struct BackupRecord {
   std::int64_t compact_revision = 0;  ///< its history begins here; 0: complete, or unknown
   /// The cluster served data of the v2 API, which no snapshot contains. nullopt: unknown.
   std::optional<bool> lacks_v2_data{};
+  /// etcd raises it with each change of a user or role. nullopt: unknown.
+  std::optional<std::int64_t> auth_revision{};
+  std::int64_t event_keys = 0;        ///< Events of Kubernetes among `keys`
+  bool has_encrypted_values = false;  ///< Kubernetes has encrypted them at rest
 
   /// What the name of the stored file has after `name`: "", ".gz", ".age" or ".gz.age".
   std::string file_suffix() const;

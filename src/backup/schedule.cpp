@@ -23,6 +23,19 @@ WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now
   return std::max(due, now);
 }
 
+std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,
+                                    std::optional<WallTime> needed, WallTime now) {
+  std::optional<DueBackup> scheduled;
+  if (interval > Duration(0)) scheduled = DueBackup{next_backup(state, interval, now)};
+  if (!needed) return scheduled;
+  auto failures = state;
+  failures.newest.reset();
+  const auto at =
+      std::max(next_backup(failures, scheduled ? interval : Duration(1h), now), *needed);
+  if (scheduled && scheduled->at <= at) return scheduled;
+  return DueBackup{at, Reason::kChangeLog};
+}
+
 Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupRecord>& backups) {
   Failures failures{.count = state.failures, .why = state.failures > 0 ? state.why : ""};
   for (const auto& backup : backups) {

@@ -31,6 +31,17 @@ Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupR
 /// failure the next attempt follows in 5 minutes, then in 10, up to an hour.
 WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now);
 
+struct DueBackup {
+  WallTime at{};
+  Reason reason = Reason::kNone;  ///< kChangeLog: only the log needs it by then
+
+  bool operator==(const DueBackup&) const = default;
+};
+/// The earlier of the scheduled backup and the one that the change log needs at `needed`. Failures
+/// delay both. `interval` 0: there is no schedule. nullopt: neither is due.
+std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,
+                                    std::optional<WallTime> needed, WallTime now);
+
 /// The older good backup whose last verification is the longest ago, without those in `tried`.
 /// nullptr: none is as old as `interval`, or one was verified again within it. `backups`: the
 /// newest first.

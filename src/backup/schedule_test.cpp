@@ -101,5 +101,27 @@ TEST(FailuresInARow, CountAttemptsAndVerifications) {
   }
 }
 
+TEST(DueBackup, IsTheEarlierOfTheScheduledOneAndThatForTheLog) {
+  using namespace std::chrono_literals;
+  constexpr WallTime kAt{490'000h};
+  const ScheduleState fine{.newest = kAt - 5h};
+  const ScheduleState failed{.newest = kAt - 5h, .failures = 1, .last_failure = kAt};
+  const struct {
+    ScheduleState state;
+    Duration interval;
+    std::optional<WallTime> needed;
+    std::optional<DueBackup> due;
+  } table[] = {
+      {fine, 0h, {}, {}},
+      {fine, 6h, {}, DueBackup{kAt + 1h}},
+      {fine, 6h, kAt + 2h, DueBackup{kAt + 1h}},
+      {fine, 6h, kAt - 1h, DueBackup{kAt, Reason::kChangeLog}},
+      {fine, 4h, kAt - 1h, DueBackup{kAt}},
+      {failed, 0h, kAt, DueBackup{kAt + 5min, Reason::kChangeLog}},
+  };
+  for (const auto& row : table)
+    EXPECT_EQ(due_backup(row.state, row.interval, row.needed, kAt), row.due) << &row - table;
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

@@ -37,11 +37,11 @@ SteadyTime steady_time() {
 Capture::Capture(Executor executor, Options options)
     : executor_(executor),
       options_(std::move(options)),
-      storage_(options_.settings, options_.cluster),
-      spool_({.is_encrypted = options_.settings.encryption.enabled}),
+      storage_(options_.job),
+      spool_({.is_encrypted = options_.job.settings.encryption.enabled}),
       // The monitor starts the process again.
       scope_(executor, Logger{}, [](std::string_view) { std::abort(); }) {
-  stored_.status = status_of({}, {}, options_.settings.changes);
+  stored_.status = status_of({}, {}, options_.job.settings.changes);
 }
 
 void Capture::start() {
@@ -75,7 +75,8 @@ Task<> Capture::close_segments() {
     flush_.reset();
     if (!watch_) continue;
     const auto since = spool_.open_since();
-    const bool is_due = since && steady_time() + 1s - *since > options_.settings.changes.interval;
+    const bool is_due =
+        since && steady_time() + 1s - *since > options_.job.settings.changes.interval;
     if (!is_requested && !is_due) continue;
     co_await watch_->settle(steady_time() + kLongestSettling);
     recorder_->close_segment(steady_time());
@@ -146,7 +147,7 @@ Task<Duration> Capture::read_storage() {
   stored_.next_listing = now.steady + kListInterval;
   auto listing = co_await storage_.list();
   if (!listing && stored_.listed_at) {
-    options_.on_warning("the change log cannot be listed: " + listing.error().message);
+    options_.job.warn("the change log cannot be listed: " + listing.error().message);
     stored_.next_listing = steady_time() + kListAgainAfter;
     co_return Duration(0);
   }
@@ -164,7 +165,7 @@ Task<Duration> Capture::read_storage() {
 }
 
 void Capture::start_watch() {
-  const auto& [segments, backups] = stored_.listing;
+  const auto& [backups, segments] = stored_.listing;
   stored_.trouble.clear();
   stored_.last = last_segment(segments);
   const auto backup_bytes = static_cast<std::int64_t>(backups.empty() ? 0 : backups.front().bytes);
@@ -188,7 +189,7 @@ Task<Duration> Capture::store(FinishedSegment segment) {
     co_return kStoreAgainAfter;
   }
   // The missing file then shows as a gap.
-  if (!bytes) options_.on_warning(bytes.error().message);
+  if (!bytes) options_.job.warn(bytes.error().message);
   if (bytes) stored_.listing.segments.push_back({.name = name, .bytes = *bytes});
   stored_.trouble.clear();
   stored_.last = name;
@@ -199,22 +200,22 @@ Task<Duration> Capture::store(FinishedSegment segment) {
 }
 
 Task<> Capture::delete_one() {
-  const auto segment = std::move(stored_.expired.front());
+  std::vector<StoredSegment> segments{stored_.expired.front()};
   stored_.expired.pop_front();
-  const auto removed = co_await storage_.remove(segment.name);
+  const auto removed = co_await storage_.remove(std::move(segments));
   if (removed) co_return;
   // Credentials may allow only adding. The next listing finds these segments again.
-  options_.on_warning("expired changes cannot be deleted: " + removed.error().message);
+  options_.job.warn("expired changes cannot be deleted: " + removed.error().message);
   stored_.expired.clear();
 }
 
 ChangeLogSettings Capture::fit_to_volume() {
-  auto settings = options_.settings.changes;
+  auto settings = options_.job.settings.changes;
   const auto& backups = stored_.listing.backups;
   const auto database_bytes =
       std::max(backups.empty() ? 0 : backups.front().bytes,
                static_cast<std::uint64_t>(recorder_->backlog().basis().database_bytes));
-  const auto left = space_for_changes(stored_.capacity, database_bytes, options_.settings);
+  const auto left = space_for_changes(stored_.capacity, database_bytes, options_.job.settings);
   stored_.is_volume_small = left < room_for_changes(settings, backups);
   stored_.fits_extra_backup = left > database_bytes;
   // 0 would mean the default.
@@ -223,7 +224,7 @@ ChangeLogSettings Capture::fit_to_volume() {
 }
 
 void Capture::plan(std::uint64_t next_bytes) {
-  auto& [segments, backups] = stored_.listing;
+  auto& [backups, segments] = stored_.listing;
   const auto settings = fit_to_volume();
   const auto& chain = stored_.planned_chain = recorder_->chain();
   if (chain) {
@@ -237,7 +238,7 @@ void Capture::plan(std::uint64_t next_bytes) {
   }
   auto expired = std::exchange(stored_.plan.expired, {});
   if (stored_.is_volume_small && !expired.empty()) {
-    options_.on_warning(fmt::format(
+    options_.job.warn(fmt::format(
         "the changes until {} are being deleted: the volume has only {} for them beside the space "
         "for the next backup",
         to_rfc3339(expired.back().name.until), human_bytes(settings.max_size.value)));
@@ -286,7 +287,7 @@ void Capture::set_state(CaptureReport& report) const {
     log.state = CaptureState::kCapturing;
   } else {
     log.state = CaptureState::kAwaitingBackup;
-    if (!backs_up_for_changes(options_.settings)) {
+    if (!backs_up_for_changes(options_.job.settings)) {
       log.why =
           "`backup.interval` is 0: run `etcd-monitor backup now`, or set `backup.changes.enabled` "
           "to "
@@ -310,7 +311,7 @@ void Capture::report() {
     now.log.revision = recorder_->position();
     now.base_revision = stored_.plan.base_revision;
     const bool is_watching = !now.log.member.empty() && recorder_->is_verified();
-    if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.settings) &&
+    if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.job.settings) &&
         stored_.fits_extra_backup)
       now.need = stored_.plan.need;
   }

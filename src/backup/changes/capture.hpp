@@ -26,8 +26,7 @@ namespace etcdmon::backup {
 class Capture {
  public:
   struct Options {
-    std::string cluster{};
-    BackupSettings settings{};
+    Job::Options job{};
     ChangeWatch::FindCluster find_cluster{};
     model::KnownCluster known{};
     /// The last one that an earlier process has reported; nullopt: use the newest backup.
@@ -36,7 +35,6 @@ class Capture {
     bool skips_backlog = false;
     /// Called after each change, and at least every ten seconds.
     std::function<void(const CaptureReport&)> on_report{};
-    std::function<void(const std::string&)> on_warning{};
   };
 
   Capture(Executor executor, Options options);
@@ -51,7 +49,7 @@ class Capture {
  private:
   /// What is known about the storage.
   struct Stored {
-    StorageListing listing{};
+    StoredFiles listing{};
     std::optional<WallTime> listed_at{};  ///< nullopt: not yet
     SteadyTime next_listing{};
     std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start

@@ -17,6 +17,22 @@ constexpr std::chrono::seconds kClockTolerance{2};
 // That of a cluster that was never written to.
 constexpr std::int64_t kEmptyRevision = 1;
 
+// Before `name` is added to the stretch.
+void add_lateness(Stretch& stretch, const SegmentName& name) {
+  auto& late = stretch.late;
+  if (!name.is_late()) {
+    // Another monitor has received these revisions in time.
+    std::erase_if(late, [&name](const LateSpan& span) {
+      return name.first <= span.after_revision + 1 && name.last >= span.last_revision;
+    });
+  } else if (name.last > stretch.last && !stretch.segments.empty()) {
+    if (late.empty() || late.back().last_revision != stretch.last)
+      late.push_back({.from = stretch.until, .after_revision = stretch.last});
+    late.back().until = std::max(stretch.until, name.until);
+    late.back().last_revision = name.last;
+  }
+}
+
 std::vector<Stretch> stretches_of(std::vector<StoredSegment> segments) {
   std::ranges::sort(segments);
   std::vector<Stretch> stretches;
@@ -26,6 +42,7 @@ std::vector<Stretch> stretches_of(std::vector<StoredSegment> segments) {
         name.first - 1 > stretches.back().last)
       stretches.push_back({.chain = name.chain, .first = name.first});
     auto& stretch = stretches.back();
+    add_lateness(stretch, name);
     stretch.last = std::max(stretch.last, name.last);
     stretch.until = std::max(stretch.until, name.until);
     stretch.segments.push_back(std::move(segment));

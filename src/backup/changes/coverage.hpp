@@ -13,6 +13,16 @@
 
 namespace etcdmon::backup {
 
+/// Changes that arrived late cover their revisions, but not their times.
+struct LateSpan {
+  WallTime from{};  ///< the states at both ends are known
+  WallTime until{};
+  std::int64_t after_revision = 0;  ///< the state at `from`
+  std::int64_t last_revision = 0;   ///< the state at `until`
+
+  bool operator==(const LateSpan&) const = default;
+};
+
 /// Segments of one chain without a missing revision, and the backups that they continue.
 struct Stretch {
   Chain chain{};
@@ -24,6 +34,7 @@ struct Stretch {
   /// Backups of this history that are not known to be damaged, with revisions from `first` - 1 to
   /// `last`; the oldest first. Empty: it has changes, but cannot restore a whole cluster.
   std::vector<BackupRecord> backups{};
+  std::vector<LateSpan> late{};  ///< the oldest first; only those that the names show
 
   bool is_restorable() const { return !backups.empty(); }
   /// The time of the first backup, from which on every state can be restored. Requires

@@ -26,97 +26,34 @@ std::string describe_deletion(const MassDeletion& deletion, const FormatTime& fo
 // Tries until it succeeds, or until the files that remain do not cover the point.
 class Extractor {
  public:
-  Extractor(StoredFiles stored, HistoryFiles& files, const OpenOutput& open_output)
-      : stored_(std::move(stored)), files_(files), open_output_(open_output) {}
+  Extractor(Catalogue catalogue, HistoryFiles& files, const ExtractionOutput& output)
+      : catalogue_(std::move(catalogue)), files_(files), output_(output) {}
 
   Result<Extraction> run(const PointInTime& point, const std::string& backup) {
+    if (!backup.empty()) catalogue_.start_from(backup);
     while (true) {
-      auto bases = stored_.backups;
-      if (!backup.empty())
-        std::erase_if(bases, [&](const auto& each) { return each.name != backup; });
-      const auto coverage = coverage_of(stored_.segments, bases);
-      const auto stretch = find_stretch(coverage, point);
-      if (!stretch) return faults_.empty() ? stretch.error() : unusable_files();
-      const auto known_faults = faults_.size();
-      auto result = attempt(**stretch, point);
-      if (faults_.size() > known_faults) continue;
-      if (result) add_notes(coverage, **stretch, point, *result);
+      ETCDMON_TRY(const auto verdict, resolve(catalogue_, files_, point));
+      if (!verdict.is_readable()) return verdict.error();
+      const auto& stretch = *verdict.stretch;
+      const auto base = backup.empty() ? *stretch.base_of(verdict.revision) : stretch.backups[0];
+      const auto known_faults = catalogue_.faults().size();
+      auto result =
+          attempt(base, verdict.revision, parts_of(stretch, base.revision + 1, verdict.revision));
+      if (catalogue_.faults().size() > known_faults) continue;
+      if (result) add_notes(verdict, point, *result);
       return result;
     }
   }
 
  private:
-  Error unusable_files() const {
-    return {ErrorCode::kDataLoss,
-            fmt::format("{}\n{}", fmt::join(faults_, "\n"),
-                        describe_usable(coverage_of(stored_.segments, stored_.backups))),
-            Cause::kLocal};
-  }
-
-  Error discard(const StoredSegment& segment, const Error& error) {
-    if (error.code != ErrorCode::kDataLoss) return error;
-    faults_.push_back(error.message);
-    std::erase(stored_.segments, segment);
-    return error;
-  }
-
   Error discard(const BackupRecord& backup, const Error& error) {
-    if (error.code != ErrorCode::kDataLoss) return error;
-    faults_.push_back(error.message);
-    std::erase(stored_.backups, backup);
+    if (error.code == ErrorCode::kDataLoss) catalogue_.discard(backup, error);
     return error;
   }
 
-  Result<ResolvedTime> resolve(const Stretch& stretch, const PointInTime& point) {
-    if (!point.time) return ResolvedTime{point.revision};
-    TimeSearch search(stretch, *point.time);
-    while (const auto* const next = search.next()) {
-      const auto segment = files_.read(*next);
-      if (!segment) return discard_with_older(stretch, *next, segment.error());
-      search.add(*segment);
-    }
-    return search.result();
-  }
-
-  // Also reads the older segments that the same times need, so that those which are then called
-  // usable really are.
-  Error discard_with_older(const Stretch& stretch, const StoredSegment& unusable,
-                           const Error& error) {
-    const auto last = unusable.name.first - 1;
-    const auto* const base = stretch.base_of(last);
-    if (base != nullptr && error.code == ErrorCode::kDataLoss) {
-      for (const auto& older : stretch.segments_of(base->revision + 1, last))
-        if (const auto segment = files_.read(older); !segment) discard(older, segment.error());
-    }
-    return discard(unusable, error);
-  }
-
-  // After a fault it still reads the older segments, for the same reason.
-  Result<void> add_changes(const std::vector<SegmentPart>& parts, snapshot::DatabaseWriter& writer,
-                           KeyBalance& balance, Extraction& result) {
-    OverlapCheck overlaps(parts);
-    Result<void> outcome;
-    for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-      const auto segment = files_.read(part->segment);
-      auto usable =
-          segment ? overlaps.add(part->segment.name, *segment) : Result<void>(segment.error());
-      if (!usable && usable.error().code != ErrorCode::kDataLoss) return usable;
-      if (!usable) outcome = discard(part->segment, usable.error());
-      // It is unknown which of two different copies is right.
-      if (!usable && segment) std::erase_if(stored_.segments, overlaps_with(part->segment.name));
-      if (!outcome || part->first > part->last) continue;
-      if (part->last == result.revision) result.time = segment->find(part->last)->stamp.time;
-      balance.add(*segment, part->first, part->last);
-      if (auto added = writer.add(*segment, part->first, part->last); !added) return added;
-    }
-    return outcome;
-  }
-
-  static std::function<bool(const StoredSegment&)> overlaps_with(const SegmentName& name) {
-    return [name](const StoredSegment& other) {
-      return other.name.chain == name.chain && other.name.first <= name.last &&
-             other.name.last >= name.first;
-    };
+  Error discard(const std::vector<SegmentFault>& faults) {
+    catalogue_.discard(faults);
+    return faults.front().error;
   }
 
   Result<snapshot::WrittenDatabase> add_base(const BackupRecord& base,
@@ -132,55 +69,51 @@ class Extractor {
     const auto misfit = std::ranges::find_if(parts, [&writer](const SegmentPart& part) {
       return part.first == writer.replay().misfit() && part.first <= part.last;
     });
-    if (misfit != parts.end())
-      return discard(misfit->segment, with_context(error, to_string(misfit->segment.name)));
+    if (misfit != parts.end() && error.code == ErrorCode::kDataLoss)
+      return discard({{misfit->segment, with_context(error, to_string(misfit->segment.name))}});
     const bool is_about_base =
         error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kUnimplemented;
     return is_about_base ? discard(base, with_context(error, base.name)) : error;
   }
 
-  Result<Extraction> attempt(const Stretch& stretch, const PointInTime& point) {
-    ETCDMON_TRY(auto resolved, resolve(stretch, point));
-    const auto& base = *stretch.base_of(resolved.revision);
-    const auto parts = parts_of(stretch, base.revision + 1, resolved.revision);
-    files_.expect(base, stretch.segments_of(base.revision + 1, resolved.revision));
-    Extraction result{.base = base,
-                      .revision = resolved.revision,
-                      .time = base.taken_at,
-                      .segments = parts.size()};
-    ETCDMON_TRY(auto append, open_output_());
-    snapshot::DatabaseWriter writer(result.revision, std::move(append));
+  Result<Extraction> attempt(const BackupRecord& base, std::int64_t revision,
+                             const std::vector<SegmentPart>& parts) {
+    files_.prepare(base);
+    Extraction result{
+        .base = base, .revision = revision, .time = base.taken_at, .segments = parts.size()};
+    ETCDMON_TRY(auto append, output_.open());
+    snapshot::DatabaseWriter writer(revision, std::move(append));
     KeyBalance balance;
-    if (const auto added = add_changes(parts, writer, balance, result); !added)
-      return added.error();
+    const auto add = [&](const SegmentPart& part, const snapshot::Segment& read) -> Result<Next> {
+      if (part.last == revision) result.time = read.find(revision)->stamp.time;
+      balance.add(read, part.first, part.last);
+      if (auto added = writer.add(read, part.first, part.last); !added) return added.error();
+      return Next::kContinue;
+    };
+    ETCDMON_TRY(const auto faults,
+                walk_segments(files_, parts, {.on_progress = output_.on_progress}, add));
+    if (!faults.empty()) return discard(faults);
     ETCDMON_TRY(result.database, add_base(base, parts, writer));
-    result.time = point.time.value_or(result.time);
     result.keys = writer.replay().keys();
     result.changes = writer.replay().changes();
     result.deletion = balance.largest_fall(base.keys);
-    if (!resolved.doubt.empty()) result.notes.push_back(std::move(resolved.doubt));
     return result;
   }
 
-  void add_notes(const Coverage& coverage, const Stretch& stretch, const PointInTime& point,
-                 Extraction& result) const {
+  void add_notes(const Verdict& verdict, const PointInTime& point, Extraction& result) const {
+    const auto& stretch = *verdict.stretch;
     auto& notes = result.notes;
+    result.time = point.time.value_or(result.time);
+    result.verdict = verdict.kind;
+    if (!verdict.text.empty()) notes.push_back(verdict.text);
     if (result.deletion) {
       notes.push_back(fmt::format("This state is after {}. For the state before it, use --rev={}.",
                                   describe_deletion(*result.deletion, to_rfc3339),
                                   result.deletion->intact_revision));
     }
-    for (const auto& fault : faults_)
+    for (const auto& fault : catalogue_.faults())
       notes.push_back(fmt::format("Other files replaced an unusable one: {}.", fault));
-    const auto next = std::ranges::upper_bound(stretch.backups, result.base.revision, {},
-                                               &BackupRecord::revision);
-    if (result.changes > 0 && next != stretch.backups.end() &&
-        next->verification.changes.has_failed()) {
-      notes.push_back(fmt::format(
-          "The data may be wrong. The changes after {} do not match the next backup, {}: {}.",
-          result.base.name, next->name, next->verification.changes.why));
-    }
-    for (const auto& other : coverage.stretches) {
+    for (const auto& other : catalogue_.coverage().stretches) {
       const auto* const base = other.base_of(result.revision);
       if (point.time || &other == &stretch || base == nullptr || other.last < result.revision)
         continue;
@@ -200,10 +133,9 @@ class Extractor {
         to_rfc3339(result.base.taken_at)));
   }
 
-  StoredFiles stored_;  ///< without those that have a fault
+  Catalogue catalogue_;
   HistoryFiles& files_;
-  const OpenOutput& open_output_;
-  std::vector<std::string> faults_;
+  const ExtractionOutput& output_;
 };
 
 // How far the changes after a backup can be used.
@@ -218,19 +150,19 @@ LaterState read_later_state(const Stretch& stretch, HistoryFiles& files,
                             const BackupRecord& backup) {
   LaterState later{.revision = stretch.last, .time = stretch.until};
   KeyBalance balance;
-  auto intact_until = backup.taken_at;
-  for (const auto& part : parts_of(stretch, backup.revision + 1, stretch.last)) {
-    if (part.first > part.last) continue;
-    const auto segment = files.read(part.segment);
-    if (!segment) {
-      later.trouble = segment.error();
-      if (later.trouble->code != ErrorCode::kDataLoss) break;
-      later.revision = part.first - 1;
-      later.time = intact_until;
-      break;
-    }
-    balance.add(*segment, part.first, part.last);
-    intact_until = part.segment.name.until;
+  LaterState intact{.revision = backup.revision, .time = backup.taken_at};
+  const auto add = [&](const SegmentPart& part, const snapshot::Segment& segment) -> Result<Next> {
+    balance.add(segment, part.first, part.last);
+    intact = {.revision = part.last, .time = part.segment.name.until};
+    return Next::kContinue;
+  };
+  const auto faults = walk_segments(
+      files, parts_of(stretch, backup.revision + 1, stretch.last),
+      {.order = Walk::Order::kOldestFirst, .after_fault = Walk::AfterFault::kStop}, add);
+  if (!faults) later.trouble = faults.error();
+  if (faults && !faults->empty()) {
+    later = intact;
+    later.trouble = faults->front().error;
   }
   later.deletion = balance.largest_fall(backup.keys);
   return later;
@@ -238,17 +170,18 @@ LaterState read_later_state(const Stretch& stretch, HistoryFiles& files,
 
 }  // namespace
 
-Result<Extraction> extract(StoredFiles stored, HistoryFiles& files, const PointInTime& point,
-                           const std::string& backup, const OpenOutput& open_output) {
-  if (!backup.empty() && std::ranges::count(stored.backups, backup, &BackupRecord::name) == 0)
+Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const PointInTime& point,
+                           const std::string& backup, const ExtractionOutput& output) {
+  const auto& backups = catalogue.files().backups;
+  if (!backup.empty() && std::ranges::count(backups, backup, &BackupRecord::name) == 0)
     return Error{ErrorCode::kNotFound, fmt::format("there is no backup {}", backup), Cause::kLocal};
-  return Extractor(std::move(stored), files, open_output).run(point, backup);
+  return Extractor(std::move(catalogue), files, output).run(point, backup);
 }
 
-std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFiles& files,
+std::vector<std::string> offer_later_state(const Catalogue& catalogue, HistoryFiles& files,
                                            const BackupRecord& backup, const std::string& command,
                                            const FormatTime& format_time) {
-  const auto coverage = coverage_of(stored.segments, stored.backups);
+  const auto& coverage = catalogue.coverage();
   const auto stretch = std::ranges::find_if(coverage.stretches, [&backup](const Stretch& each) {
     return std::ranges::count(each.backups, backup.name, &BackupRecord::name) > 0;
   });
@@ -261,7 +194,7 @@ std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFil
                        is_ambiguous ? " " + shell_word(backup.name) : "", revision);
   };
   std::vector<std::string> lines;
-  const bool is_damaged = later.trouble && later.trouble->code == ErrorCode::kDataLoss;
+  const bool is_damaged = later.trouble && is_fault_of_file(*later.trouble);
   if (is_damaged) {
     lines.push_back(fmt::format("The change log cannot be used after revision {}: {}.",
                                 later.revision, later.trouble->message));

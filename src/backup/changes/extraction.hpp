@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "backup/changes/key_balance.hpp"
-#include "backup/changes/point_in_time.hpp"
-#include "backup/changes/stored_history.hpp"
+#include "backup/changes/reader.hpp"
 #include "snapshot/database_writer.hpp"
 
 namespace etcdmon::backup {
@@ -24,25 +23,29 @@ struct Extraction {
   std::size_t segments = 0;
   snapshot::WrittenDatabase database{};
   std::optional<MassDeletion> deletion{};  ///< between `base` and `revision`
-  std::vector<std::string> notes{};        ///< what the user must know, in sentences
+  Verdict::Kind verdict = Verdict::Kind::kCovered;
+  std::vector<std::string> notes{};  ///< what the user must know, in sentences
 };
 
-/// Returns where a new, empty file is written. An earlier one is no longer needed.
-using OpenOutput = std::function<Result<snapshot::BoltWriter::Append>()>;
+struct ExtractionOutput {
+  /// Returns where a new, empty file is written. An earlier one is no longer needed.
+  std::function<Result<snapshot::BoltWriter::Append>()> open{};
+  decltype(Walk::on_progress) on_progress{};
+};
 
 /// If a file is unusable, an older backup or an overlapping segment takes its place. `backup`: the
 /// name of the one to begin with; empty: the newest before `point`.
 ///
 /// Errors: kDataLoss: unusable files, with their names and the times that remain usable;
-///         kNotFound: no such backup; those of find_stretch(), the files and the output.
-Result<Extraction> extract(StoredFiles stored, HistoryFiles& files, const PointInTime& point,
-                           const std::string& backup, const OpenOutput& open_output);
+///         kNotFound: no such backup; those of Verdict::error(), the files and the output.
+Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const PointInTime& point,
+                           const std::string& backup, const ExtractionOutput& output);
 
 using FormatTime = std::function<std::string(WallTime)>;
 
 /// For a restore from `backup`: how the change log would lose less. Empty: it would not.
 /// `command`: `restore-plan` with the user's flags. `format_time`: as in the rest of the plan.
-std::vector<std::string> offer_later_state(const StoredFiles& stored, HistoryFiles& files,
+std::vector<std::string> offer_later_state(const Catalogue& catalogue, HistoryFiles& files,
                                            const BackupRecord& backup, const std::string& command,
                                            const FormatTime& format_time);
 

@@ -74,10 +74,11 @@ struct PointInTimeTest : testing::Test, HistoryFiles {
   }
 
   Result<Extraction> extract_at(const PointInTime& point, const std::string& backup = {}) {
-    auto result = extract(stored, *this, point, backup, [this] {
+    const auto open_output = [this] {
       output.clear();
       return snapshot::test::append_to(output);
-    });
+    };
+    auto result = extract(Catalogue(stored), *this, point, backup, {.open = open_output});
     if (result) output.replace(0, result->database.meta_pages.size(), result->database.meta_pages);
     return result;
   }
@@ -90,7 +91,7 @@ struct PointInTimeTest : testing::Test, HistoryFiles {
     return snapshot::test::buckets_in(output) == store.buckets(store.revision() - 1);
   }
   std::vector<std::string> offer() {
-    return offer_later_state(stored, *this, stored.backups.front(), "plan",
+    return offer_later_state(Catalogue(stored), *this, stored.backups.front(), "plan",
                              [](WallTime) { return "TIME"; });
   }
   std::string proof() {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "backup/mass_deletion.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -11,8 +13,7 @@ namespace {
 constexpr std::chrono::seconds kFallPause{30};
 
 bool is_mass_deletion(const MassDeletion& fall) {
-  return (fall.keys >= 20 && 10 * fall.keys >= fall.keys_before) ||
-         (fall.keys >= 3 && 2 * fall.keys >= fall.keys_before);
+  return deleted_percent(fall.keys, fall.keys_before) > kMassDeletionPercent;
 }
 
 }  // namespace

@@ -23,8 +23,7 @@ class KeyBalance {
  public:
   /// Each revision once, in any order.
   void add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last);
-  /// The largest fall, if the cluster had `keys` before all revisions. Its threshold is below the
-  /// default of the rule KeysDeleted, since a needless note costs less than a missing one.
+  /// The largest fall that is a mass deletion, if the cluster had `keys` before all revisions.
   std::optional<MassDeletion> largest_fall(std::int64_t keys) const;
 
  private:

@@ -1,7 +1,6 @@
 #include "backup/changes/point_in_time.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -34,6 +33,13 @@ std::string why_not_covered(const Coverage& coverage, const PointInTime& point) 
   return why;
 }
 
+// Of those that follow `first` without a break.
+std::int64_t last_late_revision(const snapshot::Segment& segment, std::int64_t first) {
+  auto last = first;
+  while (last < segment.last().revision && segment.find(last + 1)->stamp.is_late) ++last;
+  return last;
+}
+
 }  // namespace
 
 std::string describe_usable(const Coverage& coverage) {
@@ -50,6 +56,10 @@ std::string describe_usable(const Coverage& coverage) {
 }
 
 Result<const Stretch*> find_stretch(const Coverage& coverage, const PointInTime& point) {
+  if (point.is_latest) {
+    if (const auto* const newest = coverage.newest()) return newest;
+    return Error{ErrorCode::kOutOfRange, describe_usable(coverage), Cause::kLocal};
+  }
   const Stretch* found = point.time ? coverage.at(*point.time) : nullptr;
   for (const auto& stretch : coverage.stretches) {
     if (!point.time && point.revision <= stretch.last && stretch.base_of(point.revision) != nullptr)
@@ -87,8 +97,10 @@ void TimeSearch::add(const snapshot::Segment& segment) {
       revision_ = std::max(revision_, stamp.revision);
     } else if (stamp.revision > revision_) {
       if (!following_ || following_->revision <= revision_ ||
-          std::tie(stamp.revision, stamp.time) < std::tie(following_->revision, following_->time))
+          std::tie(stamp.revision, stamp.time) < std::tie(following_->revision, following_->time)) {
         following_ = stamp;
+        last_late_ = last_late_revision(segment, stamp.revision);
+      }
       break;
     }
   }
@@ -108,6 +120,11 @@ ResolvedTime TimeSearch::result() const {
         "unknown. They are left out, although some may have been made before {}. Use --rev to "
         "include them.",
         resolved.revision, exact_time(following_->time), exact_time(time_));
+    resolved.latest_revision = std::max(last_late_, resolved.revision);
+    for (const auto& late : stretch_.late) {
+      if (late.after_revision < last_late_ && last_late_ < late.last_revision)
+        resolved.latest_revision = late.last_revision;
+    }
   }
   return resolved;
 }
@@ -122,34 +139,6 @@ std::vector<SegmentPart> parts_of(const Stretch& stretch, std::int64_t oldest,
     next = std::max(next, parts.back().last + 1);
   }
   return parts;
-}
-
-OverlapCheck::OverlapCheck(const std::vector<SegmentPart>& parts) {
-  std::int64_t reached = 0;
-  for (const auto& part : parts) {
-    const auto& name = part.segment.name;
-    const auto first = std::max(name.first, shared_.empty() ? 0 : shared_.rbegin()->second + 1);
-    if (const auto last = std::min(name.last, reached); first <= last) shared_[first] = last;
-    reached = std::max(reached, name.last);
-  }
-}
-
-Result<void> OverlapCheck::add(const SegmentName& name, const snapshot::Segment& segment) {
-  names_.push_back(name);
-  for (const auto& [first, last] : shared_) {
-    const auto end = std::min(last, segment.last().revision);
-    for (auto revision = std::max(first, segment.first().revision); revision <= end; ++revision) {
-      const Seen own{std::hash<std::string_view>{}(segment.find(revision)->records),
-                     names_.size() - 1};
-      const auto& other = seen_.try_emplace(revision, own).first->second;
-      if (other.hash == own.hash) continue;
-      return Error{ErrorCode::kDataLoss,
-                   fmt::format("{} and {} have different changes for revision {}", to_string(name),
-                               to_string(names_[other.segment]), revision),
-                   Cause::kLocal};
-    }
-  }
-  return {};
 }
 
 }  // namespace etcdmon::backup

@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +19,7 @@ namespace etcdmon::backup {
 struct PointInTime {
   std::optional<WallTime> time{};
   std::int64_t revision = 0;  ///< if there is no time
+  bool is_latest = false;     ///< instead of both: the end of the log
 };
 
 /// A sentence with the times and revisions that can be restored, or that there are none.
@@ -35,6 +35,7 @@ struct ResolvedTime {
   /// A sentence if later revisions may be older than that time, since they arrived late; else
   /// empty. Show it to the user.
   std::string doubt{};
+  std::int64_t latest_revision = 0;  ///< with a doubt: the last one that may be older
 };
 
 /// Finds the revision of a time, usually with one or two segments:
@@ -57,6 +58,7 @@ class TimeSearch {
   std::size_t unread_;  ///< the segments before this index; the last of them is next
   std::int64_t revision_ = 0;
   std::optional<snapshot::RevisionStamp> following_;  ///< the oldest one after `time_`
+  std::int64_t last_late_ = 0;  ///< of the late revisions that begin with `following_`
 };
 
 /// A segment, and its revisions that no earlier segment has.
@@ -67,24 +69,5 @@ struct SegmentPart {
 };
 /// Has each revision from `oldest` to `newest` once, in order. The stretch must have them.
 std::vector<SegmentPart> parts_of(const Stretch& stretch, std::int64_t oldest, std::int64_t newest);
-
-/// Compares the revisions that several segments have, as after a take-over.
-class OverlapCheck {
- public:
-  explicit OverlapCheck(const std::vector<SegmentPart>& parts);
-
-  /// In any order. Errors: kDataLoss, with both names and the first revision that differs.
-  Result<void> add(const SegmentName& name, const snapshot::Segment& segment);
-
- private:
-  struct Seen {
-    std::size_t hash = 0;
-    std::size_t segment = 0;  ///< index in `names_`
-  };
-
-  std::map<std::int64_t, std::int64_t> shared_;  ///< disjoint ranges: first and last revision
-  std::map<std::int64_t, Seen> seen_;            ///< by revision
-  std::vector<SegmentName> names_;
-};
 
 }  // namespace etcdmon::backup

@@ -49,18 +49,18 @@ Result<void> compare_changes(const Stretch& stretch, HistoryFiles& files, const 
   if (!comparison)
     return unknown(fmt::format(
         "the snapshot no longer has revision {}, the last one that is stored", revision));
-  const auto parts = parts_of(stretch, base.revision + 1, revision);
-  files.expect(base, stretch.segments_of(base.revision + 1, revision));
+  files.prepare(base);
   snapshot::Replay replay(revision, revision, comparison->sink());
-  OverlapCheck overlaps(parts);
-  for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-    ETCDMON_TRY(const auto segment, files.read(part->segment));
-    if (auto same = overlaps.add(part->segment.name, segment); !same) return same;
-    if (part->first > part->last) continue;
-    if (part->last == revision && !is_continued)
+  const auto add = [&](const SegmentPart& part, const snapshot::Segment& segment) -> Result<Next> {
+    if (part.last == revision && !is_continued)
       is_continued = has_same_revision(log, *segment.find(revision));
-    if (auto added = replay.add(segment, part->first, part->last); !added) return added;
-  }
+    if (auto added = replay.add(segment, part.first, part.last); !added) return added.error();
+    return Next::kContinue;
+  };
+  ETCDMON_TRY(const auto faults,
+              walk_segments(files, parts_of(stretch, base.revision + 1, revision),
+                            {.after_fault = Walk::AfterFault::kStop}, add));
+  if (!faults.empty()) return faults.front().error;
   const auto file = files.open(base);
   const auto earlier = file ? snapshot::KeyLog::read(file->bytes) : file.error();
   if (!earlier) return unknown(earlier.error().message);

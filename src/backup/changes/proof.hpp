@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "backup/changes/stored_history.hpp"
+#include "backup/changes/reader.hpp"
 #include "backup/record.hpp"
 
 namespace etcdmon::backup {

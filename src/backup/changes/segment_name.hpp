@@ -48,10 +48,13 @@ struct SegmentName {
   /// earlier than the arrival of `last` while the capture catches up. In milliseconds.
   WallTime until{};
   /// The beginning of a hash of the revision `last`, in hexadecimal digits. The capture compares it
-  /// with the cluster's before it continues the chain.
+  /// with the cluster's before it continues the chain. See is_late() for its length.
   std::string mark{};
   bool is_encrypted = false;
 
+  /// Its changes were made at unknown times between the `until` of the previous segment and its
+  /// own. An odd number of digits says so, since earlier releases must accept the name.
+  bool is_late() const { return mark.size() > 1 && mark.size() % 2 == 1; }
   auto operator<=>(const SegmentName&) const = default;
 };
 /// CHAIN-rFIRST-rLAST-UNTIL-MARK.log.gz, with .age if it is encrypted.

@@ -10,36 +10,31 @@
 
 #include "async/blocking_pool.hpp"
 #include "backup/changes/spool.hpp"
-#include "backup/record.hpp"
-#include "backup/settings.hpp"
+#include "backup/job.hpp"
 
 namespace etcdmon::backup {
 
-struct StorageListing {
-  std::vector<StoredSegment> segments{};
-  std::vector<BackupRecord> backups{};
-};
-
 /// What a quick look at a directory shows. It says nothing about a bucket.
 struct StorageProbe {
-  std::optional<std::uint64_t> free_bytes{};  ///< see BackupStorage::free_bytes()
+  std::optional<std::uint64_t> free_bytes{};  ///< see Archive::free_bytes()
   bool lacks_files = false;                   ///< the listing is outdated
 };
 
 /// Threads:  the loop only.
 /// Lifetime: as async::BlockingPool.
-/// Errors:   those of SegmentStore and BackupStorage.
+/// Errors:   those of Archive.
 class StorageThread {
  public:
-  StorageThread(const BackupSettings& settings, const std::string& cluster);
+  /// `job`: with a place for backups.
+  explicit StorageThread(Job::Options job);
 
-  Task<Result<StorageListing>> list();
+  Task<Result<StoredFiles>> list();
   /// Looks for the backups and the last segment of `listing`.
-  Task<Result<StorageProbe>> probe(const StorageListing& listing);
+  Task<Result<StorageProbe>> probe(const StoredFiles& listing);
   /// Encrypts the segment if its name says so. Returns the size of the file.
   /// Errors: also kOutOfRange: it is too large ever to be stored.
   Task<Result<std::uint64_t>> add(FinishedSegment segment);
-  Task<Result<void>> remove(SegmentName name);
+  Task<Result<void>> remove(std::vector<StoredSegment> segments);
 
  private:
   struct Stores;

@@ -21,6 +21,7 @@ struct RestoreSource {
   std::vector<std::string> notes{};
   std::vector<BackupRecord> backups{};  ///< all stored ones, the newest first
   std::string extraction{};  ///< what it was made from with the change log; empty: it was not
+  std::vector<std::string> offer{};  ///< lines about how the change log would lose less
 };
 
 /// Whether an error from reading a database is the fault of the file, not of this machine.

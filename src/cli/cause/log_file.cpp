@@ -11,9 +11,9 @@
 #include <fmt/format.h>
 #include <zlib.h>
 
+#include "async/interruptible.hpp"
 #include "async/subprocess.hpp"
 #include "base/shell_word.hpp"
-#include "cli/command/interruptible.hpp"
 #include "os/file.hpp"
 #include "os/terminal.hpp"
 #include "snapshot/files/decompress.hpp"

@@ -7,16 +7,13 @@
 
 #include <fmt/format.h>
 
-#include "async/when_all.hpp"
-#include "backup/changes/segment_store.hpp"
+#include "backup/archive_reader.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
-#include "backup/work_directory.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/command/interrupt.hpp"
-#include "cli/command/interruptible.hpp"
 #include "cli/target/monitor_client.hpp"
 #include "launcher/scratch_dir.hpp"
 #include "openapi/answers.hpp"
@@ -38,139 +35,114 @@ struct BackupLookup {
   }
 };
 
-template <class T>
-Result<T> run_for_ctl(Loop& loop, Task<Result<T>> task) {
+// `ctl` has its own signal handlers, so those of a job exist only during each call.
+template <class Call>
+auto interruptibly(const Call& call) -> decltype(call()) {
   Interrupt interrupt;
-  auto result = run_interruptible(loop, std::move(task), interrupt.stop(), Deadline::max());
-  if (!result || interrupt.stop()) return Error{ErrorCode::kCancelled, "interrupted"};
-  return *std::move(result);
+  auto result = call();
+  if (interrupt.stop()) return Error{ErrorCode::kCancelled, "interrupted"};
+  return result;
 }
 
-Result<snapshot::MappedFile> map_file(const std::string& path,
-                                      const snapshot::UnpackOptions& options = {}) {
-  ETCDMON_TRY(auto file, snapshot::map_database(path, options));
-  return std::move(file.mapping);
+backup::Job::Options job_for_ctl(const app::Settings& settings, const std::string& cluster) {
+  const auto found = std::ranges::find(settings.clusters, cluster, &app::ClusterSettings::name);
+  auto options = job_options(
+      settings, found == settings.clusters.end() ? app::ClusterSettings{.name = cluster} : *found,
+      &Interrupt::stop());
+  options.has_timeout = false;
+  return options;
 }
 
-// The caller deletes `scratch` on return. The mapping keeps the file readable, so no decrypted data
-// is left on the disk, however the command ends.
-Task<Result<snapshot::MappedFile>> map_decrypted(const backup::BackupRecord& record,
-                                                 std::string file, std::string scratch) {
-  const auto plain = scratch + "/" + record.name;
-  const auto decrypted = co_await backup::decrypt_backup(record, std::move(file), plain);
-  if (!decrypted) co_return with_context(decrypted.error(), record.file_name());
-  const snapshot::UnpackOptions options{.directory = std::move(scratch), .max_bytes = record.bytes};
-  co_return map_file(plain, options);
+Result<snapshot::MappedFile> mapping_of(Result<snapshot::MappedDatabase> database) {
+  if (!database) return std::move(database).error();
+  return std::move(database->mapping);
 }
 
-Task<Result<snapshot::MappedFile>> map_encrypted_file(std::string path) {
+// The root file system of a container is often read-only.
+Result<launcher::ScratchDir> scratch_for_ctl(const backup::Archive& archive) {
+  const auto& job = archive.job();
+  auto scratch = job.make_local_scratch();
+  return scratch || job.settings().encryption.enabled ? std::move(scratch)
+                                                      : archive.make_fetch_scratch();
+}
+
+Result<snapshot::MappedFile> map_encrypted_file(const std::string& path) {
   const auto record = backup::read_record_beside(path);
-  if (!record || !record->encryption) co_return require_decrypted(path).error();
-  const auto scratch = launcher::ScratchDir::make({}, launcher::ScratchDir::Fate::kRemove);
-  if (!scratch) co_return scratch.error();
-  co_return co_await map_decrypted(*record, std::move(path), scratch->path().string());
+  if (!record || !record->encryption) return backup::require_decrypted(path).error();
+  backup::Job job({.stop = &Interrupt::stop(), .has_timeout = false});
+  ETCDMON_TRY(const auto scratch, job.make_local_scratch());
+  return mapping_of(backup::map_backup_file(job, *record, path, scratch));
 }
 
-Result<launcher::ScratchDir> scratch_for_ctl(const BackupRequest& request,
-                                             const std::string& cluster,
-                                             const backup::BackupStorage& storage) {
-  using launcher::ScratchDir;
-  auto scratch =
-      ScratchDir::make(request.settings.backup.scratch_directory, ScratchDir::Fate::kRemove);
-  if (scratch) return scratch;
-  // The root file system of a container is often read-only.
-  const auto other = receiving_directory(request, cluster, storage);
-  if (!backup::make_private_directory(other)) return scratch;
-  return ScratchDir::make(other, ScratchDir::Fate::kRemove);
-}
-
-Task<Result<snapshot::MappedFile>> map_from_storage(const BackupRequest& request,
-                                                    backup::BackupStorage& storage,
-                                                    backup::BackupRecord record) {
+Result<snapshot::MappedFile> map_stored(backup::Archive& archive,
+                                        const backup::BackupRecord& record) {
   if (record.is_bad())
     fmt::print(stderr, "Warning: {}: verification {}\n", record.name,
                to_string(record.verification));
-  const auto scratch = scratch_for_ctl(request, record.cluster, storage);
-  if (!scratch) co_return scratch.error();
-  if (!storage.download_command(record, record.name).empty()) {
+  ETCDMON_TRY(const auto scratch, scratch_for_ctl(archive));
+  if (!archive.download_command(record, record.name).empty()) {
     fmt::print(stderr, "Fetching {} ({}) from {}\n", record.name, human_bytes(record.file_bytes()),
-               storage.location());
+               archive.location());
   }
-  auto file = co_await storage.fetch(record, scratch->path().string());
-  if (!file) co_return with_context(file.error(), record.name);
-  if (!record.encryption) co_return map_file(*file);
-  co_return co_await map_decrypted(record, *file, scratch->path().string());
+  return mapping_of(backup::map_backup(archive, record, scratch));
 }
 
-Task<Result<snapshot::MappedFile>> map_named_backup(Loop& loop, BackupLookup lookup,
-                                                    std::string name) {
+Result<snapshot::MappedFile> map_named_backup(const BackupLookup& lookup, const std::string& name) {
   const auto loaded = app::load_settings(lookup.load);
   const auto missing = [&name](const std::string& reason) {
     return Error{ErrorCode::kNotFound,
                  fmt::format("the file {} does not exist, and {}", name, reason)};
   };
   if (!loaded.issues.empty())
-    co_return missing("the configuration is invalid: " + config::to_string(loaded.issues.front()));
+    return missing("the configuration is invalid: " + config::to_string(loaded.issues.front()));
   if (!loaded.settings.backup.is_configured()) {
     const bool has_config = std::ranges::any_of(lookup.load.arguments, [](const std::string& each) {
       return each.starts_with("--config=");
     });
-    co_return missing(has_config ? "no backups are configured"
-                                 : "no backups are configured: specify the monitor's "
-                                   "configuration with --config");
+    return missing(has_config ? "no backups are configured"
+                              : "no backups are configured: specify the monitor's "
+                                "configuration with --config");
   }
-  const BackupRequest request{.loop = loop, .settings = loaded.settings};
-  const auto clusters = lookup.clusters_in(loaded.settings);
-  for (const auto& cluster : clusters) {
+  for (const auto& cluster : lookup.clusters_in(loaded.settings)) {
     if (!name.starts_with(cluster)) continue;
-    const auto storage = open_backup_storage(request, cluster);
-    if (!storage) co_return storage.error();
-    const auto backups = co_await (*storage)->list();
-    if (!backups) co_return backups.error();
-    const auto found = std::ranges::find(*backups, name, &backup::BackupRecord::name);
-    if (found != backups->end()) co_return co_await map_from_storage(request, **storage, *found);
+    backup::Job job(job_for_ctl(loaded.settings, cluster));
+    ETCDMON_TRY(auto archive, backup::Archive::open(job));
+    ETCDMON_TRY(const auto backups, archive.list_backups());
+    const auto found = std::ranges::find(backups, name, &backup::BackupRecord::name);
+    if (found != backups.end()) return map_stored(archive, *found);
   }
-  co_return missing("no backup has this name: `etcd-monitor backup list` prints the names");
+  return missing("no backup has this name: `etcd-monitor backup list` prints the names");
 }
 
 Result<snapshot::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::string& name) {
   std::error_code ignored;
   const bool exists = std::filesystem::exists(name, ignored);
   const bool is_name = !exists && !os::has_directory(name);
-  if (!is_name && (!exists || require_decrypted(name))) return map_file(name);
-  Loop loop{1};
-  return run_for_ctl(loop,
-                     is_name ? map_named_backup(loop, lookup, name) : map_encrypted_file(name));
+  if (!is_name && (!exists || backup::require_decrypted(name)))
+    return mapping_of(snapshot::map_database(name));
+  return interruptibly(
+      [&] { return is_name ? map_named_backup(lookup, name) : map_encrypted_file(name); });
 }
 
 // The connections to a bucket, and its credentials, serve all segments of a command.
-struct OpenChangeLog {
-  OpenChangeLog(const backup::BackupSettings& settings, const std::string& cluster)
-      : store(backup::open_segment_store(loop.get_executor(), settings, cluster)) {}
+struct OpenArchive final : backup::HistoryFiles {
+  explicit OpenArchive(backup::Job::Options options)
+      : job(std::move(options)), archive(backup::Archive::open(job).value()), reader(archive) {}
 
-  Loop loop{1};
-  std::unique_ptr<backup::SegmentStore> store;
+  Result<snapshot::Segment> read(const backup::StoredSegment& segment) override {
+    return interruptibly([&] { return reader.read(segment); });
+  }
+  void expect(const std::vector<backup::StoredSegment>& segments) override {
+    reader.expect(segments);
+  }
+  Result<backup::SnapshotBytes> open(const backup::BackupRecord& record) override {
+    return interruptibly([&] { return reader.open(record); });
+  }
+
+  backup::Job job;
+  backup::Archive archive;
+  backup::ArchiveReader reader;
 };
-
-// The root file system of a container is often read-only.
-std::string spool_directory(const BackupRequest& request, const std::string& cluster,
-                            const backup::BackupStorage& storage) {
-  if (!request.settings.backup.scratch_directory.empty())
-    return request.settings.backup.scratch_directory;
-  auto usual = os::large_temporary_directory();
-  if (launcher::ScratchDir::make(usual, launcher::ScratchDir::Fate::kRemove)) return usual;
-  auto other = receiving_directory(request, cluster, storage);
-  return backup::make_private_directory(other) ? other : usual;
-}
-
-Task<Result<std::vector<Result<snapshot::Segment>>>> read_segments_for_ctl(
-    backup::SegmentStore& store, std::span<const backup::StoredSegment> segments) {
-  std::vector<Task<Result<snapshot::Segment>>> reads;
-  for (const auto& each : segments)
-    reads.push_back(backup::read_segment(store, each, backup::age_key_file()));
-  auto results = co_await async::when_all(std::move(reads));
-  co_return results;
-}
 
 Result<std::vector<recovery::RevisionTimes::Interval>> revision_intervals_in(
     const openapi::MetricHistory& answer) {
@@ -245,30 +217,20 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     if (!loaded.issues.empty() || !settings.is_configured()) return std::nullopt;
     if (clusters.size() != 1)
       return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
-    auto& log = log_.emplace(settings, clusters[0]);
-    const BackupRequest request{.loop = log.loop, .settings = loaded.settings};
-    ETCDMON_TRY(const auto storage, open_backup_storage(request, clusters[0]));
-    recovery::StoredFiles files;
-    ETCDMON_TRY(files.backups, run_for_ctl(log.loop, storage->list()));
-    ETCDMON_TRY(files.segments, run_for_ctl(log.loop, log.store->list()));
-    if (!files.segments.empty())
-      files.scratch_directory = spool_directory(request, clusters[0], *storage);
+    auto& open = archive_.emplace(job_for_ctl(loaded.settings, clusters[0]));
+    recovery::StoredFiles files{.cluster = open.job.options().identity};
+    ETCDMON_TRY(files.backups, interruptibly([&open] { return open.archive.list_backups(); }));
+    ETCDMON_TRY(files.segments, interruptibly([&open] { return open.archive.list_segments(); }));
+    if (!files.segments.empty()) {
+      const auto scratch = scratch_for_ctl(open.archive);
+      files.scratch_directory =
+          scratch ? scratch->path().parent_path().string() : os::large_temporary_directory();
+    }
     if (settings.logs_changes()) files.segment_interval = settings.changes.interval;
     return files;
   }
 
-  Result<std::vector<Result<snapshot::Segment>>> read(
-      std::span<const backup::StoredSegment> segments) const override {
-    if (!log_) return Error{ErrorCode::kInternal, "the change log was not listed"};
-    const bool lacks_key = backup::age_key_file().empty() &&
-                           std::ranges::any_of(segments, [](const backup::StoredSegment& each) {
-                             return each.name.is_encrypted;
-                           });
-    if (!lacks_key) return run_for_ctl(log_->loop, read_segments_for_ctl(*log_->store, segments));
-    return Error{
-        ErrorCode::kFailedPrecondition,
-        "it is encrypted: set AGE_KEY_FILE to the file with the secret key of the backups"};
-  }
+  backup::HistoryFiles& files() const override { return archive_.value(); }
 
   void add_observed_times(recovery::RevisionTimes& times) const override {
     // Without these flags, a monitor on this host may be watching another cluster.
@@ -285,7 +247,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
   BackupLookup lookup_;
   std::vector<std::string> configured_flags_;
   std::string flags_;
-  mutable std::optional<OpenChangeLog> log_;
+  mutable std::optional<OpenArchive> archive_;
   mutable bool has_warned_ = false;
 };
 

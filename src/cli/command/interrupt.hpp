@@ -13,7 +13,7 @@ class Interrupt {
  public:
   Interrupt();
 
-  std::atomic<bool>& stop();
+  static std::atomic<bool>& stop();
   std::atomic<bool>& skip_cleanup();
 
  private:

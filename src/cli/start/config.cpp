@@ -8,8 +8,8 @@
 
 #include "app/settings_check.hpp"
 #include "app/settings_reference.hpp"
+#include "backup/archive.hpp"
 #include "backup/changes/room.hpp"
-#include "backup/directory_storage.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/start/config_init.hpp"
@@ -41,9 +41,8 @@ Words change_log_notes(const app::Settings& settings) {
   for (const auto& cluster : settings.clusters) {
     std::vector<backup::BackupRecord> backups;
     if (!options.directory.empty()) {
-      backups = backup::DirectoryStorage(options.directory, cluster.name)
-                    .read_records()
-                    .value_or(backups);
+      backup::Job job({.settings = options, .cluster = cluster.name});
+      backups = backup::Archive::open(job)->list_backups().value_or(backups);
     }
     notes.push_back(fmt::format("the change log of {} may take {}; see `backup.changes`",
                                 cluster.name, describe_room(options, backups)));

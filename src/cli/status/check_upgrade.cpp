@@ -79,10 +79,10 @@ Result<KnownSnapshot> read_snapshot_file(const std::string& path, std::optional<
 
 // The newest backup that this program has made.
 KnownSnapshot find_own_backup(const app::Settings& settings, const std::string& cluster) {
-  Loop loop{1};
-  const auto storage = open_backup_storage({.loop = loop, .settings = settings}, cluster);
-  if (!storage) return {};
-  const auto backups = run_on(loop, (*storage)->list());
+  backup::Job job({.settings = settings.backup, .cluster = cluster});
+  auto archive = backup::Archive::open(job);
+  if (!archive) return {};
+  const auto backups = archive->list_backups();
   if (!backups) return {};
   const auto newest = std::ranges::find(*backups, false, &backup::BackupRecord::is_bad);
   if (newest == backups->end()) return {};

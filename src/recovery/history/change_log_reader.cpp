@@ -13,9 +13,6 @@ namespace etcdmon::recovery {
 
 namespace {
 
-// A busy cluster has 10,000 segments in a week, and each may need a request and a process.
-constexpr std::size_t kSegmentsAtOnce = 8;
-constexpr std::uint64_t kStoredBytesAtOnce = 1'000'000;
 constexpr std::size_t kSegmentsWithoutNote = 200;
 // Finding deletions takes about 150 bytes of memory for each change.
 constexpr std::size_t kMaxJoinedChanges = 2'000'000;
@@ -27,20 +24,8 @@ std::vector<snapshot::KeyEntry> changes_of(const snapshot::SegmentRevision& revi
   return changes;
 }
 
-std::size_t size_of_batch(std::span<const backup::StoredSegment> segments) {
-  std::size_t count = 1;
-  for (auto bytes = segments[0].bytes; count < std::min(segments.size(), kSegmentsAtOnce);
-       ++count) {
-    bytes += segments[count].bytes;
-    if (bytes > kStoredBytesAtOnce) break;
-  }
-  return count;
-}
-
-// Other errors, such as a missing key or a bucket that is down, apply to all segments.
-bool is_about_one_segment(const Error& error) {
-  return error.code == ErrorCode::kDataLoss || error.code == ErrorCode::kNotFound ||
-         error.code == ErrorCode::kUnimplemented;
+backup::SegmentPart whole(const backup::StoredSegment& segment) {
+  return {segment, segment.name.first, segment.name.last};
 }
 
 // Returns the revisions of which it kept a change, oldest first.
@@ -152,38 +137,36 @@ Result<void> ChangeLogReader::check_history(const backup::StoredSegment& stored,
   return {};
 }
 
-// After a failure, the visitor is not called again. The other segments are still checked, so that
-// the caller has to start again only once.
 Result<std::vector<ChangeLogReader::Failure>> ChangeLogReader::visit(
-    std::span<const backup::StoredSegment> segments, const SegmentVisitor& visitor) const {
+    const std::vector<backup::SegmentPart>& parts, const backup::SegmentVisitor& visitor) const {
   std::vector<Failure> failures;
-  const auto give_up = [&](const Error& error) -> Result<std::vector<Failure>> {
-    if (error.code == ErrorCode::kCancelled) return error;
-    failures.push_back({files_.segments, "the change log cannot be read: " + error.message});
+  if (parts.empty()) return failures;
+  bool has_visitor_failed = false;
+  const auto faults = backup::walk_segments(
+      monitor_.files(), parts, {.check = std::bind_front(&ChangeLogReader::check_history, this)},
+      [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
+        auto next = visitor(part, segment);
+        has_visitor_failed = !next;
+        return next;
+      });
+  if (!faults) {
+    if (has_visitor_failed || faults.error().code == ErrorCode::kCancelled) return faults.error();
+    // Such as a missing key, or a bucket that is down.
+    failures.push_back(
+        {files_.segments, "the change log cannot be read: " + faults.error().message});
     return failures;
-  };
-  for (std::size_t next = 0; next < segments.size();) {
-    const auto rest = segments.subspan(next);
-    const auto batch = monitor_.read(rest.first(size_of_batch(rest)));
-    if (!batch) return give_up(batch.error());
-    for (const auto& segment : *batch) {
-      const auto index = next++;
-      if (!segment && !is_about_one_segment(segment.error())) return give_up(segment.error());
-      auto done = segment ? check_history(segments[index], *segment) : segment.error();
-      if (done && failures.empty()) done = visitor(index, *segment);
-      if (done) continue;
-      if (!is_about_one_segment(done.error())) return done.error();
-      failures.push_back(
-          {{segments[index]}, "a segment of the change log is not used: " + done.error().message});
-    }
+  }
+  for (const auto& fault : *faults) {
+    failures.push_back(
+        {{fault.segment}, "a segment of the change log is not used: " + fault.error.message});
   }
   return failures;
 }
 
 // False: some were unusable, so the caller must call update_coverage() and start again.
-Result<bool> ChangeLogReader::visit_needed(std::span<const backup::StoredSegment> segments,
-                                           const SegmentVisitor& visitor) {
-  ETCDMON_TRY(const auto failures, visit(segments, visitor));
+Result<bool> ChangeLogReader::visit_needed(const std::vector<backup::SegmentPart>& parts,
+                                           const backup::SegmentVisitor& visitor) {
+  ETCDMON_TRY(const auto failures, visit(parts, visitor));
   for (const auto& failure : failures) {
     reports_.problem(failure.clause);
     for (const auto& each : failure.segments) unusable_.insert(each.name);
@@ -242,18 +225,14 @@ Result<std::optional<KeyHistory::Part>> ChangeLogReader::join(const backup::Stre
           to_rfc3339(base->taken_at)));
       break;
     }
-    auto parts = backup::parts_of(stretch, next->revision + 1, base ? base->revision : last);
-    backup::OverlapCheck overlaps(parts);
-    std::ranges::reverse(parts);
-    std::vector<backup::StoredSegment> segments;
-    for (const auto& part : parts) segments.push_back(part.segment);
-    const auto add = [&](std::size_t index, const snapshot::Segment& segment) -> Result<void> {
-      const auto& part = parts[index];
-      if (auto same = overlaps.add(part.segment.name, segment); !same) return same;
+    const auto parts = backup::parts_of(stretch, next->revision + 1, base ? base->revision : last);
+    const auto add = [&](const backup::SegmentPart& part,
+                         const snapshot::Segment& segment) -> Result<backup::Next> {
       add_times(stretch, segment, spool_needed(segment, {part.first, part.last}, filter, spool));
-      return spool.limit_memory();
+      if (const auto limited = spool.limit_memory(); !limited) return limited.error();
+      return backup::Next::kContinue;
     };
-    ETCDMON_TRY(const bool is_whole, visit_needed(segments, add));
+    ETCDMON_TRY(const bool is_whole, visit_needed(parts, add));
     if (!is_whole) return std::nullopt;
     base = next;
   }
@@ -322,7 +301,7 @@ Result<std::vector<KeyHistory::Part>> ChangeLogReader::read(const ChangeQuery& q
 Result<void> ChangeLogReader::read_times(std::span<const std::int64_t> revisions) {
   if (revisions.empty()) return {};
   for (const auto& stretch : coverage_.stretches) {
-    std::vector<backup::StoredSegment> needed;
+    std::vector<backup::SegmentPart> needed;
     for (const auto& each : stretch.segments_of(revisions.front(), revisions.back())) {
       const auto next = std::ranges::lower_bound(revisions, each.name.first);
       if (next == revisions.end() || *next > each.name.last || untimed_.contains(each.name))
@@ -330,13 +309,13 @@ Result<void> ChangeLogReader::read_times(std::span<const std::int64_t> revisions
       if (last_timed_ && last_timed_->first == each.name) {
         add_times(stretch, last_timed_->second, revisions);
       } else {
-        needed.push_back(each);
+        needed.push_back(whole(each));
       }
     }
-    const auto add = [&](std::size_t index, const snapshot::Segment& segment) {
+    const auto add = [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
       add_times(stretch, segment, revisions);
-      last_timed_.emplace(needed[index].name, segment);
-      return Result<void>();
+      last_timed_.emplace(part.segment.name, segment);
+      return Result<backup::Next>(backup::Next::kContinue);
     };
     ETCDMON_TRY(const auto failures, visit(needed, add));
     for (const auto& failure : failures) {
@@ -358,16 +337,16 @@ Result<SharedDatabase> ChangeLogReader::state_at(WallTime time) {
       return Error{stretch.error().code, without_rev_flag(stretch.error().message)};
     }
     backup::TimeSearch search(**stretch, time);
-    const auto add = [&search](std::size_t, const snapshot::Segment& segment) {
+    const auto add = [&search](const backup::SegmentPart&, const snapshot::Segment& segment) {
       search.add(segment);
-      return Result<void>();
+      return Result<backup::Next>(backup::Next::kContinue);
     };
     bool is_whole = true;
     while (is_whole && search.next() != nullptr) {
-      ETCDMON_TRY(is_whole, visit_needed({search.next(), 1}, add));
+      ETCDMON_TRY(is_whole, visit_needed({whole(*search.next())}, add));
     }
     if (!is_whole) continue;
-    const auto [revision, doubt] = search.result();
+    const auto [revision, doubt, latest] = search.result();
     ETCDMON_TRY(const auto part, join(**stretch, {{revision, revision}, NeededChanges::kLast}, {}));
     if (!part) continue;
     if (!doubt.empty()) reports_.note("Warning: " + without_rev_flag(doubt));

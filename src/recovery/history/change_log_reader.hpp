@@ -74,17 +74,15 @@ class ChangeLogReader {
   std::vector<std::int64_t> base_revisions() const;
 
  private:
-  using SegmentVisitor = std::function<Result<void>(std::size_t index, const snapshot::Segment&)>;
-
   struct Failure {
     std::vector<backup::StoredSegment> segments{};
     std::string clause{};
   };
 
-  Result<std::vector<Failure>> visit(std::span<const backup::StoredSegment> segments,
-                                     const SegmentVisitor& visitor) const;
-  Result<bool> visit_needed(std::span<const backup::StoredSegment> segments,
-                            const SegmentVisitor& visitor);
+  Result<std::vector<Failure>> visit(const std::vector<backup::SegmentPart>& parts,
+                                     const backup::SegmentVisitor& visitor) const;
+  Result<bool> visit_needed(const std::vector<backup::SegmentPart>& parts,
+                            const backup::SegmentVisitor& visitor);
   Result<void> check_history(const backup::StoredSegment& stored,
                              const snapshot::Segment& segment) const;
   void add_times(const backup::Stretch& stretch, const snapshot::Segment& segment,

@@ -110,7 +110,7 @@ TEST(RevisionTimes, PreferTheChangeLog) {
 // Returns the same segment for each name.
 class MonitorWithOneSegment final : public MonitorData {
  public:
-  explicit MonitorWithOneSegment(snapshot::Segment segment) : segment_(std::move(segment)) {}
+  explicit MonitorWithOneSegment(snapshot::Segment segment) : files_(std::move(segment)) {}
 
   std::string flags() const override { return {}; }
   bool sets_flag(std::string_view) const override { return false; }
@@ -118,14 +118,21 @@ class MonitorWithOneSegment final : public MonitorData {
     return Error{ErrorCode::kNotFound, name};
   }
   Result<std::optional<StoredFiles>> list() const override { return std::nullopt; }
-  Result<std::vector<Result<snapshot::Segment>>> read(
-      std::span<const backup::StoredSegment> segments) const override {
-    return std::vector<Result<snapshot::Segment>>(segments.size(), segment_);
-  }
+  backup::HistoryFiles& files() const override { return files_; }
   void add_observed_times(RevisionTimes&) const override {}
 
  private:
-  snapshot::Segment segment_;
+  struct OneSegment final : backup::HistoryFiles {
+    explicit OneSegment(snapshot::Segment only) : segment(std::move(only)) {}
+    Result<snapshot::Segment> read(const backup::StoredSegment&) override { return segment; }
+    Result<backup::SnapshotBytes> open(const backup::BackupRecord& record) override {
+      return Error{ErrorCode::kNotFound, record.name};
+    }
+
+    snapshot::Segment segment;
+  };
+
+  mutable OneSegment files_;
 };
 
 TEST(ChangeLogReader, ReadsTimesOneByOneInLinearTime) {

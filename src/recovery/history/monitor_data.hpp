@@ -3,17 +3,15 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "backup/changes/segment_name.hpp"
+#include "backup/changes/reader.hpp"
 #include "backup/record.hpp"
 #include "base/result.hpp"
 #include "recovery/history/revision_times.hpp"
 #include "snapshot/bolt_file.hpp"
-#include "snapshot/segment.hpp"
 
 namespace etcdmon::recovery {
 
@@ -23,6 +21,7 @@ struct StoredFiles {
   std::string scratch_directory{};  ///< for temporary files
   /// After how long the monitor stores a change at the latest; nullopt: its change log is off.
   std::optional<Duration> segment_interval{};
+  backup::ClusterIdentity cluster{};  ///< as configured, for a backup::Catalogue
 };
 
 /// Threads: one; the calls block.
@@ -42,9 +41,8 @@ class MonitorData {
   virtual Result<snapshot::MappedFile> map(const std::string& name) const = 0;
   /// nullopt: no backups are configured.
   virtual Result<std::optional<StoredFiles>> list() const = 0;
-  /// Reads a few segments at the same time. The results are those of backup::read_segment().
-  virtual Result<std::vector<Result<snapshot::Segment>>> read(
-      std::span<const backup::StoredSegment> segments) const = 0;
+  /// For backup::walk_segments() and backup::resolve(). Requires that list() has found files.
+  virtual backup::HistoryFiles& files() const = 0;
   /// Adds the revisions that the running monitor has observed, if it can be asked.
   virtual void add_observed_times(RevisionTimes& times) const = 0;
 };

@@ -14,9 +14,6 @@ constexpr std::chrono::minutes kSudden{2};
 constexpr std::chrono::minutes kBaselineOver{5};
 // Within this time, small falls do not make the monitor read the keys again.
 constexpr std::chrono::hours kLastingKeysKnownFor{1};
-// One Patroni cluster has four keys without a lease.
-constexpr std::int64_t kFewestOfAllKeys = 3;
-constexpr double kNearlyAllPercent = 75;
 
 // A metrics page may contain any number.
 std::int64_t as_count(std::optional<double> value) {
@@ -55,17 +52,14 @@ std::optional<double> leases_of(const model::MemberView& member) {
 
 double Fall::percent(std::int64_t deleted) const {
   const auto missing = std::min(deleted, baseline - to.keys);
-  if (missing < kFewestOfAllKeys) return 0;
-  const auto all = std::clamp(lasting.value_or(baseline), missing, baseline);
-  const double share = 100 * static_cast<double>(missing) / static_cast<double>(all);
-  return missing >= kFewestKeys || share >= kNearlyAllPercent ? share : 0;
+  return backup::deleted_percent(missing, std::min(lasting.value_or(baseline), baseline));
 }
 
 bool Fall::may_exceed(double limit) const {
   if (lasting) return percent(keys()) > limit;
   // All other keys may be Events, or have a lease.
   const auto missing = std::min(keys(), baseline - to.keys);
-  return missing >= (from.keys <= kKeysOfSmallCluster ? kFewestOfAllKeys : kFewestKeys);
+  return missing >= (from.keys <= kKeysOfSmallCluster ? backup::kFewestOfAllKeys : kFewestKeys);
 }
 
 bool KeyCounts::add(const model::Observation& seen, const std::vector<model::MemberView>& members) {

@@ -5,12 +5,12 @@
 #include <optional>
 #include <vector>
 
+#include "backup/mass_deletion.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::recovery {
 
-/// A smaller fall is a mass deletion only if it takes nearly all lasting keys.
-inline constexpr std::int64_t kFewestKeys = 20;
+inline constexpr std::int64_t kFewestKeys = backup::kFewestDeletedKeys;
 /// The leases of so few keys are found by reading all of them.
 inline constexpr std::int64_t kKeysOfSmallCluster = 40;
 

@@ -3,17 +3,21 @@
 
 #include <atomic>
 #include <cstdint>
-#include <memory>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
+#include "alert/advice/own_command.hpp"
 #include "app/settings.hpp"
+#include "backup/archive.hpp"
 #include "backup/changes/backlog.hpp"
-#include "backup/changes/point_in_time.hpp"
-#include "backup/storage.hpp"
+#include "backup/jobs/member_access.hpp"
+#include "backup/restore/current_members.hpp"
+#include "backup/restore_plan.hpp"
 #include "cli/command/command.hpp"
-#include "launcher/scratch_dir.hpp"
 
 namespace etcdmon::cli {
 
@@ -34,7 +38,6 @@ struct CaptureRequest {
 };
 
 struct BackupRequest {
-  Loop& loop;
   const app::Settings& settings;
   std::vector<const app::ClusterSettings*> clusters{};
   std::string backup{};  ///< name in the storage, or path of a file; empty: the newest
@@ -48,54 +51,38 @@ struct BackupRequest {
   CaptureRequest capture{};
 };
 
-/// Errors: kFailedPrecondition: no place for backups is configured.
-Result<std::unique_ptr<backup::BackupStorage>> open_backup_storage(const BackupRequest& request,
-                                                                   const std::string& cluster);
+/// Prints warnings with the name of the cluster, and progress on a terminal.
+backup::Job::Options job_options(const app::Settings& settings, const app::ClusterSettings& cluster,
+                                 const std::atomic<bool>* stop = nullptr);
+backup::MemberAccess member_access(const app::ClusterSettings& cluster);
 
-/// Call it after BackupStorage::list(): a backup that was left out may be the newest one.
-void warn_about_unreadable_records(const backup::BackupStorage& storage);
-
-/// A local directory for snapshots that are not encrypted yet: that of the storage may be on
-/// another machine.
-std::string receiving_directory(const BackupRequest& request, const std::string& cluster,
-                                const backup::BackupStorage& storage);
-
-/// Deletes what killed processes have left on this machine: snapshots and restored data.
-void remove_interrupted(const BackupRequest& request, const std::string& cluster,
-                        const backup::BackupStorage& storage);
-
-/// Restores a snapshot file, by default beside it. nullopt: interrupted.
-std::optional<backup::Verification> verify_snapshot(const BackupRequest& request,
-                                                    const app::ClusterSettings& cluster,
-                                                    const backup::BackupRecord& record,
-                                                    std::string file,
-                                                    const std::atomic<bool>& stop);
-
-/// For snapshot::UnpackOptions::directory.
-std::string unpack_directory(const app::Settings& settings);
-
-/// For BackupStorage::fetch(). `parent` empty: the usual place.
-Result<launcher::ScratchDir> make_fetch_scratch(const BackupRequest& request,
-                                                const backup::BackupStorage& storage,
-                                                std::string parent);
-/// For decrypted data: the directory of the backups may be on another machine.
-Result<launcher::ScratchDir> make_local_scratch(const app::Settings& settings);
-
-/// Errors: kInvalidArgument: the file is encrypted; the message has the command that decrypts it.
-Result<void> require_decrypted(const std::string& path);
+/// Prints its text, or adds its item to `json`.
+using ClusterWork =
+    std::function<Result<Exit>(backup::Job&, const app::ClusterSettings&, nlohmann::json& json)>;
+/// Runs a job for each cluster of the request, and prints their errors and their JSON. Returns the
+/// worst exit code.
+Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work);
 
 Result<Exit> list_backups(const BackupRequest& request);
 Result<Exit> make_backups(const BackupRequest& request);
 /// Returns only if it cannot start; a signal ends the process.
 Result<Exit> capture_changes(const BackupRequest& request);
 Result<Exit> verify_backups(const BackupRequest& request);
+Result<Exit> fetch_backup(const BackupRequest& request);
 Result<Exit> extract_backup(const BackupRequest& request);
 Result<Exit> print_restore_plan(const BackupRequest& request);
 
-/// Also names why the storage did not work until then.
-Error backup_timed_out(const backup::BackupStorage& storage);
-
 /// Prints an error of `backup`. Returns Exit::kFailed.
 Exit backup_failed(const std::string& cluster, const Error& error);
+
+/// From a member that answers, else from the monitor that runs with the same configuration file.
+backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& request,
+                                    const app::ClusterSettings& cluster);
+/// How other commands get the settings of this one.
+alert::Invocations invocations_like(const StartUp& start);
+/// The configuration file and the flags of this command.
+backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster);
+/// See backup::ScriptOptions::monitor_flags.
+std::optional<std::string> flags_for_monitor(const StartUp& start);
 
 }  // namespace etcdmon::cli

@@ -55,25 +55,22 @@ void print_capture_report(const backup::CaptureReport& report) {
 
 Result<Exit> capture_changes(const BackupRequest& request) {
   const auto& cluster = *request.clusters.front();
-  if (const auto storage = open_backup_storage(request, cluster.name); !storage)
-    return backup_failed(cluster.name, storage.error());
-  CaptureSignals signals(request.loop.get_executor(), os::kSigTerm, os::kSigInt, os::kSigWake);
+  backup::Job job(job_options(request.settings, cluster));
+  if (const auto archive = backup::Archive::open(job); !archive)
+    return backup_failed(cluster.name, archive.error());
+  CaptureSignals signals(job.loop().get_executor(), os::kSigTerm, os::kSigInt, os::kSigWake);
   const os::StopRequests stop_requests({.wakes_loop = true});
-  backup::Capture capture(
-      request.loop.get_executor(),
-      {.cluster = cluster.name,
-       .settings = request.settings.backup,
-       .find_cluster =
-           [&cluster](net::Resolver& resolver) {
-             return discover_root_connection(cluster, resolver);
-           },
-       .known = cluster.known,
-       .basis = request.capture.basis,
-       .skips_backlog = request.capture.skips_backlog,
-       .on_report = &print_capture_report,
-       .on_warning =
-           [&cluster](const auto& text) { print_warning("{}: {}", cluster.name, text); }});
-  const bool is_stored = run_on(request.loop, capture_until_stopped(capture, signals));
+  backup::Capture capture(job.loop().get_executor(),
+                          {.job = job.options(),
+                           .find_cluster =
+                               [&cluster](net::Resolver& resolver) {
+                                 return discover_root_connection(cluster, resolver);
+                               },
+                           .known = cluster.known,
+                           .basis = request.capture.basis,
+                           .skips_backlog = request.capture.skips_backlog,
+                           .on_report = &print_capture_report});
+  const bool is_stored = run_on(job.loop(), capture_until_stopped(capture, signals));
   if (!is_stored) {
     print_warning(
         "{}: the last changes were not stored in time; the next start requests them again",

@@ -1,8 +1,8 @@
 // `backup`: makes, lists and verifies backups of clusters, and plans their restore.
 #include "backup/distribution/distribution.hpp"
 #include "base/moment.hpp"
+#include "base/time_text.hpp"
 #include "cli/cluster/backup/backup.hpp"
-#include "cli/cluster/backup/plan.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/target.hpp"
 #include "os/paths.hpp"
@@ -193,9 +193,7 @@ struct PlanOptions : PointOptions {
 template <auto Work, class Own = BackupOptions>
 Result<Exit> on_backups(const Own& options) {
   const auto& settings = options.settings();
-  Loop loop{1};
-  BackupRequest request{.loop = loop,
-                        .settings = settings,
+  BackupRequest request{.settings = settings,
                         .backup = options.arguments.empty() ? std::string() : options.arguments[0],
                         .json = options.output.is_json(),
                         .start_up = &options.start};
@@ -213,6 +211,10 @@ Result<Exit> on_backups(const Own& options) {
                                    request.point || options.command == "capture";
   if (const auto one = select_cluster(settings, options.chosen_cluster()); needs_one && !one)
     return one.error();
+  if (request.point && request.point->time) {
+    fmt::print(stderr, "--at is {}.\n",
+               explain_time(*request.point->time, SystemClock{}.now().wall, TimeZone::local()));
+  }
   return Work(request);
 }
 

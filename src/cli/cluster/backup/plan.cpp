@@ -1,6 +1,4 @@
 // `backup restore-plan`.
-#include "cli/cluster/backup/plan.hpp"
-
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -9,34 +7,23 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "backup/restore/proposal.hpp"
+#include "backup/jobs/plan_restore.hpp"
 #include "backup/restore_plan_text.hpp"
-#include "backup/restore_scripts.hpp"
-#include "backup/work_directory.hpp"
 #include "base/printable_text.hpp"
 #include "base/time_text.hpp"
-#include "cli/command/command.hpp"
-#include "cli/command/interrupt.hpp"
+#include "cli/cluster/backup/backup.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
+#include "cli/target/v2_store.hpp"
 #include "os/process.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
 
+using backup::PlannedRestore;
 using nlohmann::json;
 namespace fs = std::filesystem;
-
-struct PlannedRestore {
-  std::string cluster{};
-  backup::RestoreSource source{};
-  std::vector<backup::RestoreCandidate> candidates{};
-  std::string summary{};
-  backup::RestorePlan plan{};
-  fs::path scripts{};                ///< their directory; empty: none were written
-  std::vector<std::string> offer{};  ///< how the change log would lose less
-};
 
 struct RepeatedCommand {
   std::string text = "etcd-monitor backup restore-plan";
@@ -64,86 +51,56 @@ RepeatedCommand repeat_command(const BackupRequest& request, const std::string& 
   return command;
 }
 
-Result<PlannedRestore> plan_restore(const BackupRequest& request,
-                                    const app::ClusterSettings& cluster,
-                                    const std::string& directory, const std::atomic<bool>& stop) {
-  const auto current = find_members(request, cluster, stop);
-  ETCDMON_TRY(auto source, choose_restore_source(request, cluster, current, directory, stop));
-  const auto& record = source.contents.record;
-  PlannedRestore planned{
-      .cluster = cluster.name,
-      .candidates = backup::list_candidates(source, current),
-      .summary = backup::describe_loss(cluster.name, source, current, plan_time(record.taken_at))};
-
-  const auto options = backup::complete_options(
-      {.data_dir = cluster.data_dir,
-       .is_data_dir_set = is_data_dir_set(cluster),
-       .bump_revision = request.plan.bump_revision,
-       .now = SystemClock{}.now().wall,
-       .distribution =
-           request.plan.distribution.empty() ? current.distribution : request.plan.distribution,
-       .check = access_for_check(*request.start_up, cluster),
-       .endpoints = cluster.endpoints},
-      source, current);
-  ETCDMON_TRY(planned.plan, backup::restore_plan(record, options));
-  planned.plan.notes = backup::restore_notes(source, current, planned.plan);
-  const auto again = repeat_command(request, cluster.name, {}, {"scripts", "run-with"});
-  planned.offer = offer_less_loss(request, cluster.name, source, again.text, stop);
-  if (!planned.offer.empty() && again.lacks_password)
-    planned.offer.emplace_back("Export the password as ETCD_MONITOR_PASSWORD first.");
-  planned.source = std::move(source);
-  return planned;
+// The same file again: the backup and the revision decide each byte, and the plan checks its hash.
+std::string extract_command(const BackupRequest& request, const std::string& cluster,
+                            const backup::Extraction& extraction, const std::string& file) {
+  const auto settings = invocations_like(*request.start_up).backup;
+  const bool is_only = request.settings.clusters.size() == 1;
+  return fmt::format("{0}rm -f {1} && etcd-monitor backup extract {2} --rev={3} --file={1}{4}{5}",
+                     settings.setup, backup::shell_word(file),
+                     backup::shell_word(extraction.base.name), extraction.revision, settings.flags,
+                     is_only ? "" : " --cluster=" + backup::shell_word(cluster));
 }
 
-Result<void> write_scripts(const BackupRequest& request, const app::ClusterSettings& cluster,
-                           const PlannedRestore& planned, const fs::path& directory) {
-  std::error_code failure;
-  const backup::ScriptOptions options{
-      .cluster = cluster.name,
-      .summary = planned.summary,
-      .run_with = request.plan.run_with,
-      .program_directory = os::program_path().parent_path().string(),
-      .monitor_flags = flags_for_monitor(*request.start_up)};
-  ETCDMON_TRY(const auto scripts, backup::restore_scripts(planned.plan, options));
-  for (const auto& [name, text] : scripts) {
-    if (auto done = backup::write_atomically(directory / name, text, directory); !done) return done;
-    fs::permissions(directory / name, fs::perms::owner_all, failure);
-    if (failure)
-      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", name, failure.message())};
-  }
-  return {};
+// In the local zone, and in milliseconds like the times of backups and segments. The time of a
+// mass deletion is thus just before its first change.
+std::string plan_time(WallTime time) {
+  return exact_time(std::chrono::floor<std::chrono::milliseconds>(time), TimeZone::local());
 }
 
-// Other scripts may be the only way back from a restore. After an error, the directory is empty.
-Result<PlannedRestore> plan_with_scripts(const BackupRequest& request,
-                                         const app::ClusterSettings& cluster,
-                                         const fs::path& directory, const std::atomic<bool>& stop) {
-  std::error_code failure;
-  if (fs::exists(directory, failure) &&
-      !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
-    return Error{ErrorCode::kFailedPrecondition,
-                 fmt::format("--scripts: {} is not an empty directory. Continue the restore from "
-                             "that directory, or specify a new one",
-                             directory.string())};
-  }
-  if (const auto made = backup::make_private_directory(directory); !made) return made.error();
-  auto planned = plan_restore(request, cluster, directory.string(), stop);
-  if (planned && !stop) {
-    // The snapshot of a survivor needs the directory, even if the steps must be pasted.
-    if (planned->source.is_survivor && !backup::check_scriptable(planned->plan)) {
-      planned->plan.notes.push_back(fmt::format(
-          "This plan cannot run as a script, so {} has only the snapshot. Paste the steps.",
-          directory.string()));
-      return planned;
-    }
-    const auto written = write_scripts(request, cluster, *planned, directory);
-    planned->scripts = directory;
-    if (written) return planned;
-    planned = written.error();
-  }
-  for (const auto& entry : fs::directory_iterator(directory, failure))
-    fs::remove_all(entry.path(), failure);
-  return planned;
+backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
+                             const app::ClusterSettings& cluster) {
+  const auto& start = *request.start_up;
+  const auto& flags = request.plan;
+  const auto current = find_members(job, request, cluster);
+  const auto v2 = current.has_answer ? ask_v2_store(cluster) : membership::V2Store::kUnknown;
+  return {
+      .source =
+          {.backup = request.backup,
+           .point = request.point,
+           .directory =
+               flags.scripts.empty() ? "" : fs::absolute(flags.scripts).lexically_normal().string(),
+           .other_backups = cluster.backup_directory,
+           .current = current,
+           .access = member_access(cluster),
+           .plan_command = repeat_command(request, cluster.name, {}, {"scripts", "run-with"}).text,
+           .format_time = plan_time,
+           .extract_command = std::bind_front(extract_command, std::cref(request), cluster.name),
+           .secrets = invocations_like(start).backup.secrets},
+      .plan = {.data_dir = cluster.data_dir,
+               .is_data_dir_set = is_data_dir_set(cluster),
+               .bump_revision = flags.bump_revision,
+               .now = SystemClock{}.now().wall,
+               .distribution =
+                   flags.distribution.empty() ? current.distribution : flags.distribution,
+               .check = access_for_check(start, cluster),
+               .endpoints = cluster.endpoints},
+      .scripts = {.cluster = cluster.name,
+                  .run_with = flags.run_with,
+                  .program_directory = os::program_path().parent_path().string(),
+                  .monitor_flags = flags.scripts.empty() ? std::nullopt : flags_for_monitor(start)},
+      .has_v2_data = v2 == membership::V2Store::kHasData,
+      .may_have_had_v2_data = v2 != membership::V2Store::kNotServed};
 }
 
 json text_value(const std::string& text) {
@@ -167,8 +124,7 @@ json to_json(const std::vector<backup::PlanStep>& steps) {
   return all;
 }
 
-json to_json(const PlannedRestore& planned) {
-  const auto& directory = planned.scripts;
+json to_json(const PlannedRestore& planned, const std::string& cluster, const fs::path& directory) {
   auto candidates = json::array();
   for (const auto& each : planned.candidates) {
     candidates.push_back({{"name", each.name},
@@ -181,7 +137,7 @@ json to_json(const PlannedRestore& planned) {
   const auto& plan = planned.plan;
   const json scripts = {{"restore", (directory / backup::kRestoreScript).string()},
                         {"rollback", (directory / backup::kRollbackScript).string()}};
-  return {{"cluster", planned.cluster},
+  return {{"cluster", cluster},
           {"backup", json::parse(to_json_text(planned.source.contents.record))},
           {"candidates", candidates},
           {"objects", planned.source.contents.objects},
@@ -189,10 +145,10 @@ json to_json(const PlannedRestore& planned) {
           {"documentation", plan.documentation},
           {"rehearsed", plan.is_rehearsed},
           {"notes", plan.notes},
-          {"later_changes", planned.offer},
+          {"later_changes", planned.source.offer},
           {"steps", to_json(plan.steps)},
           {"rollback", to_json(plan.rollback)},
-          {"scripts", directory.empty() ? json() : scripts}};
+          {"scripts", planned.has_scripts ? scripts : json()}};
 }
 
 void print_objects(const std::map<std::string, std::int64_t>& objects) {
@@ -210,8 +166,8 @@ void print_objects(const std::map<std::string, std::int64_t>& objects) {
 void print_choice(const PlannedRestore& planned) {
   fmt::print("{}\n", printable_line(planned.summary));
   print_objects(planned.source.contents.objects);
-  if (!planned.offer.empty()) fmt::print("\n");
-  for (const auto& line : planned.offer) fmt::print("{}\n", printable_line(line));
+  if (!planned.source.offer.empty()) fmt::print("\n");
+  for (const auto& line : planned.source.offer) fmt::print("{}\n", printable_line(line));
   const auto number = [](const std::optional<std::int64_t>& value) {
     return value ? fmt::to_string(*value) : std::string("-");
   };
@@ -241,8 +197,7 @@ std::string unused_directory(const std::string& name) {
 }
 
 // The user's command with --scripts. A password is not repeated, and the script needs it too.
-void print_command_with_scripts(const BackupRequest& request, const PlannedRestore& planned) {
-  const auto& cluster = planned.cluster;
+void print_command_with_scripts(const BackupRequest& request, const std::string& cluster) {
   auto [command, lacks_password] = repeat_command(request, cluster, request.backup, {"at"});
   // "10m" would be another time by then.
   if (request.point && request.point->time) command += " --at=" + exact_time(*request.point->time);
@@ -266,42 +221,34 @@ void print_scripts(const fs::path& directory) {
       script(backup::kRestoreScript), script(backup::kRollbackScript));
 }
 
-void print_plan(const BackupRequest& request, const PlannedRestore& planned) {
+Result<Exit> plan_one(const BackupRequest& request, backup::Job& job,
+                      const app::ClusterSettings& cluster, json& all) {
+  const auto order = order_plan(request, job, cluster);
+  job.restart_timeout();
+  ETCDMON_TRY(auto planned, backup::plan_restore(job, order));
+  if (job.stop()) return job.check().error();
+  auto& offer = planned.source.offer;
+  if (!offer.empty() && repeat_command(request, cluster.name, {}, {}).lacks_password)
+    offer.emplace_back("Export the password as ETCD_MONITOR_PASSWORD first.");
+  all.push_back(to_json(planned, cluster.name, order.source.directory));
+  if (request.json) return Exit::kOk;
   print_choice(planned);
-  if (!planned.scripts.empty()) return print_scripts(planned.scripts);
+  if (planned.has_scripts) {
+    print_scripts(order.source.directory);
+    return Exit::kOk;
+  }
   if (backup::check_scriptable(planned.plan)) {
-    print_command_with_scripts(request, planned);
+    print_command_with_scripts(request, cluster.name);
     fmt::print("\nThe rest of this plan is only needed to run the steps by hand.");
   }
   fmt::print("\n{}", backup::steps_to_paste(planned.plan));
+  return Exit::kOk;
 }
 
 }  // namespace
 
 Result<Exit> print_restore_plan(const BackupRequest& request) {
-  const auto& scripts = request.plan.scripts;
-  const auto directory = scripts.empty() ? fs::path() : fs::absolute(scripts).lexically_normal();
-  Interrupt interrupt;
-  auto code = Exit::kOk;
-  auto all = json::array();
-  for (const auto* const cluster : request.clusters) {
-    const auto planned = directory.empty()
-                             ? plan_restore(request, *cluster, {}, interrupt.stop())
-                             : plan_with_scripts(request, *cluster, directory, interrupt.stop());
-    if (interrupt.stop()) return Exit::kInterrupted;
-    if (!planned) {
-      code = backup_failed(cluster->name, planned.error());
-    } else if (request.json) {
-      all.push_back(to_json(*planned));
-    } else {
-      print_plan(request, *planned);
-    }
-  }
-  if (request.json && !all.empty()) {
-    fmt::print("{}\n", (request.clusters.size() == 1 ? all[0] : all)
-                           .dump(2, ' ', false, json::error_handler_t::replace));
-  }
-  return code;
+  return for_each_cluster(request, std::bind_front(plan_one, std::cref(request)));
 }
 
 }  // namespace etcdmon::cli

@@ -1,4 +1,3 @@
-#include <atomic>
 #include <filesystem>
 
 #include <nlohmann/json.hpp>
@@ -6,7 +5,7 @@
 #include "app/invocations.hpp"
 #include "async/run_on.hpp"
 #include "base/shell_word.hpp"
-#include "cli/cluster/backup/plan.hpp"
+#include "cli/cluster/backup/backup.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
@@ -55,14 +54,13 @@ alert::Invocations invocations_like(const StartUp& start) {
                              {.directory = std::filesystem::current_path(unknown).string()});
 }
 
-backup::CurrentMembers find_members(const BackupRequest& request,
-                                    const app::ClusterSettings& cluster,
-                                    const std::atomic<bool>& stop) {
+backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& request,
+                                    const app::ClusterSettings& cluster) {
   std::vector<std::string> warnings;
-  const auto view = inspect_cluster(request.settings, as_root(cluster), stop, warnings);
+  const auto view = inspect_cluster(request.settings, as_root(cluster), job.stop(), warnings);
   auto current =
       backup::current_members(view ? view->get() : nullptr, cluster.known, cluster.distribution);
-  if (view) current.survivor = find_survivor(request.loop, *view);
+  if (view) current.survivor = find_survivor(job.loop(), *view);
   current.wanted = request.plan.members;
   // The default address may be that of a monitor for other clusters.
   if (current.members.empty() && !invocations_like(*request.start_up).config_file.empty())

@@ -1,0 +1,351 @@
+#include "backup/archive.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/when_all.hpp"
+#include "backup/compression.hpp"
+#include "backup/encryption.hpp"
+#include "backup/files/directory_files.hpp"
+#include "backup/restore_plan.hpp"
+#include "backup/work_directory.hpp"
+#include "base/printable_text.hpp"
+#include "os/permissions.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+constexpr std::string_view kRecordEnding = ".json";
+constexpr std::size_t kRecordsAtOnce = 16;
+// No backup takes longer, so what is older was interrupted.
+constexpr std::chrono::hours kLongestUpload{48};
+
+std::string record_file_of(const BackupRecord& record) {
+  return record.name + std::string(kRecordEnding);
+}
+
+std::string file_of(const SegmentName& name) {
+  return fmt::format("{}/{}", kChangesFolder, to_string(name));
+}
+
+// See backup_name().
+bool is_named_like_record(std::string_view file) {
+  return file.ends_with(".db.json") && file.find("Z-r") != std::string_view::npos;
+}
+
+std::vector<std::string> record_files_in(const std::vector<StoredFile>& files) {
+  std::vector<std::string> names;
+  for (const auto& file : files)
+    if (file.name.ends_with(kRecordEnding)) names.push_back(file.name);
+  return names;
+}
+
+// `files`: ordered by name.
+const StoredFile* find_listed(const std::vector<StoredFile>& files, const std::string& name) {
+  const auto found = std::ranges::lower_bound(files, name, {}, &StoredFile::name);
+  return found == files.end() || found->name != name || found->trouble ? nullptr : &*found;
+}
+
+Task<Result<BackupRecord>> read_record(FileStore& files, std::string name) {
+  const auto text = co_await files.get(name);
+  if (!text) co_return text.error();
+  auto record = parse_record(*text);
+  // Files are later written and deleted by the name in the record.
+  if (record && record_file_of(*record) != name)
+    co_return Error{ErrorCode::kInvalidArgument, name + " is the record of a different file"};
+  co_return record;
+}
+
+Task<Result<std::vector<Result<BackupRecord>>>> read_together(FileStore& files,
+                                                              std::span<const std::string> names) {
+  std::vector<Task<Result<BackupRecord>>> reads;
+  for (const auto& name : names) reads.push_back(read_record(files, name));
+  auto records = co_await async::when_all(std::move(reads));
+  co_return records;
+}
+
+// Another program may have changed or replaced the file.
+void compare_with_file(BackupRecord& record, const StoredFile& file, bool is_local, WallTime now) {
+  auto& verification = record.verification;
+  if (file.bytes != record.file_bytes()) {
+    verification = {
+        .state = Verification::State::kFailed,
+        .why = fmt::format("the {} has {} bytes instead of {}", is_local ? "file" : "object",
+                           file.bytes, record.file_bytes())};
+  }
+  // An encrypted one was verified before it was written. A time in the future says nothing: the
+  // clock was set back.
+  if (record.is_good() && !record.encryption && verification.at && file.changed &&
+      *file.changed > *verification.at && *file.changed <= now)
+    verification = {};
+}
+
+// The lock file is empty.
+bool has_data(const std::filesystem::path& directory) {
+  std::error_code failure;
+  for (std::filesystem::recursive_directory_iterator entry(directory, failure), end;
+       !failure && entry != end; entry.increment(failure)) {
+    std::error_code no_file;
+    if (const auto size = entry->file_size(no_file); !no_file && size > 0) return true;
+  }
+  return false;
+}
+
+// The record is deleted last, so that remove_leftovers() finds what could not be deleted now.
+Task<Result<void>> discard_backup(FileStore& files, BackupRecord record) {
+  const auto aborted = co_await files.abort_upload(record.file_name());
+  if (!aborted) co_return aborted;
+  std::vector<std::string> names{record.file_name(), record_file_of(record)};
+  co_return co_await files.remove(std::move(names));
+}
+
+// Without a pipe, since a POSIX shell ignores the failure of its first command. Keeps `file`.
+std::string unpack_command(const BackupRecord& record, const std::string& file,
+                           const std::string& path) {
+  if (!record.compression)
+    return record.encryption ? decrypt_command(*record.encryption, file, path) : std::string();
+  if (!record.encryption) return fmt::format("gzip -dc {} >{}", shell_word(file), shell_word(path));
+  const auto compressed = path + ".gz";
+  return fmt::format("{} && gzip -df {}", decrypt_command(*record.encryption, file, compressed),
+                     shell_word(compressed));
+}
+
+}  // namespace
+
+Result<Archive> Archive::open(Job& job, FileStoreOptions options) {
+  if (!job.settings().is_configured()) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 "no backup location is configured: add --backup-directory=DIR, or set "
+                 "`backup.directory` in the configuration for scheduled backups"};
+  }
+  options.copies_directory = job.local_work_directory() + "/copies";
+  return Archive(
+      job, open_file_store(job.loop().get_executor(), job.settings(), job.cluster(), options));
+}
+
+std::string Archive::work_directory() const {
+  return is_local() ? (std::filesystem::path(location()) / kUnfinishedFolder).string()
+                    : job_->local_work_directory();
+}
+
+std::optional<std::uint64_t> Archive::free_bytes() const {
+  if (!is_local()) return std::nullopt;
+  const bool was_in_use = has_data(work_directory());
+  std::error_code failure;
+  const auto space = std::filesystem::space(location(), failure);
+  // Some network file systems report a capacity of 0.
+  if (failure || space.capacity == 0 || was_in_use || has_data(work_directory()))
+    return std::nullopt;
+  return space.available;
+}
+
+void Archive::explain_timeout(Error& error) const {
+  const auto trouble = files_->state().trouble;
+  if (error.code == ErrorCode::kDeadlineExceeded && !trouble.empty() &&
+      !error.message.ends_with(trouble))
+    error.message += ": " + trouble;
+}
+
+Result<std::vector<Result<BackupRecord>>> Archive::read_records(
+    std::span<const std::string> files) {
+  std::vector<Result<BackupRecord>> records;
+  while (!files.empty()) {
+    const auto batch = files.first(std::min(files.size(), kRecordsAtOnce));
+    files = files.subspan(batch.size());
+    ETCDMON_TRY(auto read, wait(read_together(*files_, batch)));
+    for (auto& record : read) {
+      using enum ErrorCode;
+      const auto code = record ? kInvalidArgument : record.error().code;
+      const bool is_about_file =
+          is_local() || code == kNotFound || code == kInvalidArgument || code == kPermissionDenied;
+      if (!is_about_file) return record.error();
+      records.push_back(std::move(record));
+    }
+  }
+  return records;
+}
+
+Result<std::vector<BackupRecord>> Archive::list_backups() {
+  ETCDMON_TRY(const auto files, wait(files_->list({})));
+  const auto names = record_files_in(files);
+  ETCDMON_TRY(auto read, read_records(names));
+  const auto now = SystemClock{}.now().wall;
+  std::vector<BackupRecord> records;
+  std::optional<Error> refusal;
+  unreadable_.clear();
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    auto& record = read[i];
+    if (!record) {
+      const auto code = record.error().code;
+      if (code == ErrorCode::kPermissionDenied) refusal = record.error();
+      if (code != ErrorCode::kNotFound && is_named_like_record(names[i]))
+        unreadable_.push_back(names[i]);
+    } else if (const auto* const file = find_listed(files, record->file_name())) {
+      compare_with_file(*record, *file, is_local(), now);
+      records.push_back(*std::move(record));
+    }
+  }
+  if (records.empty() && refusal && !is_local()) return *refusal;
+  // A monitor that can write here continues to make backups.
+  if (records.empty() && refusal && os::check_writable(location())) {
+    return Error{ErrorCode::kPermissionDenied,
+                 fmt::format("this user cannot read the backup records in {}: run the "
+                             "command as their owner, or as root",
+                             location()),
+                 Cause::kLocal};
+  }
+  sort_by_age(records, now);
+  return records;
+}
+
+std::string Archive::describe_unreadable_records() const {
+  if (unreadable_.empty()) return {};
+  const auto others =
+      unreadable_.size() == 1 ? "" : fmt::format(" and {} more", unreadable_.size() - 1);
+  return fmt::format("cannot read the record {}{} in {}", unreadable_.back(), others, location());
+}
+
+void Archive::warn_about_unreadable_records() const {
+  if (unreadable_.empty()) return;
+  job_->warn(printable_line(describe_unreadable_records()) +
+             ". A backup without a readable record is left out: to restore it, pass the path of "
+             "its snapshot to `backup restore-plan`");
+}
+
+Result<std::vector<StoredSegment>> Archive::list_segments() {
+  const auto folder = fmt::format("{}/", kChangesFolder);
+  ETCDMON_TRY(const auto files, wait(files_->list(folder)));
+  std::vector<StoredSegment> segments;
+  for (const auto& file : files) {
+    auto name = parse_segment_name(std::string_view(file.name).substr(folder.size()));
+    if (!name) continue;
+    // Retention would take an incomplete list for the whole log.
+    if (file.trouble) return *file.trouble;
+    segments.push_back({.name = *std::move(name), .bytes = file.bytes});
+  }
+  std::ranges::sort(segments);
+  return segments;
+}
+
+Result<Catalogue> Archive::read_catalogue(const std::string& backup) {
+  StoredFiles files;
+  ETCDMON_TRY(files.segments, list_segments());
+  ETCDMON_TRY(files.backups, list_backups());
+  const auto named = std::ranges::find(files.backups, backup, &BackupRecord::name);
+  if (named != files.backups.end() && named->cluster_id) job_->identify(*named->cluster_id);
+  return Catalogue(std::move(files), job_->options().identity);
+}
+
+Result<std::optional<StoredFile>> Archive::find(const std::string& name) {
+  ETCDMON_TRY(const auto files, wait(files_->list(name)));
+  const auto* const file = find_listed(files, name);
+  return file == nullptr ? std::optional<StoredFile>() : std::optional(*file);
+}
+
+// The record comes first: a snapshot without one would never be deleted.
+Result<void> Archive::add(const BackupRecord& record, const std::string& file) {
+  using namespace std::chrono_literals;
+  auto stored = wait(files_->put(record_file_of(record), to_json_text(record)));
+  if (stored)
+    stored =
+        wait(files_->put_file({.name = record.file_name(), .bytes = record.file_bytes()}, file));
+  if (stored) return stored;
+  // The monitor kills a child that does not end within 1.5 s.
+  const std::atomic<bool> never = false;
+  run_interruptible(job_->loop(), discard_backup(*files_, record), never,
+                    std::chrono::steady_clock::now() + (job_->check() ? 5s : 1s));
+  return stored;
+}
+
+Result<void> Archive::update(const BackupRecord& record) {
+  ETCDMON_TRY(const auto file, find(record.file_name()));
+  if (!file) {
+    return Error{ErrorCode::kNotFound,
+                 fmt::format("{}/{} was deleted", location(), record.file_name()), Cause::kLocal};
+  }
+  return wait(files_->put(record_file_of(record), to_json_text(record)));
+}
+
+Result<void> Archive::remove(const BackupRecord& record) {
+  ETCDMON_TRY(const auto file, find(record.file_name()));
+  if (file && file->bytes != record.file_bytes()) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{}/{} was changed by another program; delete it manually", location(),
+                             file->name),
+                 Cause::kLocal};
+  }
+  return wait(files_->remove({record.file_name(), record_file_of(record)}));
+}
+
+Result<void> Archive::remove_leftovers(WallTime now) {
+  if (is_local()) return {};
+  ETCDMON_TRY(const auto files, wait(files_->list({})));
+  const auto names = record_files_in(files);
+  // Usually each record has its snapshot, and none must be read.
+  if (2 * names.size() == files.size()) return {};
+  ETCDMON_TRY(const auto records, read_records(names));
+  for (const auto& record : records) {
+    if (!record || find_listed(files, record->file_name()) != nullptr ||
+        now - record->taken_at < kLongestUpload)
+      continue;
+    if (auto discarded = wait(discard_backup(*files_, *record)); !discarded) return discarded;
+  }
+  return {};
+}
+
+Result<std::string> Archive::fetch(const BackupRecord& record, const std::string& directory) {
+  ETCDMON_TRY(auto file,
+              wait(files_->get_file({.name = record.file_name(), .bytes = record.file_bytes()},
+                                    directory)));
+  if (!record.compression || record.encryption) return file;
+  auto path = (std::filesystem::path(directory) / record.name).string();
+  const auto unpacked = wait(decompress_file(record, file, path));
+  std::error_code ignored;
+  if (!is_local()) std::filesystem::remove(file, ignored);
+  if (!unpacked) return unpacked.error();
+  return path;
+}
+
+// After a failure, the disk of the backups may be read-only.
+Result<launcher::ScratchDir> Archive::make_fetch_scratch(std::string parent) const {
+  using launcher::ScratchDir;
+  if (parent.empty()) parent = job_->settings().scratch_directory;
+  if (parent.empty()) parent = work_directory();
+  if (make_private_directory(parent)) {
+    if (auto made = ScratchDir::make(parent, ScratchDir::Fate::kRemove)) return made;
+  }
+  return ScratchDir::make({}, ScratchDir::Fate::kRemove);
+}
+
+std::string Archive::download_command(const BackupRecord& record, const std::string& path) const {
+  const auto copy = path + record.file_suffix();
+  auto download = files_->download_command(record.file_name(), copy);
+  if (download.empty()) {
+    return unpack_command(record, (std::filesystem::path(location()) / record.file_name()).string(),
+                          path);
+  }
+  if (copy == path) return download;
+  return fmt::format("{} && {} && rm -f {}", download, unpack_command(record, copy, path),
+                     shell_word(copy));
+}
+
+Result<void> Archive::add(const SegmentName& name, std::string bytes) {
+  return wait(files_->put(file_of(name), std::move(bytes)));
+}
+
+Result<void> Archive::remove(std::span<const StoredSegment> segments) {
+  std::vector<std::string> names;
+  for (const auto& segment : segments) names.push_back(file_of(segment.name));
+  return wait(files_->remove(std::move(names)));
+}
+
+Task<Result<std::string>> Archive::get(const SegmentName& name) {
+  return files_->get(file_of(name));
+}
+
+}  // namespace etcdmon::backup

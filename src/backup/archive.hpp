@@ -1,0 +1,100 @@
+// backup/archive.hpp: the backups and the change log of one cluster, in its folder.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "backup/catalogue.hpp"
+#include "backup/files/file_store.hpp"
+#include "backup/job.hpp"
+
+namespace etcdmon::backup {
+
+inline constexpr std::string_view kKeepsDeleted =
+    "the bucket has versioning, so it keeps deleted backups until a lifecycle rule expires their "
+    "noncurrent versions";
+
+/// Knows what the files of a FileStore mean. A backup is NAME.db with BackupRecord::file_suffix(),
+/// and its record NAME.db.json. Segments are in the folder `changes`, and never change. Other files
+/// are neither listed nor deleted.
+///
+/// Threads:  that of the job; the calls block.
+/// Lifetime: the job must outlive it.
+/// Errors:   those of FileStore and Job::wait().
+class Archive {
+ public:
+  /// Creates nothing. Errors: kFailedPrecondition: no place for backups is configured.
+  static Result<Archive> open(Job& job, FileStoreOptions options = {});
+  Archive(Job& job, std::unique_ptr<FileStore> files) : job_(&job), files_(std::move(files)) {}
+
+  Job& job() const { return *job_; }
+  std::string location() const { return files_->location(); }
+  bool is_local() const { return job_->settings().s3.bucket.empty(); }
+  /// A local directory from which add() takes files. It need not exist.
+  std::string work_directory() const;
+  /// nullopt: unlimited, or unknown while a backup is being taken or verified.
+  std::optional<std::uint64_t> free_bytes() const;
+  bool keeps_deleted() const { return files_->state().keeps_deleted; }
+
+  /// Of every cluster in the folder, in the order of sort_by_age(). A backup whose file has changed
+  /// is bad.
+  Result<std::vector<BackupRecord>> list_backups();
+  /// A clause about the files that the last list_backups() has left out although they are named
+  /// like records: they are damaged, refused, or of a later format. Empty: there are none.
+  std::string describe_unreadable_records() const;
+  /// For commands that choose a backup: one that was left out may be the newest.
+  void warn_about_unreadable_records() const;
+  /// Of every cluster in the folder, ordered by chain and first revision.
+  Result<std::vector<StoredSegment>> list_segments();
+  /// Both lists, for the cluster of the job.
+  /// If `backup` is the name of a stored one, the job is from now on about its cluster.
+  Result<Catalogue> read_catalogue(const std::string& backup = {});
+
+  /// Moves or copies `file` from work_directory(). After an error, nothing is stored.
+  Result<void> add(const BackupRecord& record, const std::string& file);
+  /// Replaces the record of a backup.
+  Result<void> update(const BackupRecord& record);
+  /// Errors: also kFailedPrecondition: another program has replaced the file.
+  Result<void> remove(const BackupRecord& record);
+  /// Deletes what killed processes have uploaded. What may still be in use stays.
+  Result<void> remove_leftovers(WallTime now);
+  /// The path of the snapshot, in `directory` if it must be downloaded or decompressed. An
+  /// encrypted backup is returned as it is stored. Errors: also kDataLoss.
+  Result<std::string> fetch(const BackupRecord& record, const std::string& directory);
+  /// For fetch(). `parent` empty: the usual place.
+  Result<launcher::ScratchDir> make_fetch_scratch(std::string parent = {}) const;
+  /// A shell command that downloads, decrypts and decompresses the snapshot to `path`; empty: it is
+  /// a local file that can be used as it is.
+  std::string download_command(const BackupRecord& record, const std::string& path) const;
+
+  Result<void> add(const SegmentName& name, std::string bytes);
+  Result<void> remove(std::span<const StoredSegment> segments);
+  /// The stored bytes, which may be encrypted. It does not block, so several can run at once.
+  Task<Result<std::string>> get(const SegmentName& name);
+
+  /// Job::wait(), whose timeout also says why the service did not answer.
+  template <class T>
+  Result<T> wait(Task<Result<T>> task) {
+    auto result = job_->wait(std::move(task));
+    if (!result) explain_timeout(result.error());
+    return result;
+  }
+
+ private:
+  void explain_timeout(Error& error) const;
+  /// Of the record files among `files`, in their order.
+  Result<std::vector<Result<BackupRecord>>> read_records(std::span<const std::string> files);
+  /// nullopt: it does not exist.
+  Result<std::optional<StoredFile>> find(const std::string& name);
+
+  Job* job_;
+  std::unique_ptr<FileStore> files_;
+  std::vector<std::string> unreadable_;
+};
+
+}  // namespace etcdmon::backup

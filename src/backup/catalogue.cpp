@@ -1,0 +1,215 @@
+#include "backup/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "backup/histories.hpp"
+#include "base/time_text.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+using VerdictKind = Verdict::Kind;
+
+void add_doubt(Verdict& verdict, VerdictKind kind, const std::string& sentence) {
+  verdict.kind = std::max(verdict.kind, kind);
+  verdict.text += (verdict.text.empty() ? "" : " ") + sentence;
+}
+
+void add_lateness(Verdict& verdict, std::int64_t earliest, std::int64_t latest,
+                  const std::string& why) {
+  verdict.revision = earliest;
+  verdict.latest_revision = latest;
+  add_doubt(verdict, VerdictKind::kLate,
+            fmt::format("{} The state at that time is one of the revisions {} to {}.", why,
+                        earliest, latest));
+}
+
+template <class File, class Matches>
+void move_files_if(std::vector<File>& from, std::vector<File>& to, const Matches& matches) {
+  std::ranges::copy_if(from, std::back_inserter(to), matches);
+  std::erase_if(from, matches);
+}
+
+}  // namespace
+
+Error Verdict::error() const {
+  const auto code = kind == Kind::kMissing   ? ErrorCode::kOutOfRange
+                    : kind == Kind::kDamaged ? ErrorCode::kDataLoss
+                                             : ErrorCode::kFailedPrecondition;
+  return {code, text, Cause::kLocal};
+}
+
+std::string_view name_of(Verdict::Kind kind) {
+  constexpr std::array<std::string_view, 6> kNames{"covered", "late",    "unproven",
+                                                   "foreign", "missing", "damaged"};
+  return kNames.at(static_cast<std::size_t>(kind));
+}
+
+Catalogue::Catalogue(StoredFiles files, const ClusterIdentity& cluster) : files_(std::move(files)) {
+  auto found = find_histories(files_, cluster);
+  histories_ = std::move(found.all);
+  is_ambiguous_ = found.is_ambiguous;
+  std::vector<ClusterId> foreign;
+  if (!cluster.id.none()) present_ = {cluster.id};
+  WallTime newest = WallTime::min();
+  for (const auto& history : histories_) {
+    if (history.is_foreign) {
+      foreign.insert(foreign.end(), history.ids.begin(), history.ids.end());
+    } else if (cluster.id.none() ? history.until >= newest
+                                 : std::ranges::count(history.ids, cluster.id) > 0) {
+      present_ = history.ids;
+      newest = history.until;
+    }
+  }
+  move_files_if(files_.backups, foreign_.backups, [&foreign](const BackupRecord& backup) {
+    return backup.cluster_id && std::ranges::count(foreign, *backup.cluster_id) > 0;
+  });
+  move_files_if(files_.segments, foreign_.segments, [&foreign](const StoredSegment& segment) {
+    return std::ranges::count(foreign, segment.name.chain.cluster) > 0;
+  });
+  update_coverage();
+}
+
+void Catalogue::update_coverage() {
+  coverage_ = coverage_of(files_.segments, files_.backups);
+  if (start_.empty()) return;
+  for (auto& stretch : coverage_.stretches) {
+    auto& backups = stretch.backups;
+    backups.erase(backups.begin(), std::ranges::find(backups, start_, &BackupRecord::name));
+  }
+}
+
+Result<void> Catalogue::require_one_cluster() const {
+  if (!is_ambiguous_) return {};
+  std::string text =
+      "the backups are of different clusters that ran at the same time, and it is unknown which "
+      "one is meant. Specify a backup of the right one:";
+  for (const auto& history : histories_) {
+    if (history.is_foreign || history.newest_backup.empty()) continue;
+    text +=
+        fmt::format("\n  {} (cluster ID {})", history.newest_backup, to_hex(history.ids.back()));
+  }
+  return Error{ErrorCode::kFailedPrecondition, std::move(text), Cause::kLocal};
+}
+
+bool Catalogue::precedes_restore(const Stretch& stretch) const {
+  return std::ranges::any_of(coverage_.stretches,
+                             [&stretch](const Stretch& each) {
+                               return each.chain.number > stretch.chain.number &&
+                                      each.chain.cause == ChainCause::kRestored;
+                             }) ||
+         std::ranges::any_of(files_.backups, [&stretch](const BackupRecord& each) {
+           // Its member may have lagged behind the one that was watched.
+           const bool has_fallen = each.taken_at > stretch.until + std::chrono::minutes(1) &&
+                                   each.revision < stretch.last;
+           return has_fallen || (each.taken_at > stretch.until && each.cluster_id &&
+                                 *each.cluster_id != stretch.chain.cluster);
+         });
+}
+
+Verdict Catalogue::judge_uncovered(const PointInTime& point, const Error& error) const {
+  if (!faults_.empty()) {
+    return {.kind = VerdictKind::kDamaged,
+            .text = fmt::format("{}\n{}", fmt::join(faults_, "\n"),
+                                describe_usable(coverage_of(files_.segments, files_.backups)))};
+  }
+  const auto others = coverage_of(foreign_.segments, foreign_.backups);
+  const auto other = point.is_latest ? Result<const Stretch*>(error) : find_stretch(others, point);
+  if (!other) return {.kind = VerdictKind::kMissing, .text = error.message};
+  return {.kind = VerdictKind::kForeign,
+          .text = fmt::format("{} Only the files of another cluster, with the ID {}, cover it.",
+                              error.message, to_hex((*other)->chain.cluster))};
+}
+
+void Catalogue::add_doubts(Verdict& verdict, std::int64_t base, std::int64_t revision) const {
+  const auto& stretch = *verdict.stretch;
+  verdict.is_before_restore = precedes_restore(stretch);
+  for (const auto& backup : stretch.backups) {
+    const auto& proof = backup.verification.changes;
+    if (!proof.has_failed() || revision <= base || proof.first > revision || proof.last <= base)
+      continue;
+    add_doubt(verdict, VerdictKind::kUnproven,
+              fmt::format("The data may be wrong. The revisions {} to {} of the change log do not "
+                          "match the next backup, {}: {}.",
+                          proof.first, proof.last, backup.name, proof.why));
+  }
+  if (std::ranges::count(present_, stretch.chain.cluster) > 0) return;
+  add_doubt(verdict, VerdictKind::kForeign,
+            fmt::format("This state is from the cluster with the ID {}. The cluster now has the ID "
+                        "{}, and nothing shows that it was restored from that one.",
+                        to_hex(stretch.chain.cluster), to_hex(present_.back())));
+}
+
+Verdict Catalogue::judge(const PointInTime& point) const {
+  if (const auto one = require_one_cluster(); !one)
+    return {.kind = VerdictKind::kForeign, .text = one.error().message};
+  const auto found = find_stretch(coverage_, point);
+  if (!found) return judge_uncovered(point, found.error());
+  const auto& stretch = **found;
+  if (!point.time)
+    return judge(stretch,
+                 ResolvedTime{.revision = point.is_latest ? stretch.last : point.revision});
+  Verdict verdict{.kind = VerdictKind::kCovered, .stretch = &stretch};
+  for (const auto& late : stretch.late) {
+    if (*point.time <= late.from || *point.time >= late.until) continue;
+    add_lateness(verdict, late.after_revision, late.last_revision,
+                 fmt::format("The changes after revision {} were captured late, at {}, so their "
+                             "exact times are unknown.",
+                             late.after_revision, exact_time(late.until)));
+  }
+  // Without the segments, any revision between the two backups around the time may be meant.
+  const auto next = std::ranges::find_if(
+      stretch.backups, [&point](const auto& each) { return each.taken_at > *point.time; });
+  const auto& base = next == stretch.backups.begin() || !start_.empty() ? stretch.backups.front()
+                                                                        : *std::prev(next);
+  add_doubts(verdict, base.revision, next == stretch.backups.end() ? stretch.last : next->revision);
+  return verdict;
+}
+
+Verdict Catalogue::judge(const Stretch& stretch, const ResolvedTime& time) const {
+  Verdict verdict{.kind = VerdictKind::kCovered,
+                  .stretch = &stretch,
+                  .revision = time.revision,
+                  .latest_revision = time.revision};
+  if (!time.doubt.empty()) add_lateness(verdict, time.revision, time.latest_revision, time.doubt);
+  const auto* const base = start_.empty() || !stretch.is_restorable()
+                               ? stretch.base_of(time.revision)
+                               : &stretch.backups.front();
+  add_doubts(verdict, base == nullptr ? stretch.first - 1 : base->revision, time.revision);
+  return verdict;
+}
+
+void Catalogue::start_from(const std::string& backup) {
+  start_ = backup;
+  update_coverage();
+}
+
+void Catalogue::discard(const std::vector<SegmentFault>& faults) {
+  for (const auto& fault : faults) {
+    faults_.push_back(fault.error.message);
+    const auto& name = fault.segment.name;
+    std::erase_if(files_.segments, [&](const StoredSegment& other) {
+      return other.name == name || (fault.is_conflict && other.name.chain == name.chain &&
+                                    other.name.first <= name.last && other.name.last >= name.first);
+    });
+  }
+  if (!faults.empty()) update_coverage();
+}
+
+void Catalogue::discard(const BackupRecord& backup, const Error& error) {
+  faults_.push_back(error.message);
+  // `backup` may be one of those that are deleted.
+  std::erase_if(files_.backups,
+                [name = backup.name](const BackupRecord& each) { return each.name == name; });
+  update_coverage();
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,57 @@
+// backup/files/bucket_files.hpp: the files of a cluster in a bucket of an S3-compatible service.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "backup/bucket_client.hpp"
+#include "backup/files/file_store.hpp"
+
+namespace etcdmon::backup {
+
+/// The key of a file is PREFIX + CLUSTER/NAME. Large files are sent and read in parts.
+///
+/// Threads: the loop of `executor`.
+class BucketFiles final : public FileStore {
+ public:
+  struct Options {
+    BucketClient::Options client{};
+    std::string cluster{};
+    FileStoreOptions use{};
+    std::size_t part_size = 16U << 20U;  ///< at least 5 MiB, except in tests with small files
+  };
+
+  BucketFiles(Executor executor, Options options);
+
+  std::string location() const override;
+  ServiceState state() const override { return {client_.trouble(), keeps_deleted_}; }
+  Task<Result<std::vector<StoredFile>>> list(std::string prefix) override;
+  Task<Result<std::string>> get(std::string name) override;
+  Task<Result<void>> put(std::string name, std::string bytes) override;
+  Task<Result<void>> remove(std::vector<std::string> names) override;
+  Task<Result<std::string>> get_file(StoredFile file, std::string directory) override;
+  Task<Result<void>> put_file(StoredFile file, std::string path) override;
+  Task<Result<void>> abort_upload(std::string name) override;
+  /// Expects the access key and its secret in $S3_KEY and $S3_SECRET, and the session token of
+  /// temporary credentials in $S3_TOKEN.
+  std::string download_command(const std::string& name, const std::string& path) const override;
+
+ private:
+  using Request = BucketClient::Request;
+
+  Task<Result<net::HttpReply>> send(Request request);
+  Task<Result<void>> upload_in_parts(StoredFile file, std::string path);
+  Task<Result<std::string>> upload_parts(std::string key, std::string id, std::string path);
+  /// Their ids, encoded.
+  Task<Result<std::vector<std::string>>> list_uploads(std::string key);
+
+  Options options_;
+  std::string folder_;
+  BucketClient client_;
+  /// By name, the encoded id of each upload that this object has not finished; empty: it has none.
+  std::map<std::string, std::string> uploads_;
+  bool keeps_deleted_ = false;
+};
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,96 @@
+// The contract of FileStore, for a directory and a bucket.
+#include "backup/files/file_store.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "async/run_on.hpp"
+#include "backup/files/directory_files.hpp"
+#include "backup/testing/fake_bucket.hpp"
+#include "os/process.hpp"
+
+namespace etcdmon::backup {
+namespace {
+
+using testing::ElementsAre;
+
+struct FileStoreContract : testing::TestWithParam<std::string> {
+  void SetUp() override {
+    std::filesystem::create_directories(root / "local");
+    if (GetParam() == "Directory") {
+      files = std::make_unique<DirectoryFiles>(root, "prod");
+    } else {
+      files = std::make_unique<BucketFiles>(loop.get_executor(), bucket.options("prod"));
+    }
+  }
+  void TearDown() override { std::filesystem::remove_all(root); }
+
+  bool put(const std::string& name, const std::string& bytes = "x") {
+    return run_on(loop, files->put(name, bytes)).has_value();
+  }
+  std::vector<std::string> list(const std::string& prefix) {
+    std::vector<std::string> names;
+    const auto listed = run_on(loop, files->list(prefix)).value();
+    for (const auto& file : listed) names.push_back(file.name + ":" + std::to_string(file.bytes));
+    return names;
+  }
+
+  std::filesystem::path root =
+      std::filesystem::path(testing::TempDir()) / ("files-" + std::to_string(os::process_id()));
+  Loop loop;
+  test::FakeBucket bucket;
+  std::unique_ptr<FileStore> files;
+};
+
+TEST_P(FileStoreContract, AFolderThatDoesNotExistIsEmpty) {
+  EXPECT_THAT(list(""), ElementsAre());
+  EXPECT_THAT(list("changes/"), ElementsAre());
+  EXPECT_EQ(run_on(loop, files->get("a")).error().code, ErrorCode::kNotFound);
+  EXPECT_EQ(run_on(loop, files->get_file({"a", 1}, (root / "local").string())).error().code,
+            ErrorCode::kNotFound);
+  EXPECT_FALSE(std::filesystem::exists(root / "prod"));
+}
+
+TEST_P(FileStoreContract, ListsOneFolderByPrefixInOrder) {
+  for (const auto* const name : {"b", "a&c", "ab", "changes/2", "changes/1", "c"})
+    ASSERT_TRUE(put(name));
+  EXPECT_THAT(list(""), ElementsAre("a&c:1", "ab:1", "b:1", "c:1"));
+  EXPECT_THAT(list("a"), ElementsAre("a&c:1", "ab:1"));
+  EXPECT_THAT(list("changes/"), ElementsAre("changes/1:1", "changes/2:1"));
+}
+
+TEST_P(FileStoreContract, ReplacesAndDeletes) {
+  const std::string bytes("a\0\xff", 3);
+  ASSERT_TRUE(put("a") && put("a", bytes));
+  EXPECT_EQ(run_on(loop, files->get("a")).value(), bytes);
+  for (const auto* const name : {"changes/1", "changes/2", "changes/3", "changes/4"})
+    ASSERT_TRUE(put(name));
+  EXPECT_TRUE(run_on(loop, files->remove({})));
+  EXPECT_TRUE(run_on(loop, files->remove({"a", "none"})));
+  EXPECT_TRUE(run_on(loop, files->remove({"changes/1", "changes/2", "changes/0", "changes/4"})));
+  EXPECT_THAT(list(""), ElementsAre());
+  EXPECT_THAT(list("changes/"), ElementsAre("changes/3:1"));
+}
+
+TEST_P(FileStoreContract, TransfersLargeFiles) {
+  ASSERT_TRUE(put("record"));
+  for (const std::string content : {"one part", "three parts of ten bytes"}) {
+    const auto path = (root / "snapshot").string();
+    std::ofstream(path) << content;
+    const StoredFile file{"a.db", content.size()};
+    ASSERT_TRUE(run_on(loop, files->put_file(file, path)));
+    EXPECT_TRUE(run_on(loop, files->abort_upload(file.name)));
+    std::ifstream copy(run_on(loop, files->get_file(file, (root / "local").string())).value());
+    EXPECT_EQ(std::string(std::istreambuf_iterator<char>(copy), {}), content);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(, FileStoreContract, testing::Values("Directory", "Bucket"),
+                         [](const auto& row) { return row.param; });
+
+}  // namespace
+}  // namespace etcdmon::backup

@@ -1,0 +1,296 @@
+#include "backup/jobs/find_source.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "backup/archive_reader.hpp"
+#include "backup/encryption.hpp"
+#include "backup/jobs/extract_file.hpp"
+#include "backup/restore/snapshot_search.hpp"
+#include "backup/restore_choice.hpp"
+#include "backup/snapshot_directory.hpp"
+#include "os/paths.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+// The plan for a backup must not wait long for a storage that hangs.
+constexpr std::chrono::seconds kOfferTimeout{30};
+
+// Reads the whole file, so that the plan does not begin with a damaged one. `known`: its record.
+Result<DatabaseFile> inspect_file(const std::string& path, const BackupRecord* known,
+                                  const snapshot::UnpackOptions& options = {}) {
+  ETCDMON_TRY(auto found, read_database_file(path, Accept::kAnyDatabase, options));
+  if (known == nullptr) return found;
+  return merge_with_record(std::move(found), *known, path);
+}
+
+Result<RestoreSource> use_file_with(const std::string& path,
+                                    const snapshot::UnpackOptions& options = {}) {
+  if (const auto plain = require_decrypted(path); !plain) return plain.error();
+  auto record = read_record_beside(path);
+  if (record) record->encryption.reset();  // this file is the decrypted snapshot
+  if (const auto intact = refuse_known_damage(record, path); !intact) return intact.error();
+  ETCDMON_TRY(auto found, inspect_file(path, record ? &*record : nullptr, options));
+  return RestoreSource{.contents = std::move(found),
+                       .file = fs::absolute(path).lexically_normal().string()};
+}
+
+Result<RestoreSource> fetch_and_inspect(Archive& archive, const BackupRecord& record,
+                                        const std::string& directory) {
+  if (!archive.is_local())
+    archive.job().options().announce(fmt::format("Downloading {} to check it.", record.name));
+  archive.job().restart_timeout();
+  ETCDMON_TRY(const auto file, archive.fetch(record, directory));
+  RestoreSource source{.contents = {.record = record},
+                       .file = fs::absolute(file).string(),
+                       .is_copy = file.starts_with(directory)};
+  if (record.encryption) {
+    if (const auto same = check_encrypted_file(record, file); !same) return same.error();
+  } else {
+    ETCDMON_TRY(source.contents, inspect_file(file, &record));
+  }
+  return source;
+}
+
+Result<RestoreSource> use_stored(Archive& archive, const std::string& name,
+                                 const std::string& directory) {
+  ETCDMON_TRY(auto fetched, fetch_best(archive, name, directory));
+  auto source = std::move(fetched.source);
+  const auto& record = source.contents.record;
+  const auto delivery = delivery_of(source, directory);
+  if (delivery == Delivery::kInPlace) return source;
+  const auto copy = copy_path(directory, record.name);
+  if (delivery == Delivery::kDownload) {
+    source.download = archive.download_command(record, copy);
+    if (!archive.is_local()) {
+      source.notes.emplace_back(
+          "The download requires the bucket's credentials: set S3_KEY, S3_SECRET and, if they "
+          "are temporary, S3_TOKEN.");
+    }
+  } else {
+    std::error_code failure;
+    fs::rename(source.file, copy, failure);
+    if (failure)
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", copy, failure.message())};
+  }
+  source.file = copy;
+  return source;
+}
+
+// The files of other programs in `backup_directory`.
+class OtherBackups {
+ public:
+  OtherBackups(const std::string& directory, snapshot::UnpackOptions options)
+      : listing_(list_backup_directory(directory)),
+        search_(directory, listing_.trouble),
+        options_(std::move(options)) {}
+
+  Result<RestoreSource> choose(const CurrentMembers& current) {
+    if (const auto done = read_files(); !done) return done.error();
+    const auto continues = [this](const RestoreSource& later, const RestoreSource& earlier) {
+      return continues_history(later.file, earlier.file, options_);
+    };
+    ETCDMON_TRY(auto chosen, search_.choose(current, continues));
+    if (!packed_.contains(chosen.file)) return chosen;
+    ETCDMON_TRY(const auto database, snapshot::map_database(chosen.file, options_));
+    chosen.contents.unpacked = database.unpacked;
+    return chosen;
+  }
+
+  /// Names the files that may have newer data than the monitor's own backup.
+  std::vector<std::string> compare_with(const BackupRecord& stored) {
+    std::erase_if(listing_.files, [&stored](const DirectoryFile& file) {
+      return file.changed <= stored.taken_at || read_record_beside(file.path);
+    });
+    const auto done = read_files();
+    auto notes = search_.notes_for(stored);
+    if (!done) notes.push_back("A newer file cannot be read: " + done.error().message);
+    return notes;
+  }
+
+ private:
+  Result<void> read_files() {
+    auto unread = listing_.files.size();
+    for (const auto& file : listing_.files) {
+      if (*options_.stop) return Error{ErrorCode::kCancelled, "interrupted"};
+      if (search_.has_read_enough()) break;
+      --unread;
+      const auto kind = snapshot::check_database_file(file.path, options_);
+      auto source = kind ? use_file_with(file.path, options_) : kind.error();
+      // The unpacked copies of all files together could fill the disk.
+      if (source && std::exchange(source->contents.unpacked, nullptr)) packed_.insert(source->file);
+      if (auto added = search_.add(file, kind.has_value(), std::move(source)); !added) return added;
+    }
+    search_.set_unread(unread);
+    return {};
+  }
+
+  DirectoryListing listing_;
+  SnapshotSearch search_;
+  snapshot::UnpackOptions options_;
+  std::set<std::string> packed_;
+};
+
+Result<RestoreSource> with_unpacked_copy(RestoreSource source, const std::string& directory) {
+  const auto unpacked = std::exchange(source.contents.unpacked, nullptr);
+  if (!unpacked) return source;
+  auto copy = as_unpacked_copy(std::move(source), directory);
+  if (std::error_code failure; !directory.empty() && !fs::copy_file(*unpacked, copy.file, failure))
+    return Error{ErrorCode::kUnavailable, fmt::format("{}: {}", copy.file, failure.message())};
+  return copy;
+}
+
+// What only the stored record knows about the cluster.
+void add_known_facts(const Extraction& extraction, BackupRecord& record) {
+  const auto& base = extraction.base;
+  record.cluster = base.cluster;
+  record.taken_at = extraction.time;
+  record.member = base.member;
+  record.etcd_version = base.etcd_version;
+  record.cluster_id = base.cluster_id;
+  record.members = base.members;
+  record.lacks_v2_data = base.lacks_v2_data;
+  record.verification = {.state = Verification::State::kNotVerified,
+                         .why = "extracted from the change log"};
+}
+
+// The state is extracted even without a directory, since the plan needs its hash and its keys.
+Result<RestoreSource> use_extraction(Archive& archive, const Catalogue& catalogue,
+                                     const SourceOrder& order, ExtractOrder extract_order) {
+  std::optional<launcher::ScratchDir> scratch;
+  if (order.directory.empty()) {
+    ETCDMON_TRY(scratch, archive.job().make_local_scratch());
+  }
+  extract_order.directory = scratch ? scratch->path().string() : order.directory;
+  ETCDMON_TRY(const auto file, extract_to_file(archive, catalogue, extract_order));
+  const auto& extraction = file.extraction;
+  ETCDMON_TRY(auto contents, read_database_file(file.path, Accept::kSnapshot));
+  add_known_facts(extraction, contents.record);
+  const auto path = copy_path(order.directory, contents.record.name);
+  RestoreSource source{.contents = std::move(contents),
+                       .file = path,
+                       .is_copy = true,
+                       .notes = extraction.notes,
+                       .backups = catalogue.files().backups,
+                       .extraction = describe_extraction(extraction)};
+  if (!order.directory.empty()) return source;
+  source.download = order.extract_command(extraction, path);
+  auto variables = order.secrets;
+  if (extraction.base.encryption) variables.emplace_back("AGE_KEY_FILE");
+  if (!variables.empty()) {
+    source.notes.push_back(fmt::format("The command `backup extract` in the plan requires {}.",
+                                       fmt::join(variables, " and ")));
+  }
+  return source;
+}
+
+Result<RestoreSource> use_point(Result<Archive>& archive, const SourceOrder& order) {
+  if (!archive) return archive.error();
+  ETCDMON_TRY(const auto catalogue, archive->read_catalogue(order.backup));
+  archive->warn_about_unreadable_records();
+  return use_extraction(*archive, catalogue, order, {*order.point, order.backup});
+}
+
+Result<RestoreSource> find_backup(Job& job, Result<Archive>& archive, const SourceOrder& order) {
+  if (os::has_directory(order.backup)) return use_file(job, order.backup);
+  auto stored = archive ? use_stored(*archive, order.backup, order.directory)
+                        : Error{ErrorCode::kNotFound, archive.error().message};
+  if (job.stop() || !order.backup.empty() || order.other_backups.empty()) return stored;
+  OtherBackups others(order.other_backups, {job.unpack_directory(), &job.stop()});
+  if (stored) {
+    for (auto& note : others.compare_with(stored->contents.record))
+      stored->notes.push_back(std::move(note));
+    return stored;
+  }
+  if (!allows_fallback(stored.error())) return stored;
+  return as_fallback(others.choose(order.current), stored.error());
+}
+
+Result<RestoreSource> save_survivor(Job& job, const SourceOrder& order) {
+  const auto& member = *order.current.survivor->source;
+  const auto now = SystemClock{}.now().wall;
+  const auto path = order.directory + "/" + backup_name(job.cluster(), now, member.revision);
+  job.restart_timeout();
+  if (const auto saved = receive_snapshot(job, order.access, member, path, true); !saved)
+    return saved.error();
+  ETCDMON_TRY(auto source, use_file_with(path));
+  auto& record = source.contents.record;
+  record.taken_at = now;
+  record.member = member.name;
+  record.etcd_version = member.version;
+  source.is_copy = true;
+  source.is_survivor = true;
+  return source;
+}
+
+// A survivor with newer data replaces what is `stored`.
+Result<RestoreSource> or_survivor(Job& job, const SourceOrder& order,
+                                  Result<RestoreSource> stored) {
+  const auto& survivor = order.current.survivor;
+  ETCDMON_TRY(const bool uses_survivor,
+              prefers_survivor(survivor, stored, order.backup, order.directory));
+  if (!uses_survivor) return stored;
+  ETCDMON_TRY(auto source, accept_survivor(*survivor, save_survivor(job, order), stored));
+  std::error_code ignored;
+  if (stored && stored->is_copy && stored->file != source.file) fs::remove(stored->file, ignored);
+  return source;
+}
+
+void add_offer(Archive& archive, const SourceOrder& order, RestoreSource& source) {
+  if (source.is_survivor || source.backups.empty()) return;
+  archive.job().restart_timeout(kOfferTimeout);
+  const auto catalogue = archive.read_catalogue(order.backup);
+  if (!catalogue) {
+    source.offer = {
+        fmt::format("The change log may have later changes, but it cannot be listed: {}.",
+                    catalogue.error().message)};
+    return;
+  }
+  ArchiveReader reader(archive);
+  source.offer = offer_later_state(*catalogue, reader, source.contents.record, order.plan_command,
+                                   order.format_time);
+}
+
+}  // namespace
+
+Result<RestoreSource> use_file(const Job& job, const std::string& path) {
+  return use_file_with(path, {job.unpack_directory(), &job.stop()});
+}
+
+Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
+                                 const std::string& parent) {
+  ETCDMON_TRY(auto backups, archive.list_backups());
+  archive.warn_about_unreadable_records();
+  while (true) {
+    auto choice = choose_for_restore(backups, name);
+    if (!choice) return with_context(std::move(choice).error(), archive.location());
+    ETCDMON_TRY(auto scratch, archive.make_fetch_scratch(parent));
+    auto source = fetch_and_inspect(archive, choice->backup, scratch.path().string());
+    if (source) {
+      source->notes = std::move(choice->notes);
+      source->backups = std::move(backups);
+      return FetchedBackup{*std::move(source), std::move(scratch)};
+    }
+    if (!mark_if_damaged(backups, choice->backup.name, source.error())) return source.error();
+  }
+}
+
+Result<RestoreSource> find_restore_source(Job& job, const SourceOrder& order) {
+  auto archive = Archive::open(job);
+  if (order.point) return use_point(archive, order);
+  ETCDMON_TRY(auto source, or_survivor(job, order, find_backup(job, archive, order)));
+  if (archive) add_offer(*archive, order, source);
+  return with_unpacked_copy(std::move(source), order.directory);
+}
+
+}  // namespace etcdmon::backup

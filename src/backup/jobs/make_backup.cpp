@@ -1,0 +1,187 @@
+#include "backup/jobs/make_backup.hpp"
+
+#include <chrono>
+#include <filesystem>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "backup/compression.hpp"
+#include "backup/encryption.hpp"
+#include "backup/jobs/verify.hpp"
+#include "backup/work_directory.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+// Waits while another process backs up the same cluster.
+Result<WorkDirectory> claim_work_directory(const Job& job, const std::string& path) {
+  using namespace std::chrono_literals;
+  // `backup list` uses it for some milliseconds.
+  const auto report_at = std::chrono::steady_clock::now() + 1s;
+  for (bool reported = false; job.check();) {
+    ETCDMON_TRY(auto claimed, WorkDirectory::claim(path));
+    if (claimed) return *std::move(claimed);
+    if (std::chrono::steady_clock::now() > report_at && !std::exchange(reported, true))
+      job.warn("waiting for another backup of this cluster to finish");
+    std::this_thread::sleep_for(100ms);
+  }
+  return Error{ErrorCode::kAborted, "another process is still taking a backup"};
+}
+
+// Better before than after hours of receiving.
+Result<void> check_free_space(const std::string& file, std::uint64_t needed) {
+  std::error_code failure;
+  const auto directory = std::filesystem::path(file).parent_path();
+  const auto space = std::filesystem::space(directory, failure);
+  if (failure || space.available >= needed) return {};
+  return Error{ErrorCode::kResourceExhausted,
+               fmt::format("{} has {} free, but the snapshot needs {}", directory.string(),
+                           human_bytes(space.available), human_bytes(needed)),
+               Cause::kLocal};
+}
+
+Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const SourceMember& source,
+                                   const std::string& file) {
+  const auto started = SystemClock{}.now();
+  const auto uptime = read_uptime();
+  if (const auto room = check_free_space(file, source.db_size); !room) return room.error();
+  if (const auto saved = receive_snapshot(job, access, source, file); !saved) return saved.error();
+  auto record = inspect_snapshot(file);
+  if (!record) return with_context(std::move(record).error(), "the received snapshot is damaged");
+  if (record->revision < source.revision) {
+    return Error{ErrorCode::kDataLoss,
+                 fmt::format("{} was at revision {}, but its snapshot is only at revision {}",
+                             source.name, source.revision, record->revision)};
+  }
+  record->cluster = job.cluster();
+  record->name = backup_name(job.cluster(), started.wall, record->revision);
+  record->taken_at = started.wall;
+  record->uptime = uptime;
+  record->took = SystemClock{}.now().steady - started.steady;
+  record->member = source.name;
+  record->cluster_id = source.cluster_id;
+  // Those in the snapshot may lack names and URLs.
+  if (!source.members.empty()) record->members = source.members;
+  record->etcd_version = source.version;
+  if (!job.settings().verify.enabled) {
+    record->verification = {.state = Verification::State::kNotVerified,
+                            .why = std::string(kVerificationIsOff)};
+  }
+  return record;
+}
+
+// A rejected login or a full local disk would be the same with every member.
+bool is_fault_of_member(const Error& error) {
+  using enum ErrorCode;
+  return error.cause != Cause::kLocal &&
+         (error.code == kUnavailable || error.code == kDeadlineExceeded || error.code == kDataLoss);
+}
+
+// Tries `sources`, of which there is at least one, in their order.
+Result<BackupRecord> take_from_any(Job& job, const BackupOrder& order,
+                                   const std::vector<SourceMember>& sources,
+                                   const std::string& file) {
+  for (std::size_t i = 0;; ++i) {
+    const auto& source = sources[i];
+    auto record = take_snapshot(job, order.access, source, file);
+    if (record && !job.stop()) record->lacks_v2_data = order.has_v2_data(source);
+    if (record && !source.caveat.empty())
+      job.warn(fmt::format("taken from {}: {}", source.name, source.caveat));
+    const bool is_last = i + 1 == sources.size() || !job.check();
+    if (record || is_last || !is_fault_of_member(record.error())) return record;
+    job.warn(fmt::format("{} failed to send a snapshot, trying {}: {}", source.name,
+                         sources[i + 1].name, record.error().message));
+  }
+}
+
+// Compresses, verifies and encrypts the snapshot in `work`, as far as that is configured. Returns
+// the path of the file to store. An encrypted one is in `target`.
+Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
+                                const WorkDirectory& work, const WorkDirectory& target,
+                                BackupRecord& record) {
+  auto& job = archive.job();
+  const auto& settings = job.settings();
+  const auto snapshot = work.snapshot();
+  auto file = snapshot;
+  if (settings.compression == CompressionFormat::kGzip) {
+    file = work.compressed_snapshot();
+    ETCDMON_TRY(record.compression, job.wait(compress_file(snapshot, file)));
+  }
+  // An encrypted backup cannot be verified later.
+  if (settings.verify.enabled && (order.verifies || settings.encryption.enabled)) {
+    // The verification must test what is stored.
+    if (record.compression) {
+      if (const auto done = job.wait(decompress_file(record, file, snapshot)); !done)
+        return done.error();
+    }
+    ETCDMON_TRY(record.verification,
+                verify_received(archive, record, snapshot, order.access.login));
+  }
+  if (settings.encryption.enabled) {
+    job.restart_timeout();
+    const auto plain = std::exchange(file, target.encrypted_snapshot());
+    ETCDMON_TRY(record.encryption,
+                job.wait(encrypt_file(settings.encryption.recipients, plain, file)));
+  }
+  if (order.verifies || record.encryption) job.restart_timeout();
+  std::error_code ignored;
+  for (const auto& earlier : {snapshot, work.compressed_snapshot()})
+    if (earlier != file) std::filesystem::remove(earlier, ignored);
+  if (job.stop()) return job.check().error();
+  return file;
+}
+
+Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
+  auto& job = archive.job();
+  const auto& encryption = job.settings().encryption;
+  // That of the archive may be on another machine.
+  const auto receiving = encryption.enabled ? job.local_work_directory() : archive.work_directory();
+  ETCDMON_TRY(const auto work, claim_work_directory(job, receiving));
+  if (encryption.enabled) {
+    if (const auto valid = job.wait(check_recipients(encryption.recipients)); !valid)
+      return valid.error();
+  }
+  // The encrypted file is moved to its place, so it must be on the same disk.
+  std::optional<WorkDirectory> target;
+  if (archive.work_directory() != receiving) {
+    ETCDMON_TRY(target, claim_work_directory(job, archive.work_directory()));
+  }
+  ETCDMON_TRY(const auto sources, order.find_sources());
+  job.identify(sources.front().cluster_id);
+  // A snapshot loads its member, so it is not taken while the storage does not answer. Without the
+  // right to list objects, the backup is still possible.
+  if (const auto answer = archive.remove_leftovers(SystemClock{}.now().wall);
+      !answer && answer.error().code != ErrorCode::kPermissionDenied)
+    return answer.error();
+  // Also before the backup, so that a full disk does not keep expired ones.
+  auto names =
+      delete_expired(archive, SystemClock{}.now().wall, read_uptime()).value_or(Deletion()).names;
+  make_space(archive, sources.front().db_size);
+  ETCDMON_TRY(auto record, take_from_any(job, order, sources, work.snapshot()));
+  record.reason = order.reason;
+  ETCDMON_TRY(const auto file, pack_backup(archive, order, work, target ? *target : work, record));
+  if (const auto earlier = archive.list_backups()) correct_time(record, *earlier);
+  if (const auto added = archive.add(record, file); !added) return added.error();
+  auto deletion = delete_expired(archive, SystemClock{}.now().wall, read_uptime());
+  if (!deletion)
+    deletion =
+        Deletion{.warning = "failed to delete an expired backup: " + deletion.error().message};
+  deletion->names.insert(deletion->names.begin(), names.begin(), names.end());
+  return MadeBackup{std::move(record), *std::move(deletion)};
+}
+
+}  // namespace
+
+Result<MadeBackup> make_backup(Archive& archive, const BackupOrder& order) {
+  auto made = make_and_store(archive, order);
+  if (made || archive.job().check()) return made;
+  if (archive.job().stop()) return Error{ErrorCode::kCancelled, "interrupted; nothing was stored"};
+  made.error().message += "; nothing was stored";
+  return made;
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,63 @@
+#include "backup/jobs/member_access.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "async/blocking_pool.hpp"
+#include "async/run_on.hpp"
+#include "etcd/cluster_connection.hpp"
+#include "etcd/kv.hpp"
+#include "etcd/snapshot.hpp"
+#include "wire/rpc.pb.h"
+
+namespace etcdmon::backup {
+
+namespace {
+
+constexpr std::chrono::seconds kShortCall{10};
+
+Result<etcd::ClusterConnectionOptions> connection_to(const MemberAccess& access,
+                                                     const SourceMember& member) {
+  etcd::ClusterConnectionOptions options{
+      .dial_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(access.dial_timeout)};
+  ETCDMON_TRY(auto endpoint, net::parse_endpoint(member.endpoint));
+  if (endpoint.tls) {
+    ETCDMON_TRY(options.tls, net::TlsContext::client(access.tls));
+  }
+  options.endpoints = {std::move(endpoint)};
+  if (!access.login.user.empty()) options.tokens = etcd::make_token_source(access.login);
+  return options;
+}
+
+// A login without a quorum then fails within seconds.
+Task<Result<void>> read_any_key(etcd::ClusterConnection& connection) {
+  etcd::Kv kv(connection);
+  etcd::GetOptions any{.range = etcd::KeyRange::one("health"),
+                       .consistency = etcd::Consistency::kSerializable};
+  const auto read = co_await kv.get(std::move(any), std::chrono::steady_clock::now() + kShortCall);
+  if (!read) co_return read.error();
+  co_return Result<void>{};
+}
+
+}  // namespace
+
+Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,
+                              const std::string& path, bool may_lack_quorum) {
+  ETCDMON_TRY(const auto options, connection_to(access, member));
+  auto& loop = job.loop();
+  net::Resolver resolver(loop.get_executor());
+  etcd::ClusterConnection connection(loop.get_executor(), resolver, options, Logger{});
+  async::BlockingPool pool({.name = "backup", .threads = 1});
+  auto done = may_lack_quorum ? job.wait(read_any_key(connection)) : Result<void>();
+  if (done) {
+    const auto saved = job.wait(etcd::save_snapshot(
+        connection, pool, {.path = path, .on_progress = job.options().progress}));
+    if (!saved) done = saved.error();
+  }
+  job.end_progress();
+  run_on(loop, pool.close(std::chrono::steady_clock::now() + kShortCall));
+  run_on(loop, connection.close());
+  return done;
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,24 @@
+// backup/jobs/member_access.hpp: how a job receives a snapshot from a member.
+#pragma once
+
+#include <string>
+
+#include "backup/job.hpp"
+#include "backup/source_member.hpp"
+#include "etcd/client.hpp"
+#include "net/tls.hpp"
+
+namespace etcdmon::backup {
+
+struct MemberAccess {
+  net::TlsOptions tls{};
+  Duration dial_timeout{};
+  etcd::Credentials login{};  ///< snapshots need the root role; no user: no login
+};
+
+/// Writes the member's snapshot to `path`, and checks its SHA-256.
+/// Errors: those of etcd::save_snapshot() and Job::wait().
+Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,
+                              const std::string& path, bool may_lack_quorum = false);
+
+}  // namespace etcdmon::backup

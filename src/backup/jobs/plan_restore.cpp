@@ -1,0 +1,80 @@
+#include "backup/jobs/plan_restore.hpp"
+
+#include <filesystem>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "backup/work_directory.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
+  const auto& current = order.source.current;
+  ETCDMON_TRY(auto source, find_restore_source(job, order.source));
+  auto& record = source.contents.record;
+  // Also for the backups of other programs, and for v2 keys that were written after the backup.
+  if (order.has_v2_data) record.lacks_v2_data = true;
+  if (auto note = about_unknown_v2_data(record); order.may_have_had_v2_data && !note.empty())
+    source.notes.push_back(std::move(note));
+  PlannedRestore planned{.candidates = list_candidates(source, current),
+                         .summary = describe_loss(job.cluster(), source, current,
+                                                  order.source.format_time(record.taken_at))};
+  ETCDMON_TRY(planned.plan, restore_plan(record, complete_options(order.plan, source, current)));
+  planned.plan.notes = restore_notes(source, current, planned.plan);
+  planned.source = std::move(source);
+  return planned;
+}
+
+Result<void> write_scripts(PlannedRestore& planned, ScriptOptions options,
+                           const std::filesystem::path& directory) {
+  // The snapshot of a survivor needs the directory, even if the steps must be pasted.
+  if (planned.source.is_survivor && !check_scriptable(planned.plan)) {
+    planned.plan.notes.push_back(fmt::format(
+        "This plan cannot run as a script, so {} has only the snapshot. Paste the steps.",
+        directory.string()));
+    return {};
+  }
+  options.summary = planned.summary;
+  ETCDMON_TRY(const auto scripts, restore_scripts(planned.plan, options));
+  for (const auto& [name, text] : scripts) {
+    if (auto done = write_atomically(directory / name, text, directory); !done) return done;
+    std::error_code failure;
+    std::filesystem::permissions(directory / name, std::filesystem::perms::owner_all, failure);
+    if (failure)
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", name, failure.message())};
+  }
+  planned.has_scripts = true;
+  return {};
+}
+
+}  // namespace
+
+Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
+  namespace fs = std::filesystem;
+  const fs::path directory = order.source.directory;
+  if (directory.empty()) return plan_steps(job, order);
+  // Other scripts may be the only way back from a restore.
+  std::error_code failure;
+  if (fs::exists(directory, failure) &&
+      !(fs::is_directory(directory, failure) && fs::is_empty(directory, failure))) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("--scripts: {} is not an empty directory. Continue the restore from "
+                             "that directory, or specify a new one",
+                             directory.string())};
+  }
+  if (const auto made = make_private_directory(directory); !made) return made.error();
+  auto planned = plan_steps(job, order);
+  if (planned && !job.stop()) {
+    const auto written = write_scripts(*planned, order.scripts, directory);
+    if (written) return planned;
+    planned = written.error();
+  }
+  for (const auto& entry : fs::directory_iterator(directory, failure))
+    fs::remove_all(entry.path(), failure);
+  return planned;
+}
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,30 @@
+// backup/jobs/verify.hpp: restores a backup in a test, and proves the changes before it.
+#pragma once
+
+#include <string>
+
+#include "backup/archive.hpp"
+#include "etcd/client.hpp"
+
+namespace etcdmon::backup {
+
+struct VerifiedBackup {
+  BackupRecord record{};  ///< keeps an earlier result that could not be repeated
+  Verification result{};  ///< of this attempt
+  Result<void> saved{};   ///< whether the stored record has it
+  bool has_checksum = true;
+};
+
+// `login`: see RestoreTest. Errors: also kCancelled.
+
+/// `name` empty: the newest. Errors: kNotFound; those of the archive.
+Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,
+                                     const etcd::Credentials& login);
+/// A snapshot or a member's database anywhere. Errors: those of read_database_file().
+Result<VerifiedBackup> verify_file(Job& job, const std::string& path,
+                                   const etcd::Credentials& login);
+/// A snapshot that is not stored yet. By default, it is restored beside the file.
+Result<Verification> verify_received(Archive& archive, const BackupRecord& record,
+                                     const std::string& file, const etcd::Credentials& login);
+
+}  // namespace etcdmon::backup
