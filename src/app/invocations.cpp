@@ -226,6 +226,7 @@ alert::Invocations invocations_of(const LoadRequest& request, const Loaded& load
   if (file.empty() || is_given(options, "cluster-name")) add_connection(cluster, place, options);
 
   alert::Invocations all{.api = {.flags = api_flags(loaded.settings.api, place)}};
+  all.has_one_cluster = loaded.settings.clusters.size() == 1;
   if (!file.empty()) {
     all.config_file = absolute_in(place, file);
     all.cluster.flags = as_flag("config", all.config_file);

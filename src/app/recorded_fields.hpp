@@ -6,6 +6,7 @@
 #include <boost/preprocessor/variadic/to_seq.hpp>
 
 #include "app/recording.hpp"
+#include "model/peer_finding.hpp"
 #include "model/trends.hpp"
 
 namespace etcdmon::app {
@@ -38,7 +39,9 @@ ETCDMON_FIELDS(model::Observation, cluster, at, members, membership, endpoints, 
                alarms_at, alarms_not_authorised, pulse_rounds, pulse_on, round_void, loop_lag,
                voided_rounds, missed_ticks, last_health_check, last_health_check_wall,
                auth_required, login_error, probes, longest_pause, distribution, token_rejections,
-               clusters);
+               clusters, peer_findings, awaits_peer_ports);
+ETCDMON_FIELDS(model::PeerFinding, member, endpoint, peer_url, name, has_served, sign, awaited,
+               evidence, fault, fix, other_cluster, other_cluster_url);
 ETCDMON_FIELDS(model::EndpointFacts, url, answered, cluster_id, last_error, tried);
 ETCDMON_FIELDS(model::AlarmEntry, member, type);
 ETCDMON_FIELDS(model::MembershipFacts, members, confirmed_at, changed_at, cluster_id, restored_as);

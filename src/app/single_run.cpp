@@ -172,6 +172,7 @@ bool SingleRun::is_complete(const model::ClusterView& view, SteadyTime now) {
     doubts_end_ = std::max(doubts_end_, *since + kDoubtLasts);
   constexpr std::chrono::seconds kRetryEndpoints{3};
   if (now - started_ >= kRetryEndpoints && has_no_member(view)) return true;
+  if (view.observation.awaits_peer_ports) return false;
   if (!view.assessment.service.settled || awaits_other_cluster(view)) return false;
   if (!first_settled_) first_settled_ = now;
   return now - *first_settled_ >= time_for_details(view) && !awaits_confirmation(view);

@@ -232,6 +232,8 @@ void Collector::follow_up() {
            (watch->answering() || (watch->has_url() && !watch->facts().pulse));
   }));
   if (membership_.has_new_answers()) update_watches();
+  if (peers_.update(facts_of(watches_.list()), steady_clock::now()))
+    scope_.spawn("peer ports", check_peer_ports());
   check_for_other_clusters();
 }
 
@@ -276,10 +278,18 @@ void Collector::check_for_successor() {
   update_watches();
 }
 
+Task<> Collector::check_peer_ports() {
+  const bool is_answering = has_answering_voter(facts_of(watches_.list()));
+  co_await peers_.run(context_, membership_.facts(), is_answering);
+  check_for_other_clusters();
+  changed(Urgency::kNow);
+}
+
 void Collector::check_for_other_clusters() {
   const auto& watches = watches_.list();
-  auto addresses =
-      addresses_of_clusters(membership_.facts(), facts_of(watches), membership_.endpoints());
+  const auto watched = facts_of(watches);
+  auto addresses = addresses_of_clusters(membership_.facts(), watched, membership_.endpoints());
+  peers_.add_other_clusters(watched, addresses);
   if (watches.empty() || !clusters_.is_due(addresses, steady_clock::now())) return;
   scope_.spawn("cluster survey", survey_clusters(watches.front(), std::move(addresses)));
 }
@@ -404,6 +414,7 @@ model::Observation Collector::observe(Now now) const {
   observation.clusters = clusters_.found();
   alarms_.describe(observation);
   ports_.describe(observation);
+  peers_.describe(observation);
   observation.pulse_rounds = pulses_.completed;
   observation.pulse_on = context_.options.monitoring.pulse_interval.count() > 0;
   observation.round_void = pulses_.last_void;

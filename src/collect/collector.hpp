@@ -16,6 +16,7 @@
 #include "collect/membership_tracker.hpp"
 #include "collect/options.hpp"
 #include "collect/pause_watch.hpp"
+#include "collect/peer_check.hpp"
 #include "collect/port_check.hpp"
 #include "collect/rival_check.hpp"
 #include "collect/schedule.hpp"
@@ -109,6 +110,7 @@ class Collector {
   Task<> check_hashes();
 
   void check_for_successor();
+  Task<> check_peer_ports();
   void check_for_other_clusters();
   Task<> survey_clusters(WatchPtr watch, std::map<ClusterId, std::string> addresses);
 
@@ -123,6 +125,7 @@ class Collector {
   RivalCheck rivals_;
   ClusterSurvey clusters_;
   PortCheck ports_;
+  PeerCheck peers_;
   AlarmCheck alarms_;
   DistributionCheck distribution_;
   HashCheck hashes_;

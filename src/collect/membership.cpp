@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "model/peer_finding.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::collect {
@@ -80,7 +81,18 @@ bool has_other_cluster(const model::Observation& seen) {
   std::vector<const model::MemberFacts*> watched;
   watched.reserve(seen.members.size());
   for (const auto& member : seen.members) watched.push_back(&member);
-  return has_other_cluster(seen.membership, watched, seen.endpoints);
+  return has_other_cluster(seen.membership, watched, seen.endpoints) ||
+         find_cluster_behind_peer_port(seen) != nullptr;
+}
+
+const model::PeerFinding* find_cluster_behind_peer_port(const model::Observation& seen) {
+  if (seen.membership.restored_as) return nullptr;
+  return model::find_peer_finding(seen.peer_findings, [&seen](const model::PeerFinding& finding) {
+    return is_other_cluster(seen.membership, finding.other_cluster) &&
+           std::ranges::any_of(seen.clusters, [&finding](const model::AnsweringCluster& cluster) {
+             return cluster.id == finding.other_cluster && cluster.revision;
+           });
+  });
 }
 
 bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched) {

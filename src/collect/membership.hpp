@@ -75,6 +75,8 @@ bool has_other_cluster(const model::MembershipFacts& list,
                        const std::vector<const model::MemberFacts*>& watched,
                        const std::vector<model::EndpointFacts>& endpoints);
 bool has_other_cluster(const model::Observation& seen);
+/// A member whose peer port belongs to another cluster that serves clients; nullptr: none.
+const model::PeerFinding* find_cluster_behind_peer_port(const model::Observation& seen);
 /// True if a voter of the member list has answered its last pulse.
 bool has_answering_voter(const std::vector<const model::MemberFacts*>& watched);
 /// The addresses at which a server with the cluster's id answers that is not in the list, and the

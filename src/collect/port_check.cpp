@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "collect/membership.hpp"
+#include "collect/peer_port.hpp"
 #include "net/endpoint.hpp"
 #include "net/http_get_client.hpp"
 
@@ -21,17 +20,6 @@ constexpr std::chrono::seconds kPortCheckTimeout{2};
 // A server that does not know gRPC may also just close the connection.
 bool may_be_other_protocol(const Error& error) {
   return error.cause == Cause::kProtocol || error.cause == Cause::kReset;
-}
-
-std::vector<std::string> urls_in(const nlohmann::json& member, const char* key) {
-  std::vector<std::string> urls;
-  const auto list = member.find(key);
-  if (list == member.end() || !list->is_array()) return urls;
-  for (const auto& text : *list) {
-    if (!text.is_string()) continue;
-    if (const auto url = net::parse_endpoint(text.get<std::string>())) urls.push_back(url->url());
-  }
-  return urls;
 }
 
 Task<std::optional<WrongPort>> identify_port(net::HttpGetClient& client, std::string url) {
@@ -52,18 +40,14 @@ Task<std::optional<WrongPort>> identify_port(net::HttpGetClient& client, std::st
 }  // namespace
 
 std::optional<WrongPort> read_peer_port(const std::string& url, std::string_view members) {
-  const auto list = nlohmann::json::parse(members, nullptr, false);
-  if (!list.is_array()) return std::nullopt;
+  const auto list = read_peer_members(members);
   std::optional<WrongPort> port;
   for (const auto& member : list) {
-    const auto peer_urls = urls_in(member, "peerURLs");
-    if (peer_urls.empty()) continue;
     port = WrongPort{.kind = WrongPort::Kind::kPeer};
     const bool is_here = std::ranges::any_of(
-        peer_urls, [&url](const std::string& peer) { return same_authority(peer, url); });
-    const auto client_urls = urls_in(member, "clientURLs");
-    if ((!is_here && list.size() > 1) || client_urls.empty()) continue;
-    port->client_url = client_urls.front();
+        member.peer_urls, [&url](const std::string& peer) { return same_authority(peer, url); });
+    if ((!is_here && list.size() > 1) || member.client_urls.empty()) continue;
+    port->client_url = member.client_urls.front();
     break;
   }
   return port;

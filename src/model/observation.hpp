@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -71,6 +72,9 @@ struct TokenRejection {
   std::string issuer;
 };
 
+struct PeerFinding;  // model/peer_finding.hpp
+using PeerFindingsPtr = std::shared_ptr<const std::vector<PeerFinding>>;
+
 /// Lists are sorted by member id; unidentified endpoints come last.
 struct Observation {
   std::string cluster;  ///< the configured name
@@ -107,6 +111,9 @@ struct Observation {
   std::vector<TokenRejection> token_rejections{};
   /// Sorted by id, and including the one in `membership`. Empty while only one cluster answers.
   std::vector<AnsweringCluster> clusters{};
+  /// About the members that are in trouble; null: none. A change replaces the pointer.
+  PeerFindingsPtr peer_findings{};
+  bool awaits_peer_ports = false;  ///< a member is in trouble, and has no finding yet
 };
 
 }  // namespace etcdmon::model

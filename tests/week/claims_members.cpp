@@ -292,11 +292,9 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"Start {s3}, and do not restart anything else", &has_no_process},
     {"Start the host of {s3} or repair its network, then start etcd there", &has_no_process},
     {"Start the host of {s3}, and do not restart any other member", &has_no_process},
-    {"If etcd is running there but not responding, check its log for the cause, then restart it",
-     kIsDown},
-    {"If its log says \"has already been bootstrapped\" or \"is out of range\", its data is lost "
-     "or too old: use `etcd-monitor member replace {s3}`",
-     &all<kHasQuorum, &any<&has_no_process, &restarts>>},
+    {"If etcd does not come up, find the cause with `etcd-monitor check --hosts`", &lacks_member},
+    {"This command reads the members' logs and settings, and prints the cause and its fix",
+     &any<&lacks_member, &restarts>},
     {"[Restart|If that is not enough, restart] {s3}, which [is|are] hanging", kHangs},
     {"Do not restart [anything else|any other member]", kIsDown},
     {"Find out why etcd on {s3} is hanging: STAT T means that it is stopped, D that it is waiting "
@@ -308,7 +306,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"{s3} is defragmenting its database and cannot serve requests until it finishes",
      kDefragments},
     {"Wait until it has finished", kDefragments},
-    {"Check the log of {s3} to see why etcd keeps exiting", &restarts},
+    {"Find out why etcd on {s3} keeps exiting", &restarts},
     {"etcd on {s3} has stopped, and only its log can show why", &has_no_process},
     {"Bring {s3} back first if you can", kIsDown},
     {"Bring {4} back first if you can", &has_never_started},

@@ -136,9 +136,13 @@ bool match(const std::string& text, Statement& statement) {
 Statement parse_sentence(const std::string& text) {
   static const RE2 kStill("^Not resolved: |\\bstill ");
   Statement statement{.text = text};
+  // The flags of a quoted command claim nothing.
+  static const RE2 kFlags(" --(distribution|endpoints)=[^`]*`");
   auto plain = text;
+  RE2::Replace(&plain, kFlags, "`");
+  const auto whole = plain;
   statement.says_still = RE2::Replace(&plain, kStill, "");
-  if (!match(text, statement) && statement.says_still) match(plain, statement);
+  if (!match(whole, statement) && statement.says_still) match(plain, statement);
   return statement;
 }
 

@@ -99,42 +99,45 @@ void uses_certificates_and_login(AdvisedCluster& cluster) {
   cluster.access.root_user = "root";
 }
 
+std::string if_not_up(std::string_view distribution = "systemd") {
+  return fmt::format(
+      " If etcd does not come up, find the cause with `etcd-monitor check --hosts "
+      "--distribution={} "
+      "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379`.",
+      distribution);
+}
+
 struct StepCase {
   const char* rule;
   const char* member;
   std::function<void(AdvisedCluster&)> change;
-  const char* expected;
+  std::string expected;
   const char* subject = "";
   friend std::ostream& operator<<(std::ostream& os, const StepCase& c) { return os << c.rule; }
 };
 
 const std::vector<StepCase> kSteps = {
     {"MemberUnreachable", "s3", s3_is_down,
-     "Start s3, and do not restart anything else. If its log says \"has already been "
-     "bootstrapped\" or "
-     "\"is "
-     "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`.\n"
-     "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-     "(s3 only)"},
+     "Start s3, and do not restart anything else." + if_not_up() +
+         "\n"
+         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+         "(s3 only)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3").facts.run_by = &distribution::find("kubeadm");
      },
-     "Start s3, and do not restart anything else. If its log says \"has already been "
-     "bootstrapped\" or "
-     "\"is "
-     "out of range\", its data is lost or too old: use `etcd-monitor member remove s3`.\n"
-     "10.0.0.3$ systemctl start kubelet; sleep 10; tail -n 20 \"$(ls -t "
-     "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\" || journalctl -u kubelet -n 20 "
-     "--no-pager\n"
-     "(s3 only)"},
+     "Start s3, and do not restart anything else." + if_not_up("kubeadm") +
+         "\n"
+         "10.0.0.3$ systemctl start kubelet; sleep 10; tail -n 20 \"$(ls -t "
+         "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\" || journalctl -u kubelet -n "
+         "20 "
+         "--no-pager\n"
+         "(s3 only)"},
     {"QuorumAtRisk", "", s3_is_down,
-     "Start s3, and do not restart anything else. If its log says \"has already been "
-     "bootstrapped\" or "
-     "\"is "
-     "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`.\n"
-     "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-     "(s3 only)"},
+     "Start s3, and do not restart anything else." + if_not_up() +
+         "\n"
+         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+         "(s3 only)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3", Cause::kTimeout);
@@ -168,10 +171,13 @@ const std::vector<StepCase> kSteps = {
      "(the member list: s3 leaves the cluster)"},
     {"QuorumLost", "", majority_is_down,
      "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not add or "
-     "remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
-     "--no-pager\n"
-     "(s2 and s3 only)"},
+     "remove members." +
+         if_not_up() +
+         "\n"
+         "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n "
+         "20 "
+         "--no-pager\n"
+         "(s2 and s3 only)"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
        majority_is_down(cluster);
@@ -186,19 +192,22 @@ const std::vector<StepCase> kSteps = {
      [](AdvisedCluster& cluster) {
        cluster.down("s2", Cause::kTimeout).down("s3", Cause::kTimeout).facts.has_quorum = false;
      },
-     "Start s2 and s3, and do not restart anything else. If etcd is running there but not "
-     "responding, check its log for the cause, then restart it. Do not delete any data, and do not "
-     "add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
-     "--no-pager\n"
-     "(s2 and s3 only)"},
+     "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not "
+     "add or remove members." +
+         if_not_up() +
+         "\n"
+         "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n "
+         "20 "
+         "--no-pager\n"
+         "(s2 and s3 only)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); },
-     "Start the host of s3 or repair its network, then start etcd there. If etcd is running there "
-     "but not responding, check its log for the cause, then restart it. Do not restart anything "
-     "else.\n"
-     "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-     "(s3 only)"},
+     "Start the host of s3 or repair its network, then start etcd there. Do not restart anything "
+     "else." +
+         if_not_up() +
+         "\n"
+         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+         "(s3 only)"},
     {"QuorumLost", "", no_leader,
      "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
      "anything or delete any data.\n"
@@ -232,8 +241,7 @@ const std::vector<StepCase> kSteps = {
      "http://10.0.0.9:23790"},
     {"LearnerNotPromoted", "s3", as_it_is,
      "Promote s3 with this command. If it is not wanted, remove it: `etcd-monitor member "
-     "remove "
-     "s3`.\n"
+     "remove s3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379`.\n"
      "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 member "
      "promote a3\n"
      "(the member list: s3 becomes a voting member)"},
@@ -254,11 +262,16 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.2 2380; ping -c 1 -W 2 10.0.0.1; "
      "ping -c 1 -W 2 -s 4000 10.0.0.1\n"
      "(nothing)"},
-    {"MemberUnstarted", "s3", s3_never_started,
-     "Start etcd on 10.0.0.3 with the settings that `member add` printed. If this member is not "
-     "wanted, remove it with this command.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 member remove a3\n"
-     "(the member list: a3 leaves the cluster)"},
+    {"MemberUnstarted", "a3",
+     [](AdvisedCluster& cluster) {
+       s3_never_started(cluster);
+       cluster["s3"].name = "a3";
+     },
+     "Start etcd on 10.0.0.3 with the settings that `member add` printed." + if_not_up() +
+         " If this member is not "
+         "wanted, remove it with this command.\n"
+         "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 member remove a3\n"
+         "(the member list: a3 leaves the cluster)"},
     {"NoLeader", "",
      [](AdvisedCluster& cluster) {
        cluster["s1"].leader = false;
@@ -308,14 +321,12 @@ const std::vector<StepCase> kSteps = {
      "hashkv -w table\n"
      "(nothing; reads the whole database once)"},
     {"QuotaSteps", "s1", s3_is_down,
-     "Start s3, and do not restart anything else. If its log says \"has already been "
-     "bootstrapped\" or "
-     "\"is "
-     "out of range\", its data is lost or too old: use `etcd-monitor member replace s3`. "
-     "Defragment "
-     "only when all members are healthy.\n"
-     "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-     "(s3 only)"},
+     "Start s3, and do not restart anything else." + if_not_up() +
+         " "
+         "Defragment "
+         "only when all members are healthy.\n"
+         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
+         "(s3 only)"},
     {"etcdDatabaseHighFragmentationRatio", "s1", as_it_is,
      "Defragment s1 during off-peak hours, after the other members because it is the leader. It "
      "cannot serve clients during that time, and its disk needs free space for a copy of the "

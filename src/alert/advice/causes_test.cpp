@@ -104,7 +104,9 @@ TEST(Advice, ListsWhatChangedIfTheCauseIsNotKnown) {
        {"HighLatency", "LeaderChanges", "MemberFlapping", "MemberHung", "CrashLoop"}) {
     const auto step = cluster.advice(rule, "s2");
     EXPECT_THAT(step.text, testing::HasSubstr(cluster.facts.changes)) << rule;
-    EXPECT_THAT(step.command, testing::HasSubstr("etcd-monitor explain-log -")) << rule;
+    const bool exits = rule == std::string_view("CrashLoop");
+    EXPECT_THAT(step.command, testing::HasSubstr(exits ? "check --hosts" : "explain-log -"))
+        << rule;
   }
 }
 
@@ -171,8 +173,8 @@ TEST(AdviceOnAStart, IsToWaitOnlyForItsUsualTime) {
     EXPECT_THAT(cluster.advice(rule, "s3").text, testing::StartsWith("Wait, and do not restart"));
     state.cannot_join = true;
     EXPECT_THAT(cluster.about(rule, "s3"),
-                testing::AllOf(testing::StartsWith("Read the log of s3, which tells why it cannot"),
-                               testing::HasSubstr("10.0.0.3$ journalctl")));
+                testing::AllOf(testing::StartsWith("Find out why s3 cannot join"),
+                               testing::HasSubstr("mon$ etcd-monitor check --hosts")));
   }
 }
 

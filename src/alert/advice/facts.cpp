@@ -107,6 +107,18 @@ std::string fix_of_endpoint(const Error& error) {
               : std::string(connection_fix(error.message));
 }
 
+void add_endpoint(const model::EndpointFacts& endpoint, AdviceFacts& facts) {
+  facts.endpoints.push_back(endpoint.url);
+  if (!endpoint.last_error) return;
+  if (const auto fix = fix_of_endpoint(*endpoint.last_error); !fix.empty())
+    facts.endpoint_fixes.emplace_back(endpoint.url, fix);
+  const auto cause = endpoint.last_error->cause;
+  if (cause == Cause::kTls) facts.tls_faults.push_back(endpoint.url);
+  if (cause == Cause::kRefused || cause == Cause::kTimeout || cause == Cause::kUnreachable ||
+      cause == Cause::kDns)
+    facts.dead_endpoints.push_back(endpoint.url);
+}
+
 }  // namespace
 
 AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment& assessment) {
@@ -142,13 +154,8 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
                   to_hex(cluster.id);
     server.url = cluster.url;
   }
-  for (const auto& endpoint : seen.endpoints) {
-    facts.endpoints.push_back(endpoint.url);
-    if (!endpoint.last_error) continue;
-    if (const auto fix = fix_of_endpoint(*endpoint.last_error); !fix.empty())
-      facts.endpoint_fixes.emplace_back(endpoint.url, fix);
-    if (endpoint.last_error->cause == Cause::kTls) facts.tls_faults.push_back(endpoint.url);
-  }
+  for (const auto& endpoint : seen.endpoints) add_endpoint(endpoint, facts);
+  facts.peer_findings = seen.peer_findings;
   if (seen.login_error) facts.login_fix = fix_of_login(*seen.login_error);
   facts.run_by = &distribution::find(seen.distribution);
   facts.never_compacted = was_never_compacted(seen);

@@ -83,7 +83,10 @@ struct AdviceFacts {
   std::optional<bool> has_quorum;
   bool corrupt = false;  ///< the alarm CORRUPT is active
   std::vector<std::pair<MemberId, MemberId>> cut_links;
-  std::vector<std::string> tls_faults;    ///< endpoints at which TLS fails
+  std::vector<std::string> tls_faults;  ///< endpoints at which TLS fails
+  /// Endpoints at which etcd may be stopped, starting or hung.
+  std::vector<std::string> dead_endpoints{};
+  model::PeerFindingsPtr peer_findings{};
   std::vector<std::string> grpc_proxies;  ///< endpoints at which etcd's gRPC proxy answers
   /// Endpoints, and names of members, that fail because of a setting, each with its fix.
   std::vector<std::pair<std::string, std::string>> endpoint_fixes{};

@@ -147,6 +147,8 @@ Advice test_endpoint(const AdviceCase& about) {
         .command = certificate_command(about.subject),
         .touches = "nothing"};
   }
+  if (std::ranges::count(about.facts.dead_endpoints, about.subject) > 0)
+    return revive_endpoint(about);
   return {
       .text =
           "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "

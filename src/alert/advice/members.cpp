@@ -7,6 +7,7 @@
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
 #include "distribution/process_name.hpp"
+#include "model/peer_finding.hpp"
 
 namespace etcdmon::alert {
 
@@ -154,38 +155,30 @@ Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
 // etcd refuses a change of members while others are down.
 bool can_be_replaced(const AdviceFacts& facts, const AdvisedMember& member) {
   return member.may_be_lost && facts.has_quorum == true && facts.voters > 2 &&
-         !member.peer_urls.empty() && member.voter && missing_voters_of(facts).size() == 1;
+         !member.peer_urls.empty() && member.voter && missing_voters_of(facts).size() == 1 &&
+         is_only_cluster(facts);
 }
-
-// After a timeout, it is not known whether the host is down or etcd hangs. A start does not help a
-// process that hangs, and a restart could stop a member that only the monitor cannot reach.
-constexpr std::string_view kIfItHangs =
-    " If etcd is running there but not responding, check its log for the cause, then restart it.";
 
 bool is_starting(const AdvisedMember* member) {
   return member->state == model::State::kStarting;
 }
 
 Advice advise_on_start(const AdviceCase& about, const AdvisedMember& member) {
-  if (member.state.cannot_join) {
-    return explain_log(
-        about.facts, member,
-        fmt::format("Read the log of {}, which tells why it cannot join: often its peers reject "
-                    "its certificate, or it cannot reach them. Do not restart any other member.",
-                    member.name));
-  }
-  return explain_log(about.facts, member,
-                     fmt::format("Wait, and do not restart {}: it is still starting. If that takes "
-                                 "long, check its log to see what it is waiting for.",
-                                 member.name));
+  const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member.id);
+  if (finding != nullptr && finding->waits()) return end_wait(about, *finding);
+  return find_cause_on_hosts(
+      about, &member,
+      member.state.cannot_join
+          ? fmt::format("Find out why {} cannot join: often its peers reject its certificate, or "
+                        "it cannot reach them. Do not restart any member.",
+                        member.name)
+          : fmt::format("Wait, and do not restart {}: it is still starting. If that takes long, "
+                        "find out what it is waiting for.",
+                        member.name));
 }
 
 bool hangs(const AdvisedMember* member) {
   return member->reach == Reach::kHung;
-}
-
-bool may_hang(const AdvisedMember* member) {
-  return !hangs(member) && member->cause == Cause::kTimeout;
 }
 
 // A member that hangs has a process, which must end first.
@@ -194,9 +187,8 @@ std::string describe_start(const std::vector<const AdvisedMember*>& missing) {
   std::vector<const AdvisedMember*> down;
   for (const auto* member : missing) (hangs(member) ? hung : down).push_back(member);
   if (hung.empty())
-    return fmt::format("Start {}, and do not restart anything else.{}",
-                       join_with_and(names_in(down)),
-                       std::ranges::any_of(down, may_hang) ? kIfItHangs : "");
+    return fmt::format("Start {}, and do not restart anything else.",
+                       join_with_and(names_in(down)));
   const auto who = fmt::format("{}, which {} hanging", join_with_and(names_in(hung)),
                                hung.size() == 1 ? "is" : "are");
   if (down.empty()) return fmt::format("Restart {}. Do not restart anything else.", who);
@@ -204,13 +196,10 @@ std::string describe_start(const std::vector<const AdvisedMember*>& missing) {
                      who);
 }
 
-// etcd ends at once if its data directory is empty, or older than what it has confirmed.
-std::string describe_lost_data(const AdviceCase& about, const AdvisedMember& member) {
-  if (about.facts.has_quorum != true || about.facts.voters < 3) return {};
-  return fmt::format(
-      " If its log says \"has already been bootstrapped\" or \"is out of range\", its data is lost "
-      "or too old: use `etcd-monitor member {} {}`.",
-      about.facts.run_by->rejoin.empty() ? "replace" : "remove", word_for(about.facts, member));
+Advice start_or_find_cause(const AdviceCase& about, const Members& members, std::string text) {
+  auto step = start_etcd(about.facts, members, std::move(text));
+  step.text += if_it_does_not_come_up(about);
+  return step;
 }
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
@@ -245,19 +234,20 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
     case Cause::kTimeout:
     case Cause::kUnreachable:
       text = fmt::format(
-          "Start the host of {} or repair its network, then start etcd there.{} Do not restart "
+          "Start the host of {} or repair its network, then start etcd there. Do not restart "
           "anything else.",
-          name, may_hang(&member) ? kIfItHangs : "");
+          name);
       break;
     default:
-      text += describe_lost_data(about, member);
+      break;
   }
-  return start_etcd(about.facts, {&member}, std::move(text));
+  return start_or_find_cause(about, {&member}, std::move(text));
 }
 
 Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
   const auto& facts = about.facts;
   if (is_starting(&member)) return advise_on_start(about, member);
+  if (may_be_starting(facts, member)) return find_why_silent(about, &member, member.name);
   if (!facts.run_by->has_shell || (member.runs && facts.cause.member == member.name))
     return find_why_member_fails(about);
   auto step = explain_log(
@@ -375,10 +365,9 @@ Advice find_why_connections_fail(const AdviceCase& about) {
 Advice find_crash_reason(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
-  return explain_log(
-      about.facts, *member,
-      fmt::format("Check the log of {} to see why etcd keeps exiting.{}{}", member->name,
-                  describe_lost_data(about, *member), about.facts.changes));
+  return find_cause_on_hosts(
+      about, member,
+      fmt::format("Find out why etcd on {} keeps exiting.{}", member->name, about.facts.changes));
 }
 
 Advice correct_client_url(const AdviceCase& about) {
@@ -412,6 +401,10 @@ Advice start_missing_voters(const AdviceCase& about) {
   if (!missing.empty() && std::ranges::all_of(missing, is_starting))
     return advise_on_start(about, *missing.front());
   std::erase_if(missing, is_starting);
+  const auto is_unproven = [&facts](const auto* voter) { return may_be_starting(facts, *voter); };
+  if (!missing.empty() && std::ranges::all_of(missing, is_unproven))
+    return find_why_silent(about, missing.front(), join_with_and(names_in(missing)));
+  std::erase_if(missing, is_unproven);
   if (missing.empty()) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {
       return member.voter && member.reach == Reach::kUnstarted;
@@ -447,16 +440,16 @@ Advice start_missing_voters(const AdviceCase& about) {
   if (std::ranges::all_of(missing, hangs)) return restart_etcd(facts, missing, std::move(text));
   // The restart becomes the next step if it is still needed after this one.
   std::erase_if(missing, hangs);
-  return start_etcd(facts, missing, std::move(text));
+  return start_or_find_cause(about, missing, std::move(text));
 }
 
 Advice promote_learner(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || about.facts.has_quorum == false)
     return {.text = "Promote the learner when the cluster has quorum, or remove it."};
-  return {.text = fmt::format("Promote {} with this command. If it is not wanted, remove it: "
-                              "`etcd-monitor member remove {}`.",
-                              member->name, word_for(about.facts, *member)),
+  const auto remove = member_command_in_text(about, "remove " + word_for(about.facts, *member));
+  return {.text = fmt::format("Promote {} with this command. If it is not wanted, remove it: {}.",
+                              member->name, remove),
           .host = etcdctl_host(about.access),
           .command = fmt::format("{} member promote {}", etcdctl_for_all(about, Role::kRoot),
                                  to_hex(member->id)),

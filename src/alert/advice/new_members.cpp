@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "model/peer_finding.hpp"
 
 namespace etcdmon::alert {
 
@@ -11,27 +12,36 @@ Advice start_or_remove_unstarted(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   const auto id = to_hex(member->id);
-  if (about.facts.has_quorum == false) {
-    return {.text = fmt::format("Start etcd on {} with the settings that `member add` printed. "
-                                "Members cannot be removed without quorum.",
-                                member->host)};
+  const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member->id);
+  if (finding != nullptr && finding->waits()) return end_wait(about, *finding);
+  // `member add` takes no name. One of the first members may be missing because it has formed a
+  // cluster of its own, with all the data.
+  if (member->name != id) {
+    return find_cause_on_hosts(
+        about, member,
+        fmt::format("Start etcd on {} if it is not running. Do not remove {} before you know why "
+                    "it has not joined.",
+                    member->host, member->name));
   }
-  return {
-      .text = fmt::format("Start etcd on {} with the settings that `member add` printed. If this "
-                          "member is not wanted, remove it with this command.",
-                          member->host),
-      .host = etcdctl_host(about.access),
-      .command = fmt::format("{} member remove {}", etcdctl_for_all(about, Role::kRoot), id),
-      .touches = fmt::format("the member list: {} leaves the cluster", id)};
+  const auto start =
+      fmt::format("Start etcd on {} with the settings that `member add` printed.", member->host);
+  if (about.facts.has_quorum == false)
+    return find_cause_on_hosts(about, member, start + " Members cannot be removed without quorum.");
+  if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, member, start);
+  return {.text = start + if_it_does_not_come_up(about) +
+                  " If this member is not wanted, remove it with this command.",
+          .host = etcdctl_host(about.access),
+          .command = fmt::format("{} member remove {}", etcdctl_for_all(about, Role::kRoot), id),
+          .touches = fmt::format("the member list: {} leaves the cluster", id)};
 }
 
 Advice add_members_again(const AdviceCase& about) {
   auto advice = make_backup(about);
-  advice.text =
-      "Take a backup now, because there are fewer copies of the data. Then add members with "
-      "`etcd-monitor member "
-      "add`, each with an empty data directory. Do not start the old members with their old data: "
-      "they would form a second cluster.";
+  advice.text = fmt::format(
+      "Take a backup now, because there are fewer copies of the data. Then add members with {}, "
+      "each with an empty data directory. Do not start the old members with their old data: they "
+      "would form a second cluster.",
+      member_command_in_text(about, "add NAME --peer-urls=URL"));
   return advice;
 }
 

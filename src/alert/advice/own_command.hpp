@@ -23,7 +23,8 @@ struct Invocations {
   Invocation cluster{};       ///< `check` and `member`
   Invocation backup{};
   Invocation ctl{};
-  Invocation api{};  ///< the commands that ask the monitor
+  Invocation api{};             ///< the commands that ask the monitor
+  bool has_one_cluster = true;  ///< false: flags cannot override the settings of a cluster
 };
 
 /// The line that runs `etcd-monitor COMMAND` with the settings of the monitor. `ctl`, `backup`,

@@ -49,6 +49,25 @@ model::Advice test_path_to_leader(const AdviceCase& about);
 model::Advice find_failing_requests(const AdviceCase& about);
 model::Advice find_stopped_clients(const AdviceCase& about);
 
+// start_failures.cpp: members that do not come up.
+/// `text`, with `check --hosts` as its command. A monitor in a container cannot run that, and shows
+/// the log of `member` instead, which may be null.
+model::Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member,
+                                  std::string text);
+/// A sentence with that command, after a space, for steps whose own command starts etcd.
+std::string if_it_does_not_come_up(const AdviceCase& about);
+model::Advice end_wait(const AdviceCase& about, const model::PeerFinding& finding);
+/// It seems to hang, but the monitor has never seen it serve.
+bool may_be_starting(const AdviceFacts& facts, const AdvisedMember& member);
+model::Advice find_why_silent(const AdviceCase& about, const AdvisedMember* member,
+                              const std::string& names);
+/// For one of AdviceFacts::dead_endpoints.
+model::Advice revive_endpoint(const AdviceCase& about);
+/// False: the cluster that answers may not be the one with the data, so no member may be removed.
+bool is_only_cluster(const AdviceFacts& facts);
+/// "`etcd-monitor member ARGUMENTS --endpoints=…`", on one line.
+std::string member_command_in_text(const AdviceCase& about, std::string_view arguments);
+
 // causes.cpp: what the diagnosis has found.
 /// The step for AdviceFacts::cause if that explains the case, whatever its rule advises.
 std::optional<model::Advice> end_cause(const AdviceCase& about);

@@ -15,6 +15,7 @@
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "alert/rule.hpp"
+#include "model/peer_finding.hpp"
 #include "model/service.hpp"
 
 namespace etcdmon::alert {
@@ -70,6 +71,14 @@ bool are_only_followers_apart(const ClusterView& cluster) {
          !assessment.partition.cut_links.empty() && assessment.partition.cut_off.empty();
 }
 
+// A member that has never joined may be running.
+void add_wait(MemberId member, const ClusterView& cluster, Problem& problem) {
+  const auto* const finding = model::peer_finding_of(cluster.observation.peer_findings, member);
+  if (finding == nullptr || !finding->waits()) return;
+  problem.kind = ProblemKind::kMemberDown;
+  problem.start = finding->fault.empty() ? StartProgress::kStarting : StartProgress::kCannotJoin;
+}
+
 // What the name of the rule does not tell.
 void add_state(std::string_view subject, const ClusterView& cluster, Problem& problem) {
   using enum ProblemKind;
@@ -90,6 +99,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       problem.is_unproven = state != model::State::kDown && !state.has_status();
       return;
     case kMemberUnstarted:
+      if (member != nullptr) add_wait(member->id, cluster, problem);
       if (is_at_risk(cluster)) problem.kind = kOneMoreFailure;
       return;
     case kNoLeader:
@@ -429,6 +439,10 @@ Headline not_known(const ClusterView& cluster) {
                  : works                 ? "The state of some members is not known yet."
                  : has_members           ? "It is not known yet whether writes work."
                                          : "None of the monitor's endpoints lists the members.";
+    return out;
+  }
+  if (model::find_peer_finding(seen.peer_findings, &model::PeerFinding::waits) != nullptr) {
+    out.impact = "etcd is running, but does not serve clients until it has joined a quorum.";
     return out;
   }
   std::optional<SteadyTime> last;

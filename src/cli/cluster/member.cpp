@@ -10,6 +10,7 @@
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
+#include "cli/cluster/member_clusters.hpp"
 #include "cli/cluster/member_list.hpp"
 #include "cli/cluster/member_output.hpp"
 #include "cli/command/interrupt.hpp"
@@ -149,6 +150,11 @@ class BlockingConnections {
   Result<void> confirm_down(const etcd::ClusterState& state, MemberId member) {
     return run_on(loop_, membership::confirm_down(state, member, confirm_));
   }
+  std::vector<ForeignServer> find_foreign(const etcd::ClusterState& state, Words joining_urls) {
+    auto tls = confirm_.tls ? confirm_.tls->options() : net::TlsOptions{};
+    return run_on(loop_, find_foreign_servers(connections_, resolver_, std::move(tls), state,
+                                              std::move(joining_urls)));
+  }
   Result<void> change(const membership::Goal& goal, const membership::ChangeOptions& options) {
     return run_on(loop_, membership::change_members(connections_, goal, options, confirm_));
   }
@@ -251,7 +257,7 @@ Exit execute_plan(const MemberRequest& request, const membership::Goal& goal,
     note_progress(request, "Run the same command again when etcd has started.");
     return finish(request, report, Exit::kOk);
   }
-  report.error = changed.error().message;
+  report.error = with_connection_flags(changed.error().message, request.connection_flags);
   const bool removed_first =
       goal.joining && goal.leaving_is_down && state && state->find(goal.leaving) == nullptr;
   if (removed_first) {
@@ -265,7 +271,9 @@ Exit execute_plan(const MemberRequest& request, const membership::Goal& goal,
 struct Inspection {
   etcd::ClusterState state{};
   Result<membership::Goal> goal{};
-  std::string refusal{};  ///< the member that leaves does not answer, but works or may work
+  /// The member that leaves does not answer but may work, or the one that joins has other data.
+  std::string refusal{};
+  std::string warning{};
 };
 
 Result<Inspection> inspect(MemberRequest& request, const app::ClusterSettings& cluster,
@@ -274,16 +282,20 @@ Result<Inspection> inspect(MemberRequest& request, const app::ClusterSettings& c
   ETCDMON_TRY(auto state, connections.read_state());
   if (request.run_by->name.empty()) request.run_by = connections.find_distribution(state);
   auto goal = membership::find_goal(request.change, state);
+  const auto joining_urls = goal && goal->joining ? goal->joining->peer_urls : Words();
+  const auto foreign = connections.find_foreign(state, joining_urls);
+  Inspection found{.refusal = refusal_to_join(foreign, joining_urls),
+                   .warning = warning_about(foreign, state.id)};
   const bool has_quorum = state.voters_up() >= etcd::quorum_of(state.voters());
-  if (!goal || !goal->leaving_is_down || !has_quorum)
-    return Inspection{.state = std::move(state), .goal = std::move(goal)};
-  const auto confirmed = connections.confirm_down(state, goal->leaving);
-  // Meanwhile, the member may answer again, or the others may have elected a leader.
-  ETCDMON_TRY(state, connections.read_state());
-  goal = membership::find_goal(request.change, state);
-  Inspection found{.state = std::move(state), .goal = std::move(goal)};
-  if (!confirmed && found.goal && found.goal->leaving_is_down)
-    found.refusal = confirmed.error().message;
+  if (goal && goal->leaving_is_down && has_quorum && found.refusal.empty()) {
+    const auto confirmed = connections.confirm_down(state, goal->leaving);
+    // Meanwhile, the member may answer again, or the others may have elected a leader.
+    ETCDMON_TRY(state, connections.read_state());
+    goal = membership::find_goal(request.change, state);
+    if (!confirmed && goal && goal->leaving_is_down) found.refusal = confirmed.error().message;
+  }
+  found.state = std::move(state);
+  found.goal = std::move(goal);
   return found;
 }
 
@@ -322,14 +334,19 @@ Exit change_cluster(MemberRequest& request, const app::ClusterSettings& cluster,
     const auto& error = inspection.error();
     return failed({error.code, with_connection_hint(error.message)}, Exit::kFailed);
   }
-  const auto& [state, goal, refusal] = *inspection;
-  if (!goal) return failed(goal.error(), Exit::kUsage);
+  const auto& [state, goal, refusal, warning] = *inspection;
+  const auto& flags = request.connection_flags;
+  if (!warning.empty()) print_warning("{}", warning);
+  if (!goal)
+    return failed({goal.error().code, with_connection_flags(goal.error().message, flags)},
+                  Exit::kUsage);
   if (!refusal.empty()) {
     report.plan.refusal = refusal;
     return failed({ErrorCode::kFailedPrecondition, "refused: " + refusal}, Exit::kFailed);
   }
   report.quorum = summary_of(state);
   report.plan = membership::make_plan(*goal, state);
+  report.plan.refusal = with_connection_flags(report.plan.refusal, flags);
   if (report.plan.at_start)
     report.start = membership::join_settings(*goal->joining, *report.plan.at_start,
                                              request.data_dir, request.run_by->listens_on_loopback);

@@ -34,6 +34,15 @@ Result<openapi::ClusterStatus> fetch_status(const top::FetchPage& fetch,
       fetch({.page = "cluster/status", .cluster = cluster}));
 }
 
+void warn_about_other_clusters(const top::FetchPage& fetch, const std::string& cluster) {
+  const auto status = fetch_status(fetch, cluster);
+  if (!status) return;
+  const auto found = std::ranges::find_if(
+      status->verdicts, [](const auto& each) { return each.check == "ClusterIdMismatch"; });
+  if (found != status->verdicts.end())
+    print_warning("this list is of only one cluster. {}", found->summary);
+}
+
 // An empty list would look like a cluster without members.
 Result<Exit> print_member_pages(const top::FetchPage& fetch,
                                 const std::vector<std::string>& clusters,
@@ -52,6 +61,8 @@ Result<Exit> print_member_pages(const top::FetchPage& fetch,
       print_warning("the members of {} are unknown. {}{}{}", cluster, why, next.empty() ? "" : "\n",
                     next);
       code = Exit::kFailed;
+    } else {
+      warn_about_other_clusters(fetch, cluster);
     }
     pages.push_back(std::move(page));
   }

@@ -30,6 +30,17 @@ json start_json(const std::vector<membership::JoinSetting>& settings) {
   return {{"flags", flags}, {"environment", environment}};
 }
 
+std::string repeat_flags(const std::vector<config::FlagValue>& flags) {
+  std::string text;
+  for (const auto& flag : flags) {
+    const auto colon = flag.name == "user" ? flag.value.find(':') : std::string::npos;
+    if (flag.name != "password")
+      text += fmt::format(" --{}={}", flag.name, backup::shell_word(flag.value.substr(0, colon)));
+    if (flag.name == "password" || colon != std::string::npos) text += " --password-file=FILE";
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string plan_text(const MemberReport& report) {
@@ -76,19 +87,19 @@ std::string start_text(const MemberReport& report, const distribution::Distribut
 
 std::string add_command(const membership::NewMember& joining,
                         const std::vector<config::FlagValue>& flags) {
-  auto command = "etcd-monitor member add " + backup::shell_word(joining.name);
-  const auto add = [&command](std::string_view flag, const std::string& value) {
-    command += fmt::format(" --{}={}", flag, backup::shell_word(value));
+  const auto urls = [](std::string_view flag, const std::vector<std::string>& list) {
+    return fmt::format(" --{}={}", flag, backup::shell_word(fmt::to_string(fmt::join(list, ","))));
   };
-  add("peer-urls", fmt::format("{}", fmt::join(joining.peer_urls, ",")));
-  if (!joining.client_urls.empty())
-    add("client-urls", fmt::format("{}", fmt::join(joining.client_urls, ",")));
-  for (const auto& flag : flags) {
-    const auto colon = flag.name == "user" ? flag.value.find(':') : std::string::npos;
-    if (flag.name != "password") add(flag.name, flag.value.substr(0, colon));
-    if (flag.name == "password" || colon != std::string::npos) command += " --password-file=FILE";
-  }
-  return command;
+  auto command = "etcd-monitor member add " + backup::shell_word(joining.name) +
+                 urls("peer-urls", joining.peer_urls);
+  if (!joining.client_urls.empty()) command += urls("client-urls", joining.client_urls);
+  return command + repeat_flags(flags);
+}
+
+std::string with_connection_flags(std::string message,
+                                  const std::vector<config::FlagValue>& flags) {
+  if (message.find(": etcd-monitor member ") != std::string::npos) message += repeat_flags(flags);
+  return message;
 }
 
 std::string to_json_text(const MemberReport& report) {

@@ -34,6 +34,8 @@ std::string start_text(const MemberReport& report, const distribution::Distribut
 /// but without passwords.
 std::string add_command(const membership::NewMember& joining,
                         const std::vector<config::FlagValue>& flags);
+/// A message of the planner that suggests a `member` command ends with it. That gets these flags.
+std::string with_connection_flags(std::string message, const std::vector<config::FlagValue>& flags);
 std::string to_json_text(const MemberReport& report);
 
 }  // namespace etcdmon::cli

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <vector>
 
@@ -100,12 +101,19 @@ std::string status_windows_line(const openapi::CurrentMetricsWindows& windows) {
 
 }  // namespace
 
-std::string verdict_text(const openapi::Verdict& verdict) {
-  const auto& severity = verdict.severity;
-  const auto& detail = verdict.detail;
-  return fmt::format(
-      "  {} {}: {}\n{}", coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
-      verdict.check, verdict.summary, detail.empty() ? "" : fmt::format("           {}\n", detail));
+std::string verdicts_text(const std::vector<openapi::Verdict>& verdicts) {
+  std::string out;
+  std::set<std::string_view> summaries;
+  for (const auto& verdict : verdicts) {
+    // ClusterIdMismatch has the same summary for each address.
+    if (verdict.check == "ClusterIdMismatch" && !summaries.insert(verdict.summary).second) continue;
+    const auto& severity = verdict.severity;
+    out += fmt::format("  {} {}: {}\n",
+                       coloured(fmt::format("{:<8}", severity), model::parse_tone(severity)),
+                       verdict.check, verdict.summary);
+    if (!verdict.detail.empty()) out += fmt::format("           {}\n", verdict.detail);
+  }
+  return out;
 }
 
 std::string cause_and_next_step_text(const openapi::SlowdownCause& cause,
@@ -118,7 +126,7 @@ std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime n
   auto out =
       fmt::format("{}: {}\n", status.cluster, coloured(headline_text(status.headline, now), tone));
   out += status_counts_line(status);
-  for (const auto& verdict : status.verdicts) out += verdict_text(verdict);
+  out += verdicts_text(status.verdicts);
   return out + cause_and_next_step_text(status.cause, status.next);
 }
 

@@ -13,7 +13,7 @@ namespace etcdmon::cli {
 std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now);
 
 /// The parts of it that `check` prints too.
-std::string verdict_text(const openapi::Verdict& verdict);
+std::string verdicts_text(const std::vector<openapi::Verdict>& verdicts);
 std::string cause_and_next_step_text(const openapi::SlowdownCause& cause,
                                      const openapi::NextStep& next);
 

@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 
 #include <boost/asio/co_spawn.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "app/cluster_options.hpp"
+#include "app/invocations.hpp"
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
@@ -175,6 +177,15 @@ Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
   loop.stop();
 }
 
+// The next step repeats the flags of this command.
+std::shared_ptr<const alert::Invocations> invocations_of_check(const StartUp& start) {
+  std::error_code unknown;
+  const app::StartPlace place{.directory = std::filesystem::current_path(unknown).string(),
+                              .is_container = !app::command_to_enter_container().empty()};
+  return std::make_shared<const alert::Invocations>(
+      app::invocations_of(start.request, start.loaded, place));
+}
+
 json to_json(const RestoreResult& result) {
   return {{"succeeded", result.exit == Exit::kUnknown ? json() : json(result.exit == Exit::kOk)},
           {"text", result.text}};
@@ -188,10 +199,14 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   const auto started = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   auto& checked = *new CheckedClusters(logger);
   auto& loop = checked.loop;
+  // A restored cluster may not be at the endpoints of the flags.
+  const auto invocations =
+      request.restore == nullptr ? invocations_of_check(options.start) : nullptr;
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
     ETCDMON_TRY(auto made, cluster_options(settings, cluster, warnings));
     made.collect.monitoring = app::SingleRun::monitoring_for(made.collect.monitoring);
+    made.invocations = invocations;
     checked.clusters.push_back(
         {.monitor = std::make_unique<app::ClusterMonitor>(loop.get_executor(), checked.resolver,
                                                           checked.schedule, made, logger),

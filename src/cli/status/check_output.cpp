@@ -13,6 +13,7 @@
 #include "cli/output/status_text.hpp"
 #include "cli/output/style.hpp"
 #include "cli/status/check_result.hpp"
+#include "model/peer_finding.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::cli {
@@ -163,10 +164,20 @@ std::string check_finding_lines(const model::ClusterView& view) {
   }
   std::ranges::stable_sort(findings,
                            [](const auto& a, const auto& b) { return a.first > b.first; });
-  std::string lines;
+  std::vector<openapi::Verdict> sorted;
   for (const auto& [severity, finding] : findings)
-    lines += verdict_text(openapi::read<openapi::Verdict>(finding));
-  return lines;
+    sorted.push_back(openapi::read<openapi::Verdict>(finding));
+  return verdicts_text(sorted);
+}
+
+// The verdict about such a server says what its peer port shows.
+bool may_be_waiting(const SilentServer& server, const model::ClusterView& view) {
+  const auto& findings = view.observation.peer_findings;
+  const auto* const member = view.assessment.find_member(server.name);
+  const auto* finding = model::peer_finding_at(findings, server.name);
+  if (finding == nullptr && member != nullptr)
+    finding = model::peer_finding_of(findings, member->id);
+  return finding != nullptr && finding->sign != model::PeerFinding::Sign::kSilent;
 }
 
 // Info alerts also fire on healthy clusters. Those with a verdict are printed as that verdict.
@@ -198,7 +209,9 @@ std::string check_text(const CheckResult& result) {
   auto out =
       fmt::format("{}: {}\n", view.cluster, coloured(printable_line(sentences), headline.tone));
   out += check_state_line(view) + check_finding_lines(view) + hidden_info_line(view);
-  for (const auto& server : result.silent) out += fmt::format("  {}\n", describe(server));
+  for (const auto& server : result.silent) {
+    if (!may_be_waiting(server, view)) out += fmt::format("  {}\n", describe(server));
+  }
   for (const auto& limit : result.limits) {
     if (limit.is_exceeded == true)
       out += fmt::format("  The limit --{}={} is not met.\n", limit.flag, limit.value);

@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 
 #include "collect/judge/checks.hpp"
+#include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
+#include "model/peer_finding.hpp"
 #include "model/wrong_port.hpp"
 
 namespace etcdmon::collect {
@@ -16,6 +18,27 @@ using model::Reach;
 using model::Severity;
 
 namespace {
+
+void report_unstarted(const CheckContext& context, const Subject& subject, SteadyTime since,
+                      VerdictCollector& verdicts) {
+  const auto& entry = subject.facts->entry;
+  const auto* const finding =
+      model::peer_finding_of(context.input.observation.peer_findings, entry.id);
+  const bool runs = finding != nullptr && finding->waits();
+  const bool is_stuck =
+      context.input.now - since >= kTimeToStart || (runs && !finding->fault.empty());
+  const bool costs = subject.voter && (is_stuck || context.quorum.failures_tolerated == 0);
+  // `member add` takes no name, so a member with a name is one of the first ones.
+  const std::string what = runs                 ? describe_waiting(*finding)
+                           : entry.name.empty() ? "was added, but has never started"
+                                                : "has never joined the cluster";
+  const auto url = entry.peer_urls.empty() ? std::string() : entry.peer_urls.front();
+  verdicts.add({Check::kMemberUnstarted, costs ? Severity::kWarning : Severity::kInfo, entry.id,
+                subject.label,
+                with_effect_of_loss(context, subject,
+                                    fmt::format("{} {}.", context.input.name_of(subject), what)),
+                runs ? evidence_of(*finding) : fmt::format("It is expected at {}.", url), since});
+}
 
 void report_member(const CheckContext& context, std::size_t i, VerdictCollector& verdicts) {
   const auto& subject = context.input.subjects[i];
@@ -56,16 +79,7 @@ void report_member(const CheckContext& context, std::size_t i, VerdictCollector&
                "the member's address to the endpoints.",
          reach.since});
   }
-  if (reach.reach == Reach::kUnstarted) {
-    const bool overdue = context.input.now - reach.since >= kTimeToStart;
-    const bool costs = subject.voter && (overdue || context.quorum.failures_tolerated == 0);
-    const auto url = facts.entry.peer_urls.empty() ? std::string() : facts.entry.peer_urls.front();
-    verdicts.add({Check::kMemberUnstarted, costs ? Severity::kWarning : Severity::kInfo, id,
-                  subject.label,
-                  with_effect_of_loss(context, subject,
-                                      fmt::format("{} was added, but has never started.", name)),
-                  fmt::format("It is expected at {}.", url), reach.since});
-  }
+  if (reach.reach == Reach::kUnstarted) report_unstarted(context, subject, reach.since, verdicts);
 }
 
 bool in_list(const CheckContext& context, MemberId id) {
@@ -169,7 +183,17 @@ void report_unusable(const CheckContext& context, const std::string& url, const 
   const auto& endpoints = context.input.observation.endpoints;
   const bool none_works = endpoints.size() > 1 && error.cause != Cause::kTls &&
                           std::ranges::all_of(endpoints, has_failed);
-  const auto fault = describe_fault(url, error);
+  const auto* const finding = model::peer_finding_at(context.input.observation.peer_findings, url);
+  const bool waits = finding != nullptr && finding->waits();
+  // MemberUnstarted reports it.
+  if (waits && !finding->member.none()) return;
+  auto fault = describe_fault(url, error);
+  if (waits) {
+    const auto place = finding->name.ends_with(url) ? "" : " at " + url;
+    fault = fmt::format("{}{} {}", finding->name, place, describe_waiting(*finding));
+  }
+  auto detail = waits ? evidence_of(*finding) : fmt::format("Last error: {}.", error.message);
+  if (finding != nullptr && !waits) detail += " " + finding->evidence;
   verdicts.add(
       {Check::kEndpointUnusable,
        none_identified ? Severity::kCritical : Severity::kWarning,
@@ -177,10 +201,10 @@ void report_unusable(const CheckContext& context, const std::string& url, const 
        url,
        fmt::format("{} {} {}: {}.", none_identified ? "The cluster" : "An endpoint of",
                    context.input.cluster(), none_identified ? "is not monitored" : "cannot be used",
-                   none_identified && none_works
+                   none_identified && none_works && !waits
                        ? fmt::format("none of its {} endpoints works ({})", endpoints.size(), fault)
                        : fault),
-       fmt::format("Last error: {}.", error.message),
+       std::move(detail),
        {}});
 }
 

@@ -10,6 +10,7 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
+#include "model/peer_finding.hpp"
 
 namespace etcdmon::collect {
 
@@ -46,6 +47,10 @@ std::vector<Responder> find_responders(const JudgeInput& input) {
     });
     if (!is_watched) found.push_back({endpoint.url, {}, *endpoint.cluster_id});
   }
+  const auto* const hidden = find_cluster_behind_peer_port(input.observation);
+  if (hidden != nullptr &&
+      std::ranges::count(found, hidden->other_cluster, &Responder::cluster) == 0)
+    found.push_back({input.label_of(hidden->member), hidden->member, hidden->other_cluster});
   return found;
 }
 

@@ -221,6 +221,7 @@ bool is_proven_dead(const ReachMemory& reach) {
 }
 
 std::string_view describe(const ReachMemory& reach) {
+  if (!reach.shown_by_peer_port.empty()) return reach.shown_by_peer_port;
   if (reach.cannot_join) return "is running, but cannot join the cluster";
   if (reach.is_starting) return "is still starting";
   switch (reach.reach) {

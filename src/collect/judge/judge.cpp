@@ -125,6 +125,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   assessment.at = observation.at;
   find_undecided(input, state->monitor, state->members);
   find_heard(input, state->members);
+  find_waiting(input, state->members);
   assessment.leader = judge_leader(input, state->members, state->quorum, state->leader);
   auto& commits = state->quorum.commits;
   remember_commits(input, state->members, state->leader, commits);

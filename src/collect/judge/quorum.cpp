@@ -219,8 +219,11 @@ std::vector<std::string> missing_voters(const CheckContext& context) {
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& reach = context.memory.members[i].reach;
-    if (subject.voter && !reach.takes_part())
-      missing.push_back(fmt::format("{} {}", subject.label, describe(reach)));
+    if (!subject.voter || reach.takes_part()) continue;
+    // The names of those peers would be a list within this list.
+    const bool waits = reach.is_starting && !reach.shown_by_peer_port.empty();
+    missing.push_back(
+        fmt::format("{} {}", subject.label, waits ? "is waiting for its peers" : describe(reach)));
   }
   return missing;
 }

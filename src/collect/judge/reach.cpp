@@ -8,6 +8,7 @@
 #include "collect/judge/steps.hpp"
 #include "collect/membership.hpp"
 #include "etcd/client.hpp"
+#include "model/peer_finding.hpp"
 #include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
@@ -383,10 +384,15 @@ void recognise_start(const JudgeInput& input, MemberMemories members, std::size_
   const bool is_new =
       memory.stopped_at && (!memory.is_forwarded || input.now - *memory.stopped_at < kSlowStart);
   const bool was_serving = is_alive(memory.reach) && facts.answers > 0;
-  if (accepts && (is_new || (!was_serving && receives_snapshot(input, members, facts.entry.id))))
+  // find_waiting() has found out that it waits.
+  const auto* const finding =
+      model::peer_finding_of(input.observation.peer_findings, facts.entry.id);
+  const bool waits = memory.is_starting && finding != nullptr && finding->waits();
+  if (accepts &&
+      (is_new || waits || (!was_serving && receives_snapshot(input, members, facts.entry.id))))
     found = {.reach = Reach::kUnreachable,
              .cause = Cause::kTimeout,
-             .reason = "it accepts connections, but does not serve requests yet",
+             .reason = kNotServingYet,
              .silent = found.silent && memory.is_forwarded,
              .is_starting = true};
 }

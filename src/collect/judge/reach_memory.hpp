@@ -19,6 +19,10 @@ inline bool is_alive(model::Reach reach) {
          reach == kDefragmenting || reach == kNotAuthorised;
 }
 
+/// The reason of a member that is starting.
+inline constexpr const char* kNotServingYet =
+    "it accepts connections, but does not serve requests yet";
+
 /// How a member answers (reach.cpp).
 struct ReachMemory {
   model::Reach reach = model::Reach::kUnknown;
@@ -37,6 +41,8 @@ struct ReachMemory {
   /// While `is_starting`: since when, or since it last received a snapshot.
   std::optional<SteadyTime> starting_since;
   bool cannot_join = false;  ///< as in model::MemberState
+  /// What it does according to the peer ports: "is waiting for m2". Empty: they add nothing.
+  std::string shown_by_peer_port;
   bool is_heard = false;  ///< the monitor cannot reach it, but its peers exchange messages with it
   std::optional<SteadyTime> down_since;  ///< unreachable or hung since then
   /// It is silent, and only the next pages of its peers show whether it works.

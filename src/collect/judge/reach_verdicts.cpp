@@ -4,6 +4,7 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/judge/steps.hpp"
+#include "model/peer_finding.hpp"
 #include "model/slow_answer.hpp"
 
 namespace etcdmon::collect {
@@ -16,6 +17,17 @@ namespace {
 
 std::string last_error(const std::string& reason) {
   return reason.empty() ? std::string() : fmt::format("Last error: {}.", reason);
+}
+
+// The peer port adds nothing about a member that the monitor has seen stop responding.
+std::string detail_of_silence(const CheckContext& context, std::size_t i) {
+  const auto& member = context.memory.members[i];
+  const auto& reach = member.reach;
+  const auto* const finding =
+      model::peer_finding_of(context.input.observation.peer_findings, member.id);
+  const bool explains = finding != nullptr && !reach.is_heard && reach.cause == Cause::kTimeout &&
+                        (finding->waits() || !finding->has_served);
+  return explains ? evidence_of(*finding) : last_error(reach.reason);
 }
 
 // The next pages of its peers show whether it works.
@@ -87,7 +99,7 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
                      ? fmt::format("{} is up, but this monitor cannot reach it.", name)
                      : with_effect_of_loss(context, subject, fmt::format("{} {}.", name, what));
   verdicts.add({Check::kMemberUnreachable, Severity::kWarning, id, subject.label,
-                std::move(summary), last_error(reach.reason), reach.not_well_since,
+                std::move(summary), detail_of_silence(context, i), reach.not_well_since,
                 reach.is_heard});
 }
 
@@ -125,10 +137,12 @@ void report_reach(const CheckContext& context, VerdictCollector& verdicts) {
     } else if (reach.reach == Reach::kUnreachable || reach.is_heard) {
       report_unreachable(context, i, verdicts);
     } else if (reach.reach == Reach::kHung) {
-      auto summary = fmt::format("{} is hanging: it is running, but not responding.", name);
+      auto summary = reach.shown_by_peer_port.empty()
+                         ? fmt::format("{} is hanging: it is running, but not responding.", name)
+                         : fmt::format("{} {}.", name, reach.shown_by_peer_port);
       verdicts.add({Check::kMemberHung, Severity::kWarning, id, subject.label,
                     with_effect_of_loss(context, subject, std::move(summary)),
-                    last_error(reach.reason), reach.not_well_since});
+                    detail_of_silence(context, i), reach.not_well_since});
     } else if (reach.reach == Reach::kBackendBusy) {
       const bool long_busy = context.input.now - reach.since >= kBusyTooLong;
       verdicts.add({Check::kBackendBusy, long_busy ? Severity::kWarning : Severity::kInfo, id,

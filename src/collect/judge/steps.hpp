@@ -24,6 +24,12 @@ void find_undecided(const JudgeInput& input, const MonitorMemory& monitor,
                     std::span<MemberMemory> members);
 /// Sets ReachMemory::is_heard.
 void find_heard(const JudgeInput& input, std::span<MemberMemory> members);
+/// Marks silent members whose peer ports respond as starting.
+void find_waiting(const JudgeInput& input, std::span<MemberMemory> members);
+/// Of a member that waits, as the end of a sentence: "is waiting for m2 and m3".
+std::string describe_waiting(const model::PeerFinding& finding);
+/// Sentences for the detail of a verdict.
+const std::string& evidence_of(const model::PeerFinding& finding);
 /// One of the last handshakes got no response. If the network has returned since, TCP may not have
 /// retransmitted the monitor's requests yet.
 bool was_just_silent(const model::PathFacts& path);
