@@ -21,8 +21,16 @@ std::string date_text(WallTime now) {
   return text;
 }
 
+// A name that no file or log has: several files may be set aside within one second.
 std::string aside_name(const std::string& path, std::string_view label, WallTime now) {
-  return fmt::format("{}.{}-{}", path, label, date_text(now));
+  const auto first = fmt::format("{}.{}-{}", path, label, date_text(now));
+  auto name = first;
+  std::error_code unknown;
+  for (int number = 2;
+       std::filesystem::exists(name, unknown) || std::filesystem::exists(name + "-wal", unknown);
+       ++number)
+    name = fmt::format("{}.{}", first, number);
+  return name;
 }
 
 // Otherwise SQLite would use the old logs for the new file.
@@ -61,7 +69,6 @@ Result<std::string> replace_file(const std::string& path, const std::string& by,
   auto aside = aside_name(path, label, now);
   std::error_code failure;
   const bool has_old = std::filesystem::exists(path, failure);
-  std::filesystem::remove(aside, failure);
   if (has_old) std::filesystem::create_hard_link(path, aside, failure);
   // Some file systems have no hard links.
   if (failure) std::filesystem::copy_file(path, aside, failure);

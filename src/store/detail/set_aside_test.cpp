@@ -27,5 +27,18 @@ TEST(SetAsideTest, AFileThatCannotBeReplacedKeepsItsLog) {
     std::remove((path + suffix).c_str());
 }
 
+TEST(SetAsideTest, KeepsEachFileThatIsReplacedWithinOneSecond) {
+  const auto path = testing::TempDir() + "set_aside_twice_" + std::to_string(os::process_id());
+  std::ofstream(path) << "first";
+  std::ofstream(path + ".new") << "second";
+  const auto first = replace_file(path, path + ".new", "replaced", {});
+  std::ofstream(path + ".new") << "third";
+  const auto second = replace_file(path, path + ".new", "replaced", {});
+  ASSERT_TRUE(first && second);
+  EXPECT_EQ(text_in(*first), "first");
+  EXPECT_EQ(text_in(*second), "second");
+  for (const auto& name : {path, *first, *second}) std::remove(name.c_str());
+}
+
 }  // namespace
 }  // namespace etcdmon::store::detail
