@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/inspect/scripts.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::backup {
@@ -64,15 +65,8 @@ command -v etcd-monitor >/dev/null || fail 'etcd-monitor is not in PATH.'
 
 // The script decides, since it may be copied to another machine. A container can have the addresses
 // of its host, but does not have its systemctl.
-constexpr std::string_view kLocalOrSsh = R"sh(is_this_machine() {{
-  own=$(ip -o address | awk '{{ sub("/.*", "", $4); print $4 }}'; hostname -I | tr ' ' '\n')
-  for address in "$1" $(getent ahosts "$1" | cut -d ' ' -f 1); do
-    case $address in localhost | ::1) return 0 ;; *[!0-9.]*) ;; 127.*) return 0 ;; esac
-    ! say "$own" | grep -qxF "$address" || return 0
-  done
-  false
-}} 2>/dev/null
-# The host that is this machine needs no ssh. If several seem to be, their addresses prove nothing.
+constexpr std::string_view kLocalOrSsh =
+    R"sh({}# The host that is this machine needs no ssh. If several seem to be, their addresses prove nothing.
 this_host='' matches=0
 for host in {}; do
   if is_this_machine "$host"; then this_host=$host matches=$((matches + 1)); fi
@@ -145,7 +139,8 @@ std::string connection_functions(const RestorePlan& plan) {
   for (const auto& step : plan.steps)
     for (const auto& commands : step.commands)
       if (!commands.member.empty()) hosts.insert(shell_word(commands.host));
-  return hosts.empty() ? std::string() : fmt::format(kLocalOrSsh, fmt::join(hosts, " "));
+  return hosts.empty() ? std::string()
+                       : fmt::format(kLocalOrSsh, inspect::this_machine(), fmt::join(hosts, " "));
 }
 
 class ScriptWriter {

@@ -1,8 +1,8 @@
 # cmake -D OUT=inspect_scripts.cpp -P embed.cmake: the scripts of this folder, without comments and with the files that they include.
 set(source "// Made from src/backup/inspect.\n#include \"backup/inspect/scripts.hpp\"\n")
-foreach(name service static_pod container rancher)
+foreach(name service static_pod container rancher this_machine report report_host)
   file(READ ${CMAKE_CURRENT_LIST_DIR}/${name}.sh text)
-  foreach(included installation unit settings)
+  foreach(included installation report unit manifest paths settings)
     file(READ ${CMAKE_CURRENT_LIST_DIR}/${included}.sh common)
     string(REPLACE ". ./${included}.sh" "${common}" text "${text}")
   endforeach()

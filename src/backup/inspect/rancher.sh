@@ -6,7 +6,7 @@
 record=$1 default=$2 prefix=$5
 variable() { facts env | sed -n "s/^${prefix}_$1=//p" | tail -n 1; }
 
-read_unit "$4" 'Install the server again, or run restore-plan with an --initial-cluster that leaves it out.'
+require_unit "$4" 'Install the server again, or run restore-plan with an --initial-cluster that leaves it out.'
 config=$(variable CONFIG_FILE)
 config=${config:-$(flag '(config|c)')}
 config=${config:-$3}

@@ -3,7 +3,7 @@
 . ./installation.sh
 . ./unit.sh
 
-read_unit "$4" 'Set ETCD_SERVICE to its name, or run restore-plan with another --distribution.'
+require_unit "$4" 'Set ETCD_SERVICE to its name, or run restore-plan with another --distribution.'
 check_settings "the unit or its environment files (systemctl cat $service)" 'If you change the unit, run: systemctl daemon-reload'
 # A wrapper may change the settings, and a container has other paths.
 if facts arg | grep -vE '(^|[ /])(docker|podman|nerdctl|ctr) ' | grep -qE '(^|[ /=])etcd( |$)'; then read_settings 'the unit'; fi

@@ -12,17 +12,25 @@ read_variables() {
     { gsub(/["\047]/, "", line); gsub(/^[ \t]+|[ \t]+$/, "", line); sub(/[ \t]*=[ \t]*/, "=", line); print "env " line; line = "" }'
 }
 
-# read_unit SERVICE ADVICE_IF_MISSING
+environment_files() { property EnvironmentFiles | sed 's/ (ignore_errors=.*//'; }
+
+# read_unit SERVICE
 # shellcheck disable=SC2034 # settings.sh reads it
 read_unit() {
+  service=$1
+  settings=$(
+    property Environment | xargs printf 'env %s\n'
+    environment_files | while IFS= read -r file; do [ ! -f "$file" ] || read_variables "$file"; done
+    property ExecStart | sed 's/.* argv\[\]=//; s/ ; ignore_errors=.*//; s/^/arg /'
+  )
+}
+
+# require_unit SERVICE ADVICE_IF_MISSING: reads a service that can be started.
+require_unit() {
   service=$1
   case $(property LoadState) in
     not-found) refuse "This host has no service $service. $2" ;;
     masked) refuse "The service $service is masked, so it could not be started. Run: systemctl unmask $service" ;;
   esac
-  settings=$(
-    property Environment | xargs printf 'env %s\n'
-    property EnvironmentFiles | sed 's/ (ignore_errors=.*//' | while IFS= read -r file; do [ ! -f "$file" ] || read_variables "$file"; done
-    property ExecStart | sed 's/.* argv\[\]=//; s/ ; ignore_errors=.*//; s/^/arg /'
-  )
+  read_unit "$service"
 }
