@@ -76,6 +76,11 @@ const Distribution& find_by_addresses(const model::Observation& seen) {
   return find_by_peer_url(members.front().peer_urls.front());
 }
 
+const ContainerAccess* container_access(const Distribution& run_by) {
+  if (&run_by == &detail::docker()) return &detail::docker_access();
+  return &run_by == &detail::statefulset() ? &detail::statefulset_access() : nullptr;
+}
+
 std::string detail::static_pod_log(std::string_view pod, std::string_view container, int lines) {
   return fmt::format(R"sh(tail -n {} "$(ls -t /var/log/pods/{}-*/{}/*.log | head -n 1)")sh", lines,
                      pod, container);

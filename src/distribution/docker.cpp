@@ -85,7 +85,44 @@ constexpr Containers kContainers{
         "Pause whatever starts the containers, such as a systemd unit, a cron job or a deployment "
         "tool, and stop other containers that run etcd on their volumes."};
 
+// `docker compose down` leaves a service without a container.
+std::string print_container_state(const Member& member) {
+  constexpr std::string_view kTemplate =
+      R"(state {{if eq .State.Status "running" "paused"}}running{{else}}stopped{{end}})"
+      R"({{println}}{{println "restarts" .RestartCount}}{{println "user" .Config.User}})"
+      R"({{if .State.OOMKilled}}{{println "ended OOMKilled"}}{{end}})"
+      R"({{if .State.Error}}{{printf "waiting ContainerError %q\n" .State.Error}}{{end}})"
+      R"({{if .HostConfig.Memory}}{{println "memory-limit" .HostConfig.Memory}}{{end}})";
+  return fmt::format(
+      R"(id=$({}) && if [ -z "$id" ]; then echo 'state missing'; else docker inspect --format '{}' "$id"; fi)",
+      compose("ps -a -q", member), kTemplate);
+}
+
 }  // namespace
+
+const ContainerAccess& docker_access() {
+  static constexpr ContainerAccess kAccess{
+      .print_state = &print_container_state,
+      .print_logs =
+          [](const Member& member, std::string_view lines) {
+            const auto verb =
+                fmt::format("logs --no-color --no-log-prefix --timestamps --tail {}", lines);
+            return std::vector{compose(verb, member)};
+          },
+      .settings_place =
+          [](const Member& member) {
+            return fmt::format("the service {} in the Compose file", member.host);
+          },
+      .recreate =
+          [](const Member& member) { return compose("up -d --no-deps --force-recreate", member); },
+      .with_volumes =
+          [](const Member& member, std::string_view command) {
+            return fmt::format(
+                R"sh(docker run --rm --volumes-from "$({})" "${{BUSYBOX_IMAGE:-busybox}}" {})sh",
+                compose("ps -a -q", member), command);
+          }};
+  return kAccess;
+}
 
 const Distribution& docker() {
   static constexpr Distribution kDistribution{

@@ -1,6 +1,8 @@
 // The pods of a StatefulSet, which are POD.SERVICE.NAMESPACE.svc.
 #include <vector>
 
+#include <fmt/ranges.h>
+
 #include "distribution/detail/known.hpp"
 
 namespace etcdmon::distribution::detail {
@@ -29,10 +31,14 @@ std::string kubectl(std::string_view verb, const Member& member, const char* suf
   return fmt::format("{} {} {}", pod.kubectl, verb, shell_word(pod.name + suffix));
 }
 
+std::string set_of(const Member& member) {
+  const auto pod = pod_of(member).name;
+  return pod.substr(0, pod.rfind('-'));
+}
+
 std::string for_set(std::string_view verb, std::span<const Container> members) {
-  const auto pod = pod_of(members.front());
-  return fmt::format("{} {} statefulset {}", pod.kubectl, verb,
-                     shell_word(pod.name.substr(0, pod.name.rfind('-'))));
+  return fmt::format("{} {} statefulset {}", pod_of(members.front()).kubectl, verb,
+                     shell_word(set_of(members.front())));
 }
 
 std::string scale(std::span<const Container> members, std::size_t replicas) {
@@ -81,29 +87,34 @@ std::string remove_copy(const Container& member) {
 
 // A copy of the pod has its volumes, but not its labels, so no Service leads to it. The profile
 // clears the container's security context, which has etcd's user and what Pod Security requires.
-std::vector<std::string> start_copy(const Container& member) {
-  const auto get = kubectl("get pod", member);
-  const auto field = [&get](std::string_view name) {
+std::vector<std::string> create_copy(const Container& member) {
+  const auto field = [get = kubectl("get pod", member)](std::string_view name) {
     return fmt::format("\"$({} -o 'jsonpath={{.spec.containers[0].{}}}')\"", get, name);
   };
+  return {remove_copy(member), "context=" + field("securityContext"),
+          fmt::format(R"(printf '{{"securityContext": %s}}' "${{context:-null}}" | )"
+                      "{} --copy-to={} --same-node --profile=baseline "
+                      "${{context:+--custom=/dev/stdin}} --share-processes=false "
+                      "--container={} --image=\"${{BUSYBOX_IMAGE:-busybox}}\" -- sleep 86400",
+                      kubectl("debug", member), shell_word(pod_of(member).name + "-restore"),
+                      field("name")),
+          kubectl("wait --for=condition=Ready --timeout=5m pod", member, "-restore")};
+}
+
+std::vector<std::string> start_copy(const Container& member) {
+  const auto get = kubectl("get pod", member);
   // A pod may be older than the template of its StatefulSet.
-  return {
+  std::vector lines{
       refuse_if(get, "{.spec.containers[0].lifecycle.preStop.exec}", "?*", kAboutHook),
       refuse_if(
           get,
           "{.spec.securityContext.runAsNonRoot}{.spec.containers[0].securityContext.runAsNonRoot}"
           "{.spec.securityContext.runAsUser}{.spec.containers[0].securityContext.runAsUser}",
           "*true",
-          "The pod has runAsNonRoot, so busybox cannot start in it. Set runAsUser to etcd's user."),
-      remove_copy(member),
-      "context=" + field("securityContext"),
-      fmt::format(R"(printf '{{"securityContext": %s}}' "${{context:-null}}" | )"
-                  "{} --copy-to={} --same-node --profile=baseline "
-                  "${{context:+--custom=/dev/stdin}} --share-processes=false "
-                  "--container={} --image=\"${{BUSYBOX_IMAGE:-busybox}}\" -- sleep 86400",
-                  kubectl("debug", member), shell_word(pod_of(member).name + "-restore"),
-                  field("name")),
-      kubectl("wait --for=condition=Ready --timeout=5m pod", member, "-restore")};
+          "The pod has runAsNonRoot, so busybox cannot start in it. Set runAsUser to etcd's "
+          "user.")};
+  for (auto& line : create_copy(member)) lines.push_back(std::move(line));
+  return lines;
 }
 
 std::string are_pods_gone(std::span<const Container> members) {
@@ -132,7 +143,74 @@ constexpr Containers kPods{
         "Pause whatever scales the StatefulSet: turn off automated sync in Argo CD, suspend Flux, "
         "and scale its operator to zero."};
 
+std::string print_pod_state(const Member& member) {
+  constexpr std::string_view kPod =
+      R"({{with .metadata}}{{$name := (index $.spec.containers 0).name}}{{println "state stopped"}})"
+      R"({{range $.status.containerStatuses}}{{if eq .name $name}}{{println "restarts" .restartCount}})"
+      R"({{if .state.running}}{{println "state running"}}{{end}})"
+      R"({{with .lastState.terminated}}{{println "ended" .reason}}{{end}})"
+      R"({{with .state.terminated}}{{println "ended" .reason}}{{end}})"
+      R"({{with .state.waiting}}{{printf "waiting %s %q\n" .reason (or .message "")}}{{end}}{{end}}{{end}})"
+      R"({{range $.status.conditions}}{{if and (eq .type "PodScheduled") (eq .status "False")}})"
+      R"({{printf "waiting Unschedulable %q\n" (or .message "")}}{{end}}{{end}})"
+      R"({{with $.spec.securityContext}}{{with .runAsUser}}{{println "user" .}}{{end}}{{end}})"
+      R"({{with index $.spec.containers 0}}{{with .securityContext}}{{with .runAsUser}}{{println "user" .}}{{end}}{{end}})"
+      R"({{with .resources.limits}}{{with .memory}}{{println "memory-limit" .}}{{end}}{{end}}{{end}}{{end}})";
+  constexpr std::string_view kEvents =
+      R"({{range .items}}{{if or (eq .reason "Killing" "FailedMount" "FailedAttachVolume" "FailedCreatePodSandBox" "NodeNotReady") )"
+      R"((eq .reason "Unhealthy")}}{{printf "event %q\n" .message}}{{end}}{{end}})";
+  const auto pod = pod_of(member);
+  return fmt::format(
+      "echo 'state missing' && {0} get pod {1} --ignore-not-found -o 'go-template={2}' && {{ "
+      "{0} get statefulset {3} -o 'jsonpath=policy {{.spec.podManagementPolicy}}' 2>/dev/null; "
+      "echo; "
+      "{0} get events --field-selector involvedObject.name={1} -o 'go-template={4}' 2>/dev/null || "
+      "echo 'unread its events: kubectl cannot list them'; }}",
+      pod.kubectl, shell_word(pod.name), kPod, shell_word(set_of(member)), kEvents);
+}
+
+// Variables from Secrets and ConfigMaps are not read. The log shows those that etcd has used.
+std::string print_pod_variables(const Member& member) {
+  constexpr std::string_view kTemplate =
+      R"({{range (index .spec.containers 0).env}}{{$name := .name}})"
+      R"({{with .value}}{{printf "env %s=%s\n" $name .}}{{end}}{{with .valueFrom}}{{with .fieldRef}})"
+      R"({{if eq .fieldPath "metadata.name"}}{{printf "env %s=%s\n" $name $.metadata.name}}{{end}})"
+      R"({{if eq .fieldPath "metadata.namespace"}}{{printf "env %s=%s\n" $name $.metadata.namespace}}{{end}})"
+      R"({{end}}{{end}}{{end}})";
+  return fmt::format("{} -o 'go-template={}'", kubectl("get pod", member), kTemplate);
+}
+
+std::string run_in_copy(const Member& member, std::string_view command) {
+  const Container container{member};
+  return fmt::format("{{ {}; }} >&2 && {} -- {} && {} >&2",
+                     fmt::join(create_copy(container), " && "), kubectl("exec", member, "-restore"),
+                     command, remove_copy(container));
+}
+
 }  // namespace
+
+const ContainerAccess& statefulset_access() {
+  static constexpr ContainerAccess kAccess{
+      .print_state = &print_pod_state,
+      .print_variables = &print_pod_variables,
+      .print_logs =
+          [](const Member& member, std::string_view lines) {
+            const auto logs =
+                fmt::format("{} --timestamps --tail {}", kubectl("logs", member), lines);
+            return std::vector{logs + " --previous", logs};
+          },
+      .settings_place = [](const Member& member) { return "the StatefulSet " + set_of(member); },
+      .recreate = [](const Member& member) { return kubectl("delete pod", member); },
+      .hold_others =
+          [](const Member& member) {
+            return fmt::format(
+                "{} patch statefulset {} -p '{}'", pod_of(member).kubectl,
+                shell_word(set_of(member)),
+                R"({"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}})");
+          },
+      .with_volumes = &run_in_copy};
+  return kAccess;
+}
 
 const Distribution& statefulset() {
   static constexpr Distribution kDistribution{

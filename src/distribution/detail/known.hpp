@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/shell_word.hpp"
+#include "distribution/container_access.hpp"
 #include "distribution/distribution.hpp"
 
 namespace etcdmon::distribution::detail {
@@ -22,6 +23,9 @@ const Distribution& rke2();
 const Distribution& statefulset();
 const Distribution& systemd();
 const Distribution& talos();
+
+const ContainerAccess& docker_access();
+const ContainerAccess& statefulset_access();
 
 /// The log of a static pod's newest container. Reads the kubelet's files, because the API server
 /// may be down and nodes often lack crictl. `pod`: "kube-system_etcd".

@@ -1,0 +1,34 @@
+// distribution/container_access.hpp: commands for a container in which etcd does not start. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "distribution/distribution.hpp"
+
+namespace etcdmon::distribution {
+
+/// A container that keeps exiting cannot run a command, so its facts come from what manages it, and
+/// its files are reached through a helper. Functions return lines for a shell.
+struct ContainerAccess {
+  /// Prints its state as etcdlog/start/host_report.hpp describes. Fails if that cannot be read.
+  std::string (*print_state)(const Member& member);
+  /// Prints the variables that Containers::print_settings leaves out. Null: there are none.
+  std::string (*print_variables)(const Member& member) = nullptr;
+  /// Each prints the log of one or more starts, the oldest first. Only the last one must succeed.
+  std::vector<std::string> (*print_logs)(const Member& member, std::string_view lines);
+  /// Where users edit its settings: "the StatefulSet etcd".
+  std::string (*settings_place)(const Member& member);
+  /// Starts it again, with the settings as they are now.
+  std::string (*recreate)(const Member& member);
+  /// Keeps a change of the settings from restarting the other members. Null: it does not.
+  std::string (*hold_others)(const Member& member) = nullptr;
+  /// Runs `command` with the member's volumes, and passes its output on.
+  std::string (*with_volumes)(const Member& member, std::string_view command);
+};
+
+/// Null unless the members are containers.
+const ContainerAccess* container_access(const Distribution& run_by);
+
+}  // namespace etcdmon::distribution
