@@ -11,8 +11,15 @@
 #include "etcdlog/known_message.hpp"
 #include "etcdlog/next_step.hpp"
 #include "etcdlog/slow_requests.hpp"
+#include "etcdlog/start/diagnosis.hpp"
 
 namespace etcdmon::etcdlog {
+
+enum class Standing : std::uint8_t {
+  kOpen,
+  kDiagnosed,  ///< it is part of why a member does not start, which Explanation::start explains
+  kSolved,     ///< it ended an earlier start, and a later one got past it
+};
 
 /// A known message and its repetitions.
 struct LoggedProblem {
@@ -25,6 +32,7 @@ struct LoggedProblem {
   std::string line{};                  ///< the first one, as message_of() returns it
   std::optional<std::size_t> cause{};  ///< index of the problem that probably led to it
   NextStep next{};
+  Standing standing = Standing::kOpen;
 };
 
 /// A warning or error that is not among known_messages().
@@ -49,6 +57,7 @@ struct Explanation {
   std::uint64_t unclassified_lines = 0;
   /// The most severe first. Each cause is followed by its effects, in the order of time.
   std::vector<LoggedProblem> problems;
+  std::vector<StartFinding> start;          ///< why members did not start the last time
   std::vector<UnknownMessage> unknown;      ///< by level, then by frequency
   std::vector<RequestGroup> slow_requests;  ///< the most bytes first
   std::uint64_t other_slow_requests = 0;    ///< requests that are not in `slow_requests`

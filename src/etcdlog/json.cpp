@@ -1,7 +1,10 @@
+#include <array>
+
 #include <nlohmann/json.hpp>
 
 #include "alert/rule.hpp"
 #include "etcdlog/explanation.hpp"
+#include "etcdlog/start/finding_json.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -41,6 +44,8 @@ json findings_of(const Explanation& explanation) {
     out["members"] = problem.members;
     out["line"] = problem.line;
     out["cause"] = problem.cause ? json(*problem.cause) : json();
+    constexpr std::array kStandings{"open", "diagnosed", "solved"};
+    out["standing"] = kStandings.at(static_cast<std::size_t>(problem.standing));
     findings.push_back(std::move(out));
   }
   return findings;
@@ -81,6 +86,7 @@ std::string to_json(const Explanation& explanation, int indent) {
                     {"unknown", explanation.unknown_lines},
                     {"ordinary", explanation.ordinary_lines()},
                     {"unclassified", explanation.unclassified_lines}}},
+                  {"start", json::parse(to_json(std::span(explanation.start)))},
                   {"findings", findings_of(explanation)},
                   {"omitted_findings", explanation.omitted_problems},
                   {"omitted_critical_findings", explanation.omitted_critical_problems},

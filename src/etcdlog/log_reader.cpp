@@ -58,6 +58,7 @@ void LogReader::begin(std::string member) {
   splitter_ = LineSplitter([this](std::string_view line) { receive(line); });
   member_ = std::move(member);
   last_time_.reset();
+  last_starts_.begin_file();
 }
 
 void LogReader::end() {
@@ -94,6 +95,7 @@ void LogReader::read(const LogLine& line) {
     totals_.last = std::max(totals_.last, line.at);
   }
   evidence_.add_prefix(line);
+  last_starts_.add(line.member.empty() ? member_ : line.member, line, last_time_);
   Matcher::instance().find(line.text, found_);
   if (!found_.empty()) {
     const auto& message = *found_.front();
@@ -150,6 +152,7 @@ Explanation LogReader::explain(std::size_t limit) const {
   if (explanation.run_by->name.empty()) explanation.run_by = &evidence_.result();
   explanation.notes = episodes_.notes();
   add_findings(explanation, limit);
+  last_starts_.apply_to(explanation);
   add_slow_requests(explanation, slow_requests_, limit == 0);
 
   for (const auto& [level, messages] : unknown_) {

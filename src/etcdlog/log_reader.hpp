@@ -12,6 +12,7 @@
 #include "base/time_zone.hpp"
 #include "etcdlog/episodes.hpp"
 #include "etcdlog/explanation.hpp"
+#include "etcdlog/last_starts.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/line_splitter.hpp"
 #include "etcdlog/origin.hpp"
@@ -57,6 +58,7 @@ class LogReader {
   std::string waiting_;                ///< lines that wait for a later one with a year
   std::vector<const KnownMessage*> found_;
   Episodes episodes_;
+  LastStarts last_starts_;
   SlowRequests slow_requests_;
   DistributionEvidence evidence_;
   /// By level, so that many kinds of warnings cannot displace an error.

@@ -1,6 +1,7 @@
 #include "cli/cause/explained_log.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,6 +9,7 @@
 
 #include "base/units.hpp"
 #include "cli/command/exit.hpp"
+#include "cli/output/start_text.hpp"
 #include "cli/output/style.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/matcher.hpp"
@@ -96,6 +98,18 @@ void print_problem(const LoggedProblem& problem, const Distribution& run_by) {
   print_advice(message, problem.next, run_by, indent);
 }
 
+// Their own advice would be outdated, or would contradict the diagnosis.
+void print_closed_problems(const Explanation& explanation, etcdlog::Standing standing,
+                           std::string_view heading) {
+  for (const auto& problem : explanation.problems) {
+    if (problem.standing != standing || problem.message->severity == model::Severity::kInfo)
+      continue;
+    const auto time = logged_time(problem.first);
+    fmt::print("{}  {}{}{}{}\n", std::exchange(heading, {}), time, time.empty() ? "" : "  ",
+               problem.message->headline, repetitions(problem));
+  }
+}
+
 void print_unknown_lines(const Explanation& explanation) {
   if (explanation.unknown_lines == 0) return;
   fmt::print("\nNot understood: {} with warnings or errors.\n",
@@ -134,7 +148,8 @@ std::string verdict_of(const Explanation& explanation) {
   });
   auto known = has_problem
                    ? fmt::format("{} {}", with_commas(matter), matter == 1 ? "matters" : "matter")
-                   : "no known problems";
+               : explanation.start.empty() ? "no known problems"
+                                           : "a member does not start";
   const auto unknown = explanation.unknown_lines;
   if (unknown == 0) return known;
   return fmt::format("{}, {} {} not understood", known, has_problem ? "and" : "but",
@@ -189,7 +204,15 @@ void print_slow_requests(const Explanation& explanation) {
 void print_explained_log(const Explanation& explanation) {
   fmt::print("{}{}: {}.\n", counted(explanation.lines, "line"), period_text(explanation),
              verdict_of(explanation));
-  for (const auto& problem : explanation.problems) print_problem(problem, *explanation.run_by);
+  for (const auto& finding : explanation.start) fmt::print("{}", start_finding_text(finding));
+  for (auto problem : explanation.problems) {
+    if (problem.standing != etcdlog::Standing::kOpen) continue;
+    if (problem.cause && explanation.problems[*problem.cause].standing != etcdlog::Standing::kOpen)
+      problem.cause.reset();
+    print_problem(problem, *explanation.run_by);
+  }
+  print_closed_problems(explanation, etcdlog::Standing::kDiagnosed, "\nThe log also has:\n");
+  print_closed_problems(explanation, etcdlog::Standing::kSolved, "\nSolved by a later start:\n");
   print_slow_requests(explanation);
   print_unknown_lines(explanation);
   print_left_out(explanation);

@@ -9,10 +9,14 @@ using model::Severity;
 namespace {
 
 constexpr std::string_view kGo = "Go's TLS library";
-// The certificate that the member sends, without a client certificate of our own.
+// The certificates that the member sends. The client port has its own, and does not answer before
+// the cluster has formed.
 constexpr std::string_view kShowCertificate =
-    "openssl s_client -connect 127.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-    "-subject -issuer -dates -ext subjectAltName";
+    "for port in 2380 2379; do echo \"Port $port:\"; timeout 3 openssl s_client -connect \"$(ss "
+    "-Htln "
+    "sport = :$port | awk '{ sub(/^[*]/, \"localhost\", $4); print $4; exit }')\" </dev/null "
+    "2>/dev/null | openssl "
+    "x509 -noout -subject -issuer -dates -ext subjectAltName,extendedKeyUsage; done";
 
 }  // namespace
 
@@ -78,8 +82,7 @@ std::vector<KnownMessage> certificate_messages() {
                   "gateway and "
                   "its peers connect with it.",
        .next = "Issue the certificate with both extended key usages, serverAuth and clientAuth.",
-       .command = "openssl s_client -connect 127.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 "
-                  "-noout -ext extendedKeyUsage",
+       .command = kShowCertificate,
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"127.0.0.1:40106","server-name":"","error":"tls: failed to verify client certificate: x509: certificate specifies an incompatible key usage"})log",
        .written_by = kGo},

@@ -9,8 +9,11 @@ using model::Severity;
 namespace {
 
 constexpr std::string_view kReplaceMember =
-    "If the other members are healthy, replace this member from one of them (`etcd-monitor member "
-    "replace NAME`): it will get all data from them. If it is the only member, restore a backup.";
+    "Do not move any data yet: `etcd-monitor check --hosts` finds out where else it is, and prints "
+    "the commands. If "
+    "the other members have a quorum, this one gets all data from them again. If it is the only "
+    "member, restore its own "
+    "database, `member/snap/db`, if that is intact, or else a backup.";
 
 }  // namespace
 

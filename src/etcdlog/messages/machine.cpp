@@ -30,8 +30,9 @@ std::vector<KnownMessage> machine_messages() {
        .meaning =
            "Linux remounts a file system read-only after disk errors. The member cannot write "
            "and stops.",
-       .next = "Check the kernel log for disk errors. Repair or replace the disk; if it is new, "
-               "replace the member with `etcd-monitor member replace`.",
+       .next =
+           "Check the kernel log for disk errors. Repair or replace the disk. If its data is lost, "
+           "`etcd-monitor check --hosts` prints how to get it back.",
        .command = "dmesg --level=err,warn | tail -n 30",
        .runbook = "MemberUnreachable",
        .sample =

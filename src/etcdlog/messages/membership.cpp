@@ -20,9 +20,9 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "A member was removed from the cluster, but is still running or starting.",
        .meaning = "The other members reject it. Its ID cannot be reused, and its data directory is "
                   "no longer useful.",
-       .next = "To bring it back, stop it, rename the folder `member` in its data directory and "
-               "any separate WAL directory, and add it as a new member with `etcd-monitor member "
-               "add NAME` on a healthy member.",
+       .next = "To bring it back, it has to be added again and started with an empty data "
+               "directory. `etcd-monitor check "
+               "--hosts` makes sure that the others have the data, and prints the commands.",
        .command = kShowMembers,
        .runbook = "MemberUnreachable",
        .sample =
@@ -34,8 +34,9 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "The member started without data, but the cluster already knows it.",
        .meaning = "Its data directory is empty or the wrong one, and `--initial-cluster-state` is "
                   "`new`. To protect the cluster, the member refuses to start.",
-       .next = "If the data still exists, correct `--data-dir`. Otherwise, replace the member from "
-               "a healthy one: `etcd-monitor member replace NAME`.",
+       .next = "If the data still exists, correct `--data-dir` or mount its volume. Otherwise, the "
+               "member has to be "
+               "replaced. `etcd-monitor check --hosts` tells which, and prints the commands.",
        .command = kShowMembers,
        .runbook = "MemberUnstarted",
        .sample =
@@ -53,8 +54,11 @@ std::vector<KnownMessage> membership_messages() {
        .meaning =
            "A new member compares its flags with the member list, and does not start if they "
            "differ. Members that have data ignore these flags.",
-       .next = "List every member in `--initial-cluster` as NAME=PEER_URL, including this member's "
-               "`--name` and `--initial-advertise-peer-urls`.",
+       .next = "If the member list lacks this member, add it with `etcd-monitor member add`. If it "
+               "was added with another "
+               "peer URL, update that. Otherwise, list every member in `--initial-cluster` as "
+               "NAME=PEER_URL, including "
+               "this member's `--name` and `--initial-advertise-peer-urls`.",
        .command = kShowMembers,
        .runbook = "MemberUnstarted",
        .sample =
@@ -69,7 +73,8 @@ std::vector<KnownMessage> membership_messages() {
        .headline = "Two members belong to different clusters.",
        .meaning =
            "They have each other's addresses, but different cluster IDs, and reject each other. "
-           "Usually one was started with `--initial-cluster-state=new` or restored on its own.",
+           "One was started with `--initial-cluster-state=new`, with another list or token, or "
+           "with old data, or was restored on its own.",
        .next = "Do not move or delete any data until you know which cluster has your keys: it may "
                "be this member, even if it is alone. With the client URLs of all members in "
                "`--endpoints`, this command shows the members and keys of each cluster.",
@@ -90,9 +95,9 @@ std::vector<KnownMessage> membership_messages() {
        .meaning =
            "This is normal for a few seconds after startup, until the member list is loaded. If it "
            "persists, the peer was removed, or has the data of another cluster.",
-       .next =
-           "Compare the member list and the peer URLs with the machines. Remove the data of the "
-           "member that does not belong here, and add it again.",
+       .next = "Compare the member list and the peer URLs with the machines. `etcd-monitor check "
+               "--hosts` shows which member "
+               "does not belong here, and where the data is.",
        .command = kShowMembers,
        .runbook = "MisAddressed",
        .normal_for = std::chrono::seconds(60),
@@ -190,7 +195,7 @@ std::vector<KnownMessage> membership_messages() {
        .meaning = "Usually the server's address has changed since it joined. K3s waits and does "
                   "not start.",
        .next = "Restore the machine's old address. Or remove the old member on a healthy server, "
-               "delete `/var/lib/rancher/k3s/server/db/etcd` here, and join again.",
+               "rename `/var/lib/rancher/k3s/server/db/etcd` here, and join again.",
        .command = "ip -brief address",
        .sample =
            R"log(time="2026-03-01T10:00:00Z" level=info msg="Failed to test data store connection: this server is a not a member of the etcd cluster. Found [s1-1ab2=https://10.0.0.1:2380], expect: s1-1ab2=10.0.0.9")log",
@@ -227,6 +232,7 @@ std::vector<KnownMessage> membership_messages() {
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:143","msg":"member has been registered with discovery service","name":"m1","discovery-token":"https://discovery.example.com/57e3"})log"},
       {.texts = {{"etcdserver: member not found"}, {"membership: ID not found"}},
+       .unless = {"Validation on configuration change failed"},
        .level = SourceLevel::kError,
        .kind = CauseKind::kChange,
        .severity = Severity::kWarning,

@@ -9,12 +9,13 @@ using model::Severity;
 std::vector<KnownMessage> network_messages() {
   return {
       {.texts = {{"prober detected unhealthy status"}, {"health check for peer", 4, 4}},
+       .unless = {"no such host", "server misbehaving"},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "A member cannot reach another member.",
-       .meaning =
-           "`connection refused`: the other member is not running. `i/o timeout`: its machine is "
-           "down, or a firewall blocks port 2380.",
+       .meaning = "`connection refused`: the other member is not running, or listens only on "
+                  "localhost. `i/o timeout` or `no route to host`: its machine is "
+                  "down or has another address, or a firewall blocks port 2380.",
        .next = "Start the other member, or open the port. `remote-peer-id` is its ID in the member "
                "list.",
        .command = kShowHealth,
@@ -50,6 +51,7 @@ std::vector<KnownMessage> network_messages() {
                  {"failed to reach the peerURL(", 4, 4},
                  {"failed to get version"},
                  {"cannot get the version of member", 4, 4}},
+       .unless = {"no such host", "server misbehaving"},
        .kind = CauseKind::kNetwork,
        .severity = Severity::kWarning,
        .headline = "The leader cannot get a member's version.",

@@ -316,7 +316,8 @@ std::vector<KnownMessage> start_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kInfo,
        .headline = "The member started.",
-       .meaning = "It has read its data and rejoined the cluster.",
+       .meaning = "It has read its data. It is part of the cluster once it logs `ready to serve "
+                  "client requests`.",
        .next = "No action is needed if the start was planned.",
        .command = kShowHealth,
        .runbook = "MemberRestarted",

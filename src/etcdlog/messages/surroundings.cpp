@@ -82,7 +82,7 @@ std::vector<KnownMessage> unspecific_messages() {
        .headline = "The process exited with an unrecognized error.",
        .meaning = "If etcd wrote this line, the member is down until it is started again.",
        .next = "Start the member again. If it exits with the same error, search etcd's issues for "
-               "that text, and replace the member if the others are healthy.",
+               "that text. Do not move its data before you know the cause.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .is_generic = true,

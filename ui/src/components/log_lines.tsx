@@ -2,7 +2,7 @@
 import { type FormEvent, useState } from "react";
 import { read, send } from "../data/client";
 import { onMonitor } from "../data/root";
-import type { ExplainedLog, LogFinding } from "../data/types";
+import type { ExplainedLog, LogFinding, StartFinding } from "../data/types";
 import { count as counted, duration, integer, size } from "../text/units";
 import { ProblemText } from "./block";
 import { Command } from "./command";
@@ -18,6 +18,40 @@ async function explain(text: string): Promise<ExplainedLog> {
   return read(response);
 }
 
+function StartCause({ headline, evidence, next, steps }: StartFinding) {
+  return (
+    <li>
+      <span />
+      <Sign tone={toneOf("critical")} />
+      <div>
+        <b>{headline}</b>
+        {evidence.map(({ text, logged_by: member }) => (
+          <p key={`${member} ${text}`} className={member ? "log-line" : "second"}>
+            {member ? <code>{text}</code> : text}
+          </p>
+        ))}
+        <p>
+          <Prose text={next} />
+        </p>
+        {steps.map(({ text, command, settings }, index) => (
+          <div key={`${text} ${command}`}>
+            <p>
+              {index + 1}. <Prose text={text} />
+            </p>
+            {settings.map(({ name, value, line }) => (
+              <p key={name} className="log-line">
+                {value === null && "remove "}
+                <code>{line}</code>
+              </p>
+            ))}
+            {command && <Command text={command} />}
+          </div>
+        ))}
+      </div>
+    </li>
+  );
+}
+
 function Finding({ finding, now }: { finding: LogFinding; now: number }) {
   const { members, count, episodes, next, runbook } = finding;
   const times = `${count} times${episodes > 1 ? ` in ${episodes} episodes` : ""}`;
@@ -29,7 +63,8 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
       <div>
         {finding.cause === null ? <b>{finding.headline}</b> : `led to: ${finding.headline}`}
         {facts && <span className="second"> · {facts}</span>}
-        {(finding.cause === null || finding.severity === "critical") && (
+        {finding.standing === "solved" && <span className="second"> · solved by a later start</span>}
+        {finding.standing === "open" && (finding.cause === null || finding.severity === "critical") && (
           <>
             <p className="log-line">
               <code>{finding.line}</code>
@@ -99,8 +134,8 @@ function NotUnderstood({ unknown, lines }: ExplainedLog) {
   );
 }
 
-function verdictOf({ findings, lines }: ExplainedLog): string {
-  if (findings.some((finding) => finding.severity !== "info")) return "";
+function verdictOf({ start, findings, lines }: ExplainedLog): string {
+  if (start.length > 0 || findings.some((finding) => finding.severity !== "info")) return "";
   return lines.unknown === 0
     ? "No known problems found."
     : "No known problems found, but some warnings or errors were not understood.";
@@ -146,6 +181,9 @@ export function LogLines({ now }: { now: number }) {
           <>
             {verdictOf(answer) && <p>{verdictOf(answer)}</p>}
             <ol className="tape">
+              {answer.start.map((finding) => (
+                <StartCause key={finding.headline} {...finding} />
+              ))}
               {answer.findings.map((finding) => (
                 <Finding key={`${finding.message} ${finding.first} ${finding.line}`} {...{ finding, now }} />
               ))}

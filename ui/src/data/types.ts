@@ -88,6 +88,7 @@ export type Explanation = Schemas["Explanation"];
 export type ExplainedFinding = Schemas["ExplainedFinding"];
 export type ExplainedLog = Schemas["ExplainedLog"];
 export type LogFinding = Schemas["LogFinding"];
+export type StartFinding = Schemas["StartFinding"];
 export type Forecast = Schemas["Forecast"];
 
 /** What the monitor has measured. */

@@ -1,0 +1,47 @@
+#include "cli/output/start_text.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/printable_text.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+std::string setting_change_text(const etcdlog::SettingChange& change) {
+  if (change.value.empty()) return "remove " + change.line;
+  return change.now.empty() ? change.line : fmt::format("{}    (now: {})", change.line, change.now);
+}
+
+std::string fix_step_text(const etcdlog::FixStep& step, std::size_t number) {
+  constexpr std::string_view kIndent = "       ";
+  const auto where = step.host.empty() ? "" : fmt::format("On {}: ", step.host);
+  auto text = fmt::format("  {}. {}\n", number, printable_line(where + step.text));
+  for (const auto& change : step.settings)
+    text += fmt::format("{}{}\n", kIndent, printable_line(setting_change_text(change)));
+  // A command that asks for a password has two lines.
+  for (std::string_view rest = step.command; !rest.empty();) {
+    const auto line = rest.substr(0, rest.find('\n'));
+    text += fmt::format("{}{}\n", kIndent, printable_line(line));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string start_finding_text(const etcdlog::StartFinding& finding) {
+  auto text = fmt::format("\ncritical: {}\n", printable_line(finding.headline));
+  for (const auto& [fact, logged_by] : finding.evidence)
+    text += fmt::format(
+        "  {}\n",
+        printable_line(logged_by.empty() ? fact : fmt::format("> {}: {}", logged_by, fact)));
+  text += fmt::format("  Next: {}\n", printable_line(finding.fix.summary));
+  std::size_t number = 0;
+  for (const auto& step : finding.fix.steps) text += fix_step_text(step, ++number);
+  return text;
+}
+
+}  // namespace etcdmon::cli
