@@ -354,6 +354,8 @@ Command demo_command() {
           "  eval \"$(etcd-monitor demo env)\"\n",
       .subcommands = {{"kill", "MEMBER", "kill the member's process", control_demo_member},
                       {"hang", "MEMBER", "suspend the member's process", control_demo_member},
+                      {"misconfigure", "MEMBER", "restart the member with a wrong setting",
+                       control_demo_member},
                       {"start", "MEMBER", "start or resume the member", control_demo_member},
                       {"log", "MEMBER", "print the end of the member's log", print_demo_log},
                       {"storm", "", "flood the cluster with writes for a minute", storm_demo},

@@ -31,7 +31,7 @@ Task<Result<std::int64_t>> run_demo_storm(etcd::ClusterConnection& connection, D
 // demo_control.cpp: requests to a running demo, through a socket in its private folder.
 
 struct DemoRequest {
-  std::string action;    ///< kill, hang, start, log or describe
+  std::string action;    ///< kill, hang, misconfigure, start, log or describe
   std::string member{};  ///< a name; not for describe
   int lines = 0;         ///< of the log
 };

@@ -100,6 +100,7 @@ class DemoControl {
     if (!member) co_return member.error();
     if (action == "start") co_return co_await start(*member);
     if (action == "kill") co_return co_await kill(*member);
+    if (action == "misconfigure") co_return co_await misconfigure(*member);
     if (action == "hang") co_return hang(*member);
     co_return last_lines_of(etcd_->member(*member).log_file,
                             request.value("lines", std::size_t{0}));
@@ -134,6 +135,21 @@ class DemoControl {
     hung_.erase(i);
     co_await etcd_->kill(i);
     co_return fmt::format("{0} was killed. To start it: etcd-monitor demo start {0}\n", name_of(i));
+  }
+
+  // Only this start has the wrong value, so that `demo start` stands for the fix.
+  Task<Result<std::string>> misconfigure(std::size_t i) {
+    hung_.erase(i);
+    co_await etcd_->kill(i);
+    etcd_->set_flag(i, "election-timeout", "200");
+    const auto launched = etcd_->launch(i);
+    etcd_->set_flag(i, "election-timeout",
+                    fmt::to_string(launcher::LocalEtcd::Options().election.count()));
+    if (!launched) co_return launched.error();
+    (void)co_await etcd_->ready(i, seconds_from_now(5));
+    co_return fmt::format(
+        "{} was restarted with a wrong setting. To find it: etcd-monitor check --hosts\n",
+        name_of(i));
   }
 
   Result<std::string> hang(std::size_t i) {

@@ -17,9 +17,11 @@
 #include "base/units.hpp"
 #include "cli/commands.hpp"
 #include "cli/status/check_result.hpp"
+#include "cli/status/hosts/check_hosts.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "config/list.hpp"
 #include "etcd/member_connections.hpp"
+#include "etcdlog/start/site_list.hpp"
 #include "prefixes/filling.hpp"
 
 namespace etcdmon::cli {
@@ -32,6 +34,20 @@ using std::chrono::steady_clock;
 Result<Words> names_of_members(const std::string& text) {
   auto names = config::split_list(text);
   if (names.empty()) return usage_error("is empty; specify the members, for example --down=m2,m3");
+  return names;
+}
+
+// A pod is known by its name in DNS, which has its namespace in the third place.
+Result<Words> names_of_hosts(const std::string& text) {
+  auto names = config::split_list(text);
+  if (names.empty() || names.size() > etcdlog::kMostSites)
+    return usage_error("needs 1 to {} names, for example --host=etcd1,etcd2", etcdlog::kMostSites);
+  for (auto& name : names) {
+    if (const auto slash = name.find('/'); slash != std::string::npos)
+      name = fmt::format("{}.pod.{}", name.substr(slash + 1), name.substr(0, slash));
+    if (!etcdlog::is_host_name(name))
+      return usage_error("\"{}\" is not a host, a service or NAMESPACE/POD", printable_line(text));
+  }
   return names;
 }
 
@@ -56,6 +72,23 @@ struct CheckHealthOptions : CheckOptions {
                                  "Also exit with code 1 if an alert of this severity or higher "
                                  "would fire: warning or critical."},
                                 failing_severity};
+  Switch hosts{*this, "hosts",
+               "Find out why a member does not start: read the log and the settings of every "
+               "member, and print the "
+               "cause and the fix. It changes nothing."};
+  Flag<Words> host{*this,
+                   {"host", "names",
+                    "With --hosts: further hosts, Compose services or pods (NAMESPACE/POD), "
+                    "separated by commas. "
+                    "Containers need one if no member answers."},
+                   names_of_hosts};
+  TextFlag run_with{*this,
+                    {"run-with", "command",
+                     "With --hosts: the command that reaches a host. Like ssh, it takes the host "
+                     "and a command line. "
+                     "If it is not given, this machine is read without ssh.",
+                     "ssh"},
+                    nonempty_text};
 };
 
 struct CheckRestoreOptions : CheckOptions {
@@ -271,7 +304,19 @@ Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
 
 Result<Exit> check_health(const CheckHealthOptions& options) {
   if (options.down && options.fail_on) return usage_error("use either --down or --fail-on");
-  if (options.down) options.warn_about_unused_limits();
+  if (options.hosts && (options.down || options.fail_on))
+    return usage_error("--hosts cannot be used with --down or --fail-on");
+  if (!options.hosts && (options.host || options.run_with.is_given()))
+    return usage_error("--host and --run-with need --hosts");
+  if (options.down || options.hosts) options.warn_about_unused_limits();
+  if (options.hosts) {
+    constexpr std::chrono::seconds kHostTimeout{45};
+    return check_hosts(options.checked_settings(), options.start,
+                       {.hosts = options.host.value_or(Words()),
+                        .run_with = options.run_with.is_given() ? *options.run_with : std::string(),
+                        .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
+                        .is_json = options.output.is_json()});
+  }
   CheckRequest request{.down = options.down.value_or(Words())};
   if (options.fail_on) request.fail_on.emplace(*options.fail_on);
   return check_clusters(options.checked_settings(), options, request);
@@ -315,7 +360,9 @@ Command check_command() {
           "command line is exceeded, or --fail-on found an alert; 2: unknown.\n"
           "With --down, 0 means that writes would work; for permissions, that all are allowed;\n"
           "for upgrade, that the cluster is ready.\n"
-          "Without --timeout, the check may take up to 30s to confirm that a member has stalled.",
+          "With --hosts, 0 means that all members serve requests.\n"
+          "Without --timeout, the check may take up to 30s to confirm that a member has stalled,\n"
+          "and --hosts waits 45s for each host.",
       .examples =
           "  etcd-monitor check --endpoints=localhost:2379\n"
           "  etcd-monitor check --endpoints=localhost:2379 --fail-on=warning\n"
@@ -323,6 +370,8 @@ Command check_command() {
           "--max-latency-ms=50\n"
           "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
           "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
+          "  etcd-monitor check --hosts --endpoints=etcd1:2379,etcd2:2379,etcd3:2379\n"
+          "  etcd-monitor check --hosts --distribution=statefulset --host=milvus/etcd-0\n"
           "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
           "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
           "--password-file=/run/secret\n",

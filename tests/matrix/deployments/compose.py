@@ -75,10 +75,11 @@ class Compose(Deployment):
         stand_in.install(self.monitor.hosts, "docker", {
             r"compose ps -a -q --status=running --status=restarting --status=paused (.+)": print_running,
             r"compose (start|stop|restart) (.+)": control,
-            r"compose logs --tail (\d+) (\S+)": lambda call, lines, name: call.print_log(self.member_named(name), lines),
+            r"compose logs (?:--\S+ )*--tail (\d+) (\S+)": lambda call, lines, name: call.print_log(self.member_named(name), lines),
             r"compose ps -a -q (\S+)": lambda call, name: call.print(self.member_named(name).name),
             r"run -d --name (\S+) --volumes-from (\S+) busybox sleep \d+": lambda _, helper, name: helpers.start(helper, self.member_named(name)),
             r"compose create --no-recreate .+": lambda _: None,
+            r"inspect --format 'state .+' (\S+)": lambda call, name: call.print_state(self.member_named(name)),
             r"inspect --format '.+' (\S+)": lambda call, name: call.print_settings(self.member_named(name)),
             r"exec -i (\S+) (.+)": helpers.run,
             r"rm -f (\S+)": helpers.remove})

@@ -65,8 +65,10 @@ class StatefulSet(Deployment):
 
         commands = {
             r"get pod (.+) --ignore-not-found -o name": print_existing,
+            r"get pod (\S+) --ignore-not-found -o 'go-template=.+'": lambda call, name: call.print_state(pod(name)),
+            r"get events .+": lambda _: None,
             r"describe pod (\S+)": lambda call, name: call.print(f"Name: {pod(name).name}"),
-            r"logs (\S+) --tail (\d+)": lambda call, name, lines: call.print_log(pod(name), lines),
+            r"logs (\S+)(?: --timestamps)? --tail (\d+)": lambda call, name, lines: call.print_log(pod(name), lines),
             r"delete pod (\S+)": delete,
             r"get pod (\S+) -o 'go-template=.+'": lambda call, name: call.print_settings(pod(name)),
             r"get pod (\S+) -o 'jsonpath=.+\.name}'": lambda call, name: call.print(pod(name).name),

@@ -67,7 +67,7 @@ class Network:
                 raise stand_in.Refused(f"connect to host {name} port 22: Connection refused")
             return call.run_on(self._ssh_servers[name], f"sh -c {command}")
 
-        stand_in.install(hosts, "ssh", {r"(\S+) (.+)": run_remotely})
+        stand_in.install(hosts, "ssh", {r"(?:-o \S+ )*(\S+) (.+)": run_remotely})
         for host in hosts:
             self._install_scp(host)
 

@@ -32,6 +32,10 @@ class Call:
     def print_log(self, member, lines):
         self.print("\n".join(member.log().splitlines()[-int(lines):]))
 
+    def print_state(self, member):
+        """What the templates of `check --hosts` make of a container."""
+        self.print("state running" if member.pid() else "state stopped")
+
     def print_settings(self, member):
         """What the templates of a restore plan make of a container."""
         directory = (member.default_flags() | member.flags)["data-dir"]

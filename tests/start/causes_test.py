@@ -1,0 +1,444 @@
+#!/usr/bin/python3 -B
+"""causes_test.py ETCD_MONITOR [CASE...]: `check --hosts` names why a member does not start, and its fix brings all keys back. Needs root.
+
+Each case runs in namespaces of its own, two at a time. It uses the newest etcd, and the one before it where it needs two.
+"""
+
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from staging import DATA, KEYS, Stage, peer_list
+
+from rig import versions
+from rig.certificates import DAY, Authority
+from rig.host import run
+from rig.network import PREFIX
+from rig.waiting import require
+
+CASES = {}
+ALL = ["m1", "m2", "m3"]
+
+
+def case(function):
+    CASES[function.__name__] = function
+
+
+def new_peer_certificate(stage, words):
+    return {rf"Issue the peer certificate of (m\d) \(/etc/etcd/peer.crt\) again, {words}": lambda _, name: stage.member_at(name).issue("peer")}
+
+
+def wait_for_log(members, text):
+    require(lambda: all(text in member.log() for member in members), 60, text)
+
+
+def overwrite(member, file, offset, content):
+    with next(member.host.file(DATA).glob(file)).open("r+b") as opened:
+        opened.seek(offset)
+        opened.write(content)
+
+
+def interrupt_start(member, how):
+    """A large database takes long to open. A lock on it holds etcd at that point."""
+    starts = member.log().count("configuring client listeners")
+    holder = member.host.spawn("flock", f"{DATA}/member/snap/db", "sh", "-c", "touch /run/locked; while [ -e /run/locked ]; do sleep 0.05; done")
+    require(member.host.file("/run/locked").exists, 30, "the lock", pause=0.05)
+    member.start()
+    require(lambda: member.log().count("configuring client listeners") > starts, 30, "the start", pause=0.05)
+    member.signal(how)
+    member.wait_until_down()
+    member.host.file("/run/locked").unlink()
+    holder.wait()
+
+
+# A new cluster
+
+
+@case
+def data_of_the_packages_first_start(stage):
+    for member in stage.prepare():
+        member.host.write("/etc/default/etcd", f"ETCD_DATA_DIR={DATA}\n")
+        member.start()
+    for member in stage.members:
+        require(lambda member=member: "ready to serve" in member.log(), 60, "the first start")
+        member.stop()
+        member.configure_as_one_of(stage.members)
+    stage.start_all()
+    for member in stage.members:
+        require(lambda member=member: member.etcdctl("endpoint", "health"), 60, "the second start")
+    stage.expect("old-empty-data", ALL)
+
+
+@case
+def tokens_differ(stage):
+    for member in stage.prepare():
+        member.configure(initial_cluster_token=f"cluster-{member.name}")
+    stage.start_all()
+    wait_for_log(stage.members, "cluster ID mismatch")
+    stage.expect("tokens-differ", ALL)
+
+
+@case
+def lists_differ(stage):
+    _, second = stage.prepare(2)
+    third, = stage.prepare(1)
+    second.configure(initial_cluster=peer_list([second, third]))
+    stage.start_all()
+    wait_for_log(stage.members, "cluster ID mismatch")
+    stage.expect("lists-differ", ALL)
+
+
+@case
+def all_want_to_join(stage):
+    for member in stage.prepare():
+        member.configure(initial_cluster_state="existing")
+        member.start()
+        member.wait_until_down()
+    stage.expect("no-cluster-to-join", ALL)
+
+
+def start_with_a_bad_third(stage):
+    stage.start_all()
+    stage.members[2].wait_until_down()
+    stage.members[0].put(KEYS)
+
+
+@case
+def name_is_not_listed(stage):
+    stage.prepare()[2].configure(name="db3")
+    start_with_a_bad_third(stage)
+    stage.expect("name-not-listed", ["db3"])
+
+
+@case
+def settings_were_copied(stage):
+    _, second, third = stage.prepare()
+    third.configure(initial_advertise_peer_urls=second.url(2380))
+    start_with_a_bad_third(stage)
+    stage.expect("peer-url-differs", ["m3"])
+
+
+@case
+def equal_names(stage):
+    for member in stage.prepare():
+        member.configure(name="node", initial_cluster=",".join(f"node={each.url(2380)}" for each in stage.members))
+        member.start()
+        member.wait_until_down()
+    stage.expect("equal-names", ["node"])
+
+
+@case
+def key_is_not_readable(stage):
+    stage.use_tls()
+    stage.prepare()[2].host.run("chown root /etc/etcd/peer.key; chmod 600 /etc/etcd/peer.key")
+    start_with_a_bad_third(stage)
+    stage.expect("file-not-readable", ["m3"])
+
+
+@case
+def only_one_was_started(stage):
+    stage.prepare()[0].start()
+    stage.expect("stopped", ["m2", "m3"])
+
+
+# Members that cannot reach each other
+
+
+@case
+def firewall(stage):
+    for member in stage.prepare():
+        member.host.in_network("nft -f -", stdin="table inet wall { chain in { type filter hook input priority 0; tcp dport 2380 reject; }\n}\n")
+    stage.start_all()
+    stage.expect("peer-port-blocked", ALL, {"Allow TCP port 2380": lambda step: stage.member_at(step["host"]).host.in_network("nft flush ruleset")})
+
+
+@case
+def listens_on_localhost(stage):
+    for member in stage.prepare():
+        member.configure(listen_peer_urls="http://127.0.0.1:2380")
+    stage.start_all()
+    stage.expect("listens-elsewhere", ALL)
+
+
+@case
+def names_do_not_resolve(stage):
+    for member in stage.prepare():
+        member.configure(initial_advertise_peer_urls=f"http://{member.name}.etcd.test:2380",
+                         initial_cluster=",".join(f"{name}=http://{name}.etcd.test:2380" for name in ALL))
+    stage.start_all()
+    stage.expect("name-not-resolved", ALL, {r"Add (\S+) to DNS.* with the address ([\d.]+)\.": lambda _, name, address: stage.network.dns.set(name, address)})
+
+
+@case
+def listens_without_tls(stage):
+    stage.use_tls()
+    for member in stage.prepare():
+        member.configure(listen_peer_urls=member.url(2380).replace("https", "http"))
+    stage.start_all()
+    stage.expect("wrong-scheme", ALL)
+
+
+@case
+def certificates_lack_the_address(stage):
+    stage.use_tls()
+    for member in stage.prepare():
+        member.issue("peer", names=f"DNS:{member.name}")
+    stage.start_all()
+    stage.expect("peer-certificate-address", ALL, new_peer_certificate(stage, rf"with {PREFIX}\."))
+
+
+@case
+def certificate_of_another_authority(stage):
+    stage.use_tls()
+    (stage.folder / "other").mkdir()
+    stage.prepare()[2].issue("peer", authority=Authority.create(stage.folder / "other"))
+    stage.start_all()
+    stage.members[0].put(KEYS)
+    stage.expect("peer-certificate-authority", ["m3"], new_peer_certificate(stage, "from the CA"))
+
+
+@case
+def certificates_have_expired(stage):
+    stage.use_tls()
+    for member in stage.serve():
+        member.crash()
+        stage.authority.sign_again(member.host.file("/etc/etcd/peer.crt"), -DAY // 2)
+    stage.start_all()
+    stage.expect("peer-certificate-expired", ALL, new_peer_certificate(stage, "from the same CA"))
+
+
+# Joining
+
+
+@case
+def grown_by_editing_the_settings(stage):
+    first, = stage.serve(1)
+    first.stop()
+    others = stage.prepare(2)
+    first.configure(initial_cluster=peer_list(stage.members))
+    stage.start_all()
+    for member in (first, *others):
+        require(lambda member=member: member.etcdctl("endpoint", "health"), 60, "both clusters")
+    stage.expect("second-empty-cluster", ["m2", "m3"])
+
+
+@case
+def added_but_started_as_new(stage):
+    first, _ = stage.serve(2)
+    third, = stage.prepare(1)
+    first.change("add", "m3", f"--peer-urls={third.url(2380)}")
+    third.start()
+    wait_for_log([third], "cluster ID mismatch")
+    stage.expect("added-with-state-new", ["m3"])
+
+
+@case
+def second_voter_was_not_started(stage):
+    first, = stage.serve(1)
+    second, = stage.prepare(1)
+    first.change("add", "m2", f"--peer-urls={second.url(2380)}")
+    stage.expect("stopped", ["m2"])
+
+
+def join_without_success(member):
+    member.configure(initial_cluster_state="existing")
+    member.start()
+    member.wait_until_down()
+
+
+@case
+def not_added(stage):
+    stage.serve(2)
+    join_without_success(*stage.prepare(1))
+    stage.expect("not-added", ["m3"])
+
+
+@case
+def added_with_another_url(stage):
+    stage.serve(2)[0].change("add", "m3", f"--peer-urls=http://{PREFIX}.3:2381")
+    join_without_success(*stage.prepare(1))
+    stage.expect("added-with-other-url", ["m3"])
+
+
+@case
+def removed(stage):
+    """Also with TLS and a login."""
+    stage.use_tls()
+    first, _, third = stage.serve()
+    third.stop()
+    first.change("remove", first.id_of(third))
+    assert first.etcdctl("user", "add", "root:secret") and first.etcdctl("user", "grant-role", "root", "root") and first.etcdctl("auth", "enable")
+    (stage.folder / "password").write_text("secret")
+    stage.login = f"--user=root --password-file={stage.folder}/password"
+    stage.etcdctl_login = ["--user=root:secret"]
+    third.start()
+    third.wait_until_down()
+    stage.expect("removed", ["m3"])
+
+
+def restart_with(member, command):
+    member.stop()
+    member.host.run(command)
+    member.start()
+    member.wait_until_down()
+
+
+@case
+def disk_was_replaced(stage):
+    restart_with(stage.serve()[2], f"rm -r {DATA}/member")
+    stage.expect("data-lost", ["m3"])
+
+
+@case
+def wrong_data_directory(stage):
+    restart_with(stage.serve()[2], f"echo ETCD_DATA_DIR={DATA}/default >>/etc/default/etcd")
+    stage.expect("wrong-data-dir", ["m3"])
+
+
+@case
+def address_has_changed(stage):
+    third = stage.serve()[2]
+    third.stop()
+    third.host.move_to(f"{PREFIX}.33")
+    stage.update_ssh()
+    restart_with(third, "true")
+    stage.expect("address-not-on-host", ["m3"], {"in the endpoints of your clients": lambda _: None})
+
+
+@case
+def machine_was_rolled_back(stage):
+    first, _, third = stage.serve()
+    third.stop()
+    first.put({"/first": "write"})
+    third.host.run(f"cp -a --sparse=always {DATA}/member /var/tmp/old")
+    third.start()
+    for number in range(5):
+        third.put({f"/later/{number}": "write"})
+    third.crash()
+    restart_with(third, f"rm -r {DATA}/member; cp -a /var/tmp/old {DATA}/member")
+    stage.expect("data-rolled-back", ["m3"])
+
+
+# A member that used to work
+
+
+@case
+def disk_full(stage):
+    first, _, third = stage.serve()
+    third.stop()
+    third.host.run(f"rm -f {DATA}/member/wal/*.tmp; cat /dev/zero >{DATA}/old.tar || true")
+    third.start()
+    first.put({f"/large/{number}": "v" * 5000 for number in range(100)})
+    third.wait_until_down()
+    assert any(f"{DATA}/old.tar" in each["text"] for each in stage.diagnose()["findings"][0]["evidence"])
+    stage.expect("disk-full", ["m3"], {"move other files elsewhere": lambda _: third.host.run(f"rm {DATA}/old.tar")})
+
+
+@case
+def data_was_copied_as_root(stage):
+    restart_with(stage.serve(1)[0], f"chown -R root: {DATA}/member")
+    stage.expect("data-not-writable", ["m1"])
+
+
+@case
+def only_member_has_a_damaged_wal(stage):
+    only, = stage.serve(1)
+    only.stop()
+    overwrite(only, "member/wal/*.wal", 10_000, b"U" * 40)
+    restart_with(only, "true")
+    stage.expect("wal-damaged", ["m1"])
+
+
+@case
+def damaged_database(stage):
+    third = stage.serve()[2]
+    third.stop()
+    overwrite(third, "member/snap/db", 2 * 4096, bytes(40 * 4096))
+    restart_with(third, "true")
+    stage.expect("database-damaged", ["m3"])
+
+
+@case
+def flag_was_removed_by_an_upgrade(stage):
+    newer, stage.etcd = stage.etcd, versions.before(stage.etcd.minor)
+    third = stage.serve()[2]
+    third.stop()
+    third.configure(arguments={"3.5": "--debug=false", "3.6": "--enable-v2=false", "3.7": "--experimental-initial-corrupt-check"}[newer.minor])
+    third.install(newer)
+    restart_with(third, "true")
+    stage.expect("unknown-flag", ["m3"])
+
+
+@case
+def downgrade(stage):
+    only, = stage.serve(1)
+    wait_for_log([only], "set initial cluster version")
+    only.stop()
+    only.install(versions.before(stage.etcd.minor))
+    restart_with(only, "true")
+    stage.expect("version-too-old", ["m1"], {f"Install etcd {stage.etcd.minor} on m1": lambda _: only.install(stage.etcd)})
+
+
+@case
+def port_is_in_use(stage):
+    third = stage.serve()[2]
+    third.stop()
+    third.host.spawn("etcd", "--data-dir=/var/tmp/other")
+    require(lambda: "127.0.0.1:2379" in third.host.run("ss -tln"), 60, "the other etcd")
+    restart_with(third, "true")
+    stage.expect("port-in-use", ["m3"])
+
+
+@case
+def out_of_memory(stage):
+    """The stand-in for systemd imitates the OOM killer."""
+    only, = stage.serve(1)
+    only.stop()
+    only.host.write("/run/out-of-memory", "")
+    interrupt_start(only, signal.SIGKILL)
+    stage.expect("out-of-memory", ["m1"], {r"Raise its memory limit \(MemoryMax\)": lambda _: only.host.run("rm /run/out-of-memory")})
+
+
+@case
+def ended_during_a_long_start(stage):
+    only, = stage.serve(1)
+    only.stop()
+    for _ in range(3):
+        interrupt_start(only, signal.SIGTERM)
+    stage.expect("ended-while-starting", ["m1"], {"pause any watchdog": lambda _: None})
+
+
+def play(name, program):
+    folder = Path(tempfile.mkdtemp())
+    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+    stage = Stage(folder, program)
+    try:
+        CASES[name](stage)
+    except BaseException:
+        for member in stage.members:
+            print(f"---- {member.name}", *(line[:400] for line in member.log().splitlines()[-6:]), sep="\n")
+        raise
+
+
+def play_in_namespaces(name):
+    environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy") and not key.startswith("ETCD_")}
+    began = time.monotonic()
+    with tempfile.TemporaryDirectory() as scratch:
+        os.chmod(scratch, 0o755)
+        done = subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child", sys.executable, "-B",
+                               __file__, sys.argv[1], name], env=environment | {"TMPDIR": scratch}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    print(f"==== {name}: {'FAILED' if done.returncode else 'ok'} in {time.monotonic() - began:.0f} s\n{done.stdout}", flush=True)
+    return done.returncode == 0
+
+
+if __name__ == "__main__":
+    if os.getpid() == 1:
+        play(sys.argv[2], Path(sys.argv[1]).resolve())
+    else:
+        with ThreadPoolExecutor(2) as pool:
+            sys.exit(0 if all(list(pool.map(play_in_namespaces, sys.argv[2:] or CASES))) else 1)

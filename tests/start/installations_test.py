@@ -1,0 +1,314 @@
+#!/usr/bin/python3 -B
+"""installations_test.py ETCD_MONITOR [Systemd|Compose|KubeadmNode|StatefulSet]...: `check --hosts` and its fixes on real installations.
+
+It needs root, and the programs of scripts/get-hosts.sh and scripts/fetch/get-kubernetes.sh.
+"""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from contextlib import suppress
+from pathlib import Path
+
+import yaml
+
+TESTS = Path(__file__).resolve().parents[1]
+sys.path += [str(TESTS / "hosts"), str(TESTS / "matrix")]
+
+from cells import Cell  # noqa: E402
+from deployments.kubeadm import Kubeadm  # noqa: E402
+from host import Host  # noqa: E402
+from operator_steps import Operator, change_arguments, change_variables  # noqa: E402
+from rig import versions  # noqa: E402
+from rig.host import run  # noqa: E402
+from rig.kubernetes import control_plane, images  # noqa: E402
+from rig.kubernetes.control_plane import MANIFESTS, PKI  # noqa: E402
+from rig.kubernetes.image_store import ImageStore  # noqa: E402
+from rig.kubernetes.node import NETWORKS, POD_NETWORK, Node  # noqa: E402
+from rig.network import PREFIX, Network  # noqa: E402
+from rig.waiting import Repeating, RigError, require  # noqa: E402
+
+PROGRAM = Path(sys.argv[1]).resolve()
+# The story only selects the images: one version of etcd.
+CELL = Cell("kubeadm/follower-dies", max(versions.installed()), PROGRAM)
+
+
+class Installation(Operator, unittest.TestCase):
+    """A subclass sets `machine`, the operator's host, and `endpoints`."""
+
+    etcdctl = "etcdctl"
+
+    def type(self, command, host=None):
+        return self.machine.run(command)
+
+    def wait_for(self, command):
+        self.type(f"end=$(($(date +%s) + 200)); until {command}; do [ $(date +%s) -lt $end ]; sleep 1; done")
+
+    def put_key(self):
+        self.wait_for(f"{self.etcdctl} --endpoints={','.join(self.endpoints)} put /kept value")
+
+    def expect(self, cause, sentences=None):
+        self.follow(self.wait_for_cause(cause), sentences)
+        probe = os.urandom(8).hex()
+        self.wait_for(f"{self.etcdctl} --endpoints={','.join(self.endpoints)} put /kept-probe {probe}")
+        for endpoint in self.endpoints:
+            self.wait_for(f'[ "$({self.etcdctl} --endpoints={endpoint} get --prefix /kept --print-value-only | xargs)" = "value {probe}" ]')
+
+
+class Systemd(Installation):
+    """Debian's packages with their own unit. The members are reached with ssh and sudo."""
+
+    ADDRESSES = {f"m{number}": f"192.0.2.{number}" for number in (1, 2, 3)}
+
+    def boot(self, name, etcd, monitor=""):
+        host = self.enterContext(Host("systemd_host.sh", name, etcd, monitor))
+        host.wait_for("systemctl is-active ssh")
+        return host
+
+    def type(self, command, host=None):
+        return self.hosts[host].run(command) if host else self.machine.run(command)
+
+    def change_settings(self, step):
+        host = self.hosts[step["host"]]
+        host.write(step["file"], change_variables(host.run(f"cat {step['file']}"), step["settings"]))
+
+    def play(self, etcd):
+        self.machine = self.boot("operator", etcd, PROGRAM)
+        self.type("ip link add lan up type bridge; ip address add 192.0.2.100/24 dev lan")
+        self.machine.write(".ssh/config", "User admin\nStrictHostKeyChecking accept-new\nLogLevel ERROR\n")
+        key = self.type("ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub")
+        self.hosts = {address: self.boot(name, etcd) for name, address in self.ADDRESSES.items()}
+        self.endpoints = [f"http://{address}:2379" for address in self.hosts]
+        self.flags = f"--endpoints={','.join(self.endpoints)}"
+        cluster = ",".join(f"{name}=http://{address}:2380" for name, address in self.ADDRESSES.items())
+        for address, host in self.hosts.items():
+            self.machine.connect(host, "lan", f"{address}/24")
+            host.write("~admin/.ssh/authorized_keys", key)
+            host.run("systemctl start etcd; systemctl stop etcd")
+            host.write("/etc/default/etcd", f"ETCD_LISTEN_CLIENT_URLS=http://{address}:2379\nETCD_ADVERTISE_CLIENT_URLS=http://{address}:2379\n"
+                                            f"ETCD_LISTEN_PEER_URLS=http://{address}:2380\nETCD_INITIAL_ADVERTISE_PEER_URLS=http://{address}:2380\n"
+                                            f"ETCD_INITIAL_CLUSTER={cluster}\n")
+            host.run("systemctl start etcd")
+        # The package has started etcd with its defaults.
+        self.follow(self.wait_for_cause("old-empty-data"))
+        self.put_key()
+        for address, cause, fault in (("192.0.2.3", "data-lost", "rm -r /var/lib/etcd/default"),
+                                      ("192.0.2.2", "data-not-writable", "chown -R root: /var/lib/etcd/default"),
+                                      ("192.0.2.1", "unknown-flag", "echo DAEMON_ARGS=--no-such-flag >>/etc/default/etcd")):
+            self.type(f"systemctl stop etcd; {fault}; systemctl start etcd || true", address)
+            self.expect(cause)
+
+    def test_package_of_debian_12(self):
+        self.play("3.4")
+
+    def test_package_of_debian_13(self):
+        self.play("3.5")
+
+
+class Compose(Installation):
+    """Containers with named volumes and published ports."""
+
+    def change_settings(self, step):
+        service = next(name for name in self.services if f"the service {name} in the Compose file" in step["text"])
+        change_arguments(self.services[service]["command"], step["settings"])
+        self.write_file()
+
+    def write_file(self):
+        self.machine.write("compose.yaml", json.dumps({"name": "prod", "services": self.services, "volumes": dict.fromkeys(self.services),
+                                                       "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
+
+    def start(self, count):
+        self.machine = self.enterContext(Host("docker_host.sh", "docker", "3.5", PROGRAM))
+        addresses = {f"etcd{number}": f"192.0.2.1{number}" for number in range(1, count + 1)}
+        cluster = ",".join(f"{name}=http://{name}:2380" for name in addresses)
+        self.services = {name: {
+            "image": "images.test/etcd", "restart": "always", "volumes": [f"{name}:/etcd-data"], "ports": [f"127.0.0.1:{name[-1]}2379:2379"],
+            "command": ["/usr/local/bin/etcd", f"--name={name}", "--data-dir=/etcd-data", f"--initial-cluster={cluster}",
+                        "--listen-client-urls=http://0.0.0.0:2379", f"--advertise-client-urls=http://{name}:2379",
+                        "--listen-peer-urls=http://0.0.0.0:2380", f"--initial-advertise-peer-urls=http://{name}:2380"],
+            # Docker's own name server needs iptables, which the host does not use.
+            "networks": {"default": {"ipv4_address": address}}, "extra_hosts": addresses} for name, address in addresses.items()}
+        self.endpoints = [f"http://localhost:{name[-1]}2379" for name in addresses]
+        self.flags = f"--endpoints={','.join(self.endpoints)}"
+        self.write_file()
+        self.type("docker compose up --detach")
+        self.put_key()
+
+    def test_three_services(self):
+        self.start(3)
+        self.type("docker compose stop etcd3; rm -r /var/lib/docker/volumes/prod_etcd3/_data/member; docker compose start etcd3")
+        self.expect("data-lost")
+        self.services["etcd1"]["command"].append("--no-such-flag")
+        self.write_file()
+        self.type("docker compose up --detach etcd1")
+        self.expect("unknown-flag")
+        self.type("docker compose stop etcd2")
+        self.wait_for(f"etcdctl --endpoints={self.endpoints[0]} put /elected yes")
+        self.expect("stopped")
+
+    def test_only_member(self):
+        self.start(1)
+        self.type("docker compose stop; printf %040d 5 | dd of=$(ls /var/lib/docker/volumes/prod_etcd1/_data/member/wal/*.wal) bs=1 seek=300 conv=notrunc; "
+                  "docker compose start")
+        self.flags += " --distribution=docker --host=etcd1"
+        self.expect("wal-damaged")
+
+
+class OnKubernetes(Installation):
+    def start_node(self):
+        folder = Path(tempfile.mkdtemp())
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        self.network = Network(folder)
+        self.machine = node = Node(self.network, "node", f"{PREFIX}.11")
+        node.file("/usr/local/bin/etcd-monitor").symlink_to(PROGRAM)
+        node.install(*(program for program in CELL.etcd.programs if program.name != "etcd"))
+        control_plane.make_certificates([node])
+        control_plane.run_phases(node, "etcd local", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
+        return node
+
+    def type(self, command, host=None):
+        return self.machine.run(f"cd; {command}", timeout=400)
+
+
+class KubeadmNode(OnKubernetes):
+    """The operator works on the node, and gives no flags. Its API server is not running."""
+
+    etcdctl = f"etcdctl --cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/healthcheck-client.crt --key={PKI}/etcd/healthcheck-client.key"
+    endpoints = ["https://127.0.0.1:2379"]
+
+    def change_settings(self, step):
+        file = self.machine.file(step["file"])
+        pod = yaml.safe_load(file.read_text())
+        change_arguments(pod["spec"]["containers"][0]["command"], step["settings"])
+        file.write_text(yaml.safe_dump(pod))
+
+    def stop(self):
+        self.type("systemctl stop kubelet")
+        self.machine.kill("etcd", 15)
+
+    def start_and_fail(self, text):
+        self.type("systemctl start kubelet")
+        require(lambda: text in self.machine.log_of("etcd"), 200, text)
+
+    def test_static_pod(self):
+        node = self.start_node()
+        node.file("/etc/kubernetes/kubelet.conf").unlink()
+        node.write("/usr/local/bin/systemctl", node.file("/usr/local/bin/systemctl").read_text().replace(" --kubeconfig=/etc/kubernetes/kubelet.conf", ""), 0o755)
+        configuration = json.loads(node.file("/var/lib/kubelet/config.yaml").read_text())
+        configuration["authentication"]["webhook"] = {"enabled": False}
+        node.write("/var/lib/kubelet/config.yaml", json.dumps(configuration | {"authorization": {"mode": "AlwaysAllow"}}))
+        node.start_containerd(ImageStore(CELL))
+        self.type("systemctl start kubelet")
+        self.put_key()
+        # The restore of a kubeadm node accepts only the data of Kubernetes.
+        self.type(f"{self.etcdctl} put /registry/namespaces/kube-system object")
+
+        self.stop()
+        self.expect("kubelet-stopped")
+
+        self.stop()
+        self.change_settings({"file": f"{MANIFESTS}/etcd.yaml", "settings": [{"name": "no-such-flag", "value": "1", "line": "--no-such-flag=1"}]})
+        self.start_and_fail("flag provided but not defined")
+        self.expect("unknown-flag")
+
+        self.stop()
+        self.type("printf X | dd of=$(ls /var/lib/etcd/member/wal/*.wal) bs=1 seek=$(grep -abo value /var/lib/etcd/member/wal/*.wal | head -n 1 | cut -d: -f1) conv=notrunc")
+        self.start_and_fail('"fatal"')
+        # The script would wait for an API server.
+        node.file("/usr/local/bin/kubectl").unlink()
+        self.expect("wal-damaged")
+
+
+class StatefulSet(OnKubernetes):
+    """Three pods with persistent volumes, in the namespace `db`. The rig does the work of CoreDNS."""
+
+    PODS = [f"etcd-{number}" for number in range(3)]
+    endpoints = [f"http://{pod}.etcd.db.svc:2379" for pod in PODS]
+    flags = f"--endpoints={','.join(endpoints)}"
+
+    def change_settings(self, step):
+        self.assertIn("the StatefulSet etcd", step["text"])
+        manifest = json.loads(self.type("kubectl -n db get statefulset etcd -o json"))
+        arguments = manifest["spec"]["template"]["spec"]["containers"][0]["command"]
+        change_arguments(arguments, step["settings"])
+        self.machine.run("kubectl -n db patch statefulset etcd --type=json --patch-file=/dev/stdin",
+                         stdin=json.dumps([{"op": "replace", "path": "/spec/template/spec/containers/0/command", "value": arguments}]))
+
+    def type(self, command, host=None):
+        return super().type(f"export BUSYBOX_IMAGE={images.REGISTRY}/busybox:1; {command}")
+
+    def publish_names(self):
+        with suppress(RigError):
+            for line in self.type("""kubectl -n db get pods -o 'jsonpath={range .items[*]}{.metadata.name} {.status.podIP}{"\\n"}{end}'""").splitlines():
+                name, _, address = line.partition(" ")
+                self.network.dns.set(f"{name}.etcd.db.svc", address if self.has_names else None)
+
+    def manifests(self):
+        url = "http://$(POD).etcd.db.svc"
+        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(CELL.etcd)}",
+                     "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}, {"name": "ETCD_ROOT_PASSWORD", "value": "hunter2"}],
+                     "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+                     "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
+                                 f"--initial-advertise-peer-urls={url}:2380", f"--advertise-client-urls={url}:2379",
+                                 "--initial-cluster=" + ",".join(f"{pod}=http://{pod}.etcd.db.svc:2380" for pod in self.PODS)]}
+        size = {"accessModes": ["ReadWriteOnce"]}
+        yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "db"}}
+        for pod in self.PODS:
+            yield {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": pod},
+                   "spec": size | {"capacity": {"storage": "1Gi"}, "hostPath": {"path": f"/var/lib/{pod}", "type": "DirectoryOrCreate"},
+                                   "claimRef": {"namespace": "db", "name": f"data-{pod}"}}}
+        yield {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "etcd", "namespace": "db"}, "spec": {
+            "replicas": 3, "serviceName": "etcd", "podManagementPolicy": "Parallel", "selector": {"matchLabels": {"app": "etcd"}},
+            "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": size | {"resources": {"requests": {"storage": "1Gi"}}}}],
+            "template": {"metadata": {"labels": {"app": "etcd"}},
+                         "spec": {"terminationGracePeriodSeconds": 2, "tolerations": [{"operator": "Exists"}], "containers": [container]}}}}
+
+    def test_pods(self):
+        node = self.start_node()
+        network = json.loads(json.dumps(POD_NETWORK))
+        del network["plugins"][0]["ipam"]["rangeEnd"]
+        node.write(f"{NETWORKS}/pods.conflist", json.dumps(network))
+        node.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
+        run("ip", "route", "add", "10.244.0.0/24", "via", node.address)
+        control_plane.run_phases(node, "control-plane all")
+        file = node.file(f"{MANIFESTS}/kube-controller-manager.yaml")
+        file.write_text(file.read_text().replace(control_plane.CONTROLLERS, "*"))
+        node.start_containerd(ImageStore(CELL))
+        node.import_image(images.Image("busybox:1", dict.fromkeys(("sleep", "mv", "cat", "sh"), images.BUSYBOX)))
+        self.type("systemctl start kubelet")
+        control_plane.finish([node])
+        self.has_names = False
+        self.enterContext(Repeating(self.publish_names, 2))
+        node.run("kubectl apply -f -", stdin="\n---\n".join(map(json.dumps, self.manifests())))
+        self.wait_for("kubectl -n db logs etcd-0 | grep -q 'no such host' && kubectl -n db logs etcd-1 && kubectl -n db logs etcd-2")
+        self.follow(self.wait_for_cause("name-not-resolved"), {"publishNotReadyAddresses": lambda _: setattr(self, "has_names", True)})
+        self.put_key()
+
+        self.type("mv /var/lib/etcd-2/member /var/lib/lost; kubectl -n db delete pod etcd-2")
+        self.wait_for("kubectl -n db logs etcd-2 | grep -q 'already been bootstrapped'")
+        self.assertNotIn("hunter2", json.dumps(self.diagnose()))
+        self.expect("data-lost")
+
+        self.wait_for(f"etcdctl --endpoints={self.endpoints[1]} member remove $(etcdctl --endpoints={self.endpoints[1]} member list | grep etcd-0 | cut -d, -f1)")
+        self.wait_for(f"etcdctl --endpoints={self.endpoints[1]} put /elected yes")
+        self.expect("removed")
+
+
+def run_in_namespaces(name):
+    """Each class gets a network of its own."""
+    with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
+        environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy")}
+        return subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
+                               sys.executable, "-B", __file__, PROGRAM, name], env=environment | {"TMPDIR": scratch}).returncode
+
+
+if __name__ == "__main__":
+    if os.getpid() == 1:
+        unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
+    chosen = sys.argv[2:] or ["Systemd", "Compose", "KubeadmNode", "StatefulSet"]
+    if {"KubeadmNode", "StatefulSet"} & set(chosen):
+        Kubeadm.prepare([CELL])
+    sys.exit(max(map(run_in_namespaces, chosen)))

@@ -1,0 +1,70 @@
+"""An operator who runs `check --hosts` and does what it prints."""
+
+import json
+import re
+import time
+
+
+class Operator:
+    """A subclass says how commands run and how settings are changed."""
+
+    flags = ""
+
+    def type(self, command, host=None):
+        """Runs a command on a member's host, or on the operator's machine. It must succeed."""
+        raise NotImplementedError
+
+    def change_settings(self, step):
+        raise NotImplementedError
+
+    def diagnose(self):
+        return json.loads(self.type(f"etcd-monitor check --hosts {self.flags} -o json || [ $? -le 2 ]"))
+
+    def wait_for_cause(self, cause, members=None, seconds=90):
+        """etcd needs some seconds to log a cause. Until then the answer may be incomplete, but not another cause."""
+        deadline = time.monotonic() + seconds
+        while True:
+            findings = self.diagnose()["findings"]
+            found = [each for each in findings if each["cause"] == cause]
+            others = {each["cause"] for each in findings} - {cause, "unknown", "still-starting"}
+            is_complete = found and len(found) == len(findings) and members in (None, sorted(name for each in found for name in each["members"]))
+            if is_complete or others or time.monotonic() > deadline:
+                print(self.type(f"etcd-monitor check --hosts {self.flags} || true"), flush=True)
+                assert is_complete, f"expected {cause} of {members}, but got {json.dumps(findings, indent=1)}"
+                return findings
+            time.sleep(1)
+
+    def follow(self, findings, sentences=None):
+        """`sentences` has a function for each step without a command, by a pattern of its text. The function gets the step and the groups."""
+        unused = set(sentences or ())
+        for step in (step for finding in findings for step in finding["steps"]):
+            if step["settings"]:
+                self.change_settings(step)
+            elif step["command"]:
+                # The operator answers the questions with yes.
+                command = re.sub(r"(etcd-monitor member \w+|restore/restore\.sh)", r"\1 --yes", step["command"])
+                print(f"$ {command}\n{self.type(command, step['host'])}", flush=True)
+            else:
+                pattern = next((each for each in sentences or () if re.search(each, step["text"])), None)
+                assert pattern, f"the case does not know how to do this: {step['text']}"
+                sentences[pattern](step, *re.search(pattern, step["text"]).groups())
+                unused.discard(pattern)
+        assert not unused, f"no step says {unused}"
+
+
+def change_variables(text, settings):
+    """Edits an environment file. A flag is in DAEMON_ARGS."""
+    for setting in settings:
+        name = setting["line"].partition("=")[0]
+        if name.startswith("--"):
+            assert setting["value"] is None and name in text, setting
+            text = re.sub(rf"{name}(=[^ \"\n]*)?", "", text)
+        else:
+            text = re.sub(rf"(?m)^{name}=.*\n", "", text) + (setting["line"] + "\n" if setting["value"] else "")
+    return text
+
+
+def change_arguments(arguments, settings):
+    for setting in settings:
+        assert setting["line"].startswith("--"), setting
+        arguments[:] = [word for word in arguments if word.partition("=")[0] != "--" + setting["name"]] + [setting["line"]] * bool(setting["value"])
