@@ -39,6 +39,8 @@ constexpr auto kRuleGaps = std::to_array<RuleGap>({
     {"BackupAge", Gap::kBackups},
     {alert::kBackupFailing, Gap::kBackups},
     {alert::kBackupsMissing, Gap::kBackups},
+    {alert::kBackupsShared, Gap::kBackups},
+    {alert::kChangeLogShort, Gap::kBackups},
     {alert::kChangeLogStalled, Gap::kBackups},
 });
 

@@ -9,9 +9,11 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/rules/reported.hpp"
+#include "archiver/archive_findings.hpp"
 #include "archiver/backup_command.hpp"
 #include "archiver/restore_step.hpp"
 #include "async/when_all.hpp"
+#include "backup/restore_needs.hpp"
 #include "backup/summary.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
@@ -28,6 +30,8 @@ using std::chrono::steady_clock;
 
 // Other programs and users may also make backups.
 constexpr Duration kReadInterval = 10min;
+// Each request to a bucket is billed, and a working capture reports new backups.
+constexpr Duration kBucketReadInterval = 3h;
 constexpr auto kStopGrace = 1500ms;
 // Beyond `backup.timeout`, which the child applies itself.
 constexpr Duration kExtraTime = 1min;
@@ -228,13 +232,26 @@ recovery::BackupState BackupLoop::state(const std::string& name) const {
   const auto& capture = cluster.capture->tracker();
   const auto& report = capture.report();
   const bool has_report = cluster.capture->is_on() && report.listed_at != WallTime();
+  // An earlier result stays valid as long as the log is unchanged.
+  if (auto stretches = stored_stretches(has_report ? report.log : cluster.page.changes);
+      stretches != cluster.stretches)
+    cluster.stretches = std::move(stretches);
   return {.settings = host_.settings(),
           .records = cluster.page.backups,
-          .is_saving = cluster.deletion != Reason::kNone,
+          // Until the first listing, it is unknown whether the log already has a deletion.
+          .is_saving =
+              cluster.deletion != Reason::kNone ||
+              (cluster.capture->is_on() && !cluster.reported && cluster.page.last_error.empty()),
           .has_failed = !cluster.page.last_error.empty(),
           .is_listed = cluster.reported.has_value(),
-          .covered = has_report ? report.log.covered : cluster.page.changes.covered,
+          .covered = cluster.stretches,
           .logged_since = has_report ? capture.logged_since() : std::nullopt};
+}
+
+Duration BackupLoop::read_interval(const std::string& name) const {
+  const auto& cluster = clusters_.at(name);
+  const bool is_watched = cluster.capture->tracker().is_whole() && cluster.page.last_error.empty();
+  return is_watched && !host_.settings().s3.bucket.empty() ? kBucketReadInterval : kReadInterval;
 }
 
 Task<> BackupLoop::serve(std::string name) {
@@ -242,14 +259,15 @@ Task<> BackupLoop::serve(std::string name) {
   while (true) {
     changed.reset();
     const auto next = co_await step(name);
-    const auto wait = std::clamp<Duration>(next - SystemClock{}.now().wall, 1s, kReadInterval);
+    const auto wait =
+        std::clamp<Duration>(next - SystemClock{}.now().wall, 1s, read_interval(name));
     co_await changed.wait_until(steady_clock::now() + wait);
   }
 }
 
 Task<WallTime> BackupLoop::step(std::string name) {
   auto& cluster = clusters_.at(name);
-  const auto later = SystemClock{}.now().wall + kReadInterval;
+  const auto later = SystemClock{}.now().wall + kBucketReadInterval;
   if (!host_.settings().is_configured()) {
     cluster.page = {.cluster = name};
     cluster.is_requested = false;
@@ -396,6 +414,9 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
     findings.push_back(*std::move(missing));
   }
   host_.set_findings(name, alert::kBackupsMissing, std::move(findings));
+  host_.set_findings(name, alert::kChangeLogShort, find_short_log(cluster.page));
+  host_.set_findings(name, alert::kBackupsShared,
+                     find_other_cluster(cluster.page, SystemClock{}.now().wall));
 }
 
 void BackupLoop::log_room(const std::string& name, Cluster& cluster) const {
@@ -436,6 +457,7 @@ void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) co
     auto text = fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
                             occasion_of(made), human_bytes(made.bytes), made.revision);
     if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
+    for (const auto& need : restore_needs(made)) text += " " + need;
     text += gap_before(made, cluster.capture->tracker().report().log);
     publish_event(name, std::move(text));
   }

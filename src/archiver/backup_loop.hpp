@@ -80,7 +80,8 @@ class BackupLoop : public api::BackupService {
     backup::BackupsPage page{};
     backup::ScheduleState schedule{};
     Inventory inventory{};
-    bool has_tried_backup = false;     ///< since the last listing
+    mutable std::vector<backup::CoveredTime> stretches{};  ///< state() returns a view of them
+    bool has_tried_backup = false;                         ///< since the last listing
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
@@ -98,6 +99,7 @@ class BackupLoop : public api::BackupService {
   /// The output of a child process, or why it failed.
   using Output = Result<std::string>;
 
+  Duration read_interval(const std::string& name) const;
   Task<> serve(std::string name);
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);

@@ -20,6 +20,8 @@ using std::chrono::steady_clock;
 
 // A step of the monitor's shutdown has one second.
 constexpr Duration kCaptureGrace = 800ms;
+// After a reload, it may have to encrypt and save hours of changes for its successor.
+constexpr Duration kReloadGrace = 30s;
 constexpr Duration kLongestStart = 6s;
 constexpr Duration kLongestFlush = 5s;
 constexpr Duration kPulseCheck = 1s;
@@ -143,7 +145,8 @@ Task<std::string> CaptureProcess::run(std::string configuration) {
   }
   const bool was_stopped = !has_ended_;
   has_reported_ = false;
-  const auto status = co_await child->stop(kCaptureGrace);
+  const auto grace = was_stopped && why.empty() ? kReloadGrace : kCaptureGrace;
+  const auto status = co_await child->stop(grace);
   co_await child->stop_reading(steady_clock::now() + 100ms);
   while (readers_.size() > 0) co_await async::sleep_for(10ms);
   child_.reset();
@@ -192,13 +195,16 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   const auto base = tracker_.report().base_revision;
   const bool has_lost_base =
       base && report.base_revision != base && report.listed_at != tracker_.report().listed_at;
+  const auto& listed = tracker_.report().listing;
+  const bool has_other_backups = !listed.empty() && report.listing != listed;
   const bool needed_backup = tracker_.backup_due().has_value();
   tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
   log_changes(before);
   publish();
   reported_.set();
   if (tracker_.is_stuck(now.steady)) reload_.set();
-  if (has_lost_base || (!needed_backup && tracker_.backup_due())) parts_.on_change();
+  if (has_lost_base || has_other_backups || (!needed_backup && tracker_.backup_due()))
+    parts_.on_change();
 }
 
 void CaptureProcess::log_changes(const backup::ChangeLogStatus& before) {

@@ -28,7 +28,7 @@ class CaptureProcess {
     Host& host;
     backup::BackupTracker& notes;
     std::string cluster;
-    /// The log needs a backup, or the one that it continued is gone.
+    /// The log needs a backup, or the stored backups have changed.
     std::function<void()> on_change;
     Logger logger;
   };

@@ -152,9 +152,9 @@ model::ChangeLogFacts CaptureTracker::facts(WallTime now) const {
                               .gaps = log.gaps.size() + (log.open_gap ? 1 : 0),
                               .bytes = log.bytes,
                               .max_bytes = log.max_bytes};
-  if (!log.covered.empty()) {
-    facts.covered_from = log.covered.back().from;
-    facts.covered_until = log.covered.back().until;
+  if (const auto whole = stored_stretches(log); !whole.empty()) {
+    facts.covered_from = whole.back().from;
+    facts.covered_until = whole.back().until;
   }
   return facts;
 }

@@ -61,7 +61,10 @@ const backup::BackupRecord* backup_before(const NoticedLoss& loss,
 }
 
 std::string restore_command(const alert::EtcdAccess& access, std::string_view backup) {
-  return restore_plan_command(access, backup.empty() ? std::string() : shell_word(backup));
+  if (backup.empty()) return restore_plan_command(access, "--at=latest");
+  // The change log continues only the stored backups, which are named without a directory.
+  const bool is_stored = backup.ends_with(".db") && backup.find_first_of("/\\") == backup.npos;
+  return restore_plan_command(access, shell_word(backup) + (is_stored ? " --at=latest" : ""));
 }
 
 backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access) {

@@ -33,7 +33,8 @@ struct KnownBackups {
 const backup::BackupRecord* backup_before(const NoticedLoss& loss,
                                           std::span<const backup::BackupRecord> backups);
 
-/// The command that plans the restore of `backup`; empty: the command chooses one.
+/// The command that plans the restore of `backup` and the changes after it; empty: the command
+/// chooses one.
 std::string restore_command(const alert::EtcdAccess& access, std::string_view backup);
 
 backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& access);

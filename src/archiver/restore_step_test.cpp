@@ -49,6 +49,7 @@ TEST(StepAfterLoss, NamesTheLastGoodBackupFromBeforeIt) {
     EXPECT_THAT(step.text, testing::HasSubstr(row.text));
     EXPECT_EQ(step.host, "mon");
     EXPECT_EQ(step.command, "etcd-monitor backup restore-plan " + row.chosen +
+                                (row.chosen == "FILE" ? "" : " --at=latest") +
                                 " --scripts=restore-prod --cluster=prod");
   }
 }

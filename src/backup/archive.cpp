@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "backup/changes/capture_directory.hpp"
 #include "backup/compression.hpp"
 #include "backup/encryption.hpp"
 #include "backup/files/directory_files.hpp"
@@ -31,6 +32,10 @@ std::string record_file_of(const BackupRecord& record) {
 
 std::string file_of(const SegmentName& name) {
   return fmt::format("{}/{}", kChangesFolder, to_string(name));
+}
+
+std::string copies_directory(const Job& job) {
+  return job.local_work_directory() + "/copies";
 }
 
 // See backup_name().
@@ -123,9 +128,15 @@ Result<Archive> Archive::open(Job& job, FileStoreOptions options) {
                  "no backup location is configured: add --backup-directory=DIR, or set "
                  "`backup.directory` in the configuration for scheduled backups"};
   }
-  options.copies_directory = job.local_work_directory() + "/copies";
+  options.copies_directory = copies_directory(job);
   return Archive(
       job, open_file_store(job.loop().get_executor(), job.settings(), job.cluster(), options));
+}
+
+void Archive::remove_copies(const Job& job) {
+  std::error_code ignored;
+  if (!os::is_planted(job.local_work_directory()))
+    std::filesystem::remove_all(copies_directory(job), ignored);
 }
 
 std::string Archive::work_directory() const {
@@ -236,6 +247,35 @@ Result<Catalogue> Archive::read_catalogue(const std::string& backup) {
   StoredFiles files;
   ETCDMON_TRY(files.segments, list_segments());
   ETCDMON_TRY(files.backups, list_backups());
+  return catalogue_of(std::move(files), backup);
+}
+
+Result<Catalogue> Archive::read_catalogue_for(const PointInTime& point, const std::string& backup) {
+  if (point.is_latest) CaptureDirectory::ask_to_store(*job_);
+  auto catalogue = read_catalogue(backup);
+  const auto* const newest = catalogue ? catalogue->coverage().newest() : nullptr;
+  const bool is_beyond = newest != nullptr && !point.is_latest &&
+                         (point.time ? *point.time > newest->until : point.revision > newest->last);
+  if (is_beyond && CaptureDirectory::ask_to_store(*job_)) catalogue = read_catalogue(backup);
+  if (catalogue) warn_about_unreadable_records();
+  return catalogue;
+}
+
+Result<std::vector<BackupRecord>> Archive::list_own_backups(const std::string& backup) {
+  StoredFiles files;
+  ETCDMON_TRY(files.backups, list_backups());
+  warn_about_unreadable_records();
+  const auto& all = files.backups;
+  const auto is_first = [&all](const auto& each) { return each.cluster_id == all[0].cluster_id; };
+  if (std::ranges::all_of(all, is_first)) return all;
+  // They only help to tell the clusters apart.
+  files.segments = list_segments().value_or(files.segments);
+  const auto catalogue = catalogue_of(std::move(files), backup);
+  if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
+  return catalogue.files().backups;
+}
+
+Catalogue Archive::catalogue_of(StoredFiles files, const std::string& backup) {
   const auto named = std::ranges::find(files.backups, backup, &BackupRecord::name);
   if (named != files.backups.end() && named->cluster_id) job_->identify(*named->cluster_id);
   return Catalogue(std::move(files), job_->options().identity);

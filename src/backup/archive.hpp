@@ -39,6 +39,8 @@ class Archive {
   std::string work_directory() const;
   /// nullopt: unlimited, or unknown while a backup is being taken or verified.
   std::optional<std::uint64_t> free_bytes() const;
+  /// Deletes the LocalCopies, which may hold Secrets.
+  static void remove_copies(const Job& job);
   bool keeps_deleted() const { return files_->state().keeps_deleted; }
 
   /// Of every cluster in the folder, in the order of sort_by_age(). A backup whose file has changed
@@ -54,6 +56,13 @@ class Archive {
   /// Both lists, for the cluster of the job.
   /// If `backup` is the name of a stored one, the job is from now on about its cluster.
   Result<Catalogue> read_catalogue(const std::string& backup = {});
+
+  /// The same for a command that wants `point`. If a capture on this machine may still hold that
+  /// point in memory, it is first asked to store its changes.
+  Result<Catalogue> read_catalogue_for(const PointInTime& point, const std::string& backup);
+  /// Those of the job's cluster, or of the cluster of `backup`. Also warns about unreadable
+  /// records. Errors: also those of Catalogue::require_one_cluster().
+  Result<std::vector<BackupRecord>> list_own_backups(const std::string& backup);
 
   /// Moves or copies `file` from work_directory(). After an error, nothing is stored.
   Result<void> add(const BackupRecord& record, const std::string& file);
@@ -86,6 +95,7 @@ class Archive {
   }
 
  private:
+  Catalogue catalogue_of(StoredFiles files, const std::string& backup);
   void explain_timeout(Error& error) const;
   /// Of the record files among `files`, in their order.
   Result<std::vector<Result<BackupRecord>>> read_records(std::span<const std::string> files);

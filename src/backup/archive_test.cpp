@@ -7,6 +7,8 @@
 #include <gtest/gtest.h>
 
 #include "backup/jobs/upkeep.hpp"
+#include "backup/restore_needs.hpp"
+#include "backup/testing/fake_bucket.hpp"
 #include "backup/testing/records.hpp"
 #include "os/process.hpp"
 
@@ -43,6 +45,41 @@ TEST(Archive, AFileThatChangedAfterItWasRestoredIsNotGood) {
   std::ofstream(snapshot.string() + ".json") << to_json_text(record);
   EXPECT_EQ(state_if_changed(30min), State::kRestored) << "it was verified before";
   fs::remove_all(root);
+}
+
+TEST(Archive, OneRefusedRecordDoesNotHideTheOthers) {
+  test::FakeBucket bucket;
+  for (const int hours : {1, 2}) {
+    auto record = test::record(hours, State::kRestored);
+    record.name = backup_name("prod", record.taken_at, hours);
+    bucket.objects["etcd/prod/" + record.name] = "";
+    bucket.objects["etcd/prod/" + record.name + ".json"] = to_json_text(record);
+  }
+  std::string refused = "r1.db.json";
+  bucket.refuse = [&refused](const net::HttpRequest& request) {
+    return request.url.reveal().ends_with(refused) ? 403 : 0;
+  };
+  const auto options = bucket.options("prod");
+  Job job({.settings = {.s3 = options.client.bucket}, .cluster = "prod"});
+  bucket.page_size = 10;
+  Archive archive(job, std::make_unique<BucketFiles>(job.loop().get_executor(), options));
+  EXPECT_EQ(archive.list_backups().value().size(), 1U);
+  EXPECT_THAT(archive.describe_unreadable_records(), testing::HasSubstr(refused));
+  refused = ".json";
+  EXPECT_EQ(archive.list_backups().error().code, ErrorCode::kPermissionDenied);
+}
+
+TEST(RestoreNeeds, NameWhatNoSnapshotContains) {
+  using testing::HasSubstr;
+  const std::pair<const char*, const char*> table[] = {
+      {"openshift", "static_kuberesources"}, {"k3s", "token"}, {"kubeadm", "certificates"}};
+  for (const auto& [distribution, text] : table) {
+    const BackupRecord record{
+        .has_kubernetes_keys = true, .distribution = distribution, .has_encrypted_values = true};
+    EXPECT_THAT(restore_needs(parse_record(to_json_text(record)).value()),
+                testing::ElementsAre(HasSubstr(text), HasSubstr("--encryption-provider-config")));
+  }
+  EXPECT_TRUE(restore_needs({}).empty());
 }
 
 TEST(UnreadableRecord, KeepsTheChangesAfterItsBackupAndWarns) {

@@ -36,6 +36,15 @@ bool may_succeed_later(const Result<net::HttpReply>& reply) {
   return code == "RequestTimeout" || code == "OperationAborted";
 }
 
+// Reading a file again is free, but a service issues other credentials for each request.
+bool may_be_outdated(const Credentials& credentials, const net::HttpReply& reply) {
+  const auto code = detail::element_of(reply.body, "Code");
+  if (code == "ExpiredToken" || code == "InvalidToken" || code == "TokenRefreshRequired" ||
+      code == "InvalidAccessKeyId")
+    return true;
+  return !credentials.expires && (reply.status == 401 || reply.status == 403);
+}
+
 // Empty: the answer does not correct the region.
 std::string right_region(const net::HttpReply& reply) {
   if (reply.status != 301 && reply.status != 307 && reply.status != 400) return {};
@@ -96,7 +105,7 @@ Task<Result<Credentials>> BucketClient::credentials() {
 Task<Result<net::HttpReply>> BucketClient::attempt(const Request& request) {
   auto keys = co_await credentials();
   if (!keys) co_return std::move(keys).error();
-  const bool has_object = request.method == "PUT";
+  const bool has_object = request.method == "PUT" || request.query == "delete=";
   // A service may join the parts of an upload for minutes before it answers a POST.
   const bool is_transfer =
       request.body.size() > kSmallBody || !request.range.empty() || request.method == "POST";
@@ -125,6 +134,7 @@ Task<Result<net::HttpReply>> BucketClient::send(Request request) {
       .cap = 30s,
       .max_attempts = request.attempts};
   async::Random random{std::random_device{}()};
+  bool has_renewed = false;
   for (int number = 1;; ++number) {
     if (trouble_.empty()) trouble_ = net::redacted_url(Secret(address_.url)) + " has not responded";
     const auto tried = address_;
@@ -136,6 +146,12 @@ Task<Result<net::HttpReply>> BucketClient::send(Request request) {
     if (auto other = reply ? default_address_after(*reply, options_.bucket, tried) : std::nullopt) {
       address_ = *std::move(other);
       continue;
+    }
+    if (reply && credentials_ && may_be_outdated(*credentials_, *reply) &&
+        !std::exchange(has_renewed, true)) {
+      const auto refused = std::exchange(credentials_, std::nullopt);
+      const auto renewed = co_await credentials();
+      if (renewed && *renewed != *refused) continue;
     }
     auto error = reply ? refusal_of(*reply) : reply.error();
     trouble_ = error.message;

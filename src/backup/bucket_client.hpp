@@ -12,7 +12,8 @@
 
 namespace etcdmon::backup {
 
-/// Repeats a request after network errors, timeouts, 429 and 5xx.
+/// Repeats a request after network errors, timeouts, 429 and 5xx. After a refusal, it reads the
+/// credentials again, since another program may have renewed them.
 ///
 /// Threads:  the loop of `executor`.
 class BucketClient {

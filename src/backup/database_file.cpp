@@ -9,24 +9,43 @@
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
 #include "snapshot/bolt_file.hpp"
+#include "snapshot/key_log.hpp"
 #include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
 
-// A key of the bucket is an AlarmMember, whose last field is the type.
-void read_alarms(std::string_view bytes, DatabaseFile& found) {
+std::int64_t big_endian(std::string_view bytes) {
+  std::uint64_t number = 0;
+  for (const char byte : bytes) number = number << 8U | static_cast<std::uint8_t>(byte);
+  return static_cast<std::int64_t>(number);
+}
+
+bool has_encrypted_values(std::string_view bytes) {
+  bool found = false;
+  const auto log = snapshot::KeyLog::read(bytes);
+  const auto look = [&found](const snapshot::KeyEntry& entry) {
+    found = found || entry.value.starts_with("k8s:enc:");
+  };
+  return log && log->visit(etcd::KeyRange::all(), look) && found;
+}
+
+// A key of the alarms' bucket is an AlarmMember, whose last field is the type.
+void read_alarms_and_auth(std::string_view bytes, DatabaseFile& found) {
   constexpr std::string_view kAlarmBucket = "alarm";
+  constexpr std::string_view kAuthBucket = "auth";
   const auto file = snapshot::BoltFile::read(bytes);
   if (!file) return;
   // Buckets are sorted, so the error ends the visit before the keys are read.
   (void)file->visit(
       {[&](std::string_view bucket) -> Result<void> {
-         if (bucket <= kAlarmBucket) return {};
+         if (bucket <= kAuthBucket) return {};
          return Error{ErrorCode::kCancelled, "done"};
        },
-       [&](std::string_view bucket, std::string_view key, std::string_view) -> Result<void> {
+       [&](std::string_view bucket, std::string_view key, std::string_view value) -> Result<void> {
+         if (bucket == kAuthBucket && key == "authRevision" && value.size() == 8)
+           found.record.auth_revision = big_endian(value);
          if (bucket != kAlarmBucket) return {};
          found.has_nospace_alarm = found.has_nospace_alarm || key.ends_with("\x10\x01");
          found.has_corrupt_alarm = found.has_corrupt_alarm || key.ends_with("\x10\x02");
@@ -73,7 +92,11 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
     const auto resource = kubernetes_resource(prefix);
     if (!resource.empty()) found.objects[resource] += count;
   }
-  read_alarms(file.bytes(), found);
+  read_alarms_and_auth(file.bytes(), found);
+  if (const auto events = found.objects.find("events"); events != found.objects.end())
+    found.record.event_keys = events->second;
+  found.record.has_encrypted_values =
+      found.record.has_kubernetes_keys && has_encrypted_values(file.bytes());
   return found;
 }
 

@@ -155,6 +155,10 @@ BackupRecord record_of(const json& value) {
   if (value.value("for_change_log", false)) record.reason = Reason::kChangeLog;
   record.compact_revision = value.value("compact_revision", std::int64_t{0});
   if (value.contains("lacks_v2_data")) record.lacks_v2_data = value.at("lacks_v2_data").get<bool>();
+  if (value.contains("auth_revision"))
+    record.auth_revision = value.at("auth_revision").get<std::int64_t>();
+  record.event_keys = value.value("event_keys", std::int64_t{0});
+  record.has_encrypted_values = value.value("encrypted_at_rest", false);
   if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
   if (value.contains("corrected_time")) record.corrected_time = time_of(value.at("corrected_time"));
   if (value.contains("uptime")) {
@@ -311,6 +315,9 @@ std::string to_json_text(const BackupRecord& record) {
   if (record.is_extra()) value["for_change_log"] = true;
   if (record.compact_revision > 0) value["compact_revision"] = record.compact_revision;
   if (record.lacks_v2_data) value["lacks_v2_data"] = *record.lacks_v2_data;
+  if (record.auth_revision) value["auth_revision"] = *record.auth_revision;
+  if (record.event_keys > 0) value["event_keys"] = record.event_keys;
+  if (record.has_encrypted_values) value["encrypted_at_rest"] = true;
   if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
   if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
   if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);

@@ -161,8 +161,9 @@ class ScriptWriter {
            main_part(steps, summary, ".switching", ".verified") +
            fmt::format(
                "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh brings "
-               "it back.\"\n",
-               text_word(options_.cluster + " is restored and verified.") + warnings);
+               "it back.\"{}\n",
+               text_word(options_.cluster + " is restored and verified.") + warnings,
+               options_.left_out.empty() ? "" : " " + text_word(options_.left_out));
   }
 
   std::string rollback(const std::vector<PlanStep>& steps) {

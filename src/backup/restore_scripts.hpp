@@ -15,7 +15,8 @@ inline constexpr std::string_view kRollbackScript = "rollback.sh";
 
 struct ScriptOptions {
   std::string cluster{};
-  std::string summary{};  ///< what is restored and what is lost; shown before the confirmation
+  std::string summary{};   ///< what is restored and what is lost; shown before the confirmation
+  std::string left_out{};  ///< newer data that is not restored; the last line repeats it
   /// Words of a shell, which get a host and a command line as ssh does. Empty: ssh, except
   /// for a host that is the machine on which the script runs.
   std::string run_with{};

@@ -78,6 +78,10 @@ Result<WrittenDatabase> DatabaseWriter::finish(const KeyLog& base) {
   if (const auto done = writer_.end_bucket(kKeyBucket); !done) return done.error();
 
   WrittenDatabase written{.compact_revision = std::max(compacted_, base.compact_revision())};
+  if (const auto alarms = buckets.find("alarm"); alarms != buckets.end()) {
+    if (replay_.changes() > 0) alarms->second.clear();
+    written.has_alarm = !alarms->second.empty();
+  }
   if (written.compact_revision > 0) {
     for (const auto* const key : {"finishedCompactRev", "scheduledCompactRev"})
       meta[key] = stored_revision(written.compact_revision);

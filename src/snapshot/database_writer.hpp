@@ -17,6 +17,7 @@ struct WrittenDatabase {
   std::int64_t compact_revision = 0;
   std::int64_t leases = 0;          ///< that were added to those of the snapshot
   std::int64_t guessed_leases = 0;  ///< of them: they got kUnknownLeaseSeconds
+  bool has_alarm = false;           ///< of the snapshot, which no change follows
 };
 
 /// The database is compacted, since its whole history could exceed the quota. It keeps the changes
@@ -29,7 +30,8 @@ class DatabaseWriter {
 
   /// See Replay::add().
   Result<void> add(const Segment& segment, std::int64_t first, std::int64_t last);
-  /// Copies users, roles, members and all other buckets from `base`.
+  /// Copies users, roles, members and all other buckets from `base`. Its alarms are dropped if
+  /// changes follow: they may have been disarmed since, and etcd raises one again if it applies.
   /// Errors: also kUnimplemented: an etcd that is newer than this program wrote it.
   Result<WrittenDatabase> finish(const KeyLog& base);
 

@@ -90,7 +90,7 @@ class Credentials(BucketCase):
                 done = self.run_backup("list", **variables)
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertEqual(json.loads(done.stdout)["backups"], [])
-        self.assertEqual(self.service.issued, 2 * 3, "for the backups and the change log, of a web identity, a container and an instance")
+        self.assertEqual(self.service.issued, 3, "once for the whole command, of a web identity, a container and an instance")
 
     def test_without_credentials_no_service_is_asked(self) -> None:
         del self.s3["access_key"], self.s3["secret_key"]

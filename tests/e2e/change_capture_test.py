@@ -93,7 +93,7 @@ class CaptureCase(unittest.TestCase):
     def await_covered(self, revision: int, gaps: int = 0) -> None:
         def is_covered() -> bool:
             log = self.log()
-            return log["state"] == "capturing" and len(log["covered"]) > gaps and log["covered"][-1]["last_revision"] >= revision
+            return log["state"] == "capturing" and len(log["covered"]) - len(log["late"]) > gaps and log["covered"][-1]["last_revision"] >= revision
         self.wait(f"revision {revision} after {gaps} gaps", is_covered)
         self.assertEqual(len(self.log()["gaps"]), gaps, self.log())
 
@@ -151,14 +151,14 @@ class Restarts(CaptureCase):
         self.ctl("compaction", str(compacted))
         self.start_monitor()
         self.await_covered(compacted, gaps=1)
-        self.assertRegex(self.backup("list"), rf"covered .* {first} to {rotated + 1};.*\n  GAP .*after a compaction.*\n  covered .* {compacted} to")
+        self.assertRegex(self.backup("list"), rf"covered .* {first} to (?s:.*){rotated + 1};.*\n  GAP .*after a compaction.*\n  covered .* {compacted} to")
         self.wait("the metric and the event", lambda: self.metric("gaps") == 1 and "has a gap" in json.dumps(self.api("events?type=backup_made")))
         self.assertEqual(self.value_at(rotated, "secret"), "rotated")
 
         self.configure(on_deletion={"enabled": False})
         self.monitor.signal(signal.SIGHUP)
         self.wait("the end of the watch", lambda: b"\netcd_debugging_mvcc_watcher_total 0\n" in self.cluster.page("m1"))
-        self.assertEqual((self.log()["state"], len(self.log()["covered"])), ("off", 2))
+        self.assertEqual((self.log()["state"], len(self.log()["covered"]) - len(self.log()["late"])), ("off", 2))
 
 
 class Restored(CaptureCase):
@@ -263,7 +263,7 @@ class Room(CaptureCase):
             self.await_covered(last)
             self.assertLessEqual(sum(path.stat().st_size for path in self.segments()), 400_000)
         covered = self.log()["covered"]
-        self.assertEqual(len(covered), 1)
+        self.assertEqual(len(covered) - len(self.log()["late"]), 1)
         self.assertGreater(covered[0]["first_revision"], 2)
         for path in self.segments():
             gzip.decompress(path.read_bytes())
@@ -284,7 +284,7 @@ class Costs(CaptureCase):
         self.config.write_text(json.dumps(json.loads(self.config.read_text()) | {"key_usage": {"interval": 0}}))
         self.start_monitor()
         self.await_covered(2)
-        self.assertRegex(self.monitor_log(), r"the change log is new.*up to .*twelve times the largest backup")
+        self.wait("the note on the room", lambda: re.search(r"the change log is new.*up to .*twelve times the largest backup", self.monitor_log()))
         self.ctl("del", "--prefix", "/jobs/")
         self.await_covered(self.put("after the deletion"))
         self.assertLess(self.sent_events(), 41_000)
@@ -398,6 +398,22 @@ class Unwritable(CaptureCase):
         self.assertGreater(self.log()["lag_seconds"], 1)
         service.refuse = lambda method, key: None
         self.await_covered(4)
+
+    def test_waiting_changes_survive_a_reload_with_new_credentials(self) -> None:
+        self.start_cluster()
+        service = self.start_bucket()
+        self.put("first")
+        self.start_monitor()
+        self.await_covered(2)
+        service.accounts = {"NEW": ("secret", "")}
+        good = self.put("config", b"good")
+        last = self.put("config", b"bad")
+        self.wait("the stall", lambda: self.log()["state"] == "stalled" and self.log()["revision"] == last)
+        self.ctl("compaction", str(last))
+        self.config.write_text(self.config.read_text().replace('"KEY"', '"NEW"'))
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the waiting changes", lambda: (self.log()["stored_revision"] or 0) >= last)
+        self.assertEqual(self.value_at(good, "config"), "good")
 
 
 if __name__ == "__main__":

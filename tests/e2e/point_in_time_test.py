@@ -247,7 +247,9 @@ class Commands(ChangeLogCase):
         plan = self.backup("restore-plan")
         self.assertRegex(plan, rf"(?s)a mass deletion: 50 of 5\d keys.*just before that deletion:\n .* --rev={intact}\n.* --rev={last}\n")
         self.assertIn(f"For the state before it, use --rev={intact}", self.backup("restore-plan", f"--rev={last}"))
-        self.assertIn("Users, roles and members are those of the backup", self.backup("extract", f"--rev={last}"))
+        self.assertNotIn("Users, roles", self.backup("extract", f"--rev={last}"), "the cluster has none")
+        self.assertRegex(plan.splitlines()[0], r"leaves out \d+ newer revisions")
+        self.assertRegex(self.backup("restore-plan", "--at=latest", code=1), rf"(?s) --rev={intact}\n.* --rev={last}\n")
         self.assertIn("exists", self.backup("extract", f"--rev={last}", code=1))
         self.assertIn(f"For that state, use --rev={last}", self.backup("extract", "--at=0s", code=1))
         for flags in ([], ["--at=soon"], ["--at=2200-01-01"], ["--at=1m", "--rev=2"], ["--rev=0"], ["./file.db", "--rev=2"]):
@@ -270,6 +272,71 @@ class Commands(ChangeLogCase):
         self.assertRegex(self.backup("verify", code=1), rf"restored\n.*\n  change log, revisions \d+ to {last}: failed: .*{segment.name}")
 
 
+class OneVerdict(ChangeLogCase):
+    def moment(self) -> str:
+        time.sleep(0.1)
+        at = datetime.now(timezone.utc).isoformat()
+        time.sleep(0.1)
+        return at
+
+    def test_the_latest_changes_are_stored_on_request(self) -> None:
+        self.start()
+        self.monitor.stop()
+        self.config.write_text(self.config.read_text().replace('"1s"', '"1h"'))
+        self.start_monitor()
+        for command in (["extract", "--at=latest", "--output=latest.db", "-o", "json"], ["restore-plan", "--at=latest", "-o", "json"]):
+            def has_newest() -> bool:
+                (self.folder / "latest.db").unlink(missing_ok=True)
+                revision = self.etcd.put("newest")
+                result = json.loads(self.backup(*command))
+                return (result if command[0] == "extract" else result["backup"])["revision"] == revision
+            wait_for(has_newest, 30, "the revision that was just written")
+        self.backup("fetch", "--file=fetched.db")
+        self.assertTrue((self.folder / "fetched.db").exists())
+
+    def test_every_command_gives_the_same_verdict(self) -> None:
+        self.start()
+        self.await_stored(self.etcd.put("k", "old"))
+        revision = self.etcd.put("k", "good")
+        covered = self.moment()
+        self.await_stored(self.etcd.put("k", "later"))
+        self.monitor.stop()
+        self.etcd.put("k", "missed")
+        late = self.moment()
+        last = self.etcd.put("k", "missed too")
+        time.sleep(1.2)
+        self.start_monitor()
+        self.await_stored(last)
+        self.monitor.stop()
+        self.backup("now")
+        segment = next(path for first, end, path in self.segments() if first <= revision <= end)
+        record = max((self.folder / "backups/prod").glob("*.json"), key=lambda path: json.loads(path.read_text())["revision"])
+        originals = {path: path.read_bytes() for path in (segment, record)}
+        # The file, its new content, the time, what every command says, and the exit codes of extract, restore-plan and `ctl get`.
+        table = {
+            "covered": (segment, originals[segment], covered, "", (0, 0, 0)),
+            "damaged": (segment, originals[segment][:-9], covered, f"{segment.name}: damaged", (1, 1, 1)),
+            "missing": (segment, None, covered, "are missing", (1, 1, 1)),
+            "foreign": (segment, self.segments()[0][2].read_bytes(), covered, f"{segment.name}: it has the revisions", (1, 1, 1)),
+            "late": (segment, originals[segment], late, "were captured late", (0, 1, 0)),
+            "unproven": (record, originals[record].replace(b'"proven"', b'"failed"'), covered, "The data may be wrong", (0, 1)),
+        }
+        commands = (["backup", "extract", "--file=then.db"], ["backup", "restore-plan"], ["ctl", "get", "k"])
+        for name, (path, content, at, text, codes) in table.items():
+            path.unlink()
+            if content:
+                path.write_bytes(content)
+            for command, code in zip(commands, codes):
+                with self.subTest(name, command=command[1]):
+                    (self.folder / "then.db").unlink(missing_ok=True)
+                    done = subprocess.run([MONITOR, *command, f"--at={at}", f"--config={self.config}"], capture_output=True, text=True, cwd=self.folder)
+                    self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+                    self.assertIn(text, done.stdout + done.stderr)
+            with self.subTest(name, command="list"):
+                self.assertIn({"missing": "GAP", "late": "LATE", "unproven": "PROOF FAILED"}.get(name, "covered"), self.backup("list"))
+            path.write_bytes(originals[path])
+
+
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
     suite = unittest.TestSuite()
     versions = etcds.versions()
@@ -279,7 +346,8 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
             name = f"RandomWritesEtcd{version.minor.replace('.', '_')}Seed{seed}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (RandomWrites,), {"version": version, "seed": seed})))
     if not NIGHTLY:
-        suite.addTests(loader.loadTestsFromTestCase(type("Commands", (Commands,), {"version": versions[-1]})))
+        for case in (Commands, OneVerdict):
+            suite.addTests(loader.loadTestsFromTestCase(type(case.__name__, (case,), {"version": versions[-1]})))
     return suite
 
 

@@ -712,6 +712,35 @@ class PointInTimeNightly(SecuredCase):
         self.assertGreater(restored_until(), destroyed - 3)
 
 
+class EverythingIsLostNightly(SecuredCase):
+    def test_the_documented_commands_lose_at_most_the_last_writes(self) -> None:
+        bucket = S3Service()
+        self.addCleanup(bucket.server.shutdown)
+        key = str(self.folder / "key.txt")
+        self.execute(["age-keygen", "-o", key])
+        self.start_secured(self.members, {
+            "changes": {}, "directory": "", "s3": {"bucket": "backups", "endpoint": bucket.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+            "encryption": {"enabled": True, "recipients": [self.execute(["age-keygen", "-y", key]).strip()]}})
+        self.start_monitor()
+        wait_for(lambda: any(name.endswith(".json") for name in bucket.names()), 120, "the first backup")
+        answers = self.folder / "answers"
+        with answers.open("w") as out, subprocess.Popen([MONITOR, "ctl", "shell", f"--endpoints={self.members[0].client_url()}", *self.login],
+                                                        stdin=subprocess.PIPE, stdout=out, stderr=subprocess.DEVNULL, text=True, bufsize=1) as load:
+            assert load.stdin
+            load.stdin.write("".join(f"put /{number:05} v\n" for number in range(4000)))
+            wait_for(lambda: answers.read_text().count("OK") >= 1000, 60, "the load")
+            self.stop_all()
+            load.kill()
+        acknowledged = answers.read_text().count("OK")
+        self.lose_disks()
+
+        self.environment["AGE_KEY_FILE"] = key
+        self.execute(["bash", "-c", f"echo y | ({self.documented('Everything is lost')})"])
+        restored = len(self.ctl("get", "/", "--prefix", "--keys-only").split())
+        print(f"{restored} keys were restored, and {acknowledged} writes had been acknowledged", file=sys.stderr)
+        self.assertGreater(restored, acknowledged - 10)
+
+
 class Secured(SecuredCase):
     def test_a_cluster_with_tls_and_authentication_that_lost_its_disks(self) -> None:
         tls = self.folder / "tls"
@@ -855,7 +884,7 @@ def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSui
     for version in etcds.versions()[-1 if SELECTION == "--newest" else 0:]:
         cases: List[type] = [ScriptsNightly] if SELECTION == "--nightly" else [Plain, Scripts, Secured, Kubernetes]
         if SELECTION == "--nightly" and version.name == etcds.versions()[-1].name:
-            cases += [InterruptionsNightly, PointInTimeNightly]
+            cases += [InterruptionsNightly, PointInTimeNightly, EverythingIsLostNightly]
         for case in cases:
             name = f"{case.__name__}Etcd{version.minor.replace('.', '_')}"
             suite.addTests(loader.loadTestsFromTestCase(type(name, (case,), {"version": version})))

@@ -13,6 +13,7 @@ import time
 import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Callable, Dict, List, Optional, Tuple
+from xml.etree import ElementTree
 from xml.sax.saxutils import escape
 
 REGION = "eu-test-1"
@@ -22,6 +23,10 @@ Refusal = Tuple[int, str, str]
 
 def _hmac(key: bytes, text: str) -> bytes:
     return hmac.new(key, text.encode(), hashlib.sha256).digest()
+
+
+def _etag(body: bytes) -> str:
+    return f'"{hashlib.md5(body).hexdigest()}"'
 
 
 class _Server(ThreadingHTTPServer):
@@ -42,6 +47,7 @@ class S3Service:
         self.refuse: Callable[[str, str], Optional[Refusal]] = lambda method, key: None
         self.broken_connections = 0  # the next requests that are cut off in their body
         self.delay = 0.0
+        self.page_size = 2  # so that each list has several pages
 
         class Handler(_Handler):
             service = self
@@ -124,7 +130,7 @@ class _Handler(BaseHTTPRequestHandler):
             return 403, "SignatureDoesNotMatch", "The request signature we calculated does not match the signature you provided.", ""
         if digest not in ("UNSIGNED-PAYLOAD", hashlib.sha256(body).hexdigest()):
             return 400, "XAmzContentSHA256Mismatch", "The provided 'x-amz-content-sha256' header does not match what was computed.", ""
-        if self.command != "PUT":
+        if self.command != "PUT" and parts.query != "delete=":
             return None
         if "content-md5" not in self.headers:
             return 400, "InvalidRequest", "Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock parameters", ""
@@ -163,13 +169,13 @@ class _Handler(BaseHTTPRequestHandler):
                      for id, (name, _parts) in service.uploads.items() if name.startswith(query["prefix"])]
             self.answer(200, f"<ListMultipartUploadsResult>{''.join(found)}</ListMultipartUploadsResult>".encode())
         elif "list-type" in query:
-            # Two objects a page, so that each list has several pages.
             rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "").removeprefix(TOKEN)]
             if "delimiter" in query:
                 rest = [name for name in rest if query["delimiter"] not in name[len(query["prefix"]):]]
-            text = "".join(f"<Contents><Key>{escape(name)}</Key><Size>{len(service.objects[name])}</Size></Contents>" for name in rest[:2])
-            if len(rest) > 2:
-                text += f"<NextContinuationToken>{escape(TOKEN + rest[1])}</NextContinuationToken>"
+            text = "".join(f"<Contents><Key>{escape(name)}</Key><ETag>{escape(_etag(service.objects[name]))}</ETag><Size>{len(service.objects[name])}</Size></Contents>"
+                           for name in rest[:service.page_size])
+            if len(rest) > service.page_size:
+                text += f"<NextContinuationToken>{escape(TOKEN + rest[service.page_size - 1])}</NextContinuationToken>"
             self.answer(200, f"<ListBucketResult>{text}</ListBucketResult>".encode())
         elif key not in service.objects:
             self.fail(404, "NoSuchKey", "The specified key does not exist.")
@@ -177,7 +183,7 @@ class _Handler(BaseHTTPRequestHandler):
             first, last = map(int, self.headers["range"][len("bytes="):].split("-"))
             self.answer(206, service.objects[key][first:last + 1])
         else:
-            self.answer(200, service.objects[key])
+            self.answer(200, service.objects[key], ETag=_etag(service.objects[key]))
 
     def on_put(self, key: str, query: Dict[str, str], body: bytes) -> None:
         if "uploadId" not in query:
@@ -187,11 +193,18 @@ class _Handler(BaseHTTPRequestHandler):
         else:
             self.fail(404, "NoSuchUpload", "The specified upload does not exist.")
             return
-        self.answer(200, ETag=f'"{hashlib.md5(body).hexdigest()}"')
+        self.answer(200, ETag=_etag(body))
 
-    def on_post(self, key: str, query: Dict[str, str], _: bytes) -> None:
+    def on_post(self, key: str, query: Dict[str, str], body: bytes) -> None:
         service = self.service
-        if "uploads" in query:
+        if "delete" in query:
+            names = [each.text or "" for each in ElementTree.fromstring(body).iter("Key")]
+            refused = [name for name in names if service.refuse("DELETE", name)]
+            for name in set(names) - set(refused):
+                service.objects.pop(name, None)
+            errors = "".join(f"<Error><Key>{escape(name)}</Key></Error>" for name in refused)
+            self.answer(200, f"<DeleteResult>{errors}</DeleteResult>".encode())
+        elif "uploads" in query:
             id = f"upload/{len(service.requests)}+"
             service.uploads[id] = (key, {})
             self.answer(200, f"<InitiateMultipartUploadResult><UploadId>{id}</UploadId></InitiateMultipartUploadResult>".encode())

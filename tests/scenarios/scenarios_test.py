@@ -85,7 +85,8 @@ class BuiltInRules(unittest.TestCase):
     # About the other rules, which tests/e2e/alert_stories_test.cpp has on a real cluster; about benchmarks; and about
     # what other parts of the monitor find.
     ELSEWHERE = {"DeadRule", "BackupFailing", "BenchmarkRegression", "ErrorBudget", "PrefixGrowth", "Anomaly",
-                 "RepairBlocked", "RepairFailed", "RepairProposed", "ChangeLogStalled", "BackupsMissing"}
+                 "RepairBlocked", "RepairFailed", "RepairProposed", "ChangeLogStalled", "BackupsMissing",
+                 "BackupsShared", "ChangeLogShort"}
 
     def test_pass(self) -> None:
         for file in self.FILES:

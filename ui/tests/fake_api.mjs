@@ -719,6 +719,12 @@ function changeLog(each) {
     gaps: [
       { from: ago(5 * HOUR), until: ago(3 * HOUR), after_revision: 48_208_377, why: "etcd compacted its history" },
     ],
+    late: [],
+    other_clusters: [],
+    reach_seconds: 15 * 3600,
+    bytes_per_day: 1.9e9,
+    room_seconds: null,
+    needed_bytes: null,
     segments: 780,
     bytes: 1.2e9,
     max_bytes: 30.8e9,

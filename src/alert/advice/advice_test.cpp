@@ -440,6 +440,11 @@ const std::vector<StepCase> kSteps = {
     {"BackupsMissing", "", as_it_is,
      "Check that the volume of the backups is mounted, and that no cleanup job or lifecycle rule "
      "deletes them.\n$ \n()"},
+    {"BackupsShared", "", as_it_is,
+     "Give one of the clusters another name, directory or prefix.\n$ \n()"},
+    {"ChangeLogShort", "", as_it_is,
+     "Raise `backup.changes.max_size` to the value in the alert, or lower "
+     "`backup.changes.keep_for`.\n$ \n()"},
     {"ChangeLogStalled", "", as_it_is,
      "Fix the cause named in the alert before etcd compacts its history. The capture then catches "
      "up automatically.\n$ \n()"},

@@ -62,7 +62,8 @@ model::Advice recover_data(const AdviceCase& about) {
   if (recovery && !recovery->text.empty()) return *recovery;
   return {.text =
               "Start etcd with its old data directory if that still exists. Otherwise restore a "
-              "backup from before the loss: `etcd-monitor backup restore-plan` prints the steps."};
+              "backup from before the loss: `etcd-monitor backup restore-plan --at=latest` prints "
+              "the steps."};
 }
 
 model::Advice restart_clients(const AdviceCase& about) {

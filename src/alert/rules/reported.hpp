@@ -9,6 +9,8 @@ namespace etcdmon::alert {
 inline constexpr std::string_view kAnomaly = "Anomaly";
 inline constexpr std::string_view kBackupFailing = "BackupFailing";
 inline constexpr std::string_view kBackupsMissing = "BackupsMissing";
+inline constexpr std::string_view kBackupsShared = "BackupsShared";
+inline constexpr std::string_view kChangeLogShort = "ChangeLogShort";
 inline constexpr std::string_view kChangeLogStalled = "ChangeLogStalled";
 /// The judgement finds the loss. The reported finding has only the next step.
 inline constexpr std::string_view kDataLost = "DataLost";

@@ -119,6 +119,14 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); }, "3 backups of prod have vanished from /b.",
      "The missing backups of prod are back, or a day has passed. They were reported for 30 min."},
+    {"BackupsShared",
+     [](Scene& s) { s.reported["BackupsShared"] = {{.summary = "Two clusters are named prod."}}; },
+     [](Scene& s) { s.reported.clear(); }, "Two clusters are named prod.",
+     "No other cluster writes to the backups of prod any more. The folder was shared for 30 min."},
+    {"ChangeLogShort",
+     [](Scene& s) { s.reported["ChangeLogShort"] = {{.summary = "The log of prod lacks room."}}; },
+     [](Scene& s) { s.reported.clear(); }, "The log of prod lacks room.",
+     "The change log of prod has enough room again. It lacked room for 30 min."},
     {"ChangeLogStalled",
      [](Scene& s) {
        s.reported["ChangeLogStalled"] = {{.summary = "The change log of prod has stalled: full."}};

@@ -18,6 +18,9 @@ using namespace std::chrono_literals;
 
 // Other processes take and delete backups.
 constexpr Duration kListInterval = 10min;
+// A week of segments takes eleven requests.
+constexpr Duration kBucketListInterval = 3h;
+constexpr std::size_t kDeletedAtOnce = 500;
 constexpr Duration kProbeInterval = 10s;
 constexpr Duration kListAgainAfter = 30s;
 constexpr Duration kListAfterFlush = 100ms;
@@ -38,6 +41,7 @@ Capture::Capture(Executor executor, Options options)
     : executor_(executor),
       options_(std::move(options)),
       storage_(options_.job),
+      directory_(options_.job),
       spool_({.is_encrypted = options_.job.settings.encryption.enabled}),
       // The monitor starts the process again.
       scope_(executor, Logger{}, [](std::string_view) { std::abort(); }) {
@@ -63,9 +67,18 @@ Task<bool> Capture::finish(Deadline deadline) {
   stored_.next_listing = SteadyTime::max();
   stored_.expired.clear();
   storage_work_.set();
-  while (!spool_.is_drained() && steady_time() < deadline) co_await async::sleep_for(10ms);
+  co_await wait_until_stored(steady_time() + (deadline - steady_time()) / 2);
+  Result<void> saved;
+  if (!spool_.is_drained()) {
+    saved = co_await directory_.save_waiting(spool_.finish_all());
+    if (!saved) options_.job.warn("the waiting changes cannot be kept: " + saved.error().message);
+    storage_work_.set();
+    co_await wait_until_stored(deadline);
+  }
+  if (spool_.is_drained()) directory_.forget_waiting();
+  storage_.remove_copies();
   report();
-  co_return spool_.is_drained();
+  co_return spool_.is_drained() || saved.has_value();
 }
 
 Task<> Capture::close_segments() {
@@ -77,11 +90,20 @@ Task<> Capture::close_segments() {
     const auto since = spool_.open_since();
     const bool is_due =
         since && steady_time() + 1s - *since > options_.job.settings.changes.interval;
-    if (!is_requested && !is_due) continue;
+    const bool is_asked = directory_.claim() && directory_.is_asked_to_store();
+    if (!is_requested && !is_due && !is_asked) continue;
     co_await watch_->settle(steady_time() + kLongestSettling);
     recorder_->close_segment(steady_time());
     storage_work_.set();
+    if (!is_asked) continue;
+    co_await wait_until_stored(steady_time() + Spool::kLeaseWait + 1s);
+    directory_.answer();
   }
+}
+
+Task<> Capture::wait_until_stored(Deadline deadline) {
+  while (!spool_.is_drained() && stored_.trouble.empty() && steady_time() < deadline)
+    co_await async::sleep_for(10ms);
 }
 
 Task<> Capture::serve_storage() {
@@ -115,7 +137,7 @@ Task<Duration> Capture::storage_step() {
   // Deleting comes first if it makes the room, but must not hold up the spool for long.
   const bool deletes = !stored_.expired.empty() && !spool_.is_full();
   if (deletes) {
-    co_await delete_one();
+    co_await delete_some();
     co_return Duration(0);
   }
   if (next != nullptr && !stored_.plan.is_full) co_return co_await store(*next);
@@ -144,7 +166,8 @@ Task<> Capture::probe_storage() {
 
 Task<Duration> Capture::read_storage() {
   const auto now = SystemClock{}.now();
-  stored_.next_listing = now.steady + kListInterval;
+  stored_.next_listing =
+      now.steady + (options_.job.settings.s3.bucket.empty() ? kListInterval : kBucketListInterval);
   auto listing = co_await storage_.list();
   if (!listing && stored_.listed_at) {
     options_.job.warn("the change log cannot be listed: " + listing.error().message);
@@ -155,7 +178,13 @@ Task<Duration> Capture::read_storage() {
     stored_.trouble = listing.error().message;
     co_return kStoreAgainAfter;
   }
-  stored_.listing = *std::move(listing);
+  stored_.fingerprint = fingerprint_of(listing->backups);
+  stored_.listed_for = cluster_id();
+  const Catalogue catalogue(*std::move(listing),
+                            {stored_.listed_for, options_.job.identity.endpoints});
+  if (watch_) notice_other_writer(catalogue.files().segments, now.wall);
+  stored_.listing = catalogue.files();
+  stored_.others = other_clusters_in(catalogue);
   stored_.listed_at = now.wall;
   stored_.expired.clear();
   if (!watch_) start_watch();
@@ -164,13 +193,52 @@ Task<Duration> Capture::read_storage() {
   co_return Duration(0);
 }
 
+ClusterId Capture::cluster_id() const {
+  return watch_ ? watch_->cluster_id() : options_.known.id;
+}
+
+// Segments that two monitors store are compared when they are read, so they only take room.
+void Capture::notice_other_writer(const std::vector<StoredSegment>& listed, WallTime now) {
+  const auto recent = now - 2 * options_.job.settings.changes.interval - kLongestSilence;
+  auto known = stored_.listing.segments;
+  for (const auto& unsaved : spool_.finish_all()) known.push_back({unsaved.name});
+  std::ranges::sort(known);
+  std::vector<StoredSegment> theirs;
+  for (const auto& each : listed) {
+    if (each.name.chain.cluster == cluster_id() && each.name.until > recent &&
+        each.name.until > *stored_.listed_at &&
+        !std::ranges::binary_search(known, each.name, {}, &StoredSegment::name))
+      theirs.push_back(each);
+  }
+  // One last segment is usual after a failover.
+  if (theirs.size() < 2) return;
+  if (!std::exchange(stored_.has_warned_of_writer, true)) {
+    options_.job.warn(
+        "another monitor stores the changes of this cluster in the same place, so they take twice "
+        "the room");
+  }
+  // Only once, since two clusters with the same ID would never agree on a chain.
+  const auto last = *last_segment(theirs);
+  if (recorder_->chain() < last.chain && last.last <= recorder_->position() &&
+      !std::exchange(stored_.has_joined, true))
+    recorder_->join(last);
+}
+
 void Capture::start_watch() {
   const auto& [backups, segments] = stored_.listing;
   stored_.trouble.clear();
   stored_.last = last_segment(segments);
   const auto backup_bytes = static_cast<std::int64_t>(backups.empty() ? 0 : backups.front().bytes);
   stored_.basis = options_.basis.value_or(BacklogBasis{.database_bytes = backup_bytes});
-  recorder_.emplace(spool_, stored_.last, stored_.basis);
+  auto known = segments;
+  directory_.claim();
+  for (auto& waiting : directory_.read_waiting()) {
+    if (std::ranges::count(segments, waiting.name, &StoredSegment::name) == 0)
+      known.push_back({spool_.adopt(std::move(waiting))});
+  }
+  stored_.has_adopted = !spool_.is_drained();
+  if (!stored_.has_adopted) directory_.forget_waiting();
+  recorder_.emplace(spool_, last_segment(known), stored_.basis);
   if (options_.skips_backlog) recorder_->end_chain(ChainCause::kBehind);
   watch_.emplace(ChangeWatch::Parts{.executor = executor_,
                                     .find_cluster = options_.find_cluster,
@@ -195,13 +263,15 @@ Task<Duration> Capture::store(FinishedSegment segment) {
   stored_.last = name;
   stored_.is_probed = false;
   spool_.pop();
+  if (spool_.is_drained() && std::exchange(stored_.has_adopted, false)) directory_.forget_waiting();
   plan(0);
   co_return Duration(0);
 }
 
-Task<> Capture::delete_one() {
-  std::vector<StoredSegment> segments{stored_.expired.front()};
-  stored_.expired.pop_front();
+Task<> Capture::delete_some() {
+  std::vector<StoredSegment> segments;
+  for (; !stored_.expired.empty() && segments.size() < kDeletedAtOnce; stored_.expired.pop_front())
+    segments.push_back(stored_.expired.front());
   const auto removed = co_await storage_.remove(std::move(segments));
   if (removed) co_return;
   // Credentials may allow only adding. The next listing finds these segments again.
@@ -237,6 +307,8 @@ void Capture::plan(std::uint64_t next_bytes) {
         plan_room(segments, backups, unsaved, settings, SystemClock{}.now().wall, read_uptime());
   }
   auto expired = std::exchange(stored_.plan.expired, {});
+  // Some of them may be those of another cluster.
+  if (stored_.listed_for != cluster_id()) expired.clear();
   if (stored_.is_volume_small && !expired.empty()) {
     options_.job.warn(fmt::format(
         "the changes until {} are being deleted: the volume has only {} for them beside the space "
@@ -248,11 +320,16 @@ void Capture::plan(std::uint64_t next_bytes) {
   std::erase_if(segments,
                 [&expired](const auto& each) { return std::ranges::binary_search(expired, each); });
   stored_.status = status_of(coverage_of(segments, backups), backups, settings);
+  stored_.status.other_clusters = stored_.others;
   stored_.status.gaps = stored_.plan.gaps;
   stored_.status.open_gap = stored_.plan.open_gap;
 }
 
 void Capture::on_watch_changed() {
+  if (stored_.listed_for != cluster_id()) {
+    stored_.next_listing = std::min(stored_.next_listing, steady_time());
+    storage_work_.set();
+  }
   if (recorder_->chain() != stored_.planned_chain) plan(0);
   if (!spool_.is_drained()) storage_work_.set();
   report();
@@ -304,7 +381,8 @@ void Capture::report() {
   CaptureReport now{.log = stored_.status,
                     .listed_at = stored_.listed_at.value_or(WallTime()),
                     .basis = stored_.basis,
-                    .has_unsaved = spool_.open_since() || !spool_.is_drained()};
+                    .has_unsaved = spool_.open_since() || !spool_.is_drained(),
+                    .listing = stored_.fingerprint};
   if (stored_.last) now.stored_until = stored_.last->until;
   if (watch_ && recorder_->chain() && !recorder_->end()) {
     now.log.member = watch_->member();

@@ -11,6 +11,7 @@
 
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
+#include "backup/changes/capture_directory.hpp"
 #include "backup/changes/change_watch.hpp"
 #include "backup/changes/status.hpp"
 #include "backup/changes/storage_thread.hpp"
@@ -43,13 +44,20 @@ class Capture {
   /// Checks that the member is up to date, closes the open segment, and reads the list of backups
   /// again.
   void refresh();
-  /// Stores what it has received. False: that was not finished at `deadline`.
+  /// Stores what it has received, or leaves it in the CaptureDirectory if the storage does not take
+  /// it by `deadline`. False: neither has worked.
   Task<bool> finish(Deadline deadline);
 
  private:
   /// What is known about the storage.
   struct Stored {
-    StoredFiles listing{};
+    StoredFiles listing{};  ///< without foreign histories
+    ClusterId listed_for{};
+    std::string fingerprint{};  ///< of all backups
+    std::vector<OtherCluster> others{};
+    bool has_adopted = false;  ///< segments of the CaptureDirectory are still in the spool
+    bool has_warned_of_writer = false;
+    bool has_joined = false;
     std::optional<WallTime> listed_at{};  ///< nullopt: not yet
     SteadyTime next_listing{};
     std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start
@@ -68,14 +76,19 @@ class Capture {
   };
 
   Task<> close_segments();
+  /// Returns at once while the storage fails.
+  Task<> wait_until_stored(Deadline deadline);
   Task<> serve_storage();
   /// Returns how long to wait before the next step.
   Task<Duration> storage_step();
   Task<Duration> read_storage();
   void start_watch();
+  ClusterId cluster_id() const;
+  /// Before `listed` replaces the known segments.
+  void notice_other_writer(const std::vector<StoredSegment>& listed, WallTime now);
   Task<> probe_storage();
   Task<Duration> store(FinishedSegment segment);
-  Task<> delete_one();
+  Task<> delete_some();
   /// With a `max_size` that leaves space for the next backup.
   ChangeLogSettings fit_to_volume();
   void plan(std::uint64_t next_bytes);
@@ -86,6 +99,7 @@ class Capture {
   Executor executor_;
   Options options_;
   StorageThread storage_;
+  CaptureDirectory directory_;
   Spool spool_;
   std::optional<Recorder> recorder_;  ///< after the first listing
   std::optional<ChangeWatch> watch_;

@@ -211,6 +211,8 @@ Task<Error> ChangeWatch::watch_once() {
     co_await scope.close();
     session_.reset();
     note_end(*session);
+    // The cluster may be lost, and its restore needs these changes now.
+    parts_.recorder.close_segment(std::chrono::steady_clock::now());
   }
   co_await session->connection.close();
   co_return session->why;

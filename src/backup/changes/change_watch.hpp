@@ -55,6 +55,8 @@ class ChangeWatch {
   /// Waits until everything that was written before the call has arrived, if that is possible.
   Task<> settle(Deadline deadline);
 
+  /// Of the cluster that has answered last; none(): unknown.
+  ClusterId cluster_id() const { return parts_.known.id; }
   /// Empty: no watch is open.
   const std::string& member() const { return member_; }
   /// nullopt: the last attempt to watch succeeded.

@@ -132,7 +132,9 @@ Coverage coverage_of(std::vector<StoredSegment> segments, std::span<const Backup
                                    [&](const auto& each) { return each.chain != stretch->chain; });
     add_backups(*stretch, backups, next == stretches.end() ? nullptr : &next->chain);
     if (!stretch->is_restorable()) continue;
-    if (before != nullptr) {
+    // Two monitors may have written their chains at the same time.
+    if (before != nullptr && (stretch->from() >= before->until ||
+                              std::next(before)->chain.cause == ChainCause::kClock)) {
       coverage.gaps.push_back({.from = before->until,
                                .until = stretch->from(),
                                .after_revision = before->last,

@@ -343,6 +343,29 @@ TEST(ChangeLogStatus, IsProvenOnlyAsFarAsEachBackupProvesIt) {
   }
 }
 
+TEST(ChangeLogStatus, DoesNotCallALateTimeCovered) {
+  StoredLog log;
+  log.segments[3].name.mark = "ab123";
+  EXPECT_EQ(log.text(), "0-2h r100-120; 3-6h r130-160; ");
+  const auto status = log.status();
+  EXPECT_THAT(to_text(status), testing::HasSubstr("revisions 121 to 130: stored without their"));
+  EXPECT_EQ(stored_stretches(status), StoredLog().status().covered);
+  EXPECT_EQ(parse_change_log_status(to_json_text(status)).value(), status);
+}
+
+TEST(ChangeLogStatus, NamesTheRoomThatGivesTheWeek) {
+  StoredLog log;
+  for (auto& segment : log.segments) segment.bytes = 10'000'000;
+  const auto shortfall = shortfall_of(log.status()).value();
+  EXPECT_EQ(std::chrono::floor<std::chrono::hours>(shortfall.lasts), 25h);
+  EXPECT_THAT(to_text(log.status()), testing::HasSubstr("`backup.changes.max_size` to 2300MB"));
+  log.settings.max_size = {shortfall.needed_bytes};
+  EXPECT_FALSE(shortfall_of(log.status()));
+  log.settings.max_size = {};
+  log.segments.resize(2);
+  EXPECT_FALSE(shortfall_of(log.status())) << "one busy hour says little";
+}
+
 TEST(ChangeLogStatus, SurvivesTheWayToTheMonitor) {
   StoredLog log;
   log.begin(ChainCause::kCompacted, 7);

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "backup/restore_plan.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -17,10 +16,21 @@ std::string counted(std::int64_t number) {
   return human_number(static_cast<double>(number));
 }
 
-std::string describe_deletion(const MassDeletion& deletion, const FormatTime& format_time) {
-  return fmt::format("a mass deletion: {} of {} keys were deleted, beginning at {}",
-                     counted(deletion.keys), counted(deletion.keys_before),
-                     format_time(deletion.began));
+bool have_same_members(const BackupRecord& one, const BackupRecord& other) {
+  return std::ranges::is_permutation(one.members, other.members, {}, &model::MemberEntry::id,
+                                     &model::MemberEntry::id);
+}
+
+// Whether users, roles or members may have changed between `base` and a later revision.
+bool may_have_other_access(const Stretch& stretch, const BackupRecord& base,
+                           std::int64_t revision) {
+  const auto next =
+      std::ranges::lower_bound(stretch.backups, revision, {}, &BackupRecord::revision);
+  if (next == stretch.backups.end()) return base.has_authentication;
+  if (base.has_authentication != next->has_authentication || !have_same_members(base, *next))
+    return true;
+  return base.auth_revision && next->auth_revision ? base.auth_revision != next->auth_revision
+                                                   : base.has_authentication;
 }
 
 // Tries until it succeeds, or until the files that remain do not cover the point.
@@ -30,6 +40,11 @@ class Extractor {
       : catalogue_(std::move(catalogue)), files_(files), output_(output) {}
 
   Result<Extraction> run(const PointInTime& point, const std::string& backup) {
+    const auto& backups = catalogue_.files().backups;
+    const auto named = std::ranges::find(backups, backup, &BackupRecord::name);
+    // A backup does not need the log for its own revision.
+    if (named != backups.end() && named->revision == point.revision && !named->is_bad())
+      return attempt(BackupRecord(*named), point.revision, {});
     if (!backup.empty()) catalogue_.start_from(backup);
     while (true) {
       ETCDMON_TRY(const auto verdict, resolve(catalogue_, files_, point));
@@ -94,9 +109,14 @@ class Extractor {
                 walk_segments(files_, parts, {.on_progress = output_.on_progress}, add));
     if (!faults.empty()) return discard(faults);
     ETCDMON_TRY(result.database, add_base(base, parts, writer));
+    if (result.database.has_alarm) {
+      result.notes.emplace_back(
+          "The backup has an alarm (NOSPACE or CORRUPT), so a restored etcd refuses writes until "
+          "you run `etcdctl alarm disarm`.");
+    }
     result.keys = writer.replay().keys();
     result.changes = writer.replay().changes();
-    result.deletion = balance.largest_fall(base.keys);
+    result.deletion = balance.largest_fall(base.keys - base.event_keys);
     return result;
   }
 
@@ -105,10 +125,11 @@ class Extractor {
     auto& notes = result.notes;
     result.time = point.time.value_or(result.time);
     result.verdict = verdict.kind;
+    result.doubt = verdict.text;
     if (!verdict.text.empty()) notes.push_back(verdict.text);
     if (result.deletion) {
       notes.push_back(fmt::format("This state is after {}. For the state before it, use --rev={}.",
-                                  describe_deletion(*result.deletion, to_rfc3339),
+                                  describe(*result.deletion, to_rfc3339),
                                   result.deletion->intact_revision));
     }
     for (const auto& fault : catalogue_.faults())
@@ -127,6 +148,8 @@ class Extractor {
                                   counted(leases), leases == 1 ? "" : "s",
                                   snapshot::kUnknownLeaseSeconds));
     }
+    if (result.changes == 0 || !may_have_other_access(stretch, result.base, result.revision))
+      return;
     notes.push_back(fmt::format(
         "Users, roles and members are those of the backup from {}, since the change log has only "
         "keys and their leases.",
@@ -138,36 +161,6 @@ class Extractor {
   const ExtractionOutput& output_;
 };
 
-// How far the changes after a backup can be used.
-struct LaterState {
-  std::int64_t revision = 0;
-  WallTime time{};
-  std::optional<MassDeletion> deletion{};
-  std::optional<Error> trouble{};
-};
-
-LaterState read_later_state(const Stretch& stretch, HistoryFiles& files,
-                            const BackupRecord& backup) {
-  LaterState later{.revision = stretch.last, .time = stretch.until};
-  KeyBalance balance;
-  LaterState intact{.revision = backup.revision, .time = backup.taken_at};
-  const auto add = [&](const SegmentPart& part, const snapshot::Segment& segment) -> Result<Next> {
-    balance.add(segment, part.first, part.last);
-    intact = {.revision = part.last, .time = part.segment.name.until};
-    return Next::kContinue;
-  };
-  const auto faults = walk_segments(
-      files, parts_of(stretch, backup.revision + 1, stretch.last),
-      {.order = Walk::Order::kOldestFirst, .after_fault = Walk::AfterFault::kStop}, add);
-  if (!faults) later.trouble = faults.error();
-  if (faults && !faults->empty()) {
-    later = intact;
-    later.trouble = faults->front().error;
-  }
-  later.deletion = balance.largest_fall(backup.keys);
-  return later;
-}
-
 }  // namespace
 
 Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const PointInTime& point,
@@ -176,49 +169,6 @@ Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const Point
   if (!backup.empty() && std::ranges::count(backups, backup, &BackupRecord::name) == 0)
     return Error{ErrorCode::kNotFound, fmt::format("there is no backup {}", backup), Cause::kLocal};
   return Extractor(std::move(catalogue), files, output).run(point, backup);
-}
-
-std::vector<std::string> offer_later_state(const Catalogue& catalogue, HistoryFiles& files,
-                                           const BackupRecord& backup, const std::string& command,
-                                           const FormatTime& format_time) {
-  const auto& coverage = catalogue.coverage();
-  const auto stretch = std::ranges::find_if(coverage.stretches, [&backup](const Stretch& each) {
-    return std::ranges::count(each.backups, backup.name, &BackupRecord::name) > 0;
-  });
-  if (stretch == coverage.stretches.end()) return {};
-  const auto later = read_later_state(*stretch, files, backup);
-  const auto command_for = [&](std::int64_t revision) {
-    const auto found = find_stretch(coverage, {.revision = revision});
-    const bool is_ambiguous = !found || *found != &*stretch;
-    return fmt::format("  {}{} --rev={}", command,
-                       is_ambiguous ? " " + shell_word(backup.name) : "", revision);
-  };
-  std::vector<std::string> lines;
-  const bool is_damaged = later.trouble && is_fault_of_file(*later.trouble);
-  if (is_damaged) {
-    lines.push_back(fmt::format("The change log cannot be used after revision {}: {}.",
-                                later.revision, later.trouble->message));
-  }
-  if (later.revision <= backup.revision) return lines;
-  lines.push_back(fmt::format("The change log has {} more revisions, up to {}.",
-                              counted(later.revision - backup.revision), format_time(later.time)));
-  if (later.deletion) {
-    lines.back() +=
-        fmt::format(" They include {}.", describe_deletion(*later.deletion, format_time));
-    if (later.deletion->intact_revision > backup.revision) {
-      lines.emplace_back("To restore the state just before that deletion:");
-      lines.push_back(command_for(later.deletion->intact_revision));
-    }
-    lines.emplace_back("To restore the latest state, without the deleted keys:");
-  } else if (later.trouble && !is_damaged) {
-    lines.back() += fmt::format(" It is unknown whether they include a mass deletion: {}.",
-                                later.trouble->message);
-    lines.emplace_back("To restore them too (that plan reports any mass deletion):");
-  } else {
-    lines.back() += " To restore them too:";
-  }
-  lines.push_back(command_for(later.revision));
-  return lines;
 }
 
 }  // namespace etcdmon::backup

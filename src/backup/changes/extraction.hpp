@@ -24,6 +24,7 @@ struct Extraction {
   snapshot::WrittenDatabase database{};
   std::optional<MassDeletion> deletion{};  ///< between `base` and `revision`
   Verdict::Kind verdict = Verdict::Kind::kCovered;
+  std::string doubt{};               ///< the text of that verdict, which is also a note
   std::vector<std::string> notes{};  ///< what the user must know, in sentences
 };
 
@@ -40,13 +41,5 @@ struct ExtractionOutput {
 ///         kNotFound: no such backup; those of Verdict::error(), the files and the output.
 Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const PointInTime& point,
                            const std::string& backup, const ExtractionOutput& output);
-
-using FormatTime = std::function<std::string(WallTime)>;
-
-/// For a restore from `backup`: how the change log would lose less. Empty: it would not.
-/// `command`: `restore-plan` with the user's flags. `format_time`: as in the rest of the plan.
-std::vector<std::string> offer_later_state(const Catalogue& catalogue, HistoryFiles& files,
-                                           const BackupRecord& backup, const std::string& command,
-                                           const FormatTime& format_time);
 
 }  // namespace etcdmon::backup

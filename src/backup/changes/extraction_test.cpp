@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/changes/latest.hpp"
 #include "backup/changes/proof.hpp"
 #include "backup/schedule.hpp"
 #include "snapshot/testing/model_store.hpp"
@@ -91,14 +92,22 @@ struct PointInTimeTest : testing::Test, HistoryFiles {
     return snapshot::test::buckets_in(output) == store.buckets(store.revision() - 1);
   }
   std::vector<std::string> offer() {
-    return offer_later_state(Catalogue(stored), *this, stored.backups.front(), "plan",
-                             [](WallTime) { return "TIME"; });
+    return find_later_changes(Catalogue(stored), *this, stored.backups.front(), wording).offer;
+  }
+  // "r30", "backup c1-r5.db", or the error.
+  std::string latest(const std::string& backup = {}) {
+    auto files = stored;
+    std::ranges::reverse(files.backups);
+    const auto found = find_latest(Catalogue(files), *this, backup, wording);
+    if (!found) return found.error().message;
+    return found->is_backup ? "backup " + found->backup : fmt::format("r{}", found->revision);
   }
   std::string proof() {
     const auto& newest = stored.backups.back();
     return to_string(prove_changes(stored, *this, newest, *snapshots.at(newest.name)));
   }
 
+  Wording wording{"plan", [](WallTime) { return "TIME"; }};
   ModelStore store;
   Chain chain{.number = 1, .began = snapshot::test::kStoreStart, .cluster = ClusterId{7}};
   StoredFiles stored;
@@ -118,7 +127,93 @@ TEST_F(PointInTimeTest, ATimeMeansTheLastRevisionThatHadArrived) {
   EXPECT_TRUE(has_state_of_store());
   EXPECT_EQ(result.keys, 29);
   EXPECT_EQ(result.changes, 25);
-  EXPECT_THAT(result.notes, ElementsAre(HasSubstr("Users, roles and members")));
+  EXPECT_THAT(result.notes, ElementsAre());
+}
+
+TEST_F(PointInTimeTest, MentionsUsersRolesAndMembersOnlyIfTheyMayDiffer) {
+  make_usual_log();
+  const auto has_note = [this] { return !extract_at({.revision = 20}).value().notes.empty(); };
+  stored.backups[0].has_authentication = true;
+  EXPECT_TRUE(has_note()) << "no later backup";
+  back_up().has_authentication = true;
+  EXPECT_TRUE(has_note()) << "records of an earlier release";
+  stored.backups[0].auth_revision = stored.backups[1].auth_revision = 4;
+  EXPECT_FALSE(has_note());
+  stored.backups[1].members = {{.id = MemberId{2}}};
+  EXPECT_TRUE(has_note());
+  stored.backups[0].members = stored.backups[1].members;
+  stored.backups[1].auth_revision = 5;
+  EXPECT_TRUE(has_note());
+}
+
+TEST_F(PointInTimeTest, AnAlarmOfTheBackupEndsWithTheNextChange) {
+  make_usual_log();
+  ModelStore earlier;
+  while (earlier.revision() < 5) earlier.put(fmt::format("/k/{}", earlier.revision() + 1), "v");
+  auto buckets = earlier.buckets();
+  buckets["alarm"]["\x08\x01\x10\x01"] = "";
+  snapshots["c1-r5.db"] = snapshot::test::database_of(buckets);
+  EXPECT_THAT(extract_at({.revision = 5}).value().notes, ElementsAre(HasSubstr("alarm disarm")));
+  EXPECT_THAT(extract_at({.revision = 6}).value().notes, ElementsAre());
+  EXPECT_TRUE(snapshot::test::buckets_in(output).at("alarm").empty());
+}
+
+TEST_F(PointInTimeTest, LatestIsTheEndOfTheLogOrANewerBackup) {
+  const auto names = make_usual_log();
+  EXPECT_EQ(latest(), "r30");
+  stored.segments.erase(stored.segments.begin() + 1);
+  EXPECT_THAT(latest(), AllOf(HasSubstr("11 to 20 are missing"), HasSubstr("  plan --rev=10")));
+  capture(11, 20);
+  const auto intact = segments.at(names[2]);
+  damage(names[2]);
+  EXPECT_THAT(latest(), AllOf(HasSubstr(names[2]), HasSubstr("  plan --rev=20")));
+  segments[names[2]] = intact;
+  write_until(40);
+  back_up();
+  EXPECT_EQ(latest(), "backup c1-r40.db");
+  EXPECT_EQ(latest("c1-r5.db"), "r30");
+  EXPECT_EQ(extract_at({.revision = 40}, "c1-r40.db").value().keys, 39);
+}
+
+TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
+  make_usual_log();
+  store.delete_prefix("/k/");
+  capture(31, 31);
+  EXPECT_THAT(latest(), AllOf(HasSubstr("  plan --rev=30\n"), HasSubstr("  plan --rev=31")));
+  write_until(70);
+  capture(32, 70);
+  EXPECT_EQ(latest(), "r70");
+}
+
+TEST_F(PointInTimeTest, ASurvivorThatLagsIsToldWhatTheLogHas) {
+  make_usual_log();
+  stored.backups[0].members = {{.id = MemberId{1}}};
+  BackupRecord survivor{.revision = 12, .keys = 11, .members = stored.backups[0].members};
+  const auto later = find_later_changes(Catalogue(stored), *this, survivor, wording);
+  EXPECT_THAT(later.left_out, HasSubstr("18 newer revisions"));
+  EXPECT_THAT(later.offer, Contains("  plan --rev=30"));
+  survivor.members[0].id = MemberId{2};
+  EXPECT_EQ(find_later_changes(Catalogue(stored), *this, survivor, wording).left_out, "");
+}
+
+TEST_F(PointInTimeTest, AWalkHasBothOrdersAndStopsEarly) {
+  const auto names = make_usual_log();
+  const Catalogue catalogue(stored);
+  const auto walk = [&](const Walk& how, std::int64_t stop_at) {
+    std::string seen;
+    const auto faults =
+        walk_segments(*this, parts_of(*catalogue.coverage().newest(), 6, 30), how,
+                      [&](const SegmentPart& part, const snapshot::Segment&) -> Result<Next> {
+                        seen += fmt::format("{}-{} ", part.first, part.last);
+                        return part.last == stop_at ? Next::kStop : Next::kContinue;
+                      });
+    return seen + fmt::format("{} faults", faults.value().size());
+  };
+  EXPECT_EQ(walk({}, 20), "21-30 11-20 0 faults");
+  EXPECT_EQ(walk({.order = Walk::Order::kOldestFirst}, 0), "6-10 11-20 21-30 0 faults");
+  damage(names[1]);
+  EXPECT_EQ(walk({}, 0), "21-30 1 faults");
+  EXPECT_EQ(walk({.after_fault = Walk::AfterFault::kContinue}, 0), "21-30 6-10 1 faults");
 }
 
 TEST_F(PointInTimeTest, ReadsOnlyTheSegmentsAfterTheNewestBackup) {
@@ -240,7 +335,8 @@ TEST_F(PointInTimeTest, AFailureOfTheStorageDoesNotBlameAFile) {
 
 TEST_F(PointInTimeTest, OffersTheLatestState) {
   const auto names = make_usual_log();
-  EXPECT_THAT(offer(), ElementsAre(HasSubstr("25 more revisions, up to TIME."), "  plan --rev=30"));
+  EXPECT_THAT(offer(),
+              ElementsAre(HasSubstr("25 more revisions, up to TIME."), "  plan --at=latest"));
   segments[names[2]] = Error{ErrorCode::kFailedPrecondition, "it is encrypted"};
   EXPECT_THAT(offer(), Contains(HasSubstr("unknown whether they include a mass deletion")));
   damage(names[2]);

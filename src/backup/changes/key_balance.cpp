@@ -3,7 +3,11 @@
 #include <algorithm>
 #include <chrono>
 
+#include <fmt/format.h>
+
 #include "backup/mass_deletion.hpp"
+#include "base/key_prefix.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::backup {
 
@@ -18,6 +22,14 @@ bool is_mass_deletion(const MassDeletion& fall) {
 
 }  // namespace
 
+std::string describe(const MassDeletion& deletion,
+                     const std::function<std::string(WallTime)>& format_time) {
+  return fmt::format("a mass deletion: {} of {} keys were deleted, beginning at {}",
+                     human_number(static_cast<double>(deletion.keys)),
+                     human_number(static_cast<double>(deletion.keys_before)),
+                     format_time(deletion.began));
+}
+
 void KeyBalance::add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last) {
   Second* second = nullptr;
   for (auto revision = first; revision <= last; ++revision) {
@@ -26,7 +38,9 @@ void KeyBalance::add(const snapshot::Segment& segment, std::int64_t first, std::
     if (second == nullptr || second->time != time)
       second = &(seconds_[revision] = {.time = time, .peak_revision = revision - 1});
     stored.visit([second](const snapshot::KeyEntry& change) {
-      second->growth += change.is_deletion ? -1 : int{change.version == 1};
+      const bool changes_count = change.is_deletion || change.version == 1;
+      if (!changes_count || kubernetes_resource(kubernetes_prefix(change.key)) == "events") return;
+      second->growth += change.is_deletion ? -1 : 1;
     });
     second->low = std::min(second->low, second->growth);
     if (second->growth < second->peak) continue;
@@ -53,6 +67,7 @@ std::optional<MassDeletion> KeyBalance::largest_fall(std::int64_t keys) const {
     last_low = second.time;
     if (is_mass_deletion(fall) && (!largest || fall.keys > largest->keys)) largest = fall;
   }
+  if (largest) largest->is_made_up = keys >= largest->keys_before;
   return largest;
 }
 

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <string>
 
 #include "base/clock.hpp"
 #include "snapshot/segment.hpp"
@@ -16,9 +18,14 @@ struct MassDeletion {
   std::int64_t intact_revision = 0;  ///< the last one before it
   std::int64_t keys = 0;             ///< less those that were created meanwhile
   std::int64_t keys_before = 0;
+  bool is_made_up = false;  ///< at the end, there are at least as many keys as before
 };
+/// "a mass deletion: 50 of 52 keys were deleted, beginning at TIME".
+std::string describe(const MassDeletion& deletion,
+                     const std::function<std::string(WallTime)>& format_time);
 
-/// How the number of keys changed in each second.
+/// How the number of keys changed in each second. Events of Kubernetes do not count, since they
+/// are meant to disappear.
 class KeyBalance {
  public:
   /// Each revision once, in any order.

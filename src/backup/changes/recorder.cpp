@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::chrono::seconds kLongestPause{3};
 constexpr std::chrono::seconds kLongestRead{1};
+// A shorter delay does not get a segment of its own, so only its revisions are marked.
+constexpr std::chrono::seconds kShortestLateSpan{1};
 // An empty cluster is at revision 1, which has no changes.
 constexpr std::int64_t kFirstChange = 2;
 
@@ -41,11 +43,14 @@ std::size_t bytes_of(std::span<const snapshot::KeyEntry> changes) {
 
 Recorder::Recorder(Spool& spool, const std::optional<SegmentName>& last, const BacklogBasis& basis)
     : spool_(spool), backlog_(basis) {
-  if (!last) return;
-  chain_ = last->chain;
-  position_ = origin_ = last->last;
-  mark_ = last->mark;
-  until_ = last->until;
+  if (last) resume_after(*last);
+}
+
+void Recorder::resume_after(const SegmentName& last) {
+  chain_ = last.chain;
+  position_ = origin_ = last.last;
+  mark_ = last.mark;
+  until_ = last.until;
   watch_.expected = Expected::kRepetition;
 }
 
@@ -78,6 +83,11 @@ void Recorder::begin_chain(const ClusterHead& head) {
 }
 
 std::int64_t Recorder::connect(const ClusterHead& head, bool has_compacted, const Now& now) {
+  if (const auto last = std::exchange(joined_, std::nullopt)) {
+    close_segment(now.steady);
+    end_.reset();
+    resume_after(*last);
+  }
   if (const auto cause = why_not_continued(head, has_compacted, now)) {
     end_.reset();
     end_chain(*cause);
@@ -113,7 +123,7 @@ bool Recorder::may_lack_deletions(const ChangeBatch& batch) const {
 bool Recorder::add(const ChangeBatch& batch, const Now& now) {
   // Otherwise each later segment would claim to be complete up to that future time.
   if (is_from_future(until_, now.wall)) end_chain(ChainCause::kClock);
-  if (end_) return false;
+  if (end_ || joined_) return false;
   note_running(now.steady);
   if (batch.changes.front().revision < batch.member_revision)
     watch_.late_until = std::max(watch_.late_until, batch.member_revision);
@@ -149,7 +159,8 @@ bool Recorder::add_revision(std::span<const snapshot::KeyEntry> changes, const N
         .time = now.wall,
         .is_late = watch_.is_in_doubt || revision <= watch_.late_until};
     const bool follows = is_beginning || revision == position_ + 1;
-    if (!follows || !spool_.add(*chain_, stamp, changes, mark, now.steady)) {
+    if (!follows || !spool_.add(*chain_, stamp, changes, mark, now.steady,
+                                sort_by_lateness(stamp, now.steady))) {
       end_chain(ChainCause::kSkipped);
       // It is too large, and would be so again.
       failures_.avoids_past = follows;
@@ -169,8 +180,22 @@ bool Recorder::add_revision(std::span<const snapshot::KeyEntry> changes, const N
     watch_.is_held_up = false;
     failures_ = {};
   }
+  close_late_segment(now.wall, now.steady);
   if (is_first || spool_.is_segment_full()) close_segment(now.steady);
   return true;
+}
+
+bool Recorder::sort_by_lateness(const snapshot::RevisionStamp& stamp, SteadyTime now) {
+  const bool is_late = stamp.is_late && !mark_.empty() &&
+                       (spool_.is_open_late() || stamp.time - until_ > kShortestLateSpan);
+  if (is_late != spool_.is_open_late()) close_segment(now);
+  return is_late;
+}
+
+void Recorder::close_late_segment(WallTime caught_up_at, SteadyTime now) {
+  if (!spool_.is_open_late() || !is_caught_up() || watch_.is_in_doubt) return;
+  until_ = std::max(until_, caught_up_at);
+  close_segment(now);
 }
 
 void Recorder::note_silence() {
@@ -192,6 +217,7 @@ void Recorder::confirm(const ClusterHead& head) {
     watch_.late_until = std::max(watch_.late_until, head.revision);
   confirmation_ = head;
   apply_confirmation();
+  close_late_segment(head.at, running_at_);
 }
 
 void Recorder::apply_confirmation() {

@@ -58,6 +58,9 @@ class Recorder {
   /// The watch has broken while etcd was sending past changes. They are requested only once more.
   void note_broken_watch();
   void end_chain(ChainCause cause);
+  /// Another monitor has begun a later chain of this cluster. Two chains would compete for the
+  /// backups, so this watch ends, and the next one continues after `last`.
+  void join(const SegmentName& last) { joined_ = last; }
   /// Before the watch is closed because the spool is full.
   void blame_storage() { watch_.is_held_up = true; }
 
@@ -113,6 +116,10 @@ class Recorder {
   void begin_chain(const ClusterHead& head);
   bool add_revision(std::span<const snapshot::KeyEntry> changes, const Now& now);
   void apply_confirmation();
+  void resume_after(const SegmentName& last);
+  /// Whether the revision belongs into a late segment. Closes an open one of the other kind.
+  bool sort_by_lateness(const snapshot::RevisionStamp& stamp, SteadyTime now);
+  void close_late_segment(WallTime caught_up_at, SteadyTime now);
 
   Spool& spool_;
   std::optional<Chain> chain_;
@@ -122,6 +129,7 @@ class Recorder {
   std::string mark_;  ///< of position(); empty: the chain has no revision yet
   WallTime until_{};  ///< see SegmentName::until
   std::optional<ClusterHead> confirmation_;
+  std::optional<SegmentName> joined_;
   SteadyTime running_at_{};
   WatchState watch_;
   Failures failures_;

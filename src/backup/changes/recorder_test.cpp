@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/changes/coverage.hpp"
 #include "backup/testing/records.hpp"
 
 namespace etcdmon::backup {
@@ -330,6 +331,40 @@ TEST(Recorder, ASegmentClaimsOnlyTheTimeThatItIsKnownToCover) {
   play.send({12, 13});
   play.close();
   EXPECT_EQ(play.stored.back().name.until, play.now.wall);
+}
+
+TEST(Recorder, LateChangesGetASegmentThatSaysSo) {
+  for (const bool is_encrypted : {false, true}) {
+    WatchPlay play({.is_encrypted = is_encrypted});
+    play.connect(10);
+    play.send({10});
+    play.send({11});
+    play.now.wall += 1min;
+    play.connect(13);
+    play.send({11, 12, 13});
+    play.send({14});
+    EXPECT_EQ(play.text(), "start: 10L; start: 11; start: 12L 13L; start: 14");
+    std::vector<StoredSegment> segments;
+    for (const auto& each : play.stored) segments.push_back({each.name});
+    EXPECT_THAT(coverage_of(segments, {}).stretches.at(0).late,
+                testing::ElementsAre(LateSpan{test::kNow + 1s, play.now.wall, 11, 13}));
+  }
+}
+
+TEST(Recorder, JoinsTheLaterChainOfAnotherMonitor) {
+  WatchPlay own;
+  WatchPlay other;
+  other.now.wall += 1s;
+  for (auto* const play : {&own, &other}) {
+    play->connect(10);
+    play->send({10, 11});
+    play->close();
+  }
+  own.recorder->join(other.stored.back().name);
+  EXPECT_FALSE(own.send({12}));
+  EXPECT_EQ(own.connect(12), 11);
+  EXPECT_TRUE(own.send({11, 12}));
+  EXPECT_EQ(own.recorder->chain(), other.recorder->chain());
 }
 
 TEST(Spool, ClosesAFullSegmentBetweenRevisionsAndHasALimit) {

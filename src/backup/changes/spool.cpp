@@ -13,11 +13,16 @@ constexpr std::size_t kMarkDigits = 16;
 // Anyone who can list the files could test guesses of a secret value against a longer hash.
 constexpr std::size_t kEncryptedMarkDigits = 4;
 
+std::size_t mark_digits(bool is_encrypted, bool is_late) {
+  if (is_encrypted) return kEncryptedMarkDigits + (is_late ? 1 : 0);
+  return kMarkDigits - (is_late ? 1 : 0);
+}
+
 }  // namespace
 
 bool Spool::add(const Chain& chain, const snapshot::RevisionStamp& stamp,
-                std::span<const snapshot::KeyEntry> changes, std::string_view mark,
-                SteadyTime now) {
+                std::span<const snapshot::KeyEntry> changes, std::string_view mark, SteadyTime now,
+                bool is_late) {
   if (!open_) {
     open_.emplace(Draft{
         .writer = snapshot::SegmentWriter({.cluster = chain.cluster, .chain = to_string(chain)}),
@@ -29,7 +34,7 @@ bool Spool::add(const Chain& chain, const snapshot::RevisionStamp& stamp,
     return false;
   }
   open_->name.last = stamp.revision;
-  open_->name.mark = mark.substr(0, options_.is_encrypted ? kEncryptedMarkDigits : kMarkDigits);
+  open_->name.mark = mark.substr(0, mark_digits(options_.is_encrypted, is_late));
   for (const auto& change : changes) {
     if (change.lease == 0 || !open_->leases.insert(change.lease).second) continue;
     if (!ttls_.contains(change.lease) && unknown_.size() < kMaxKnownLeases)
@@ -93,6 +98,19 @@ const FinishedSegment* Spool::front(SteadyTime now) {
     finish(std::move(draft));
   }
   return finished_.empty() ? nullptr : &finished_.front();
+}
+
+const std::deque<FinishedSegment>& Spool::finish_all() {
+  for (; !closed_.empty(); closed_.pop_front()) finish(std::move(closed_.front()));
+  return finished_;
+}
+
+SegmentName Spool::adopt(FinishedSegment segment) {
+  auto& name = segment.name;
+  if (options_.is_encrypted && !std::exchange(name.is_encrypted, true))
+    name.mark = name.mark.substr(0, mark_digits(true, name.is_late()));
+  bytes_ += segment.bytes.size();
+  return finished_.emplace_back(std::move(segment)).name;
 }
 
 void Spool::pop() {

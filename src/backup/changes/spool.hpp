@@ -17,7 +17,8 @@ namespace etcdmon::backup {
 
 struct FinishedSegment {
   SegmentName name{};
-  std::string bytes{};  ///< not encrypted yet
+  std::string bytes{};  ///< not encrypted yet, unless it is sealed
+  bool is_sealed = false;
 };
 
 /// A segment is open, then closed, and finished once the TTLs of its leases are known. Each segment
@@ -35,9 +36,12 @@ class Spool {
   explicit Spool(const Options& options) : options_(options) {}
 
   /// Adds the next revision to the open segment, or opens one. `mark` is the hash of the revision.
-  /// False: the revision is too large.
+  /// `is_late` applies to the whole segment: see SegmentName::is_late(). False: the revision is too
+  /// large.
   bool add(const Chain& chain, const snapshot::RevisionStamp& stamp,
-           std::span<const snapshot::KeyEntry> changes, std::string_view mark, SteadyTime now);
+           std::span<const snapshot::KeyEntry> changes, std::string_view mark, SteadyTime now,
+           bool is_late = false);
+  bool is_open_late() const { return open_ && open_->name.is_late(); }
   /// nullopt: no segment is open.
   std::optional<SteadyTime> open_since() const;
   bool is_segment_full() const { return open_ && open_->writer.size() >= options_.segment_bytes; }
@@ -50,6 +54,11 @@ class Spool {
   /// The oldest segment, if it is finished; it stays until pop().
   const FinishedSegment* front(SteadyTime now);
   void pop();
+  /// All closed segments, without waiting for the TTLs of their leases.
+  const std::deque<FinishedSegment>& finish_all();
+  /// Takes a segment of an earlier process, before any revision is added. Returns its name, which
+  /// changes if it must now be encrypted.
+  SegmentName adopt(FinishedSegment segment);
   /// No closed segment is left.
   bool is_drained() const { return closed_.empty() && finished_.empty(); }
   /// The watch must pause. Whatever it has received still fits.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -54,6 +55,44 @@ void add_proof(CoveredTime& covered, const Stretch& stretch) {
   covered.proof_detail = why;
 }
 
+// Adds the parts of `whole` between its late spans.
+void add_covered(ChangeLogStatus& status, CoveredTime whole, const std::vector<LateSpan>& spans) {
+  for (auto late : spans) {
+    late.from = std::max(late.from, whole.from);
+    late.until = std::min(late.until, whole.until);
+    if (late.from >= late.until || late.last_revision <= whole.first_revision) continue;
+    late.after_revision = std::max(late.after_revision, whole.first_revision);
+    auto& before = status.covered.emplace_back(whole);
+    before.until = late.from;
+    before.last_revision = late.after_revision;
+    whole.from = late.until;
+    whole.first_revision = late.last_revision;
+    status.late.push_back(late);
+  }
+  status.covered.push_back(std::move(whole));
+}
+
+// Over all stored changes, without the gaps. A young log says little, unless it fills its room.
+std::optional<std::int64_t> bytes_per_day(const Coverage& coverage, std::uint64_t room) {
+  using namespace std::chrono_literals;
+  Duration span{0};
+  std::uint64_t bytes = coverage.bytes;
+  for (const auto& stretch : coverage.stretches) {
+    // When its changes began is unknown.
+    const auto& first = stretch.segments.front();
+    bytes -= first.bytes;
+    span += std::max(Duration(0), stretch.until - first.name.until);
+  }
+  if (span < 1s || (span < 6h && coverage.bytes < room / 2)) return std::nullopt;
+  return std::llround(static_cast<double>(bytes) * (std::chrono::duration<double>(24h) / span));
+}
+
+// From the oldest covered time to the newest.
+std::optional<Duration> reach_of(const ChangeLogStatus& status) {
+  if (status.covered.empty()) return std::nullopt;
+  return std::max(Duration(0), status.covered.back().until - status.covered.front().from);
+}
+
 template <class T>
 std::span<const T> newest_of(const std::vector<T>& all) {
   return std::span(all).last(std::min(all.size(), kMaxListed));
@@ -94,6 +133,20 @@ json status_json(const ChangeLogStatus& status) {
   auto gaps = json::array();
   for (const auto& gap : newest_of(status.gaps)) gaps.push_back(gap_json(gap, false));
   if (status.open_gap) gaps.push_back(gap_json(*status.open_gap, true));
+  auto late = json::array();
+  for (const auto& each : newest_of(status.late)) {
+    late.push_back({{"from", to_rfc3339(each.from)},
+                    {"until", to_rfc3339(each.until)},
+                    {"after_revision", each.after_revision},
+                    {"last_revision", each.last_revision}});
+  }
+  auto others = json::array();
+  for (const auto& each : newest_of(status.other_clusters)) {
+    others.push_back({{"cluster_id", each.id},
+                      {"until", to_rfc3339(each.until)},
+                      {"newest_backup", optional_json(each.newest_backup)}});
+  }
+  const auto shortfall = shortfall_of(status);
   return {{"state", status.state ? json(name_of(*status.state)) : json()},
           {"why", optional_json(status.why)},
           {"member", optional_json(status.member)},
@@ -103,6 +156,12 @@ json status_json(const ChangeLogStatus& status) {
           {"lag_seconds", optional_json(status.lag)},
           {"covered", covered},
           {"gaps", gaps},
+          {"late", late},
+          {"other_clusters", others},
+          {"reach_seconds", optional_json(reach_of(status))},
+          {"bytes_per_day", optional_json(status.bytes_per_day)},
+          {"room_seconds", shortfall ? optional_json(std::optional(shortfall->lasts)) : json()},
+          {"needed_bytes", shortfall ? json(shortfall->needed_bytes) : json()},
           {"segments", status.segments},
           {"bytes", status.bytes},
           {"max_bytes", status.max_bytes},
@@ -131,6 +190,21 @@ Enum enumerator_named(const std::array<std::string_view, Size>& names, const std
   const auto index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
   if (index == Size) throw std::invalid_argument("unknown value " + name);
   return static_cast<Enum>(index);
+}
+
+void read_late_and_others(const json& value, ChangeLogStatus& status) {
+  for (const auto& each : value.at("late")) {
+    status.late.push_back({.from = optional_time_in(each, "from").value(),
+                           .until = optional_time_in(each, "until").value(),
+                           .after_revision = each.at("after_revision").get<std::int64_t>(),
+                           .last_revision = each.at("last_revision").get<std::int64_t>()});
+  }
+  for (const auto& each : value.at("other_clusters")) {
+    status.other_clusters.push_back(
+        {.id = each.at("cluster_id").get<std::string>(),
+         .until = optional_time_in(each, "until").value(),
+         .newest_backup = optional_in<std::string>(each, "newest_backup").value_or("")});
+  }
 }
 
 ChangeLogStatus status_in(const json& value) {
@@ -169,6 +243,8 @@ ChangeLogStatus status_in(const json& value) {
       status.open_gap = gap;
     }
   }
+  status.bytes_per_day = optional_in<std::int64_t>(value, "bytes_per_day");
+  read_late_and_others(value, status);
   return status;
 }
 
@@ -180,7 +256,8 @@ CaptureReport report_in(const json& value) {
           .listed_at = optional_time_in(value, "listed_at").value(),
           .basis = parse_backlog_basis(value.at("basis").get<std::string>()).value(),
           .has_unsaved = value.at("unsaved").get<bool>(),
-          .lacks_cluster = value.at("lacks_cluster").get<bool>()};
+          .lacks_cluster = value.at("lacks_cluster").get<bool>(),
+          .listing = value.at("listing").get<std::string>()};
 }
 
 template <class T>
@@ -209,6 +286,34 @@ std::string proof_text(const CoveredTime& covered) {
                      covered.proof_detail);
 }
 
+// In the order of their times, which are exact, so that `--at` accepts them.
+std::string period_lines(const ChangeLogStatus& status) {
+  std::string text;
+  auto gap = status.gaps.begin();
+  auto late = status.late.begin();
+  for (const auto& covered : status.covered) {
+    text += fmt::format("  covered  {} to {}, revisions {} to {}; {}\n", to_rfc3339(covered.from),
+                        to_rfc3339(covered.until), covered.first_revision, covered.last_revision,
+                        proof_text(covered));
+    if (late != status.late.end() && late->from == covered.until) {
+      text += fmt::format(
+          "  LATE     {} to {}, revisions {} to {}: stored without their times, so use --rev\n",
+          to_rfc3339(late->from), to_rfc3339(late->until), late->after_revision + 1,
+          late->last_revision);
+      ++late;
+    } else if (gap != status.gaps.end() && gap->from == covered.until) {
+      text += fmt::format("  GAP      {} to {}: {}\n", to_rfc3339(gap->from),
+                          to_rfc3339(gap->until), gap->why);
+      ++gap;
+    }
+  }
+  if (const auto& open = status.open_gap)
+    text +=
+        fmt::format("  GAP      {} to the next backup: {}\n", to_rfc3339(open->from), open->why);
+  if (status.covered.empty()) text += "  No time is covered: no backup precedes these changes.\n";
+  return text;
+}
+
 }  // namespace
 
 std::string_view name_of(CaptureState state) {
@@ -227,14 +332,61 @@ ChangeLogStatus status_of(const Coverage& coverage, std::span<const BackupRecord
     status.stored_revision = stretch.last;
     status.is_encrypted = stretch.segments.back().name.is_encrypted;
     if (!stretch.is_restorable()) continue;
-    status.covered.push_back({.from = stretch.from(),
-                              .until = stretch.until,
-                              .first_revision = stretch.backups.front().revision,
-                              .last_revision = stretch.last,
-                              .backup = stretch.backups.front().name});
-    add_proof(status.covered.back(), stretch);
+    CoveredTime whole{.from = stretch.from(),
+                      .until = stretch.until,
+                      .first_revision = stretch.backups.front().revision,
+                      .last_revision = stretch.last,
+                      .backup = stretch.backups.front().name};
+    add_proof(whole, stretch);
+    add_covered(status, std::move(whole), stretch.late);
   }
+  status.bytes_per_day = bytes_per_day(coverage, status.max_bytes);
   return status;
+}
+
+std::vector<OtherCluster> other_clusters_in(const Catalogue& catalogue) {
+  std::vector<OtherCluster> others;
+  for (const auto& history : catalogue.histories()) {
+    if (history.is_foreign || !catalogue.require_one_cluster())
+      others.push_back({to_hex(history.ids.back()), history.until, history.newest_backup});
+  }
+  return others;
+}
+
+std::vector<CoveredTime> stored_stretches(const ChangeLogStatus& status) {
+  std::vector<CoveredTime> whole;
+  for (const auto& part : status.covered) {
+    const bool continues =
+        !whole.empty() && std::ranges::any_of(status.late, [&](const LateSpan& late) {
+          return late.from == whole.back().until && late.until == part.from;
+        });
+    if (!continues) whole.push_back(part);
+    whole.back().until = part.until;
+    whole.back().last_revision = part.last_revision;
+  }
+  return whole;
+}
+
+std::optional<Shortfall> shortfall_of(const ChangeLogStatus& status) {
+  using Days = std::chrono::duration<double, std::chrono::days::period>;
+  if (!status.bytes_per_day || status.state == CaptureState::kOff) return std::nullopt;
+  const auto rate = static_cast<double>(*status.bytes_per_day);
+  const auto wanted = rate * Days(status.keep_for).count();
+  const auto room = static_cast<double>(status.max_bytes);
+  if (wanted <= room || reach_of(status) >= status.keep_for) return std::nullopt;
+  // Up to a quarter of the room is deleted at once. Two digits keep the advice steady.
+  const auto needed = wanted * 4 / 3;
+  const auto step = std::max(1e6, std::pow(10, std::floor(std::log10(needed)) - 1));
+  return Shortfall{.lasts = std::chrono::duration_cast<std::chrono::seconds>(Days(room / rate)),
+                   .needed_bytes = static_cast<std::uint64_t>(std::ceil(needed / step) * step)};
+}
+
+std::string describe_remedy(const ChangeLogStatus& status, const Shortfall& shortfall) {
+  return fmt::format(
+      "The log grows by {} a day. To keep {}, set `backup.changes.max_size` to {}MB, and provide "
+      "that much space.",
+      human_bytes(static_cast<std::uint64_t>(status.bytes_per_day.value_or(0))),
+      human_duration(status.keep_for), shortfall.needed_bytes / 1'000'000);
 }
 
 void set_off(ChangeLogStatus& status, const BackupSettings& settings) {
@@ -258,6 +410,7 @@ std::string to_json_text(const CaptureReport& report) {
   value["listed_at"] = to_rfc3339(report.listed_at);
   value["basis"] = to_string(report.basis);
   value["unsaved"] = report.has_unsaved;
+  value["listing"] = report.listing;
   value["lacks_cluster"] = report.lacks_cluster;
   return one_line(value);
 }
@@ -271,29 +424,26 @@ Result<CaptureReport> parse_capture_report(std::string_view text) {
 }
 
 std::string to_text(const ChangeLogStatus& status) {
-  if (!status.why.empty() && status.state != CaptureState::kOff)
-    return fmt::format("Change log: {}\n", status.why);
-  if (status.segments == 0) return {};
-  auto text = fmt::format("Change log{}: {} file{}, {} of at most {}, kept for {}\n",
-                          status.state == CaptureState::kOff ? " (now off)" : "",
-                          human_number(static_cast<double>(status.segments)),
-                          status.segments == 1 ? "" : "s", human_bytes(status.bytes),
-                          human_bytes(status.max_bytes), human_duration(status.keep_for));
-  // The exact times, so that `--at` accepts them.
-  for (std::size_t i = 0; i < status.covered.size(); ++i) {
-    const auto& covered = status.covered[i];
-    text += fmt::format("  covered  {} to {}, revisions {} to {}; {}\n", to_rfc3339(covered.from),
-                        to_rfc3339(covered.until), covered.first_revision, covered.last_revision,
-                        proof_text(covered));
-    if (i >= status.gaps.size()) continue;
-    const auto& gap = status.gaps[i];
-    text += fmt::format("  GAP      {} to {}: {}\n", to_rfc3339(gap.from), to_rfc3339(gap.until),
-                        gap.why);
+  std::string text;
+  for (const auto& other : status.other_clusters) {
+    text += fmt::format(
+        "WARNING: this folder is shared by two clusters. The one with the ID {} {}.\n", other.id,
+        other.newest_backup.empty() ? "has no backup yet" : "last stored " + other.newest_backup);
   }
-  if (const auto& gap = status.open_gap)
-    text += fmt::format("  GAP      {} to the next backup: {}\n", to_rfc3339(gap->from), gap->why);
-  if (status.covered.empty()) text += "  No time is covered: no backup precedes these changes.\n";
-  return text;
+  if (!status.why.empty() && status.state != CaptureState::kOff)
+    return text + fmt::format("Change log: {}\n", status.why);
+  if (status.segments == 0) return text;
+  text += fmt::format(
+      "Change log{}: {} file{}, {} of at most {}; spans {} of at most {}\n",
+      status.state == CaptureState::kOff ? " (now off)" : "",
+      human_number(static_cast<double>(status.segments)), status.segments == 1 ? "" : "s",
+      human_bytes(status.bytes), human_bytes(status.max_bytes),
+      human_duration(reach_of(status).value_or(Duration(0))), human_duration(status.keep_for));
+  if (const auto shortfall = shortfall_of(status)) {
+    text += fmt::format("  The room lasts for only about {}. {}\n",
+                        human_duration(shortfall->lasts), describe_remedy(status, *shortfall));
+  }
+  return text + period_lines(status);
 }
 
 }  // namespace etcdmon::backup

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/catalogue.hpp"
 #include "backup/changes/backlog.hpp"
 #include "backup/changes/coverage.hpp"
 #include "backup/changes/room.hpp"
@@ -27,7 +28,7 @@ enum class CaptureState : std::uint8_t {
 };
 std::string_view name_of(CaptureState state);  ///< "off", "catching_up", …
 
-/// A restorable Stretch.
+/// A restorable Stretch, or its part between two LateSpans.
 struct CoveredTime {
   WallTime from{};
   WallTime until{};
@@ -39,6 +40,15 @@ struct CoveredTime {
   std::string proof_detail{};
 
   bool operator==(const CoveredTime&) const = default;
+};
+
+/// A foreign History.
+struct OtherCluster {
+  std::string id{};
+  WallTime until{};
+  std::string newest_backup{};  ///< empty: it has none
+
+  bool operator==(const OtherCluster&) const = default;
 };
 
 /// The schema ChangeLog in openapi.json describes the fields.
@@ -58,6 +68,9 @@ struct ChangeLogStatus {
   std::uint64_t max_bytes = 0;
   Duration keep_for{0};
   bool is_encrypted = false;
+  std::vector<LateSpan> late{};
+  std::optional<std::int64_t> bytes_per_day{};  ///< nullopt: the log is too young to tell
+  std::vector<OtherCluster> other_clusters{};
 
   bool operator==(const ChangeLogStatus&) const = default;
 };
@@ -65,6 +78,20 @@ struct ChangeLogStatus {
 /// What the storage shows.
 ChangeLogStatus status_of(const Coverage& coverage, std::span<const BackupRecord> backups,
                           const ChangeLogSettings& settings);
+
+/// If it is unknown which cluster is meant, each one is.
+std::vector<OtherCluster> other_clusters_in(const Catalogue& catalogue);
+/// `covered`, joined across the late spans: the log has all revisions of each.
+std::vector<CoveredTime> stored_stretches(const ChangeLogStatus& status);
+
+/// The room does not last for `keep_for` at the measured rate.
+struct Shortfall {
+  Duration lasts{0};
+  std::uint64_t needed_bytes = 0;  ///< the `max_size` that would
+};
+std::optional<Shortfall> shortfall_of(const ChangeLogStatus& status);
+/// Sentences with the rate and the setting.
+std::string describe_remedy(const ChangeLogStatus& status, const Shortfall& shortfall);
 
 /// For settings without a change log. Earlier changes may still be stored.
 void set_off(ChangeLogStatus& status, const BackupSettings& settings);
@@ -79,6 +106,7 @@ struct CaptureReport {
   BacklogBasis basis{};                         ///< at about the last stored revision
   bool has_unsaved = false;
   bool lacks_cluster = false;  ///< it is stalled because no member serves the watch
+  std::string listing{};       ///< changes when a backup in the folder is added or deleted
 
   bool operator==(const CaptureReport&) const = default;
 };

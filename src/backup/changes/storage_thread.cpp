@@ -12,23 +12,46 @@
 
 namespace etcdmon::backup {
 
+namespace {
+
+constexpr std::chrono::minutes kBucketProbeInterval{10};
+
+}  // namespace
+
+std::string fingerprint_of(const std::vector<BackupRecord>& backups) {
+  return fmt::format("{} {}", backups.size(), backups.empty() ? "" : backups.front().name);
+}
+
 struct StorageThread::Stores {
   explicit Stores(Job::Options options)
-      : job(std::move(options)), archive(Archive::open(job, {.attempts = 4}).value()) {}
+      : job(std::move(options)),
+        archive(Archive::open(job, {.attempts = 4, .adds_copies = true}).value()) {}
 
   Job job;
   Archive archive;
+  std::string listed;  // the fingerprint of the last list()
+  SteadyTime next_probe{};
 
   Result<StoredFiles> list() {
     StoredFiles listing;
     ETCDMON_TRY(listing.segments, archive.list_segments());
     ETCDMON_TRY(listing.backups, archive.list_backups());
+    listed = fingerprint_of(listing.backups);
+    next_probe = std::chrono::steady_clock::now() + kBucketProbeInterval;
     return listing;
   }
 
+  StorageProbe probe_bucket() {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_probe) return {};
+    next_probe = now + kBucketProbeInterval;
+    const auto backups = archive.list_backups();
+    return {.lacks_files = backups && fingerprint_of(*backups) != listed};
+  }
+
   // `files`: below the folder of the backups.
-  StorageProbe probe(const std::vector<std::filesystem::path>& files) const {
-    if (!archive.is_local()) return {};
+  StorageProbe probe(const std::vector<std::filesystem::path>& files) {
+    if (!archive.is_local()) return probe_bucket();
     const std::filesystem::path folder = archive.location();
     return {.free_bytes = archive.free_bytes(),
             .lacks_files = std::ranges::any_of(files, [&folder](const auto& file) {
@@ -45,7 +68,7 @@ struct StorageThread::Stores {
           fmt::format("the revisions {} to {} are too large to store: {}", segment.name.first,
                       segment.name.last, human_bytes(segment.bytes.size()))};
     }
-    if (segment.name.is_encrypted) {
+    if (segment.name.is_encrypted && !segment.is_sealed) {
       ETCDMON_TRY(segment.bytes, job.wait(encrypt_bytes(job.settings().encryption.recipients,
                                                         std::move(segment.bytes))));
     }
@@ -79,6 +102,11 @@ Task<Result<std::uint64_t>> StorageThread::add(FinishedSegment segment) {
   return pool_.run([stores = stores_, own = std::move(segment)]() mutable {
     return stores->add(std::move(own));
   });
+}
+
+// It reads only the options of the job, which never change.
+void StorageThread::remove_copies() const {
+  Archive::remove_copies(stores_->job);
 }
 
 Task<Result<void>> StorageThread::remove(std::vector<StoredSegment> segments) {

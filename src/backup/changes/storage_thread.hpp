@@ -14,7 +14,10 @@
 
 namespace etcdmon::backup {
 
-/// What a quick look at a directory shows. It says nothing about a bucket.
+/// Changes when a backup is added or deleted.
+std::string fingerprint_of(const std::vector<BackupRecord>& backups);
+
+/// What a quick look shows. In a bucket, that is one request every ten minutes.
 struct StorageProbe {
   std::optional<std::uint64_t> free_bytes{};  ///< see Archive::free_bytes()
   bool lacks_files = false;                   ///< the listing is outdated
@@ -29,11 +32,12 @@ class StorageThread {
   explicit StorageThread(Job::Options job);
 
   Task<Result<StoredFiles>> list();
-  /// Looks for the backups and the last segment of `listing`.
+  /// Looks for the backups and the last segment of `listing`, and for other backups in a bucket.
   Task<Result<StorageProbe>> probe(const StoredFiles& listing);
   /// Encrypts the segment if its name says so. Returns the size of the file.
   /// Errors: also kOutOfRange: it is too large ever to be stored.
   Task<Result<std::uint64_t>> add(FinishedSegment segment);
+  void remove_copies() const;
   Task<Result<void>> remove(std::vector<StoredSegment> segments);
 
  private:

@@ -76,7 +76,9 @@ Result<ObjectList> parse_object_list(std::string_view xml) {
   for (const auto& object : elements_of(xml, "Contents")) {
     const auto size = xml_number(element_of(object, "Size"));
     if (!size) return invalid;
-    list.sizes[element_of(object, "Key")] = *size;
+    const auto key = element_of(object, "Key");
+    list.sizes[key] = *size;
+    if (auto etag = element_of(object, "ETag"); !etag.empty()) list.etags[key] = std::move(etag);
   }
   return list;
 }

@@ -19,6 +19,7 @@ std::string element_of(std::string_view xml, std::string_view name);
 /// A page of the answer to ListObjectsV2.
 struct ObjectList {
   std::map<std::string, std::uint64_t> sizes{};  ///< by key
+  std::map<std::string, std::string> etags{};    ///< by key, if the service lists them
   std::string next_token{};                      ///< empty: this is the last page
 };
 /// Errors: kUnavailable: it is not a complete page. A missing object or a wrong size would make a

@@ -27,6 +27,15 @@ std::string read_part(std::ifstream& file, std::size_t size) {
   return part;
 }
 
+// The limit of DeleteObjects.
+constexpr std::size_t kDeletedAtOnce = 1'000;
+
+std::string as_xml_text(std::string_view text) {
+  std::string xml;
+  for (const char c : text) xml += c == '&' ? "&amp;" : c == '<' ? "&lt;" : std::string(1, c);
+  return xml;
+}
+
 BucketClient::Options for_small_files(BucketClient::Options options) {
   options.max_body = kMaxSmallFile;
   return options;
@@ -37,7 +46,8 @@ BucketClient::Options for_small_files(BucketClient::Options options) {
 BucketFiles::BucketFiles(Executor executor, Options options)
     : options_(std::move(options)),
       folder_(fmt::format("{}{}/", options_.client.bucket.prefix, options_.cluster)),
-      client_(executor, for_small_files(options_.client)) {}
+      client_(executor, for_small_files(options_.client)),
+      copies_(options_.use.copies_directory) {}
 
 std::string BucketFiles::location() const {
   const auto& bucket = options_.client.bucket;
@@ -80,34 +90,77 @@ Task<Result<std::vector<StoredFile>>> BucketFiles::list(std::string prefix) {
     }
     if (!page) co_return with_context(std::move(page).error(), location());
     all.sizes.merge(page->sizes);
+    all.etags.merge(page->etags);
     all.next_token = std::move(page->next_token);
   } while (!all.next_token.empty());
+  const auto is_listed = [&prefix](std::string_view name) {
+    return name.starts_with(prefix) && name.find('/', prefix.size()) == std::string_view::npos;
+  };
+  std::erase_if(copied_, [&is_listed](const auto& each) { return is_listed(each.first); });
+  const auto copies = copies_.names();
   std::vector<StoredFile> files;
   for (const auto& [key, bytes] : all.sizes) {
-    if (!key.starts_with(folder_ + prefix) ||
-        key.find('/', folder_.size() + prefix.size()) != std::string::npos)
-      continue;
+    if (!key.starts_with(folder_) || !is_listed(key.substr(folder_.size()))) continue;
     files.push_back({.name = key.substr(folder_.size()), .bytes = bytes});
+    const auto etag = all.etags.find(key);
+    if (copies.empty() || etag == all.etags.end()) continue;
+    auto copy = LocalCopies::name_of(location() + key, etag->second, bytes);
+    if (copies.contains(copy)) copied_[files.back().name] = std::move(copy);
   }
   co_return files;
 }
 
 Task<Result<std::string>> BucketFiles::get(std::string name) {
+  if (const auto copy = copied_.find(name); copy != copied_.end()) {
+    if (options_.use.adds_copies) copies_.note_use(copy->second);
+    if (auto bytes = copies_.read(copy->second)) co_return *std::move(bytes);
+  }
   Request request{.method = "GET", .key = folder_ + name};
   auto reply = co_await send(std::move(request));
   if (!reply) co_return std::move(reply).error();
+  keep_copy(name, *reply, reply->body);
   co_return std::move(reply->body);
 }
 
 Task<Result<void>> BucketFiles::put(std::string name, std::string bytes) {
-  Request request{.method = "PUT", .key = folder_ + name, .body = std::move(bytes)};
+  Request request{.method = "PUT", .key = folder_ + name, .body = bytes};
+  copied_.erase(name);
   const auto stored = co_await send(std::move(request));
   if (!stored) co_return stored.error();
+  keep_copy(name, *stored, bytes);
   co_return Result<void>{};
 }
 
+// The monitor never reads an encrypted file again.
+void BucketFiles::keep_copy(const std::string& name, const net::HttpReply& reply,
+                            std::string_view bytes) {
+  const auto etag = reply.header("etag");
+  if (!options_.use.adds_copies || etag.empty() || name.ends_with(".age")) return;
+  copies_.add(LocalCopies::name_of(location() + folder_ + name, etag, bytes.size()), bytes);
+}
+
+// Not every service has this request. A single deletion also gives the reason for a refusal.
+Task<bool> BucketFiles::remove_together(std::span<const std::string> names) {
+  Request request{.method = "POST", .query = "delete=", .attempts = 1};
+  request.body = "<Delete><Quiet>true</Quiet>";
+  for (const auto& name : names)
+    request.body += fmt::format("<Object><Key>{}</Key></Object>", as_xml_text(folder_ + name));
+  request.body += "</Delete>";
+  const auto reply = co_await send(std::move(request));
+  co_return reply && reply->body.find("<DeleteResult") !=
+                         std::string::npos&& elements_of(reply->body, "Error").empty();
+}
+
 Task<Result<void>> BucketFiles::remove(std::vector<std::string> names) {
-  for (const auto& name : names) {
+  for (const auto& name : names) copied_.erase(name);
+  std::span<const std::string> rest(names);
+  while (rest.size() > 2) {
+    const auto batch = rest.first(std::min(rest.size(), kDeletedAtOnce));
+    const bool is_done = co_await remove_together(batch);
+    if (!is_done) break;
+    rest = rest.subspan(batch.size());
+  }
+  for (const auto& name : rest) {
     Request request{.method = "DELETE", .key = folder_ + name};
     const auto removed = co_await send(std::move(request));
     if (!removed && removed.error().code != ErrorCode::kNotFound) co_return removed.error();

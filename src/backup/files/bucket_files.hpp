@@ -2,11 +2,13 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "backup/bucket_client.hpp"
 #include "backup/files/file_store.hpp"
+#include "backup/files/local_copies.hpp"
 
 namespace etcdmon::backup {
 
@@ -41,6 +43,9 @@ class BucketFiles final : public FileStore {
   using Request = BucketClient::Request;
 
   Task<Result<net::HttpReply>> send(Request request);
+  /// False: they must be deleted one by one.
+  Task<bool> remove_together(std::span<const std::string> names);
+  void keep_copy(const std::string& name, const net::HttpReply& reply, std::string_view bytes);
   Task<Result<void>> upload_in_parts(StoredFile file, std::string path);
   Task<Result<std::string>> upload_parts(std::string key, std::string id, std::string path);
   /// Their ids, encoded.
@@ -51,6 +56,8 @@ class BucketFiles final : public FileStore {
   BucketClient client_;
   /// By name, the encoded id of each upload that this object has not finished; empty: it has none.
   std::map<std::string, std::string> uploads_;
+  LocalCopies copies_;
+  std::map<std::string, std::string> copied_;  ///< by file, the name of its listed version's copy
   bool keeps_deleted_ = false;
 };
 

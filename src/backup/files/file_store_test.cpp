@@ -89,6 +89,65 @@ TEST_P(FileStoreContract, TransfersLargeFiles) {
   }
 }
 
+TEST(BucketFiles, DeletesManyFilesWithOneRequestIfTheServiceCan) {
+  for (const bool has_batches : {true, false}) {
+    Loop loop;
+    test::FakeBucket bucket;
+    BucketFiles files(loop.get_executor(), bucket.options("prod"));
+    bucket.objects = {{"etcd/prod/a", ""}, {"etcd/prod/b&", ""}, {"etcd/prod/c", ""}};
+    bucket.refuse = [=](const auto& request) {
+      return request.method == "POST" && !has_batches ? 501 : 0;
+    };
+    EXPECT_TRUE(run_on(loop, files.remove({"a", "b&", "c"})));
+    EXPECT_TRUE(bucket.objects.empty());
+    EXPECT_EQ(bucket.requests, has_batches ? 1U : 4U);
+  }
+}
+
+TEST(BucketFiles, ReadsTheCredentialsAgainAfterARefusal) {
+  Loop loop;
+  test::FakeBucket bucket;
+  std::string in_file = "FIRST";
+  std::string accepted = in_file;
+  auto options = bucket.options("prod");
+  options.client.bucket.access_key.clear();
+  options.client.places = {
+      .variable =
+          [](const char* name) {
+            return std::string(name) == "AWS_SHARED_CREDENTIALS_FILE" ? "f" : "";
+          },
+      .file = [&in_file](const std::string&) { return "[default]\naws_access_key_id=" + in_file; }};
+  bucket.refuse = [&accepted](const net::HttpRequest& request) {
+    for (const auto& header : request.headers)
+      if (header.second.reveal().find("Credential=" + accepted) != std::string::npos) return 0;
+    return 403;
+  };
+  BucketFiles files(loop.get_executor(), options);
+  EXPECT_TRUE(run_on(loop, files.put("a", "x")));
+  accepted = "SECOND";
+  EXPECT_EQ(run_on(loop, files.put("a", "x")).error().code, ErrorCode::kPermissionDenied);
+  in_file = accepted;
+  EXPECT_TRUE(run_on(loop, files.put("a", "x")));
+  EXPECT_EQ(bucket.requests, 4U);
+}
+
+TEST_P(FileStoreContract, NeverReturnsAnOutdatedCopy) {
+  if (GetParam() == "Bucket") {
+    auto options = bucket.options("prod");
+    options.use = {.copies_directory = (root / "local/copies").string(), .adds_copies = true};
+    files = std::make_unique<BucketFiles>(loop.get_executor(), options);
+  }
+  ASSERT_TRUE(put("a", "old"));
+  list("");
+  const auto before = bucket.requests;
+  EXPECT_EQ(run_on(loop, files->get("a")).value(), "old");
+  EXPECT_EQ(bucket.requests, before);
+  bucket.objects["etcd/prod/a"] = "new";
+  std::ofstream(root / "prod" / "a") << "new";
+  list("");
+  EXPECT_EQ(run_on(loop, files->get("a")).value(), "new");
+}
+
 INSTANTIATE_TEST_SUITE_P(, FileStoreContract, testing::Values("Directory", "Bucket"),
                          [](const auto& row) { return row.param; });
 

@@ -72,6 +72,15 @@ class UnfinishedSnapshot {
 
 }  // namespace
 
+Result<LatestState> resolve_latest(Archive& archive, const Catalogue& catalogue,
+                                   const Wording& wording, ExtractOrder& order) {
+  ArchiveReader reader(archive);
+  ETCDMON_TRY(auto latest, find_latest(catalogue, reader, order.backup, wording));
+  order.point = {.revision = latest.revision};
+  order.backup = latest.backup;
+  return latest;
+}
+
 Result<ExtractedFile> extract_to_file(Archive& archive, const Catalogue& catalogue,
                                       const ExtractOrder& order) {
   auto& job = archive.job();

@@ -6,6 +6,7 @@
 
 #include "backup/archive.hpp"
 #include "backup/changes/extraction.hpp"
+#include "backup/changes/latest.hpp"
 
 namespace etcdmon::backup {
 
@@ -22,6 +23,11 @@ struct ExtractedFile {
   std::uint64_t bytes = 0;
   std::string sha256{};
 };
+
+/// For `--at=latest`, turns `order` into one for a revision.
+/// Errors: those of find_latest().
+Result<LatestState> resolve_latest(Archive& archive, const Catalogue& catalogue,
+                                   const Wording& wording, ExtractOrder& order);
 
 /// The file appears only when it is complete. Errors: kAlreadyExists; those of extract().
 Result<ExtractedFile> extract_to_file(Archive& archive, const Catalogue& catalogue,

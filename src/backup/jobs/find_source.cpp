@@ -10,10 +10,12 @@
 #include <fmt/ranges.h>
 
 #include "backup/archive_reader.hpp"
+#include "backup/data_loss.hpp"
 #include "backup/encryption.hpp"
 #include "backup/jobs/extract_file.hpp"
 #include "backup/restore/snapshot_search.hpp"
 #include "backup/restore_choice.hpp"
+#include "backup/restore_plan.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "os/paths.hpp"
 
@@ -97,6 +99,10 @@ class OtherBackups {
 
   Result<RestoreSource> choose(const CurrentMembers& current) {
     if (const auto done = read_files(); !done) return done.error();
+    return choose_from_read(current);
+  }
+
+  Result<RestoreSource> choose_from_read(const CurrentMembers& current) {
     const auto continues = [this](const RestoreSource& later, const RestoreSource& earlier) {
       return continues_history(later.file, earlier.file, options_);
     };
@@ -116,6 +122,18 @@ class OtherBackups {
     auto notes = search_.notes_for(stored);
     if (!done) notes.push_back("A newer file cannot be read: " + done.error().message);
     return notes;
+  }
+
+  /// After compare_with(). nullopt: no snapshot of the same cluster has newer data.
+  std::optional<RestoreSource> newer_than(const BackupRecord& stored,
+                                          const CurrentMembers& current) {
+    auto best = choose_from_read(current);
+    if (!best) return std::nullopt;
+    const auto& record = best->contents.record;
+    if (record.revision <= stored.revision || lacks_data_of(record, stored) ||
+        are_different_clusters(record.members, stored.members))
+      return std::nullopt;
+    return *std::move(best);
   }
 
  private:
@@ -182,7 +200,8 @@ Result<RestoreSource> use_extraction(Archive& archive, const Catalogue& catalogu
                        .is_copy = true,
                        .notes = extraction.notes,
                        .backups = catalogue.files().backups,
-                       .extraction = describe_extraction(extraction)};
+                       .extraction = describe_extraction(extraction),
+                       .doubt = extraction.doubt};
   if (!order.directory.empty()) return source;
   source.download = order.extract_command(extraction, path);
   auto variables = order.secrets;
@@ -194,26 +213,71 @@ Result<RestoreSource> use_extraction(Archive& archive, const Catalogue& catalogu
   return source;
 }
 
-Result<RestoreSource> use_point(Result<Archive>& archive, const SourceOrder& order) {
-  if (!archive) return archive.error();
-  ETCDMON_TRY(const auto catalogue, archive->read_catalogue(order.backup));
-  archive->warn_about_unreadable_records();
-  return use_extraction(*archive, catalogue, order, {*order.point, order.backup});
+// A restore replaces all data, so it does not guess.
+Result<void> require_known_state(Archive& archive, Catalogue& catalogue, const SourceOrder& order) {
+  if (!order.point->time) return {};
+  const auto& backups = catalogue.files().backups;
+  if (std::ranges::count(backups, order.backup, &BackupRecord::name) > 0)
+    catalogue.start_from(order.backup);
+  ArchiveReader reader(archive);
+  ETCDMON_TRY(const auto verdict, resolve(catalogue, reader, *order.point));
+  const bool is_late = verdict.latest_revision > verdict.revision;
+  if (!is_late && verdict.kind != Verdict::Kind::kUnproven) return {};
+  // After a restore, a revision alone means the newer history.
+  const auto* const base = verdict.stretch->base_of(verdict.revision);
+  const auto command = verdict.is_before_restore && base != nullptr
+                           ? order.wording.command + " " + shell_word(base->name)
+                           : order.wording.command;
+  auto text = fmt::format("the state at that time is in doubt. {} {}:\n  {} --rev={}", verdict.text,
+                          is_late ? "Choose a revision" : "To restore it anyway", command,
+                          verdict.revision);
+  if (is_late) text += fmt::format("\n  {} --rev={}", command, verdict.latest_revision);
+  return Error{ErrorCode::kFailedPrecondition, std::move(text)};
+}
+
+Result<RestoreSource> use_point(Archive& archive, const SourceOrder& order) {
+  ETCDMON_TRY(auto catalogue, archive.read_catalogue_for(*order.point, order.backup));
+  ExtractOrder extract_order{*order.point, order.backup};
+  LatestState latest;
+  if (order.point->is_latest) {
+    ETCDMON_TRY(latest, resolve_latest(archive, catalogue, order.wording, extract_order));
+  }
+  if (const auto known = require_known_state(archive, catalogue, order); !known)
+    return known.error();
+  auto source = latest.is_backup ? use_stored(archive, latest.backup, order.directory)
+                                 : use_extraction(archive, catalogue, order, extract_order);
+  if (source) source->notes.insert(source->notes.end(), latest.notes.begin(), latest.notes.end());
+  return source;
+}
+
+void remove_copy(const Result<RestoreSource>& unused, const RestoreSource& chosen) {
+  std::error_code ignored;
+  if (unused && unused->is_copy && unused->download.empty() && unused->file != chosen.file)
+    fs::remove(unused->file, ignored);
 }
 
 Result<RestoreSource> find_backup(Job& job, Result<Archive>& archive, const SourceOrder& order) {
   if (os::has_directory(order.backup)) return use_file(job, order.backup);
-  auto stored = archive ? use_stored(*archive, order.backup, order.directory)
-                        : Error{ErrorCode::kNotFound, archive.error().message};
+  Result<RestoreSource> stored =
+      Error{ErrorCode::kNotFound, archive ? "" : archive.error().message};
+  if (archive && order.point) stored = use_point(*archive, order);
+  if (archive && !order.point) stored = use_stored(*archive, order.backup, order.directory);
   if (job.stop() || !order.backup.empty() || order.other_backups.empty()) return stored;
   OtherBackups others(order.other_backups, {job.unpack_directory(), &job.stop()});
-  if (stored) {
-    for (auto& note : others.compare_with(stored->contents.record))
-      stored->notes.push_back(std::move(note));
-    return stored;
+  if (!stored) {
+    const bool has_choice = order.point && stored.error().code == ErrorCode::kDataLoss;
+    if (has_choice || !allows_fallback(stored.error())) return stored;
+    return as_fallback(others.choose(order.current), stored.error());
   }
-  if (!allows_fallback(stored.error())) return stored;
-  return as_fallback(others.choose(order.current), stored.error());
+  const auto notes = others.compare_with(stored->contents.record);
+  auto newer =
+      order.point ? others.newer_than(stored->contents.record, order.current) : std::nullopt;
+  if (newer) {
+    remove_copy(stored, *newer);
+    return *std::move(newer);
+  }
+  stored->notes.insert(stored->notes.end(), notes.begin(), notes.end());
+  return stored;
 }
 
 Result<RestoreSource> save_survivor(Job& job, const SourceOrder& order) {
@@ -241,14 +305,13 @@ Result<RestoreSource> or_survivor(Job& job, const SourceOrder& order,
               prefers_survivor(survivor, stored, order.backup, order.directory));
   if (!uses_survivor) return stored;
   ETCDMON_TRY(auto source, accept_survivor(*survivor, save_survivor(job, order), stored));
-  std::error_code ignored;
-  if (stored && stored->is_copy && stored->file != source.file) fs::remove(stored->file, ignored);
+  remove_copy(stored, source);
   return source;
 }
 
-void add_offer(Archive& archive, const SourceOrder& order, RestoreSource& source) {
-  if (source.is_survivor || source.backups.empty()) return;
-  archive.job().restart_timeout(kOfferTimeout);
+void add_later_changes(Archive& archive, const SourceOrder& order, RestoreSource& source) {
+  // Whoever passes a file may do so because the storage is down.
+  archive.job().restart_timeout(source.backups.empty() ? kOfferTimeout / 6 : kOfferTimeout);
   const auto catalogue = archive.read_catalogue(order.backup);
   if (!catalogue) {
     source.offer = {
@@ -257,8 +320,9 @@ void add_offer(Archive& archive, const SourceOrder& order, RestoreSource& source
     return;
   }
   ArchiveReader reader(archive);
-  source.offer = offer_later_state(*catalogue, reader, source.contents.record, order.plan_command,
-                                   order.format_time);
+  auto later = find_later_changes(*catalogue, reader, source.contents.record, order.wording);
+  source.offer = std::move(later.offer);
+  source.left_out = std::move(later.left_out);
 }
 
 }  // namespace
@@ -269,8 +333,7 @@ Result<RestoreSource> use_file(const Job& job, const std::string& path) {
 
 Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
                                  const std::string& parent) {
-  ETCDMON_TRY(auto backups, archive.list_backups());
-  archive.warn_about_unreadable_records();
+  ETCDMON_TRY(auto backups, archive.list_own_backups(name));
   while (true) {
     auto choice = choose_for_restore(backups, name);
     if (!choice) return with_context(std::move(choice).error(), archive.location());
@@ -287,9 +350,19 @@ Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
 
 Result<RestoreSource> find_restore_source(Job& job, const SourceOrder& order) {
   auto archive = Archive::open(job);
-  if (order.point) return use_point(archive, order);
-  ETCDMON_TRY(auto source, or_survivor(job, order, find_backup(job, archive, order)));
-  if (archive) add_offer(*archive, order, source);
+  if (order.point && !order.point->is_latest)
+    return archive ? use_point(*archive, order) : archive.error();
+  auto stored = find_backup(job, archive, order);
+  // A survivor has the same deletion, and may lack what the unreadable changes have.
+  if (order.point && !stored && stored.error().code == ErrorCode::kFailedPrecondition)
+    return stored;
+  const auto trouble = order.point && !stored && stored.error().code != ErrorCode::kNotFound
+                           ? stored.error().message
+                           : std::string();
+  ETCDMON_TRY(auto source, or_survivor(job, order, std::move(stored)));
+  if (!trouble.empty())
+    source.notes.push_back("The backups and the change log were not compared: " + trouble);
+  if (archive && !order.point) add_later_changes(*archive, order, source);
   return with_unpacked_copy(std::move(source), order.directory);
 }
 

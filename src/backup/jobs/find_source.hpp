@@ -7,6 +7,7 @@
 
 #include "backup/archive.hpp"
 #include "backup/changes/extraction.hpp"
+#include "backup/changes/latest.hpp"
 #include "backup/jobs/member_access.hpp"
 #include "backup/restore/source.hpp"
 
@@ -32,16 +33,16 @@ struct SourceOrder {
   std::string other_backups{};  ///< `clusters[].backup_directory`
   CurrentMembers current{};
   MemberAccess access{};
-  /// For the lines that name other data: `restore-plan` with the user's flags.
-  std::string plan_command{};
-  FormatTime format_time{};
+  Wording wording{};
   /// The command that writes this extraction to `file` again.
   std::function<std::string(const Extraction&, const std::string& file)> extract_command{};
   std::vector<std::string> secrets{};  ///< the variables that this command needs
 };
 
 /// The requested point in time, or the named backup or file. Without either: a survivor with newer
-/// data than the backups, else the newest backup that proves to be intact.
+/// data than the backups, else the newest backup that proves to be intact. For the latest point,
+/// the change log, a survivor and the snapshots of other programs are compared. A time whose state
+/// is in doubt is refused, since the user can name a revision instead.
 /// Errors: kFailedPrecondition: the user must decide; kNotFound, kDataLoss, kCancelled.
 Result<RestoreSource> find_restore_source(Job& job, const SourceOrder& order);
 

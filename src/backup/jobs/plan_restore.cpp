@@ -19,11 +19,14 @@ Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   if (order.has_v2_data) record.lacks_v2_data = true;
   if (auto note = about_unknown_v2_data(record); order.may_have_had_v2_data && !note.empty())
     source.notes.push_back(std::move(note));
-  PlannedRestore planned{.candidates = list_candidates(source, current),
-                         .summary = describe_loss(job.cluster(), source, current,
-                                                  order.source.format_time(record.taken_at))};
+  PlannedRestore planned{
+      .candidates = list_candidates(source, current),
+      .summary = describe_loss(job.cluster(), source, current,
+                               order.source.wording.format_time(record.taken_at))};
+  if (!source.left_out.empty()) planned.summary += " " + source.left_out;
   ETCDMON_TRY(planned.plan, restore_plan(record, complete_options(order.plan, source, current)));
   planned.plan.notes = restore_notes(source, current, planned.plan);
+  if (!source.doubt.empty()) planned.plan.warnings.push_back(source.doubt);
   planned.source = std::move(source);
   return planned;
 }
@@ -38,6 +41,7 @@ Result<void> write_scripts(PlannedRestore& planned, ScriptOptions options,
     return {};
   }
   options.summary = planned.summary;
+  options.left_out = planned.source.left_out;
   ETCDMON_TRY(const auto scripts, restore_scripts(planned.plan, options));
   for (const auto& [name, text] : scripts) {
     if (auto done = write_atomically(directory / name, text, directory); !done) return done;

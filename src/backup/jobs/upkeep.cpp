@@ -63,6 +63,7 @@ Result<BackupsPage> read_page(Archive& archive) {
   const auto& settings = archive.job().settings();
   const auto& backups = listing.catalogue.files().backups;
   auto log = status_of(listing.catalogue.coverage(), backups, settings.changes);
+  log.other_clusters = other_clusters_in(listing.catalogue);
   if (const auto free_bytes = archive.free_bytes(); free_bytes && !backups.empty()) {
     log.max_bytes = std::min(
         log.max_bytes, space_for_changes(*free_bytes + log.bytes, backups.front().bytes, settings));
@@ -78,6 +79,8 @@ Result<BackupsPage> read_page(Archive& archive) {
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime) {
   const auto& settings = archive.job().settings();
   ETCDMON_TRY(const auto listing, list_own(archive));
+  if (!listing.catalogue.require_one_cluster())
+    return Deletion{.warning = "nothing expires, because the folder has two other clusters"};
   auto files = listing.catalogue.files();
   // First, since the backup that shows a loss may be deleted now.
   if (const auto recorded = record_losses(archive, files.backups); !recorded)
@@ -112,7 +115,7 @@ void make_space(Archive& archive, std::uint64_t database_bytes) {
   const auto free_bytes = archive.free_bytes();
   if (!free_bytes) return;
   const auto catalogue = archive.read_catalogue();
-  if (!catalogue) return;
+  if (!catalogue || !catalogue->require_one_cluster()) return;
   const auto& [backups, segments] = catalogue->files();
   const auto released =
       give_way(segments, backups, *free_bytes, database_bytes, archive.job().settings());

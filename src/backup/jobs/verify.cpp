@@ -104,8 +104,7 @@ Result<VerifiedBackup> verify_and_record(Job& job, const Subject& subject,
 
 Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,
                                      const etcd::Credentials& login) {
-  ETCDMON_TRY(const auto backups, archive.list_backups());
-  archive.warn_about_unreadable_records();
+  ETCDMON_TRY(const auto backups, archive.list_own_backups(name));
   ETCDMON_TRY(auto record, choose_for_verification(backups, name, archive.location()));
   return verify_and_record(
       archive.job(),

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/restore_needs.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::backup {
@@ -36,6 +37,7 @@ bool shares_a_host(const RestorePlan& plan) {
 std::vector<std::string> notes_about(const DatabaseFile& contents) {
   std::vector<std::string> notes;
   if (!contents.has_checksum) notes.emplace_back(kAboutMemberDatabase);
+  if (contents.record.has_encrypted_values) notes.emplace_back(kNeedsEncryptionKey);
   if (contents.has_nospace_alarm) {
     notes.emplace_back(
         "The database was full (NOSPACE alarm). The check after the restore disarms the alarm. If "

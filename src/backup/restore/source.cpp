@@ -37,6 +37,12 @@ Error needs_decision(const Survivor& survivor, const Result<RestoreSource>& back
     return {ErrorCode::kFailedPrecondition,
             text + "No backup can be used: " + backup.error().message};
   const auto& record = backup->contents.record;
+  if (!backup->extraction.empty()) {
+    return {ErrorCode::kFailedPrecondition,
+            text + fmt::format("To restore the end of the change log instead, and lose any later "
+                               "changes, replace --at=latest with --rev={}",
+                               record.revision)};
+  }
   // Only the monitor's own backups have names.
   return {ErrorCode::kFailedPrecondition,
           text + fmt::format("To restore the backup with revision {} instead, and lose all later "
@@ -75,6 +81,8 @@ Result<DatabaseFile> merge_with_record(DatabaseFile found, const BackupRecord& k
   record.has_kubernetes_keys = found.record.has_kubernetes_keys;
   record.distribution = found.record.distribution;
   record.has_namespaces = found.record.has_namespaces;
+  record.event_keys = found.record.event_keys;
+  record.has_encrypted_values = found.record.has_encrypted_values;
   record.newest_entry = found.record.newest_entry;
   found.record = std::move(record);
   return found;

@@ -22,6 +22,8 @@ struct RestoreSource {
   std::vector<BackupRecord> backups{};  ///< all stored ones, the newest first
   std::string extraction{};  ///< what it was made from with the change log; empty: it was not
   std::vector<std::string> offer{};  ///< lines about how the change log would lose less
+  std::string left_out{};            ///< a sentence about those changes
+  std::string doubt{};               ///< a note that a script repeats
 };
 
 /// Whether an error from reading a database is the fault of the file, not of this machine.

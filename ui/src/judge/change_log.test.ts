@@ -18,6 +18,13 @@ const LOG = periods(
   [gap(20, 30), gap(40, 50)],
 );
 
+test("a late time is not covered", () => {
+  const late = [{ from: at(20), until: at(30), after_revision: 4, last_revision: 9 }];
+  const log = periodsOf({ covered: [], gaps: [], late } as unknown as ChangeLog, 500_000);
+  expect(log[0]?.text).toContain("revisions 5 to 9");
+  expect(doubtAbout(25_000, log)).toContain("captured late");
+});
+
 test("periods are listed newest first, and only a proven one is green", () => {
   expect(LOG.map(({ tone, text }) => `${tone} ${text.replace(/ [\d:]+$/, "")}`)).toEqual([
     "unknown Covered, not proven: encrypted",

@@ -21,6 +21,8 @@ export interface Period {
   /** Null: a gap that lasts until the next backup. */
   to: number | null;
   isGap: boolean;
+  /** A gap only in time: its revisions are stored. */
+  isLate?: boolean;
   tone: Tone;
   text: string;
 }
@@ -35,8 +37,8 @@ function proofOf({ proof, proven_until, proof_detail }: Covered, now: number): P
   return { tone: "unknown", text: `${proven}, and not proven after that${detail}` };
 }
 
-/** Covered times and gaps, the newest first. */
-export function periodsOf({ covered, gaps }: ChangeLog, now: number): Period[] {
+/** Covered times, late ones and gaps, the newest first. */
+export function periodsOf({ covered, gaps, late = [] }: ChangeLog, now: number): Period[] {
   const times = (from: string, until: string | null) => ({ from: parse(from) ?? 0, to: parse(until) ?? null });
   const periods: Period[] = [
     ...covered.map((each) => ({ ...times(each.from, each.until), isGap: false, ...proofOf(each, now) })),
@@ -45,6 +47,13 @@ export function periodsOf({ covered, gaps }: ChangeLog, now: number): Period[] {
       isGap: true,
       tone: "warn" as const,
       text: `Gap: ${gap.why}`,
+    })),
+    ...late.map((each) => ({
+      ...times(each.from, each.until),
+      isGap: true,
+      isLate: true,
+      tone: "unknown" as const,
+      text: `Captured late: the times of revisions ${each.after_revision + 1} to ${each.last_revision} are unknown`,
     })),
   ];
   return periods.sort((a, b) => b.from - a.from || (b.to ?? now) - (a.to ?? now));
@@ -70,6 +79,7 @@ export function doubtAbout(time: number, periods: readonly Period[]): string | n
   const around = periods.filter(({ from, to }) => from <= time && time <= (to ?? Infinity));
   const covered = around.find(({ isGap }) => !isGap);
   if (covered) return covered.tone === "crit" ? "The changes around this time failed verification." : null;
+  if (around.some(({ isLate }) => isLate)) return "The changes around this time were captured late: use a revision.";
   if (around.length > 0) return "This time is in a gap of the change log.";
   return periods.every(({ from }) => time < from)
     ? "This time is before the oldest covered time."

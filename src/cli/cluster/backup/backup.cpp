@@ -1,5 +1,6 @@
 #include "cli/cluster/backup/backup.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <memory>
@@ -51,6 +52,27 @@ backup::Job::Options job_options(const app::Settings& settings, const app::Clust
 
 backup::MemberAccess member_access(const app::ClusterSettings& cluster) {
   return {cluster.tls, cluster.dial_timeout, root_login(cluster)};
+}
+
+RepeatedCommand repeat_command(const BackupRequest& request, const std::string& cluster,
+                               const std::string& backup, const Words& omitted) {
+  const auto& given = request.plan.given;
+  const auto is_given = [&given](std::string_view name) {
+    return std::ranges::find(given, name, &config::FlagValue::name) != given.end();
+  };
+  const bool user_may_have_password = !is_given("password") && !is_given("password-file");
+  RepeatedCommand command{.text = "etcd-monitor backup " + request.command,
+                          .lacks_password = is_given("password")};
+  if (!backup.empty()) command.text += " " + backup::shell_word(backup);
+  for (const auto& [name, value] : given) {
+    const auto shown =
+        name == "user" && user_may_have_password ? value.substr(0, value.find(':')) : value;
+    command.lacks_password = command.lacks_password || shown != value;
+    if (name != "password" && std::ranges::count(omitted, name) == 0)
+      command.text += fmt::format(" --{}={}", name, backup::shell_word(shown));
+  }
+  if (request.clusters.size() > 1) command.text += " --cluster=" + backup::shell_word(cluster);
+  return command;
 }
 
 Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work) {

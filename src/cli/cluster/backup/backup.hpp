@@ -49,12 +49,21 @@ struct BackupRequest {
   std::optional<backup::PointInTime> point{};     ///< `extract` and `restore-plan`
   std::string file{};                             ///< `extract` and `fetch`
   CaptureRequest capture{};
+  std::string command{};  ///< "extract"
 };
 
 /// Prints warnings with the name of the cluster, and progress on a terminal.
 backup::Job::Options job_options(const app::Settings& settings, const app::ClusterSettings& cluster,
                                  const std::atomic<bool>* stop = nullptr);
 backup::MemberAccess member_access(const app::ClusterSettings& cluster);
+
+struct RepeatedCommand {
+  std::string text{};
+  bool lacks_password = false;
+};
+/// The user's command for `backup`, without a password and the flags in `omitted`.
+RepeatedCommand repeat_command(const BackupRequest& request, const std::string& cluster,
+                               const std::string& backup, const Words& omitted);
 
 /// Prints its text, or adds its item to `json`.
 using ClusterWork =

@@ -46,17 +46,27 @@ struct BackupOptions : PrintOptions {
   virtual void add_to(BackupRequest&) const {}
 };
 
+// In other commands, and in earlier releases, --output takes a format.
+bool names_a_file(const std::string& output) {
+  return !output.empty() && output != "simple" && output != "json" && output != "-";
+}
+
 struct FetchOptions : BackupOptions {
-  TextFlag file{*this,
+  TextFlag path{*this,
                 {"output", "path",
                  "The file to create, instead of writing to standard output. Use it in "
                  "PowerShell, whose redirection can damage the snapshot."},
                 nonempty_text};
+  TextFlag file{*this, {"file", "path", "The same as --output."}, nonempty_text};
+
+  void check(Issues& issues) override {
+    if (file.is_given() && names_a_file(path.text()))
+      issues.push_back(file.issue("cannot be used with --output"));
+  }
 
   void add_to(BackupRequest& request) const override {
-    // Released programs take the two formats as the value of this flag.
-    const auto path = file.text();
-    if (path != "simple" && path != "json" && path != "-") request.file = path;
+    if (names_a_file(path.text())) request.file = path.text();
+    if (file.is_given() && file.text() != "-") request.file = file.text();
   }
 };
 
@@ -93,17 +103,21 @@ struct BackupNowOptions : BackupOptions {
   }
 };
 
-Result<WallTime> past_time(const std::string& text) {
-  return parse_moment(text,
-                      std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall));
+Result<backup::PointInTime> time_or_latest(const std::string& text) {
+  if (text == "latest") return backup::PointInTime{.is_latest = true};
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
+  ETCDMON_TRY(const auto time, parse_moment(text, now));
+  return backup::PointInTime{.time = time};
 }
 
 struct PointOptions : BackupOptions {
-  Flag<WallTime> at{
+  Flag<backup::PointInTime> at{
       *this,
       {"at", "time",
-       fmt::format("Use the change log to get the state at this time, such as {}.", kTimeExamples)},
-      past_time};
+       fmt::format("Use the change log to get the state at this time, such as {}. `latest`: the "
+                   "newest state that is stored.",
+                   kTimeExamples)},
+      time_or_latest};
   Flag<std::int64_t> revision{
       *this,
       {"rev", "revision", "Use the change log to get the state at this revision."},
@@ -117,7 +131,7 @@ struct PointOptions : BackupOptions {
   }
 
   void add_to(BackupRequest& request) const override {
-    if (at) request.point = {.time = WallTime(*at)};
+    if (at) request.point = backup::PointInTime(*at);
     if (revision) request.point = {.revision = *revision};
   }
 };
@@ -128,16 +142,23 @@ struct ExtractOptions : PointOptions {
                  "The snapshot to create. Default: CLUSTER-TIME-rREVISION.db in the current "
                  "directory."},
                 nonempty_text};
+  TextFlag path{*this, {"output", "path", "The same as --file."}, nonempty_text};
 
   void check(Issues& issues) override {
     PointOptions::check(issues);
+    if (file.is_given() && names_a_file(path.text()))
+      issues.push_back(file.issue("cannot be used with --output"));
+    if (path.text() == "-") issues.push_back(path.issue("needs the path of a file"));
     if (!has_point())
-      issues.push_back(at.issue("specify the state to extract with --at=TIME or --rev=REVISION"));
+      issues.push_back(
+          at.issue("specify the state to extract with --at=TIME, --at=latest or --rev=REVISION"));
   }
 
   void add_to(BackupRequest& request) const override {
     PointOptions::add_to(request);
-    request.file = file.text();
+    request.file = names_a_file(path.text()) ? path.text() : file.text();
+    request.json = request.json || path.text() == "json";
+    request.plan.given = given.values;
   }
 };
 
@@ -197,6 +218,7 @@ Result<Exit> on_backups(const Own& options) {
                         .backup = options.arguments.empty() ? std::string() : options.arguments[0],
                         .json = options.output.is_json(),
                         .start_up = &options.start};
+  request.command = options.command == "restore" ? "restore-plan" : options.command;
   options.add_to(request);
   for (const auto& cluster : settings.clusters)
     if (!options.cluster || cluster.name == *options.cluster) request.clusters.push_back(&cluster);
@@ -240,7 +262,7 @@ Command backup_command() {
           "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
-          "--cluster=prod --scripts=restore\n"
+          "--cluster=prod --at=latest --scripts=restore\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
           "  etcd-monitor backup extract --config=/etc/etcd-monitor/config.yaml "
           "--at=2026-12-20T03:12:00Z --file=prod.db\n"

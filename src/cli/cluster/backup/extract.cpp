@@ -34,6 +34,7 @@ nlohmann::json extraction_json(const std::string& cluster, const backup::Extract
           {"backup", extraction.base.name},
           {"segments", extraction.segments},
           {"changes", extraction.changes},
+          {"verdict", name_of(extraction.verdict)},
           {"notes", extraction.notes}};
 }
 
@@ -41,17 +42,23 @@ Result<Exit> extract_one(const BackupRequest& request, backup::Job& job,
                          const app::ClusterSettings&, nlohmann::json& all) {
   const auto directory = std::filesystem::path(request.file).parent_path().string();
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
-  ETCDMON_TRY(const auto catalogue, archive.read_catalogue(request.backup));
-  archive.warn_about_unreadable_records();
-  const backup::ExtractOrder order{*request.point, request.backup,
-                                   directory.empty() ? "." : directory, request.file};
-  ETCDMON_TRY(const auto file, backup::extract_to_file(archive, catalogue, order));
+  ETCDMON_TRY(const auto catalogue, archive.read_catalogue_for(*request.point, request.backup));
+  backup::ExtractOrder order{*request.point, request.backup, directory.empty() ? "." : directory,
+                             request.file};
+  backup::LatestState latest;
+  if (request.point->is_latest) {
+    const backup::Wording wording{repeat_command(request, job.cluster(), {}, {"at"}).text,
+                                  [](WallTime time) { return exact_time(time); }};
+    ETCDMON_TRY(latest, backup::resolve_latest(archive, catalogue, wording, order));
+  }
+  ETCDMON_TRY(auto file, backup::extract_to_file(archive, catalogue, order));
+  for (auto& note : latest.notes) file.extraction.notes.push_back(std::move(note));
   all.push_back(extraction_json(job.cluster(), file));
   if (request.json) return Exit::kOk;
   const auto& extraction = file.extraction;
-  fmt::print("{}: wrote {} ({}, {} keys, not encrypted)\n  {}\n", job.cluster(), file.path,
+  fmt::print("{}: wrote {} ({}, {} key{}, not encrypted)\n  {}\n", job.cluster(), file.path,
              human_bytes(file.bytes), human_number(static_cast<double>(extraction.keys)),
-             describe_extraction(extraction));
+             extraction.keys == 1 ? "" : "s", describe_extraction(extraction));
   for (const auto& note : extraction.notes) fmt::print("- {}\n", printable_line(note));
   return Exit::kOk;
 }

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/jobs/make_backup.hpp"
+#include "backup/restore_needs.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/target/chosen_cluster.hpp"
@@ -41,10 +42,10 @@ Result<std::vector<backup::SourceMember>> find_snapshot_sources(
 
 void print_backup(const backup::MadeBackup& made, const std::string& location) {
   const auto& record = made.record;
-  fmt::print("{}: saved {}/{}\n  {} from {} in {}, revision {}, {} keys\n", record.cluster,
+  fmt::print("{}: saved {}/{}\n  {} from {} in {}, revision {}, {} key{}\n", record.cluster,
              location, record.file_name(), human_bytes(record.bytes), record.member,
              human_duration(record.took), human_number(static_cast<double>(record.revision)),
-             human_number(static_cast<double>(record.keys)));
+             human_number(static_cast<double>(record.keys)), record.keys == 1 ? "" : "s");
   fmt::print("  {}{}", record.is_good() ? "verified: " : "", to_string(record.verification));
   if (record.compression) fmt::print("; compressed to {}", human_bytes(record.compression->bytes));
   if (record.encryption)
@@ -52,6 +53,7 @@ void print_backup(const backup::MadeBackup& made, const std::string& location) {
   fmt::print("\n");
   if (const auto proof = to_string(record.verification.changes); !proof.empty())
     fmt::print("  {}\n", proof);
+  for (const auto& need : restore_needs(record)) fmt::print("  Not in this backup: {}\n", need);
   for (const auto& name : made.deletion.names) fmt::print("  deleted expired backup {}\n", name);
   if (!made.deletion.notice.empty()) fmt::print("  {}\n", made.deletion.notice);
 }
@@ -73,6 +75,7 @@ Result<Exit> back_up(const BackupRequest& request, backup::Job& job,
   if (request.json) {
     if (!deletion.notice.empty()) job.warn(deletion.notice);
     all.push_back(nlohmann::json::parse(to_json_text(record)));
+    all.back()["restore_needs"] = restore_needs(record);
     if (archive.keeps_deleted()) all.back()["warning"] = backup::kKeepsDeleted;
   } else {
     print_backup(made, archive.location());

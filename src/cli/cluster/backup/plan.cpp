@@ -25,32 +25,6 @@ using backup::PlannedRestore;
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-struct RepeatedCommand {
-  std::string text = "etcd-monitor backup restore-plan";
-  bool lacks_password = false;
-};
-
-// The user's command for `backup`, without a password and the flags in `omitted`.
-RepeatedCommand repeat_command(const BackupRequest& request, const std::string& cluster,
-                               const std::string& backup, const Words& omitted) {
-  const auto& given = request.plan.given;
-  const auto is_given = [&given](std::string_view name) {
-    return std::ranges::find(given, name, &config::FlagValue::name) != given.end();
-  };
-  const bool user_may_have_password = !is_given("password") && !is_given("password-file");
-  RepeatedCommand command{.lacks_password = is_given("password")};
-  if (!backup.empty()) command.text += " " + backup::shell_word(backup);
-  for (const auto& [name, value] : given) {
-    const auto shown =
-        name == "user" && user_may_have_password ? value.substr(0, value.find(':')) : value;
-    command.lacks_password = command.lacks_password || shown != value;
-    if (name != "password" && std::ranges::count(omitted, name) == 0)
-      command.text += fmt::format(" --{}={}", name, backup::shell_word(shown));
-  }
-  if (request.clusters.size() > 1) command.text += " --cluster=" + backup::shell_word(cluster);
-  return command;
-}
-
 // The same file again: the backup and the revision decide each byte, and the plan checks its hash.
 std::string extract_command(const BackupRequest& request, const std::string& cluster,
                             const backup::Extraction& extraction, const std::string& file) {
@@ -73,20 +47,22 @@ backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
   const auto& start = *request.start_up;
   const auto& flags = request.plan;
   const auto current = find_members(job, request, cluster);
+  // With --at, other commands are printed only if this one fails, and leaves its directory empty.
+  const auto omitted = request.point ? Words{"at"} : Words{"scripts", "run-with"};
   const auto v2 = current.has_answer ? ask_v2_store(cluster) : membership::V2Store::kUnknown;
   return {
-      .source =
-          {.backup = request.backup,
-           .point = request.point,
-           .directory =
-               flags.scripts.empty() ? "" : fs::absolute(flags.scripts).lexically_normal().string(),
-           .other_backups = cluster.backup_directory,
-           .current = current,
-           .access = member_access(cluster),
-           .plan_command = repeat_command(request, cluster.name, {}, {"scripts", "run-with"}).text,
-           .format_time = plan_time,
-           .extract_command = std::bind_front(extract_command, std::cref(request), cluster.name),
-           .secrets = invocations_like(start).backup.secrets},
+      .source = {.backup = request.backup,
+                 .point = request.point,
+                 .directory = flags.scripts.empty()
+                                  ? ""
+                                  : fs::absolute(flags.scripts).lexically_normal().string(),
+                 .other_backups = cluster.backup_directory,
+                 .current = current,
+                 .access = member_access(cluster),
+                 .wording = {repeat_command(request, cluster.name, {}, omitted).text, plan_time},
+                 .extract_command =
+                     std::bind_front(extract_command, std::cref(request), cluster.name),
+                 .secrets = invocations_like(start).backup.secrets},
       .plan = {.data_dir = cluster.data_dir,
                .is_data_dir_set = is_data_dir_set(cluster),
                .bump_revision = flags.bump_revision,
@@ -201,6 +177,7 @@ void print_command_with_scripts(const BackupRequest& request, const std::string&
   auto [command, lacks_password] = repeat_command(request, cluster, request.backup, {"at"});
   // "10m" would be another time by then.
   if (request.point && request.point->time) command += " --at=" + exact_time(*request.point->time);
+  if (request.point && request.point->is_latest) command += " --at=latest";
   const bool is_one_of_several = request.clusters.size() > 1;
   const auto directory = unused_directory(is_one_of_several ? "restore-" + cluster : "restore");
   fmt::print(

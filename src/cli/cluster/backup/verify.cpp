@@ -12,6 +12,7 @@
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/jobs/upkeep.hpp"
+#include "backup/restore_needs.hpp"
 #include "backup/summary.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
@@ -100,6 +101,8 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
   fmt::print("{}", columns(std::move(rows)));
   if (page.backups.front().lacks_v2_data.value_or(false))
     fmt::print("\n{}\n", backup::kLacksV2Data);
+  for (const auto& need : restore_needs(page.backups.front()))
+    fmt::print("\nNot in these backups: {}\n", need);
   for (const auto& loss : backup::find_losses(page.backups))
     fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup, loss.what);
 }

@@ -40,10 +40,20 @@ function Facts({ log }: { log: ChangeLog }) {
       <Fact name="Size" note={`${count(log.segments, "file")}${log.encrypted ? ", encrypted" : ""}`}>
         {size(log.bytes)} of {size(log.max_bytes)}
       </Fact>
-      <Fact name="Retention" note="or until the size limit is reached">
-        {exact(log.keep_seconds)}
+      <Fact name="Reaches back" note={`retention: ${exact(log.keep_seconds)}, if there is room`}>
+        {age(log.reach_seconds)}
       </Fact>
     </dl>
+  );
+}
+
+function Shortfall({ log, neededBytes }: { log: ChangeLog; neededBytes: number }) {
+  const room = `At ${size(log.bytes_per_day)} a day, the room lasts for only about ${age(log.room_seconds)}.`;
+  const remedy = `To keep ${exact(log.keep_seconds)}, set \`backup.changes.max_size\` to ${neededBytes / 1e6}MB.`;
+  return (
+    <p className="page-note warn">
+      <Prose text={`${room} ${remedy}`} />
+    </p>
   );
 }
 
@@ -98,6 +108,7 @@ export function ChangeLogSection({ log, commands }: { log: ChangeLog; commands: 
             <Prose text={sentence(isOff ? `The change log is off${why}` : log.why)} />
           </p>
         )}
+        {!isOff && log.needed_bytes && <Shortfall log={log} neededBytes={log.needed_bytes} />}
         {periods.length > 0 ? (
           <Periods periods={periods} now={now} />
         ) : (

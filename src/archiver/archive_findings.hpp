@@ -1,0 +1,16 @@
+// archiver/archive_findings.hpp: what the listing of a cluster's folder means for alerts. Pure.
+#pragma once
+
+#include <vector>
+
+#include "alert/rule_input.hpp"
+#include "backup/page.hpp"
+
+namespace etcdmon::archiver {
+
+/// For the rule ChangeLogShort.
+std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page);
+/// For the rule BackupsShared. A cluster that has not written there for a day no longer counts.
+std::vector<alert::Finding> find_other_cluster(const backup::BackupsPage& page, WallTime now);
+
+}  // namespace etcdmon::archiver

@@ -1,0 +1,96 @@
+#include "backup/catalogue.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "backup/testing/records.hpp"
+
+namespace etcdmon::backup {
+namespace {
+
+// A cluster that runs for some hours, with a backup at its start and a segment at its end.
+struct ClusterRun {
+  std::uint64_t id;
+  const char* host;
+  int from;
+  int until;
+  std::int64_t revision = 100;
+  std::int64_t keys = 50;
+};
+
+WallTime hour_of_run(int hour) {
+  return test::kNow + std::chrono::hours(hour);
+}
+
+StoredFiles files_of(const std::vector<ClusterRun>& runs) {
+  StoredFiles files;
+  std::uint32_t number = 0;
+  for (const auto& run : runs) {
+    const Chain chain{++number, hour_of_run(run.from), ClusterId{run.id}, ChainCause::kRestored};
+    files.segments.push_back({{chain, run.revision, run.revision + 9, hour_of_run(run.until)}});
+    files.backups.push_back({.name = fmt::format("{}.db", number),
+                             .taken_at = hour_of_run(run.from),
+                             .revision = run.revision,
+                             .keys = run.keys,
+                             .cluster_id = chain.cluster,
+                             .members = {{.name = "m1",
+                                          .peer_urls = {fmt::format("http://{}:2380", run.host)},
+                                          .client_urls = {fmt::format("http://{}:1", run.host)}}}});
+  }
+  return files;
+}
+
+TEST(Catalogue, TellsARestoreFromAnotherCluster) {
+  const ClusterIdentity first{ClusterId{1}};
+  const ClusterIdentity second{ClusterId{2}};
+  const struct {
+    const char* name;
+    std::vector<ClusterRun> runs;
+    ClusterIdentity cluster;
+    const char* text;  // the histories, foreign ones in brackets; the verdict on hour 1
+  } table[] = {
+      {"restored", {{1, "a", 0, 5}, {2, "a", 6, 9}}, second, "12 covered by 1, before a restore"},
+      {"on other hosts", {{1, "a", 0, 5}, {2, "b", 6, 9}}, {}, "12 covered by 1, before a restore"},
+      {"and rolled back",
+       {{1, "a", 0, 5}, {2, "a", 6, 7}, {1, "a", 8, 9}},
+       first,
+       "12 covered by 1, before a restore"},
+      {"replaced by an empty one",
+       {{1, "a", 0, 5}, {2, "a", 6, 9, 1, 0}},
+       second,
+       "1 2 foreign by 1, before a restore"},
+      {"at the same time", {{1, "a", 0, 5}, {2, "b", 1, 9}}, first, "1 [2] covered by 1"},
+      {"the other one", {{1, "a", 0, 5}, {2, "b", 2, 9}}, second, "[1] 2 foreign"},
+      {"found by its endpoint",
+       {{1, "a", 0, 5}, {2, "b", 1, 9}},
+       {.endpoints = {"a:1"}},
+       "1 [2] covered by 1"},
+      {"unknown", {{1, "a", 0, 5}, {2, "b", 1, 9}}, {}, "1 2 foreign"},
+      {"idle while the other one began",
+       {{1, "a", 0, 5}, {2, "b", 6, 9}},
+       first,
+       "1 [2] covered by 1"},
+      {"restored beside another",
+       {{1, "a", 0, 5}, {3, "b", 1, 4}, {2, "a", 6, 9}},
+       second,
+       "12 [3] covered by 1, before a restore"},
+  };
+  for (const auto& row : table) {
+    const Catalogue catalogue(files_of(row.runs), row.cluster);
+    std::string text;
+    for (const auto& history : catalogue.histories()) {
+      std::string ids;
+      for (const auto id : history.ids) ids += to_hex(id);
+      text += history.is_foreign ? "[" + ids + "] " : ids + " ";
+    }
+    const auto verdict = catalogue.judge({.time = hour_of_run(1)});
+    text += name_of(verdict.kind);
+    if (verdict.is_readable()) text += " by " + to_hex(verdict.stretch->chain.cluster);
+    if (verdict.is_before_restore) text += ", before a restore";
+    EXPECT_EQ(text, row.text) << row.name;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::backup

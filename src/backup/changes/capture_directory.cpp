@@ -1,0 +1,108 @@
+#include "backup/changes/capture_directory.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "backup/encryption.hpp"
+#include "backup/files/file_store.hpp"
+#include "snapshot/files/database.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+constexpr std::string_view kRequestFile = "store-now";
+
+std::vector<std::pair<SegmentName, std::filesystem::path>> waiting_in(
+    const std::filesystem::path& directory) {
+  std::vector<std::pair<SegmentName, std::filesystem::path>> files;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry(directory, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    if (auto name = parse_segment_name(entry->path().filename().string()))
+      files.emplace_back(*std::move(name), entry->path());
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+}  // namespace
+
+CaptureDirectory::CaptureDirectory(const Job::Options& job)
+    : recipients_(job.settings.encryption.recipients) {
+  // The state directory outlasts a restart, and is the same for a service and a user's shell.
+  const auto& scratch = job.settings.scratch_directory;
+  path_ = !job.state_directory.empty() ? job.state_directory
+          : !scratch.empty()           ? scratch
+                                       : job.default_scratch;
+  path_ /= "etcd-monitor-capture-" + job.cluster;
+}
+
+bool CaptureDirectory::claim() {
+  if (lock_) return true;
+  if (auto claimed = WorkDirectory::claim(path_)) lock_ = *std::move(claimed);
+  return lock_.has_value();
+}
+
+std::vector<FinishedSegment> CaptureDirectory::read_waiting() const {
+  std::vector<FinishedSegment> segments;
+  if (!lock_) return segments;
+  for (auto& [name, path] : waiting_in(path_)) {
+    const auto file = os::File::open(path);
+    if (!file) continue;
+    if (auto bytes = file->read_to_end(kMaxSmallFile))
+      segments.push_back(
+          {.name = name, .bytes = *std::move(bytes), .is_sealed = name.is_encrypted});
+  }
+  return segments;
+}
+
+Task<Result<void>> CaptureDirectory::save_waiting(std::deque<FinishedSegment> segments) {
+  if (!claim() || snapshot::is_nearly_full(path_.string()))
+    co_return Error{ErrorCode::kUnavailable, path_.string() + " is in use, full or not writable"};
+  for (auto& segment : segments) {
+    Result<std::string> bytes = std::move(segment.bytes);
+    if (segment.name.is_encrypted && !segment.is_sealed)
+      bytes = co_await encrypt_bytes(recipients_, *std::move(bytes));
+    if (!bytes) co_return bytes.error();
+    const auto written = write_atomically(path_ / to_string(segment.name), *bytes, path_);
+    if (!written) co_return written;
+  }
+  co_return Result<void>{};
+}
+
+void CaptureDirectory::forget_waiting() const {
+  std::error_code ignored;
+  if (!lock_) return;
+  for (const auto& file : waiting_in(path_)) std::filesystem::remove(file.second, ignored);
+}
+
+bool CaptureDirectory::is_asked_to_store() const {
+  std::error_code ignored;
+  return lock_ && std::filesystem::exists(path_ / kRequestFile, ignored);
+}
+
+void CaptureDirectory::answer() const {
+  std::error_code ignored;
+  std::filesystem::remove(path_ / kRequestFile, ignored);
+}
+
+bool CaptureDirectory::ask_to_store(const Job& job) {
+  using namespace std::chrono_literals;
+  const CaptureDirectory directory(job.options());
+  std::error_code ignored;
+  if (!std::filesystem::exists(directory.path_, ignored)) return false;
+  if (const auto unused = WorkDirectory::claim(directory.path_); !unused || *unused) return false;
+  const auto request = directory.path_ / kRequestFile;
+  if (!os::File::create_private(request, os::File::IfExists::kKeep)) return false;
+  const auto deadline = std::chrono::steady_clock::now() + 8s;
+  while (std::filesystem::exists(request, ignored)) {
+    if (job.stop() || std::chrono::steady_clock::now() > deadline) return false;
+    std::this_thread::sleep_for(20ms);
+  }
+  return true;
+}
+
+}  // namespace etcdmon::backup

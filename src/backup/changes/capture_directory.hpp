@@ -1,0 +1,45 @@
+// backup/changes/capture_directory.hpp: the files of a running capture on its own machine.
+#pragma once
+
+#include <deque>
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+#include "backup/changes/spool.hpp"
+#include "backup/job.hpp"
+#include "backup/work_directory.hpp"
+
+namespace etcdmon::backup {
+
+/// Has the segments that a capture could not store before it ended, for the next one. Commands also
+/// leave their request to store the open segment here. One capture uses it at a time; others, and
+/// one that cannot write there, do without it.
+class CaptureDirectory {
+ public:
+  explicit CaptureDirectory(const Job::Options& job);
+
+  /// May be repeated until it succeeds.
+  bool claim();
+
+  /// In the order of their names. They are encrypted if their names say so.
+  std::vector<FinishedSegment> read_waiting() const;
+  /// Adds to the waiting segments, and encrypts them like stored ones. Errors: of the first one
+  /// that could not be saved.
+  Task<Result<void>> save_waiting(std::deque<FinishedSegment> segments);
+  /// They are all stored now.
+  void forget_waiting() const;
+
+  bool is_asked_to_store() const;
+  void answer() const;
+  /// For other processes. True: a running capture has closed its segment and tried to store it.
+  /// Waits for some seconds at most.
+  static bool ask_to_store(const Job& job);
+
+ private:
+  std::filesystem::path path_;
+  std::vector<std::string> recipients_;
+  std::optional<WorkDirectory> lock_;
+};
+
+}  // namespace etcdmon::backup

@@ -1,0 +1,209 @@
+#include "backup/changes/latest.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "backup/changes/key_balance.hpp"
+#include "backup/restore_choice.hpp"
+#include "backup/restore_plan.hpp"
+#include "base/units.hpp"
+
+namespace etcdmon::backup {
+
+namespace {
+
+// How far the changes after a backup can be used.
+struct LaterState {
+  std::int64_t revision = 0;
+  WallTime time{};
+  std::optional<MassDeletion> deletion{};
+  std::optional<Error> trouble{};
+
+  bool is_damaged() const { return trouble && is_fault_of_file(*trouble); }
+};
+
+bool begins_or_continues(const Stretch& stretch, const std::string& backup) {
+  return std::ranges::count(stretch.backups, backup, &BackupRecord::name) > 0;
+}
+
+const Stretch* stretch_with(const Coverage& coverage, const std::string& backup) {
+  const auto& all = coverage.stretches;
+  const auto found = std::find_if(all.rbegin(), all.rend(), [&backup](const Stretch& each) {
+    return begins_or_continues(each, backup);
+  });
+  return found == all.rend() ? nullptr : &*found;
+}
+
+// A snapshot has no cluster ID, but a restore gives the members new IDs too.
+bool shares_a_member(const BackupRecord& one, const BackupRecord& other) {
+  return std::ranges::any_of(one.members, [&other](const model::MemberEntry& member) {
+    return !member.id.none() &&
+           std::ranges::count(other.members, member.id, &model::MemberEntry::id) > 0;
+  });
+}
+
+// Retention deletes only the oldest segments of a chain, so a hole in it is a loss.
+std::optional<Error> hole_after(const Coverage& coverage, const Stretch& stretch) {
+  const auto* const next = &stretch + 1;
+  if (&stretch != coverage.newest() || !coverage.open_gap || next->chain != stretch.chain)
+    return std::nullopt;
+  return Error{ErrorCode::kDataLoss, coverage.open_gap->why};
+}
+
+LaterState read_later_state(const Coverage& coverage, const Stretch& stretch, HistoryFiles& files,
+                            const BackupRecord& source) {
+  const auto& from = source.revision < stretch.first - 1 ? stretch.backups.front() : source;
+  LaterState intact{.revision = from.revision, .time = from.taken_at};
+  KeyBalance balance;
+  const auto add = [&](const SegmentPart& part, const snapshot::Segment& segment) -> Result<Next> {
+    balance.add(segment, part.first, part.last);
+    intact = {.revision = part.last, .time = part.segment.name.until};
+    return Next::kContinue;
+  };
+  const auto faults = walk_segments(
+      files, parts_of(stretch, from.revision + 1, stretch.last),
+      {.order = Walk::Order::kOldestFirst, .after_fault = Walk::AfterFault::kStop}, add);
+  LaterState later{.revision = stretch.last, .time = stretch.until};
+  later.trouble = faults ? hole_after(coverage, stretch) : faults.error();
+  if (faults && !faults->empty()) {
+    later = intact;
+    later.trouble = faults->front().error;
+  }
+  later.deletion = balance.largest_fall(from.keys - from.event_keys);
+  return later;
+}
+
+std::string revisions_text(std::int64_t count, std::string_view adjective) {
+  return fmt::format("{} {} revision{}", human_number(static_cast<double>(count)), adjective,
+                     count == 1 ? "" : "s");
+}
+
+// A command for each state that is newer than `source`.
+std::vector<std::string> describe_choices(const Coverage& coverage, const Stretch& stretch,
+                                          const LaterState& later, const BackupRecord& source,
+                                          const Wording& wording) {
+  const bool is_stored = begins_or_continues(stretch, source.name);
+  const auto command_with = [&](const std::string& flag, bool is_ambiguous) {
+    const auto& base = is_stored ? source : stretch.backups.front();
+    return fmt::format("  {}{} {}", wording.command,
+                       is_ambiguous ? " " + shell_word(base.name) : "", flag);
+  };
+  const auto command_for = [&](std::int64_t revision) {
+    const auto found = find_stretch(coverage, {.revision = revision});
+    return command_with(fmt::format("--rev={}", revision), !found || *found != &stretch);
+  };
+  std::vector<std::string> lines;
+  if (later.is_damaged()) {
+    lines.push_back(fmt::format("The change log cannot be used after revision {}: {}.",
+                                later.revision, later.trouble->message));
+  }
+  if (later.revision <= source.revision) return lines;
+  lines.push_back(fmt::format("The change log has {}, up to {}.",
+                              revisions_text(later.revision - source.revision, "more"),
+                              wording.format_time(later.time)));
+  if (later.deletion) {
+    lines.back() +=
+        fmt::format(" They include {}.", describe(*later.deletion, wording.format_time));
+    lines.emplace_back("To restore the state just before that deletion:");
+    lines.push_back(command_for(later.deletion->intact_revision));
+    lines.emplace_back(later.deletion->is_made_up
+                           ? "To restore the latest state, which has as many keys again:"
+                           : "To restore the latest state, without the deleted keys:");
+  } else if (later.trouble && !later.is_damaged()) {
+    lines.back() += fmt::format(" It is unknown whether they include a mass deletion: {}.",
+                                later.trouble->message);
+    lines.emplace_back("To restore them too (that plan reports any mass deletion):");
+  } else {
+    lines.back() += " To restore them too:";
+  }
+  // `latest` would ask again, or would compare other sources than the one that was given.
+  const bool needs_revision = later.deletion || later.is_damaged() || !is_stored;
+  lines.push_back(needs_revision ? command_for(later.revision)
+                                 : command_with("--at=latest", &stretch != coverage.newest()));
+  return lines;
+}
+
+// The log is off, has stalled, or does not reach `newest` for another reason.
+Result<LatestState> backup_as_latest(const BackupRecord& newest, const BackupRecord& usual,
+                                     const Stretch* stretch, const Wording& wording) {
+  if (newest.reason != Reason::kMassDeletion || newest.name == usual.name)
+    return LatestState{.revision = newest.revision, .backup = newest.name, .is_backup = true};
+  return Error{
+      ErrorCode::kFailedPrecondition,
+      fmt::format("the newest backup was taken after a mass deletion. Choose a state.\n"
+                  "To restore the last one that is stored before that backup:\n"
+                  "  {0} {1} --at=latest\n"
+                  "To restore the latest state, without the deleted keys:\n  {0} {2}",
+                  wording.command,
+                  shell_word(stretch == nullptr ? usual.name : stretch->backups.back().name),
+                  shell_word(newest.name))};
+}
+
+}  // namespace
+
+Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
+                                const std::string& backup, const Wording& wording) {
+  if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
+  const auto& coverage = catalogue.coverage();
+  const auto& backups = catalogue.files().backups;
+  auto choice = choose_for_restore(backups, backup);
+  if (!choice && choice.error().code == ErrorCode::kFailedPrecondition)
+    choice.error().message += ". Add --at=latest to restore the changes after it too";
+  if (!choice) return choice.error();
+  const auto& usual = choice->backup;
+  const auto& newest =
+      backup.empty() ? *std::ranges::find(backups, false, &BackupRecord::is_bad) : usual;
+  const auto* stretch = stretch_with(coverage, newest.name);
+  if (stretch == nullptr) {
+    // A lagging member may have sent that backup.
+    stretch = backup.empty() ? coverage.newest() : nullptr;
+    if (stretch == nullptr || stretch->until < newest.taken_at)
+      return backup_as_latest(newest, usual, stretch, wording);
+  }
+  const auto& from = begins_or_continues(*stretch, usual.name) ? usual : stretch->backups.front();
+  // The deletion is in the gap before the stretch.
+  if (from.reason == Reason::kMassDeletion && from.name != usual.name)
+    return backup_as_latest(from, usual, stretch_with(coverage, usual.name), wording);
+  const auto later = read_later_state(coverage, *stretch, files, from);
+  if (later.trouble && !later.is_damaged()) return *later.trouble;
+  if (later.trouble || (later.deletion && !later.deletion->is_made_up)) {
+    auto lines = describe_choices(coverage, *stretch, later, from, wording);
+    if (later.revision <= from.revision)
+      lines.push_back(fmt::format("To restore the backup before that:\n  {} {}", wording.command,
+                                  shell_word(from.name)));
+    return Error{later.trouble ? ErrorCode::kDataLoss : ErrorCode::kFailedPrecondition,
+                 fmt::format("--at=latest needs your choice.\n{}", fmt::join(lines, "\n"))};
+  }
+  LatestState latest{.revision = stretch->last, .backup = backup};
+  if (from.revision == stretch->last) latest = {from.revision, from.name, true};
+  if (stretch == coverage.newest() && coverage.open_gap) {
+    latest.notes.push_back(fmt::format(
+        "The change log has later changes, but they do not continue any backup, because {}.",
+        coverage.open_gap->why));
+  }
+  return latest;
+}
+
+LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,
+                                const BackupRecord& source, const Wording& wording) {
+  const auto& coverage = catalogue.coverage();
+  const auto* stretch = stretch_with(coverage, source.name);
+  const auto* const newest = coverage.newest();
+  if (stretch == nullptr && newest != nullptr && newest->last > source.revision &&
+      shares_a_member(source, newest->backups.back()))
+    stretch = newest;
+  if (stretch == nullptr) return {};
+  const auto later = read_later_state(coverage, *stretch, files, source);
+  LaterChanges changes{.offer = describe_choices(coverage, *stretch, later, source, wording)};
+  if (later.revision <= source.revision) return changes;
+  changes.left_out = fmt::format("This leaves out {} that the change log has, up to {}.",
+                                 revisions_text(later.revision - source.revision, "newer"),
+                                 wording.format_time(later.time));
+  return changes;
+}
+
+}  // namespace etcdmon::backup

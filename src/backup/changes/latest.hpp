@@ -1,0 +1,47 @@
+// backup/changes/latest.hpp: the newest state that an archive has: what `--at=latest` means, and
+// what a restore without it leaves out.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "backup/changes/reader.hpp"
+
+namespace etcdmon::backup {
+
+using FormatTime = std::function<std::string(WallTime)>;
+
+/// For the lines that name other states.
+struct Wording {
+  std::string command{};  ///< the user's, without a backup, --at and --rev
+  FormatTime format_time{};
+};
+
+struct LatestState {
+  std::int64_t revision = 0;
+  std::string backup{};    ///< to begin with; empty: the newest before `revision`
+  bool is_backup = false;  ///< `backup` has that revision itself
+  std::vector<std::string> notes{};
+};
+
+/// The end of the change log, or a newer backup. With `backup`: the end of the changes that
+/// continue it. It never chooses a mass deletion or a shortened log for the user.
+///
+/// Errors, with a command for each state that can be had: kFailedPrecondition: keys or data were
+/// lost on the way, or the changes cannot be decrypted; kDataLoss: a file is damaged or missing.
+/// Others: those of choose_for_restore() and of the files.
+Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
+                                const std::string& backup, const Wording& wording);
+
+struct LaterChanges {
+  std::string left_out{};            ///< a sentence; empty: the log has nothing newer
+  std::vector<std::string> offer{};  ///< lines about how to restore it
+};
+
+/// For a restore from `source`: a stored backup, or any database with the same members.
+LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,
+                                const BackupRecord& source, const Wording& wording);
+
+}  // namespace etcdmon::backup
