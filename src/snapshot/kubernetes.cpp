@@ -210,7 +210,7 @@ WireField field_of(const std::vector<WireField>& wire_fields, int number) {
 
 class JsonRenderer {
  public:
-  explicit JsonRenderer(std::string& out) : out_(out) {}
+  JsonRenderer(std::string& out, bool is_brief) : out_(out), is_brief_(is_brief) {}
 
   bool is_broken() const { return broken_; }
 
@@ -254,7 +254,8 @@ class JsonRenderer {
     for (const auto& field : known) {
       const bool present =
           std::ranges::find(*wire_fields, field.number, &WireField::number) != wire_fields->end();
-      if (!present) continue;
+      if (!present || (is_brief_ && (field.name == "status" || field.name == "managedFields")))
+        continue;
       if (field.name.empty()) {
         append_fields(*field.message, field_of(*wire_fields, field.number).bytes, unknown);
       } else if (field.shape == Shape::kOne) {
@@ -374,6 +375,7 @@ class JsonRenderer {
   }
 
   std::string& out_;
+  bool is_brief_;
   bool broken_ = false;
 };
 
@@ -467,6 +469,29 @@ Authors authors_of(std::string_view value) {
   return value.starts_with(kObjectStart) ? authors_in_protobuf(value) : Authors();
 }
 
+Result<std::string> object_as_json(std::string_view value, bool is_brief) {
+  if (value.starts_with("k8s:enc:")) return encrypted(value);
+  if (value.starts_with('{') && nlohmann::json::accept(value)) return served_json(value);
+  if (!value.starts_with(kObjectStart))
+    return Error{ErrorCode::kInvalidArgument, "not a Kubernetes object"};
+  const Error broken{ErrorCode::kDataLoss, "the Kubernetes object is damaged"};
+  const auto envelope = parse_fields(value.substr(kObjectStart.size()));
+  if (!envelope) return broken;
+  const auto type = parse_fields(field_of(*envelope, 1).bytes);
+  if (!type) return broken;
+  const auto kind = field_of(*type, 2).bytes;
+  const auto version = Schema::get().served_version(field_of(*type, 1).bytes, kind);
+  std::string out = "{";
+  JsonRenderer json(out, is_brief);
+  json.member("apiVersion", version);
+  json.member("kind", kind);
+  json.append_fields(Schema::get().kind(fmt::format("{}/{}", version, kind)),
+                     field_of(*envelope, 2).bytes);
+  out += '}';
+  if (json.is_broken()) return broken;
+  return out;
+}
+
 }  // namespace
 
 std::string last_manager_of(std::string_view value) {
@@ -485,26 +510,11 @@ std::string WriterClock::writer_of(std::string_view value, WallTime now) {
 }
 
 Result<std::string> kubernetes_json(std::string_view value) {
-  if (value.starts_with("k8s:enc:")) return encrypted(value);
-  if (value.starts_with('{') && nlohmann::json::accept(value)) return served_json(value);
-  if (!value.starts_with(kObjectStart))
-    return Error{ErrorCode::kInvalidArgument, "not a Kubernetes object"};
-  const Error broken{ErrorCode::kDataLoss, "the Kubernetes object is damaged"};
-  const auto envelope = parse_fields(value.substr(kObjectStart.size()));
-  if (!envelope) return broken;
-  const auto type = parse_fields(field_of(*envelope, 1).bytes);
-  if (!type) return broken;
-  const auto kind = field_of(*type, 2).bytes;
-  const auto version = Schema::get().served_version(field_of(*type, 1).bytes, kind);
-  std::string out = "{";
-  JsonRenderer json(out);
-  json.member("apiVersion", version);
-  json.member("kind", kind);
-  json.append_fields(Schema::get().kind(fmt::format("{}/{}", version, kind)),
-                     field_of(*envelope, 2).bytes);
-  out += '}';
-  if (json.is_broken()) return broken;
-  return out;
+  return object_as_json(value, false);
+}
+
+Result<std::string> brief_kubernetes_json(std::string_view value) {
+  return object_as_json(value, true);
 }
 
 }  // namespace etcdmon::snapshot

@@ -18,6 +18,9 @@ namespace etcdmon::snapshot {
 /// Errors: kInvalidArgument: not a Kubernetes object; kPermissionDenied: the API server encrypted
 ///         it; kDataLoss: the object is damaged.
 Result<std::string> kubernetes_json(std::string_view value);
+/// The same, but it skips the status and `managedFields` of an object in protobuf, which are most
+/// of a node.
+Result<std::string> brief_kubernetes_json(std::string_view value);
 
 /// The components that last changed fields of a stored object, by its `managedFields`: "kubelet",
 /// or "argocd or helm" if they did so within a second. Of an Event, the component that reports it.
