@@ -187,6 +187,13 @@ Verdict Catalogue::judge(const Stretch& stretch, const ResolvedTime& time) const
   return verdict;
 }
 
+Verdict Catalogue::judge_changes(const Stretch& stretch, std::int64_t first,
+                                 std::int64_t last) const {
+  Verdict verdict{.kind = VerdictKind::kCovered, .stretch = &stretch};
+  add_doubts(verdict, first - 1, last);
+  return verdict;
+}
+
 void Catalogue::start_from(const std::string& backup) {
   start_ = backup;
   update_coverage();

@@ -90,6 +90,8 @@ class Catalogue {
   Verdict judge(const PointInTime& point) const;
   /// For a time whose revision a TimeSearch has found in `stretch`.
   Verdict judge(const Stretch& stretch, const ResolvedTime& time) const;
+  /// For a reader of the changes from `first` to `last`, rather than of one state.
+  Verdict judge_changes(const Stretch& stretch, std::int64_t first, std::int64_t last) const;
   /// Whether the revisions of `stretch` may now stand for other changes.
   bool precedes_restore(const Stretch& stretch) const;
 
