@@ -68,17 +68,17 @@ Task<Exit> run_command(Run& run) {
   }
   const auto path = run.command.path;
   if (run.request.flags.is_set("at")) {
-    auto failure = co_await apply_at_flag(run.context, run.request);
+    auto failure = co_await apply_at_flag(run.context, std::string(path), run.request);
     // For `diff`, exit code 1 means a difference.
     if (failure && path == "diff" && failure->code == ExitCode::kError)
       failure->code = ExitCode::kBadConnection;
     if (failure) co_return *std::move(failure);
   }
   // These look names up in the history that they read first.
-  const bool reads_history =
-      path == "undelete" || path == "deletions" || path == "revert" || path == "history";
+  const bool reads_history = path == "undelete" || path == "deletions" || path == "revert" ||
+                             path == "history" || path == "diff";
   if (run.request.flags.find("namespace") != nullptr && !reads_history) {
-    auto wrong = co_await replace_object_names(run.context, run.command.path, run.request);
+    auto wrong = co_await replace_object_names(run.context, std::string(path), run.request);
     if (wrong) co_return *std::move(wrong);
   }
   co_return co_await run.command.run(run.context, run.request, run.printer);

@@ -52,7 +52,7 @@ add_test(NAME CtlFiles.AllVersionsNightly COMMAND /usr/bin/python3 -B ${CMAKE_CU
          --all-versions Files Undelete Deletions Dependents ClusterChecks SavedHistory Room)
 set_tests_properties(CtlFiles.InterruptionsNightly CtlFiles.AllVersionsNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
-foreach(part ChangeLog TypedAgain DamagedLog SecuredLog Revert RevertInterruptions Nightly)
+foreach(part ChangeLog TypedAgain DamagedLog SecuredLog DoubtfulLog LongLog Revert Period RevertInterruptions Nightly)
   add_test(NAME CtlPast.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ctl_past_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(CtlPast.${part} PROPERTIES LABELS e2e TIMEOUT 240)
 endforeach()

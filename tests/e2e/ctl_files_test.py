@@ -5,6 +5,7 @@ import base64
 import http.server
 import json
 import os
+import re
 import select
 import shlex
 import shutil
@@ -383,6 +384,11 @@ class Undelete(CtlCase):
             ctl("undelete /app/ --file=saved.db", "ann:secret", says="Restored 1 key")
             ctl("del /app/1")
             ctl("undelete /app/", says="Restored 1 key")
+            ctl("put /app/1 wrong")
+            ctl("history /app/", "ann:secret", code=1, says="needs the root role")
+            [command] = json.loads(ctl("history /app/ -w=json").splitlines()[0])["commands"]
+            self.type_commands(f"  {command} --yes --password=secret")
+            ctl("get /app/1", says="one")
             ctl("del /app/1")
             (self.folder / "tls.yaml").write_text(json.dumps({"clusters": [
                 {"endpoints": [cluster.urls], "tls": {"ca_file": str(tls["ca"])}, "user": "root", "password": "secret"}]}))
@@ -475,7 +481,7 @@ class Deletions(CtlCase):
         deletion = self.listed()[-1]
         self.assertEqual((deletion["name"], deletion["time"], deletion["resources"]),
                          ("crd/widgets.example.com", "2026-01-01T00:00:00Z", {"customresourcedefinitions": 1, "widgets.example.com": 1}))
-        self.ctl("history", deletion["name"], says="at 2026-01-01T00:00:00Z")
+        self.ctl("history", deletion["name"], "-A", says="at 2026-01-01T00:00:00Z")
         self.ctl("undelete", deletion["name"], "--dry-run", says="Will write 2 keys")
         self.ctl("undelete", deletion["name"], f"--deletion={inside}", "--yes")
         self.assertEqual(self.contents(), OTHERS | SHOP)
@@ -737,7 +743,8 @@ class ClusterChecks(CtlCase):
         for name, key in (("crd/widgets.example.com", DEFINITION), ("nodes/a", "/registry/minions/a"), ("namespace/shop", NAMESPACE)):
             with self.subTest(name):
                 self.delete(key)
-                self.assertEqual(self.ctl("history", name, says="deleted"), self.ctl("history", name, self.save()))
+                live, saved = (re.sub(r"  etcd-monitor .*", "", self.ctl("history", name, *file, says="deleted")) for file in ([], [self.save()]))
+                self.assertEqual(live, saved)
                 self.ctl("undelete", name, "--yes")
                 self.assertEqual(self.contents(), objects)
 

@@ -16,13 +16,20 @@ from pathlib import Path
 from typing import Any, Dict, List, Optional
 
 import ctl_files_test as files
-from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, encoded, stored
-from driver import etcds
+from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, WIDGET, encoded, stored
+from driver import etcds, machine, past
 from driver.machine import Program, free_port, wait_for
 from s3_service import REGION, S3Service
 
 CONFIG = "--config=monitor.yaml"
 MAP = "/registry/configmaps/shop/settings"
+
+
+def now() -> str:
+    """Before all later changes."""
+    text = datetime.now(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    time.sleep(0.01)
+    return text
 
 
 class PastCase(files.CtlCase):
@@ -60,9 +67,7 @@ class PastCase(files.CtlCase):
         """A time after the stored changes, and before all later ones."""
         revision = self.revision()
         self.wait(f"the segment with revision {revision}", lambda: any(f"-r{revision}-2" in name for name in self.stored_names()))
-        now = datetime.now(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-        time.sleep(0.01)
-        return now
+        return now()
 
     def forget(self) -> None:
         """Afterwards only the monitor's files have the history."""
@@ -72,6 +77,12 @@ class PastCase(files.CtlCase):
 
     def listed(self, *words: str) -> List[Dict[str, Any]]:
         return json.loads(self.ctl("deletions", CONFIG, "-w=json", *words))["deletions"]
+
+    def bursts(self, *words: str, **expected: Any) -> List[Dict[str, Any]]:
+        return [json.loads(line) for line in self.ctl("history", "-w=json", *words, **expected).splitlines()]
+
+    def undo(self, burst: Dict[str, Any]) -> None:
+        self.type_commands("".join(f"  {command} --yes\n" for command in burst["commands"]))
 
     def value_at(self, moment: str, key: str, **expected: Any) -> str:
         return self.ctl("get", key, f"--at={moment}", "--print-value-only", CONFIG, **expected).strip()
@@ -110,6 +121,7 @@ class ChangeLog(PastCase):
         self.assertEqual(self.value_at(moment, "/app/config"), "good")
         self.value_at("0s", "/app/config", code=1, says="The newest stored state")
         self.assertIn('"bad"', self.ctl("history", "/app/config", CONFIG, "--command-timeout=300ms", code=1, says="the cluster cannot be read"))
+        self.assertIn('"/app/gone"', self.ctl("history", "/app/", CONFIG, "--command-timeout=300ms", code=1, says="the cluster cannot be read"))
         self.assertIn('"/app/gone"', self.ctl("deletions", CONFIG, "--command-timeout=300ms", code=1, says="the cluster cannot be read"))
 
     def test_a_prune_is_one_deletion(self) -> None:
@@ -136,7 +148,9 @@ class ChangeLog(PastCase):
     def test_wrong_arguments(self) -> None:
         for line, code in (("get /k --at=soon", 128), ("get /k --at=10m --rev=2", 128), ("get /k --at=10m", 1), ("diff --at=10m", 2),
                            ("get /k --at=r999999", 1), ("revert /k", 128), ("revert --to=10m", 128), ("revert /k --to=7", 128),
-                           ("revert /k --to=10m", 1), ("revert /k --to=r1 -w=table", 4), ("undelete", 128)):
+                           ("revert /k --to=10m", 1), ("revert /k --to=r1 -w=table", 4), ("undelete", 128), ("revert /k --from=r3 --to=r2", 128),
+                           ("revert /k --from=soon", 128), ("history /k/ --from=1m --to=2m", 128), ("history /k/", 1), ("history /k/ /l/", 128),
+                           ("deletions --from=soon", 128), ("diff -n shop pods", 128)):
             self.ctl(*line.split(), code=code)
 
 
@@ -227,7 +241,7 @@ class DamagedLog(PastCase):
             with self.subTest(name):
                 broken.unlink() if content is None else broken.write_bytes(content)
                 self.assertEqual(self.value_at(moments[0], "/k"), "0", "it does not need that segment")
-                for words in (["get", "/k", f"--at={moments[3]}"], ["history", "/k"], ["deletions"], ["revert", "/k", f"--to={moments[3]}", "--yes"]):
+                for words in (["get", "/k", f"--at={moments[3]}"], ["history", "/k"], ["history", "/gone/"], ["deletions"], ["revert", "/k", f"--to={moments[3]}", "--yes"]):
                     done = self.run_ctl(*words, CONFIG)
                     self.assertEqual(done.returncode, 1, done)
                     self.assertIn(says, done.stderr)
@@ -299,13 +313,166 @@ class SecuredLog(PastCase):
         self.forget()
         for key, says in (("", "set AGE_KEY_FILE"), ("other.key", "cannot be read")):
             self.environment["AGE_KEY_FILE"] = key
-            for words in (["get", SECRET, f"--at={moment}"], ["history", SECRET], ["deletions"], ["undelete", "namespace/shop", "--yes"]):
+            for words in (["get", SECRET, f"--at={moment}"], ["history", SECRET], ["history", "namespace/shop"], ["deletions"], ["undelete", "namespace/shop", "--yes"]):
                 self.ctl(*words, CONFIG, code=1, says=says)
         self.environment["AGE_KEY_FILE"] = "age.key"
         self.assertEqual(self.value_at(moment, SECRET), before[SECRET])
+        self.assertIn("undelete --deletion", self.bursts("namespace/shop", CONFIG)[0]["commands"][0])
         [deletion] = [each for each in self.listed() if each["name"]]
         self.type_commands(f"  {deletion['command']} --yes")
         self.assertEqual(self.contents(), before)
+
+
+class DoubtfulLog(PastCase):
+    def test_a_late_time_is_read_with_a_warning_and_never_written(self) -> None:
+        self.start_monitor()
+        first = self.put({"/k": "old"})
+        self.moment()
+        self.monitor.stop()
+        good = self.put({"/k": "good", "/new": "good"})
+        moment = now()
+        last = self.put({"/k": "bad"})
+        self.start_monitor()
+        self.moment()
+        self.assertEqual(self.value_at(moment, "/k", says="Warning: The changes after"), "old")
+        for words in ([f"--to={moment}"], [f"--from={moment}"], [f"--from=r{first}", f"--to={moment}"]):
+            self.ctl("revert", "/", *words, "--delete-newer", "--yes", CONFIG, code=1, says=f"r{first} to r{last} instead")
+        self.assertEqual(self.contents(), {"/k": "bad", "/new": "good"})
+        self.ctl("revert", "/", f"--to=r{good}", "--yes", CONFIG, says="Reverted 1 key")
+
+    def test_a_failed_proof_reaches_every_reader(self) -> None:
+        self.start_monitor()
+        good = self.put({"/k": "good", "/gone": "good"})
+        moment = self.moment()
+        self.put({"/k": "bad"})
+        self.delete("/gone")
+        self.compact()
+        self.type_commands(f"  etcd-monitor backup now {CONFIG}")
+        self.forget()
+        self.monitor.stop()
+        newest = max(self.folder.glob("backups/prod/prod-*.json"), key=lambda path: json.loads(path.read_text())["revision"])
+        record = json.loads(newest.read_text())
+        record["verification"]["changes"] = {"state": "failed", "first_revision": good - 1, "last_revision": record["revision"], "why": "a key differs"}
+        newest.write_text(json.dumps(record))
+        for words in (["get", "/k", f"--at={moment}"], ["get", "/k", f"--at=r{good}"], ["history", "/k"], ["history", "/"], ["deletions"]):
+            self.ctl(*words, CONFIG, says="a key differs")
+        for words in (["revert", "/gone", f"--to={moment}"], ["revert", "/gone", f"--to=r{good}"], ["undelete", "/gone"]):
+            self.ctl(*words, CONFIG, code=1, says="refused: the values may be wrong")
+            self.assertEqual(self.contents(), {"/k": "bad"})
+        for words in (["undelete", "/gone"], ["revert", "/k", f"--to={moment}"]):
+            self.assertIn("a key differs", "".join(json.loads(self.ctl(*words, "--yes", "-w=json", CONFIG, code=1))["notes"]))
+        self.assertEqual(self.contents(), {"/k": "good", "/gone": "good"})
+
+    def test_a_time_that_is_not_stored_yet(self) -> None:
+        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "1h"})
+        self.put({"/other": "1"})
+        self.put({"/app/a": "good", "/app/b": "good"})
+        self.put({"/app/a": "bad"})
+        self.delete("/app/b")
+        self.undo(self.bursts("/app/", CONFIG)[0])
+        self.assertEqual(self.contents(), {"/other": "1", "/app/a": "good", "/app/b": "good"})
+        done = self.run_ctl("get", "/untouched", "--at=0s", CONFIG)
+        self.assertEqual((done.returncode, "Waiting" in done.stderr), (0, False), done)
+
+
+class LongLog(PastCase):
+    def test_a_search_stops_when_it_has_an_answer(self) -> None:
+        etcdutl = Path(self.version.etcd).with_name("etcdutl")
+        if not etcdutl.exists():
+            self.skipTest(f"etcd {self.version.name} has no etcdutl")
+        machine.BIN = Path(MONITOR).parent
+        minutes = 300
+        archive = past.Archive(self.folder, int(self.call("kv/range", key=encoded("tick"))["header"]["cluster_id"]), minutes)
+        ago: Dict[int, List[past.Change]] = {290: [(key, b"good") for key in (b"/old/a", b"/old/b", b"/app/a", b"/app/b")],
+                                             250: [(b"/old/a", b"bad"), (b"/old/b", None)], 30: [(b"/app/a", b"bad"), (b"/app/b", None)]}
+        for age in range(minutes, 0, -1):
+            archive.add_minute([(b"/app/heartbeat", b"%d" % age), *ago.get(age, [])])
+            if age == 100:
+                archive.add_backup()
+        past.load_last_state(self.cluster, archive, etcdutl)
+        (self.folder / "monitor.yaml").write_text(json.dumps({"clusters": [{"name": "perf", "endpoints": [self.cluster.urls]}],
+                                                              "api": {"host": "127.0.0.1", "port": free_port()}, "backup": {"directory": str(self.folder / "backups")}}))
+        for words, deleted in ((["/"], ["/app/b"]), (["/old/"], ["/old/b"]), (["/", "--from=7d"], ["/app/b", "/old/b"]), (["/", "--to=4h"], ["/old/b"])):
+            found = self.bursts(*words, CONFIG, says="Searched back to")
+            self.assertEqual([each["first_keys"][0] for each in found if each["deleted"]], deleted, words)
+        self.assertEqual(len(self.listed()), 2)
+        self.assertIn("/old/b", self.ctl("deletions", "/old/", CONFIG))
+        self.assertIn("/old/b", self.ctl("deletions", "--from=7d", CONFIG))
+        archive.segments[100].write_bytes(b"damaged")
+        for words in (["history", "/"], ["deletions"]):
+            self.assertIn("/app/b", self.ctl(*words, CONFIG, says="--from searches further"))
+            self.ctl(*words, "--from=7d", CONFIG, code=1, says=archive.segments[100].name)
+
+
+class Period(PastCase):
+    GOOD = {"/app/a": "good", "/app/again": "good", "/app/gone": "good", "/app/gone-again": "good", "/app/other": "good"}
+    LATER = {"/app/again": "later", "/app/other": "later", "/app/added": "later"}
+
+    def accident(self) -> List[str]:
+        self.clear()
+        first = self.put(self.GOOD) + 1
+        self.put({"/app/a": "bad", "/app/again": "bad", "/app/new": "bad"})
+        last = self.delete("/app/gone", "/app/gone-again")
+        self.put(self.LATER | {"/app/gone-again": "later"})
+        self.delete("/app/gone-again")
+        return ["revert", "/app/", f"--from=r{first}", f"--to=r{last}", "--delete-newer"]
+
+    def test_leaves_later_work_alone(self) -> None:
+        words = self.accident()
+        before = self.contents()
+        self.ctl(*words, "--dry-run", says='"bad" -> "good"')
+        result = json.loads(self.ctl(*words, "--yes", "-w=json"))
+        self.assertEqual([each["key"] for each in result["changed_again"]], ["/app/again", "/app/gone-again"])
+        self.assertEqual(self.contents(), {"/app/a": "good", "/app/gone": "good"} | self.LATER)
+        self.ctl(*words, says="Nothing was written")
+        self.put({"/app/other": "latest"})
+        self.type_commands(f"  {result['undo_command']} --yes")
+        self.assertEqual(self.contents(), before | {"/app/other": "latest"})
+        self.ctl("revert", "/app/other", *words[2:4], code=1, says="was changed in that period")
+
+    def test_a_concurrent_writer_wins(self) -> None:
+        for key in ("/app/a", "/app/gone", "/app/new"):
+            with self.subTest(key):
+                self.assertEqual(self.answer(self.accident(), b"Change 3 keys?", {key: "theirs"}), 1)
+                self.assertEqual(self.contents(), {"/app/a": "good", "/app/gone": "good"} | self.LATER | {key: "theirs"})
+
+    def test_history_finds_the_accident_in_the_change_log(self) -> None:
+        self.put(self.GOOD)
+        self.start_monitor()
+        began = self.moment()
+        self.put({"/app/a": "bad", "/app/new": "bad"})
+        self.delete("/app/gone")
+        ended = self.moment()
+        time.sleep(5.2)
+        self.put(self.LATER)
+        self.forget()
+        later, accident, *_ = self.bursts("/app", CONFIG, says="Searched back to")
+        self.assertEqual([(each["created"], each["overwritten"], each["deleted"]) for each in (later, accident)], [(1, 2, 0), (1, 1, 1)])
+        self.assertEqual(self.bursts("/app/", f"--from={began}", f"--to={ended}", CONFIG)[0], accident)
+        self.assertEqual(len(self.bursts("/app/a", f"--from=r{accident['first_revision']}", CONFIG)), 1, "one version")
+        self.ctl("revert", "/app/", f"--from={began}", f"--to={ended}", "--dry-run", CONFIG, says="Will change 2 keys")
+        self.undo(accident)
+        self.assertEqual(self.contents(), self.GOOD | self.LATER)
+
+    def test_all_commands_take_the_same_names(self) -> None:
+        node, other = "/registry/minions/a", "/registry/configmaps/default/settings"
+        maps = {key: stored("ConfigMap", key, size=1) for key in (MAP, other, WIDGET, node)}
+        revision = self.put(OTHERS | SHOP | maps | {"/app/1": "", "/app/10": "", "/apple": ""})
+        keys = [*maps, "/app/1", "/app/10", "/apple"]
+        self.delete(*keys)
+        for words, code in ((["/app/", "--prefix=/app"], 128), (["127.0.0.1:1"], 128), (["/typo"], 2), (["typos", "-A"], 2)):
+            self.ctl("diff", *words, f"--at=r{revision}", code=code)
+        for name, expected in (("namespace/shop", [MAP, WIDGET]), ("ns/default", [other]), ("crd/widgets.example.com", [WIDGET]), ("node/a", [node]),
+                               ("configmaps -n shop", [MAP]), ("cm settings -n default", [other]), ("configmaps -A", [MAP, other]),
+                               ("/app/", ["/app/1", "/app/10"]), ("/app/1", ["/app/1"]), ("/app", ["/app/1", "/app/10", "/apple"])):
+            with self.subTest(name):
+                words = name.split()
+                reverted = json.loads(self.ctl("revert", *words, f"--to=r{revision}", "--dry-run", "-w=json"))
+                self.assertCountEqual(reverted["keys"] + [each["key"] for each in reverted["left_out"]], expected)
+                self.assertCountEqual([json.loads(line)["key"] for line in self.ctl("diff", *words, f"--at=r{revision}", "-w=json", code=1).splitlines()], expected)
+                self.assertCountEqual(json.loads(self.ctl("undelete", *words, f"--rev={revision}", "--dry-run", "-w=json"))["keys"], expected)
+                listed = self.bursts(*words, f"--from=r{revision + 1}")
+                self.assertEqual(sum(each.get("deleted", each.get("change") == "deleted") for each in listed), len(expected))
 
 
 class Revert(PastCase):
@@ -384,7 +551,7 @@ class Revert(PastCase):
 class InterruptedRevert(PastCase):
     flags = ["--max-txn-ops=2"]
 
-    def interrupt_each_step(self, after: bool, how: Optional[int]) -> None:
+    def interrupt_each_step(self, after: bool, how: Optional[int], is_period: bool = False) -> None:
         """`how`: a signal, or None for a connection that breaks."""
         old = {f"/app/{number}": "old" for number in range(5)}
         states = set()
@@ -392,8 +559,12 @@ class InterruptedRevert(PastCase):
             self.clear()
             revision = self.put(old)
             self.put(dict.fromkeys([*old, "/app/newer"], "new"))
-            self.delete("/app/0")
+            last = self.delete("/app/0")
             words = ["revert", "/app/", f"--to=r{revision}", "--delete-newer", "--yes"]
+            later = {"/app/4": "later", "/app/added": "later"} if is_period else {}
+            if is_period:
+                self.put(later)
+                words[2:3] = [f"--from=r{revision + 1}", f"--to=r{last}"]
             runs: List[subprocess.Popen] = []
             started = threading.Event()
             proxy = files.Tripwire(self.cluster.ports["m1"], step, after, lambda: started.wait() and how and runs[0].send_signal(how))
@@ -402,29 +573,33 @@ class InterruptedRevert(PastCase):
             started.set()
             code = runs[0].wait(30)
             proxy.close()
-            self.assertTrue(code != 0 or self.contents() == old, f"step {step}: an unfinished run succeeded")
+            self.assertTrue(code != 0 or self.contents() == old | later, f"step {step}: an unfinished run succeeded")
             reverted = list(self.contents().values()).count("old")
             states.add(reverted)
             if reverted:
                 self.compact()
             self.ctl(*words)
-            self.assertEqual(self.contents(), old, f"step {step}")
+            self.assertEqual(self.contents(), old | later, f"step {step}")
             if proxy.steps_left > 0:
                 break
         if how:
-            self.assertGreaterEqual(len(states), 4, "the run was not interrupted at each transaction")
+            self.assertGreaterEqual(len(states), 3 if is_period else 4, "the run was not interrupted at each transaction")
 
 
 class RevertInterruptions(InterruptedRevert):
     def test_killed_after_each_request(self) -> None:
         self.interrupt_each_step(True, signal.SIGKILL)
 
+    def test_a_period_killed_after_each_request(self) -> None:
+        self.interrupt_each_step(True, signal.SIGKILL, is_period=True)
+
 
 class Nightly(InterruptedRevert):
     def test_other_interruptions(self) -> None:
         for after, how in ((False, signal.SIGKILL), (True, signal.SIGINT), (False, None), (True, None)):
-            with self.subTest(after=after, how=how):
-                self.interrupt_each_step(after, how)
+            for is_period in (False, True):
+                with self.subTest(after=after, how=how, is_period=is_period):
+                    self.interrupt_each_step(after, how, is_period)
 
     def test_waits_for_the_open_segment(self) -> None:
         self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "8s"})

@@ -199,6 +199,23 @@ class RevertObjects(KubernetesCase):
         after = self.live("Deployment")["metadata"]
         self.assertEqual((after["labels"], after["annotations"]), (before["labels"], before["annotations"]))
 
+    def test_history_of_a_namespace_undoes_only_the_accident(self) -> None:
+        self.create(deployment())
+        self.create(item("Secret", stringData={"a": "1"}))
+        self.change("Deployment", {"spec": {"template": deployment("web:wrong")["spec"]["template"]}})
+        self.request("DELETE", self.path("Secret") + "/web")
+        self.change("Deployment", {"spec": {"minReadySeconds": 7}})
+        self.change("Deployment", {"status": {"replicas": 1}}, "kube-controller-manager", "web/status")
+        later, accident, *_ = map(json.loads, self.ctl("history", f"namespace/{self.namespace}", "-w=json", says="status updates").splitlines())
+        self.assertEqual((later["resources"], accident["resources"]), ({"deployments": 1}, {"deployments": 1, "secrets": 1}))
+        undelete, revert = accident["commands"]
+        self.shell(undelete + " --yes")
+        [changed] = json.loads(self.shell(revert + " -w=json", succeeds=False))["objects"]
+        self.shell(changed["command"])
+        after = self.live("Deployment")
+        self.assertEqual((container_of(after)["image"], after["spec"]["minReadySeconds"]), ("web:1", 7))
+        self.assertEqual(self.live("Secret")["data"], {"a": encoded("1")})
+
     def test_scaling_by_hand_is_reverted(self) -> None:
         wanted = deployment()
         wanted["spec"]["replicas"] = 3

@@ -103,6 +103,7 @@ constexpr std::array kDel = {kAllNamespaces,
                              toggle("range", "delete a range without the two-second delay"),
                              kYes};
 constexpr std::array kDiff = {
+    kAllNamespaces,
     kAtFlag,
     kCluster,
     text("dest-cacert", "", "CA file to verify the other cluster"),
@@ -112,7 +113,9 @@ constexpr std::array kDiff = {
     text("dest-password", "", "password for --dest-user"),
     text("dest-prefix", "", "prefix in the other cluster, if it differs from --prefix"),
     text("dest-user", "", "name[:password] in the other cluster"),
+    kEscaped,
     kFileFlag,
+    kNamespace,
     text("prefix", "", "compare only keys with this prefix"),
     number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
     number("rev", "0", "revision to read in --file; 0: the latest")};
@@ -154,8 +157,15 @@ constexpr std::array kGet = {
     toggle("stream", "for etcdctl compatibility: keys are always printed as they arrive")};
 constexpr Flag kSnapshotDir =
     text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor");
-constexpr std::array kHistoryFlags = {kAllNamespaces, kEscaped, kFileFlag, kNamespace,
-                                      kSnapshotDir};
+constexpr Flag kAlwaysPrefix =
+    toggle("prefix", "the argument is a prefix, even if it is also a key");
+constexpr Flag kSearchFrom =
+    text("from", "", "search back to this time or revision: 03:12 (UTC), 7d (ago), or r48211");
+constexpr std::array kHistoryFlags = {
+    kAllNamespaces, kEscaped,
+    kFileFlag,      kSearchFrom,
+    kNamespace,     kAlwaysPrefix,
+    kSnapshotDir,   text("to", "", "omit changes after this time or revision")};
 constexpr std::array kKeepAlive = {toggle("once", "renew the lease once and exit")};
 constexpr std::array kTimeToLive = {toggle("keys", "print the attached keys too")};
 constexpr std::array kLock = {
@@ -202,9 +212,7 @@ constexpr std::array kTopKeys = {
     Flag{"duration", kDuration, "10s", "how long to watch; at most 10m"}, kNamespace,
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
-constexpr Flag kAlwaysPrefix =
-    toggle("prefix", "the argument is a prefix, even if it is also a key");
-constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,      kFileFlag,
+constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,      kFileFlag,   kSearchFrom,
                                         kNamespace,     kAlwaysPrefix, kSnapshotDir};
 constexpr std::array kUndelete = {
     kAllNamespaces, number("deletion", "0", "undo only the deletion that includes this revision"),
@@ -217,6 +225,7 @@ constexpr std::array kRevertFlags = {
     toggle("delete-newer", "also delete newer keys; a prefix then needs a trailing / or --prefix"),
     kDryRun,
     kEscaped,
+    text("from", "", "undo only the changes from this time or revision up to --to"),
     kNamespace,
     kAlwaysPrefix,
     kSnapshotDir,
@@ -261,9 +270,9 @@ constexpr std::string_view kDiffDetails =
     "hash of their data at one revision and, if the hashes differ, by their keys. Reads in pages\n"
     "and without quorum. Does not print values: - exists only in the first, + only in the second,\n"
     "~ is different. Exit code 0: no difference; 1: different; 2: the comparison failed.\n"
-    "With --file, the file is the first and the cluster the second: a restore would lose + and "
-    "~.\n\n"
-    "  diff --file backup.db\n"
+    "With --file or --at, that state is the first and the cluster the second: a restore would\n"
+    "lose + and ~. The argument then selects keys, as for `revert`.\n\n"
+    "  diff --file backup.db\n  diff namespace/shop --at=03:12 --config monitor.yaml\n"
     "  diff --cluster\n  diff --prefix /registry/ https://standby:2379 --dest-cacert ca.pem";
 constexpr std::string_view kDuDetails =
     "Reads every key with the prefix once, in pages, without quorum, and from a follower if\n"
@@ -278,12 +287,16 @@ constexpr std::string_view kGetDetails =
     "  get pods -n default --keys-only\n  get --file backup.db --prefix /app/\n"
     "  get --at=03:12 foo --config monitor.yaml";
 constexpr std::string_view kHistoryDetails =
-    "Lists the changes of a key, oldest first. `get` and `decode` print a whole version with "
-    "--rev\n"
-    "or --at, and so does -w json, in base64. Without --file, a member scans its history. Earlier\n"
-    "changes come from saved snapshots and, with --config, from the monitor's change log and\n"
-    "backups, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
-    "Exit code 1: the key has no stored versions, or the list may be incomplete.\n\n"
+    "For a prefix, a namespace or a definition, lists bursts of changes, newest first, each with\n"
+    "the command that undoes it. Saves a snapshot, which needs the root role. Searches back hour\n"
+    "by hour until it finds a burst, or as far as --from says.\n\n"
+    "For one key, lists its versions, oldest first. `get` and `decode` print a whole version with\n"
+    "--rev or --at, and so does -w json, in base64.\n\n"
+    "Changes that etcd has compacted come from saved snapshots and, with --config, from the\n"
+    "monitor's files, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
+    "Exit code 1: nothing was found, or the list may be incomplete.\n\n"
+    "  history /app/ --config monitor.yaml\n"
+    "  history namespace/shop --from=2d --config monitor.yaml\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
 constexpr std::string_view kDeletionsDetails =
     "Lists deletions, oldest first, each with the command that undoes it. Without --file, saves\n"
@@ -295,7 +308,8 @@ constexpr std::string_view kDeletionsDetails =
     "are grouped if they are at most 5 seconds apart, or in the same namespace or folder and at\n"
     "most 10 revisions and a minute apart. Times come from the change log, the running monitor or\n"
     "deletionTimestamp. Keys with a lease and pods with an owner are not listed.\n"
-    "Exit code 1: the list may be incomplete.\n\n"
+    "In the change log, it stops at a backup once it has found deletions and gone back an hour;\n"
+    "with -w json or --from it goes on. Exit code 1: the list may be incomplete.\n\n"
     "  deletions\n  deletions /app/ -w json\n  deletions namespace/shop --config monitor.yaml\n"
     "  deletions crd/widgets.example.com --file backup.db";
 constexpr std::string_view kUndeleteDetails =
@@ -311,17 +325,21 @@ constexpr std::string_view kUndeleteDetails =
     "  undelete crd/widgets.example.com --deletion 48211 --config monitor.yaml\n"
     "  undelete deployment/web -n shop --file backup.db";
 constexpr std::string_view kRevertDetails =
-    "Undoes overwrites and deletions. Saves a snapshot, prints its plan and asks for "
-    "confirmation;\n"
-    "scripts need --yes to replace a value. A key that changes after the plan is left alone. Keys\n"
-    "that were created since then stay, unless --delete-newer is given. A key that had a lease is\n"
-    "written only if it still has that lease. For a Kubernetes object, it writes nothing, and "
-    "prints\n"
-    "a kubectl command that patches it. A time needs the monitor's change log (--config); a\n"
-    "revision may also be in the cluster or a backup. Exit code 1: some keys were not reverted.\n\n"
+    "With --to alone, returns keys to their state at that time. With --from, undoes only the\n"
+    "changes of the period from --from to --to: keys that were changed again later are listed, "
+    "and\n"
+    "left alone. `history PREFIX` prints such a command for each burst of changes.\n\n"
+    "Saves a snapshot, prints its plan and asks for confirmation; scripts need --yes to replace a\n"
+    "value. A key that changes after the plan is left alone. New keys stay, unless --delete-newer\n"
+    "is given. A key that had a lease is written only if it still has that lease. For a "
+    "Kubernetes\n"
+    "object, it writes nothing, and prints a kubectl command that patches it. A time needs the\n"
+    "monitor's change log (--config); a revision may also be in the cluster or a backup.\n"
+    "Exit code 1: some keys were not reverted.\n\n"
     "  revert /app/ --to=03:12 --config monitor.yaml --dry-run\n"
+    "  revert /app/ --from=03:12 --to=03:15 --config monitor.yaml\n"
     "  revert /app/config --to=r48211\n"
-    "  revert configmap/settings -n shop --to=10m --config monitor.yaml";
+    "  revert namespace/shop --to=10m --config monitor.yaml";
 constexpr std::string_view kPutDetails =
     "Without <value>, reads it from standard input. Write -- before a value that begins with a\n"
     "dash. Refuses to write the placeholder that a terminal shows for a Kubernetes Secret.\n\n"
@@ -367,8 +385,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"del", "<key> [range_end]", "delete keys", kDelDetails, kDel},
     CommandSpec{"deletions", "[prefix, namespace/NAME or crd/NAME]",
                 "list deletions that can be undone", kDeletionsDetails, kDeletionsFlags},
-    CommandSpec{"diff", "[endpoints of another cluster]", "compare clusters, members or a backup",
-                kDiffDetails, kDiff},
+    CommandSpec{"diff", "[endpoints of another cluster, or keys]",
+                "compare clusters, members or a backup", kDiffDetails, kDiff},
     CommandSpec{"downgrade cancel", "", "cancel a downgrade"},
     CommandSpec{"downgrade enable", "<version>", "start a downgrade"},
     CommandSpec{"downgrade validate", "<version>", "check whether a downgrade is possible"},
@@ -381,7 +399,7 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"endpoint status", "", "print the status of members", {}, kEndpoint},
     CommandSpec{"get", "<key> [range_end]", "print keys", kGetDetails, kGet},
     CommandSpec{"help", "[command]", "print help"},
-    CommandSpec{"history", "<key>", "print every stored version and deletion of a key",
+    CommandSpec{"history", "<key, prefix or namespace/NAME>", "list what has changed, and when",
                 kHistoryDetails, kHistoryFlags},
     CommandSpec{"lease grant", "<ttl>", "create a lease"},
     CommandSpec{"lease keep-alive", "<lease>", "renew a lease until interrupted", {}, kKeepAlive},
@@ -404,8 +422,8 @@ constexpr std::array kCommandSpecs = {
     CommandSpec{"move-leader", "<id>", "transfer leadership to another member"},
     CommandSpec{"options", "", "print the global flags"},
     CommandSpec{"put", "<key> [value]", "write a key", kPutDetails, kPut},
-    CommandSpec{"revert", "<key or prefix> --to=TIME", "restore the earlier values of keys",
-                kRevertDetails, kRevertFlags},
+    CommandSpec{"revert", "<key, prefix or namespace/NAME> [--from=TIME] --to=TIME",
+                "restore the earlier values of keys", kRevertDetails, kRevertFlags},
     CommandSpec{"role add", "<role>", "add a role"},
     CommandSpec{"role delete", "<role>", "delete a role"},
     CommandSpec{"role get", "<role>", "print the permissions of a role"},

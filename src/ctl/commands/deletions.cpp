@@ -55,6 +55,10 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
   auto notes = recovery::notes_on_gaps(deleted, 0);
   notes.insert(notes.end(), search->target.notes.begin(), search->target.notes.end());
   if (deleted.obstacle) notes.push_back(fmt::format("Warning: {}.", deleted.obstacle->message));
+  if (search->searched_since) {
+    notes.push_back(fmt::format("Searched back to {}. --from searches further, as in --from=7d.",
+                                to_rfc3339(*search->searched_since)));
+  }
   const auto coverage = reader.describe_coverage();
   if (request.flags.text("write-out") == "json") {
     notes.insert(notes.end(), coverage.begin(), coverage.end());

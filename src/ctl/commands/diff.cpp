@@ -2,15 +2,18 @@
 // cluster.
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/go_text.hpp"
 #include "ctl/analysis/key_difference.hpp"
 #include "ctl/analysis/throttled_read.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/object_names.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/files/key_pages.hpp"
 #include "etcd/kv.hpp"
@@ -28,6 +31,12 @@ constexpr auto kDiffFailed = ExitCode::kBadConnection;
 
 Exit diff_failed(const Error& error) {
   return {kDiffFailed, error.message};
+}
+
+Exit file_with_other_cluster(const FlagValues& flags) {
+  return bad_arguments(
+      fmt::format("--{} is compared with --endpoints: omit --cluster and the other cluster",
+                  flags.is_set("at") ? "at" : "file"));
 }
 
 /// Iterates over the keys of one cluster, member or file, with one page in memory.
@@ -90,6 +99,9 @@ class KeyComparison {
                 Printer& printer)
       : first_(first), second_(second), mode_(mode), format_(format), printer_(printer) {}
 
+  /// From now on, skips the keys that `filter` rejects. It may be empty.
+  void set_filter(std::function<bool(std::string_view)> filter) { filter_ = std::move(filter); }
+
   Task<Result<DiffCounts>> run(CommandContext& context, ReadRateLimit& limit) {
     const std::array cursors{&first_, &second_};
     for (;;) {
@@ -121,12 +133,14 @@ class KeyComparison {
     if (order <= 0) pair = {first_.current()->key(), first_.current(), nullptr};
     if (order > 0) pair.key = second_.current()->key();
     if (order >= 0) pair.second = second_.current();
-    const auto line = describe_difference(pair, mode_, format_);
-    if (!line.empty()) printer_.line(line);
-    ++counts_.keys;
-    counts_.different += line.empty() ? 0 : 1;
-    counts_.only_first += order < 0 ? 1 : 0;
-    counts_.only_second += order > 0 ? 1 : 0;
+    if (!filter_ || filter_(pair.key)) {
+      const auto line = describe_difference(pair, mode_, format_);
+      if (!line.empty()) printer_.line(line);
+      ++counts_.keys;
+      counts_.different += line.empty() ? 0 : 1;
+      counts_.only_first += order < 0 ? 1 : 0;
+      counts_.only_second += order > 0 ? 1 : 0;
+    }
     if (order <= 0) first_.advance();
     if (order >= 0) second_.advance();
   }
@@ -136,6 +150,7 @@ class KeyComparison {
   CompareMode mode_;
   Format format_;
   Printer& printer_;
+  std::function<bool(std::string_view)> filter_;
   DiffCounts counts_{};
 };
 
@@ -164,16 +179,37 @@ Task<Exit> diff_clusters(CommandContext& context, const Request& request, Format
   co_return Exit{counts->different == 0 ? ExitCode::kOk : kDifferent};
 }
 
+Task<Parsed<recovery::KeyTarget>> find_compared_keys(CommandContext& context,
+                                                     const Request& request) {
+  if (request.arguments.empty() && !has_object_names(request.flags))
+    co_return recovery::KeyTarget{.word = request.flags.text("prefix")};
+  KeyPlaces places{.has_cluster = true};
+  places.files.push_back(request.file);
+  auto target = co_await find_target(context, "diff", request, std::move(places));
+  if (!target && target.error().code == ExitCode::kError) target.error().code = kDiffFailed;
+  if (!target) co_return target;
+  for (const auto& note : target->notes) Terminal::note(note);
+  if (target->is_found) co_return target;
+  if (request.arguments[0].find(':') != std::string::npos)
+    co_return tl::unexpected(file_with_other_cluster(request.flags));
+  co_return tl::unexpected(Exit{kDiffFailed, fmt::format("no key matches {}, neither then nor now",
+                                                         go_quoted(request.arguments[0]))});
+}
+
 Task<Exit> diff_file(CommandContext& context, const Request& request, Format format,
                      Printer& printer) {
   const auto& flags = request.flags;
-  const auto range = etcd::KeyRange::prefix(flags.text("prefix"));
+  const auto target = co_await find_compared_keys(context, request);
+  if (!target) co_return target.error();
+  const auto keys = target->keys();
+  const auto& range = keys.range;
   const auto member = co_await connect_to_follower(context);
   KeyCursor file(*request.file,
                  {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
   KeyCursor cluster(member.name, *member.connection, {.range = range});
   ReadRateLimit limit(flags.number("rate"));
   KeyComparison comparison(file, cluster, CompareMode::kValue, format, printer);
+  comparison.set_filter(keys.filter);
   const auto counts = co_await comparison.run(context, limit);
   if (!counts) co_return diff_failed(counts.error());
   note_counts(file, cluster, *counts);
@@ -232,7 +268,7 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
   if (members.size() < 2)
     co_return bad_arguments(
         "diff needs another cluster as its argument, or several members: --cluster, or more "
-        "--endpoints. --file compares a backup with the cluster");
+        "--endpoints. --file or --at compares an earlier state with the cluster");
   // The newest revision that all members have.
   const auto revision = std::ranges::min_element(members, {}, &HashedMember::revision)->revision;
   const auto range = etcd::KeyRange::prefix(flags.text("prefix"));
@@ -263,11 +299,13 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
 
 // A flag that the comparison would ignore.
 std::optional<Exit> check_diff_flags(const Request& request) {
-  const bool two_clusters = !request.arguments.empty();
-  if (request.file && (two_clusters || request.flags.is_set("cluster")))
-    return bad_arguments(
-        fmt::format("--{} is compared with --endpoints: omit --cluster and the other cluster",
-                    request.flags.is_set("at") ? "at" : "file"));
+  const bool two_clusters = !request.file && !request.arguments.empty();
+  if (request.file && request.flags.is_set("cluster"))
+    return file_with_other_cluster(request.flags);
+  if (request.file && !request.arguments.empty() && request.flags.is_set("prefix"))
+    return bad_arguments("specify either a key, prefix or object, or --prefix=PREFIX");
+  if (!request.file && has_object_names(request.flags))
+    return bad_arguments("-n and -A need --at or --file");
   if (!request.file && request.flags.is_set("rev")) return bad_arguments("--rev needs --file");
   for (const auto& flag : request.flags.flags()) {
     if (!request.flags.is_set(flag.name)) continue;
@@ -282,7 +320,7 @@ std::optional<Exit> check_diff_flags(const Request& request) {
 }  // namespace
 
 Task<Exit> run_diff(CommandContext& context, const Request& request, Printer& printer) {
-  if (request.arguments.size() > 1)
+  if (!request.file && request.arguments.size() > 1)
     co_return bad_arguments("diff command takes at most one other cluster");
   if (auto ignored = check_diff_flags(request)) co_return *std::move(ignored);
   const auto format = parse_format(request.flags.text("write-out"));

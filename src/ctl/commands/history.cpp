@@ -1,6 +1,5 @@
-// `ctl history`: prints every stored version and deletion of a key.
+// `ctl history`: prints the versions of a key. bursts.cpp lists the changes of several keys.
 #include <chrono>
-#include <limits>
 #include <memory>
 #include <utility>
 
@@ -9,6 +8,7 @@
 #include "async/timeout.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
+#include "ctl/commands/bursts.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
@@ -50,10 +50,14 @@ std::string summary_of_value(const wire::KeyValue& kv) {
 /// Prints one line for each change.
 class HistoryLines {
  public:
-  HistoryLines(Printer& printer, bool as_json, recovery::HistoryReader& reader)
-      : printer_(printer), as_json_(as_json), reader_(reader) {}
+  HistoryLines(Printer& printer, bool as_json, recovery::HistoryReader& reader,
+               const recovery::Period& period)
+      : printer_(printer), as_json_(as_json), reader_(reader), period_(period) {}
 
-  /// The revision of the last line; 0: there is none.
+  /// Changes outside it are followed, but not printed.
+  const recovery::Period& period() const { return period_; }
+  bool has_printed() const { return last_.kv.mod_revision() != 0; }
+  /// The revision of the last change; 0: there is none.
   std::int64_t revision() const { return revision_; }
   /// Whether the key exists after the last line.
   bool exists() const { return exists_; }
@@ -78,17 +82,18 @@ class HistoryLines {
   }
 
   void print(wire::KeyValue kv, bool is_deletion) {
-    if (!as_json_ && revision_ == 0) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
     revision_ = kv.mod_revision();
     exists_ = !is_deletion;
     const std::string_view change = is_deletion         ? "deleted"
                                     : kv.version() == 1 ? "created"
                                                         : "updated";
     const auto size = kv.value().size();
-    previous_ = std::exchange(last_, {kv, source_});
     if (timed_ && !reader_.times().is_logged(revision_))
       timed_ = reader_.add_times({&revision_, 1});
     auto time = reader_.times().of(revision_);
+    if (!period_.overlaps({revision_, revision_}, time)) return;
+    if (!as_json_ && !has_printed()) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
+    previous_ = std::exchange(last_, {kv, source_});
     const auto deleted = recovery::deletion_time_of(kv.value());
     const bool is_exact = time && time->earliest == time->latest;
     if (deleted && !is_exact && !recovery::is_terminating_object(previous_.kv.value()))
@@ -134,6 +139,7 @@ class HistoryLines {
   Printer& printer_;
   bool as_json_;
   recovery::HistoryReader& reader_;
+  recovery::Period period_;
   recovery::ValueSource source_;
   Result<void> timed_;
   Version previous_;
@@ -169,14 +175,16 @@ Result<void> print_stored_history(const recovery::KeyHistory& history, const std
 }
 
 // Adds the change log, and the backups that may have versions from before `end` that it lacks.
-Result<void> read_stored_history(recovery::HistoryReader& reader, const std::string& key,
-                                 std::int64_t end) {
-  const auto range = etcd::KeyRange::one(key);
-  auto done = reader.add_changes({{0, end}, recovery::NeededChanges::kAll, range});
+Result<void> read_stored_history(recovery::HistoryReader& reader, const recovery::KeyTarget& target,
+                                 const recovery::Period& period, std::int64_t end) {
+  ETCDMON_TRY(const auto revisions, recovery::revisions_around(reader, period));
+  // If no key is known, the word may still turn out to be a prefix.
+  const auto range = target.is_found ? etcd::KeyRange::one(target.word) : target.keys().range;
+  auto done = reader.add_changes({{revisions.first, end}, recovery::NeededChanges::kAll, range});
   if (!done) return done;
   ETCDMON_TRY(const auto backups, reader.unread_backups());
   for (const auto& backup : backups) {
-    if (backup.compact_revision >= end ||
+    if (backup.compact_revision >= end || backup.revision < revisions.first ||
         reader.history().contains(backup.compact_revision, std::min(backup.revision, end)))
       continue;
     ETCDMON_TRY(const bool is_read, reader.add_backup(backup));
@@ -234,12 +242,13 @@ Task<Result<void>> sample_cluster(CommandContext& context, recovery::HistoryRead
 }
 
 // Prints the changes up to the compaction. `oldest`: the key at that revision.
-Result<void> print_compacted_history(recovery::HistoryReader& reader, const std::string& key,
+Result<void> print_compacted_history(recovery::HistoryReader& reader,
+                                     const recovery::KeyTarget& target,
                                      const wire::RangeResponse& oldest, std::int64_t compacted,
                                      HistoryLines& lines) {
   const auto end = oldest.kvs().empty() ? compacted + 1 : oldest.kvs(0).mod_revision();
-  auto done = read_stored_history(reader, key, end);
-  if (done) done = print_stored_history(reader.history(), key, end, true, lines);
+  auto done = read_stored_history(reader, target, lines.period(), end);
+  if (done) done = print_stored_history(reader.history(), target.word, end, true, lines);
   if (lines.exists() && oldest.kvs().empty()) {
     lines.set_deleted();
     Terminal::note(fmt::format("The key was deleted at an unknown revision between {} and {}.",
@@ -252,10 +261,11 @@ Result<void> print_compacted_history(recovery::HistoryReader& reader, const std:
 
 // Returns the compacted revision.
 Task<Result<std::int64_t>> print_live_history(CommandContext& context,
-                                              recovery::HistoryReader& reader, std::string key,
+                                              recovery::HistoryReader& reader,
+                                              const recovery::KeyTarget& target,
                                               HistoryLines& lines) {
   etcd::Kv kv(context.cluster());
-  etcd::GetOptions options{.range = etcd::KeyRange::one(key)};
+  etcd::GetOptions options{.range = etcd::KeyRange::one(target.word)};
   const auto now = co_await kv.get(options, context.deadline());
   if (!now) co_return now.error();
   const auto sampled = co_await sample_cluster(context, reader, *now);
@@ -273,7 +283,7 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
     const auto oldest = co_await kv.get(options, context.deadline());
     if (!oldest) co_return oldest.error();
     reader.add_saved_snapshots(compacted);
-    const auto saved = print_compacted_history(reader, key, *oldest, compacted, lines);
+    const auto saved = print_compacted_history(reader, target, *oldest, compacted, lines);
     if (!saved) co_return saved.error();
   }
   co_return compacted;
@@ -281,12 +291,15 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
 
 // With a file in the request, the reader has its history already.
 Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
-                                             recovery::HistoryReader& reader, HistoryLines& lines) {
-  const auto& key = request.arguments[0];
-  if (!request.file) co_return co_await print_live_history(context, reader, key, lines);
+                                             recovery::HistoryReader& reader,
+                                             const recovery::KeyTarget& target,
+                                             HistoryLines& lines) {
+  const auto& key = target.word;
+  if (!request.file) co_return co_await print_live_history(context, reader, target, lines);
   const bool is_stored = !request.flags.is_set("file");
-  constexpr auto kEnd = std::numeric_limits<std::int64_t>::max();
-  auto done = is_stored ? read_stored_history(reader, key, kEnd) : Result<void>();
+  constexpr auto kEnd = recovery::kAllRevisions.last;
+  auto done =
+      is_stored ? read_stored_history(reader, target, lines.period(), kEnd) : Result<void>();
   if (done) done = print_stored_history(reader.history(), key, kEnd, is_stored, lines);
   if (!done) co_return done.error();
   co_return is_stored ? 0 : request.file->log.compact_revision();
@@ -300,7 +313,7 @@ Task<Result<void>> choose_history_source(CommandContext& context, Request& reque
     co_return Result<void>{};
   }
   etcd::Kv kv(context.cluster());
-  etcd::GetOptions any{.range = etcd::KeyRange::one(request.arguments[0]), .count_only = true};
+  etcd::GetOptions any{.range = etcd::KeyRange::one("/"), .count_only = true};
   const auto now = co_await kv.get(std::move(any), context.deadline());
   if (now || !recovery::is_cluster_down(now.error())) co_return Result<void>{};
   const auto newest = reader.use_newest_backup();
@@ -333,53 +346,90 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
     return {ExitCode::kError,
             "the list may be incomplete, because a backup or a segment could not be read"};
   }
-  if (lines.revision() != 0) return {};
+  if (lines.has_printed()) return {};
   return {ExitCode::kError,
-          fmt::format("{} has no stored versions", go_quoted(request.arguments[0]))};
+          fmt::format("{} has no stored versions{}", go_quoted(request.arguments[0]),
+                      lines.revision() == 0 ? "" : " in that period")};
 }
 
-// "node/a" names an object if no key has that name. nullopt: there is no such resource.
-Task<std::optional<Request>> as_object_request(CommandContext& context, Request request) {
-  if (has_object_names(request.flags) ||
-      !request.flags.set(*request.flags.find("all-namespaces"), "true"))
+// Damage is reported by the search that follows.
+bool has_keys_with(const recovery::KeyHistory& history, const std::string& prefix) {
+  bool is_found = false;
+  const auto done = history.visit(etcd::KeyRange::prefix(prefix),
+                                  [&is_found](const snapshot::KeyEntry&) { is_found = true; });
+  return is_found || !done;
+}
+
+// nullopt: there is no such key, but there are keys with that prefix.
+Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& request,
+                                        const HistoryQuestion& question,
+                                        recovery::HistoryReader& reader, Printer& printer) {
+  const auto& target = question.target;
+  HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
+  const auto compacted = co_await print_key_history(context, request, reader, target, lines);
+  if (!printer.flush()) co_return output_closed();
+  if (!compacted) co_return reading_failed(context, compacted.error());
+  if (!lines.timed()) co_return reading_failed(context, lines.timed().error());
+  if (lines.revision() == 0 && target.match == recovery::KeyTarget::Match::kPrefix &&
+      (target.is_found || has_keys_with(reader.history(), target.word)))
     co_return std::nullopt;
-  const auto wrong = co_await replace_object_names(context, "history", request);
-  if (wrong) co_return std::nullopt;
-  co_return std::move(request);
+  for (const auto& note : target.notes) Terminal::note(note);
+  co_return finish_history(request, reader, lines, *compacted);
+}
+
+bool is_certain_key(const recovery::KeyTarget& target) {
+  return target.match == recovery::KeyTarget::Match::kKey && target.is_found;
+}
+
+// "/orders/1" may be a key that etcd has forgotten, even if "/orders/10" exists.
+bool may_be_key(const Request& request, const recovery::KeyTarget& target,
+                const recovery::KeyHistory& history) {
+  if (target.match != recovery::KeyTarget::Match::kPrefix) return target.parent.empty();
+  return !request.flags.on("prefix") && !target.word.ends_with('/') &&
+         !has_keys_with(history, target.word + '/');
 }
 
 }  // namespace
 
 Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer) {
-  const std::size_t most = has_object_names(request.flags) ? 2 : 1;
-  if (request.arguments.empty() || request.arguments.size() > most || request.arguments[0].empty())
-    co_return bad_arguments("history command needs one key");
+  if (request.arguments.empty() || (request.arguments[0].empty() && !request.flags.on("prefix")))
+    co_return bad_arguments("history needs one key, prefix or object; '' --prefix lists all keys");
   if (request.file && request.flags.is_set("snapshot-dir"))
     co_return bad_arguments("--snapshot-dir has no effect with --file");
   const auto format = request.flags.text("write-out");
   if (format != "simple" && format != "json")
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
+  const auto period = parse_period_flags(request.flags);
+  if (!period) co_return period.error();
+  // The versions of one key need no snapshot, and so no root role.
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
   auto resolved = request;
   const auto chosen = co_await choose_history_source(context, resolved, reader);
   if (!chosen) co_return reading_failed(context, chosen.error());
-  auto wrong = co_await replace_object_names(context, "history", resolved);
-  if (wrong) co_return *std::move(wrong);
-  if (resolved.arguments.size() != 1) co_return bad_arguments("history command needs one key");
-  HistoryLines lines(printer, format == "json", reader);
-  auto compacted = co_await print_key_history(context, resolved, reader, lines);
-  if (lines.revision() == 0 &&
-      (compacted || compacted.error().code == ErrorCode::kPermissionDenied)) {
-    const auto named = co_await as_object_request(context, resolved);
-    if (named) {
-      reader.forget_changes();
-      compacted = co_await print_key_history(context, *named, reader, lines);
+  auto places = KeyPlaces::of(reader.history());
+  places.has_cluster = !resolved.file;
+  auto target = co_await find_target(context, "history", resolved, std::move(places));
+  if (!target) co_return target.error();
+  // The cluster's own history also has the keys that were just deleted.
+  recovery::HistoryReader with_snapshot(*request.monitor, reader_options(request));
+  Result<void> saved;
+  if (!resolved.file && !is_certain_key(*target)) {
+    saved = co_await with_snapshot.use_cluster(context, context.files());
+    if (saved) {
+      with_snapshot.keep_snapshots({});
+      target = co_await find_target(context, "history", resolved,
+                                    KeyPlaces::of(with_snapshot.history()));
     }
+    if (!target) co_return target.error();
   }
-  if (!printer.flush()) co_return output_closed();
-  if (!compacted) co_return reading_failed(context, compacted.error());
-  if (!lines.timed()) co_return reading_failed(context, lines.timed().error());
-  co_return finish_history(resolved, reader, lines, *compacted);
+  const HistoryQuestion question{*std::move(target), *period};
+  auto& source = resolved.file ? reader : with_snapshot;
+  if (may_be_key(request, question.target, source.history())) {
+    const auto exit = co_await list_versions(context, resolved, question, reader, printer);
+    if (exit) co_return *exit;
+  }
+  if (!saved) co_return reading_failed(context, saved.error());
+  co_return list_bursts(context, resolved, question, source, printer);
 }
 
 }  // namespace etcdmon::ctl

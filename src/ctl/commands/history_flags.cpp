@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "base/moment.hpp"
+#include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/time_text.hpp"
 #include "ctl/commands/object_names.hpp"
@@ -40,19 +42,51 @@ recovery::PrintedCommands printed_commands(const Request& request) {
 }
 
 // `wrong`: gets the exit for wrong arguments.
-Task<Result<recovery::NamedKeys>> resolve_in_file(CommandContext& context, std::string command,
-                                                  Request request, std::optional<Exit>& wrong) {
-  using Match = recovery::UndeleteTarget::Match;
-  wrong = co_await replace_object_names(context, command, request);
-  if (!wrong && request.arguments.size() > 1) wrong = bad_arguments(command + " takes one object");
-  if (wrong) {
-    const bool is_misuse = wrong->code == ExitCode::kBadArguments;
-    co_return Error{is_misuse ? ErrorCode::kInvalidArgument : ErrorCode::kNotFound, wrong->message};
+Task<Result<recovery::KeyTarget>> resolve_in_history(CommandContext& context, std::string command,
+                                                     const Request& request,
+                                                     const recovery::KeyHistory& history,
+                                                     std::optional<Exit>& wrong) {
+  auto target = co_await find_target(context, std::move(command), request, KeyPlaces::of(history));
+  if (target) co_return *std::move(target);
+  wrong = target.error();
+  const bool is_misuse = wrong->code == ExitCode::kBadArguments;
+  co_return Error{is_misuse ? ErrorCode::kInvalidArgument : ErrorCode::kNotFound, wrong->message};
+}
+
+// It may include more keys than the command reads, but never fewer.
+Task<std::optional<recovery::KeyTarget>> find_keys_in_question(
+    CommandContext& context, std::string command, const Request& request,
+    const recovery::KeyHistory& history) {
+  const auto& flags = request.flags;
+  if (flags.is_set("from-key")) co_return std::nullopt;
+  if (command == "diff" && request.arguments.empty())
+    co_return recovery::KeyTarget{.word = flags.text("prefix")};
+  // For these commands a word is a key or a prefix as it stands, and `du` also takes a resource.
+  if (command != "diff" && command != "revert" && !has_object_names(flags)) {
+    if (request.arguments.size() != 1) co_return std::nullopt;
+    const auto& word = request.arguments[0];
+    if (command == "du" && !word.starts_with('/')) co_return std::nullopt;
+    using Match = recovery::KeyTarget::Match;
+    const bool is_prefix = command == "du" || flags.on("prefix");
+    co_return recovery::KeyTarget{.word = word, .match = is_prefix ? Match::kPrefix : Match::kKey};
   }
-  request.arguments.resize(1);
-  auto match = has_object_names(request.flags) ? Match::kKey : Match::kAny;
-  if (request.flags.on("prefix") || request.arguments[0].empty()) match = Match::kPrefix;
-  co_return recovery::NamedKeys{request.arguments[0], match};
+  if (command == "du") co_return std::nullopt;
+  auto target = co_await find_target(context, std::move(command), request, KeyPlaces::of(history));
+  if (!target) co_return std::nullopt;
+  co_return *std::move(target);
+}
+
+// `start`: of the period that this flag ends.
+Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name,
+                                             std::optional<WallTime> start = std::nullopt) {
+  const WallTime now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
+  if (start) {
+    if (const auto end = parse_end_time(flags.text(name), *start, now))
+      return backup::PointInTime{.time = std::min(*end, now)};
+  }
+  const auto point = recovery::parse_point_in_time(flags.text(name), now);
+  if (!point) return misuse(fmt::format("--{}: {}", name, point.error().message));
+  return *point;
 }
 
 // Some releases of etcd tell only root the status or the member list, but /metrics needs no login.
@@ -86,8 +120,12 @@ recovery::HistoryReader::Options reader_options(const Request& request) {
       .commands = printed_commands(request),
       .note = &Terminal::note};
   if (!os::is_terminal(os::kStderr)) return options;
-  options.on_progress = [progress = std::make_shared<TransferProgress>()](std::uint64_t done,
-                                                                          std::uint64_t total) {
+  const auto progress = std::make_shared<TransferProgress>();
+  options.note = [progress](std::string_view line) {
+    progress->clear();
+    Terminal::note(line);
+  };
+  options.on_progress = [progress](std::uint64_t done, std::uint64_t total) {
     if (done == 0 && total == 0) return progress->clear();
     (*progress)(done, total);
   };
@@ -99,34 +137,44 @@ Exit reading_failed(CommandContext& context, const Error& error) {
   return failed(error);
 }
 
-Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name) {
-  const auto now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
-  const auto point = recovery::parse_point_in_time(flags.text(name), now);
-  if (!point) return misuse(fmt::format("--{}: {}", name, point.error().message));
-  return *point;
+Parsed<recovery::Period> parse_period_flags(const FlagValues& flags) {
+  recovery::Period period;
+  for (const std::string_view name : {"from", "to"}) {
+    if (!flags.is_set(name)) continue;
+    const auto point =
+        parse_point_flag(flags, name, period.from ? period.from->time : std::nullopt);
+    if (!point) return tl::unexpected(point.error());
+    (name == "from" ? period.from : period.to) = *point;
+  }
+  const auto& [from, to] = period;
+  if (!from || !to || from->time.has_value() != to->time.has_value()) return period;
+  if (from->time ? *from->time <= *to->time : from->revision <= to->revision) return period;
+  return misuse(fmt::format("--from={} is after --to={}", printable_line(flags.text("from")),
+                            printable_line(flags.text("to"))));
 }
 
-Task<Parsed<recovery::SharedDatabase>> read_state(CommandContext& context,
-                                                  recovery::HistoryReader& reader,
-                                                  backup::PointInTime point) {
-  const auto state = co_await reader.state_at(context, context.files(), point);
+Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::string command,
+                                             const Request& request,
+                                             recovery::HistoryReader& reader,
+                                             backup::PointInTime point) {
+  recovery::KeysInQuestion keys = [&] {
+    return find_keys_in_question(context, command, request, reader.history());
+  };
+  auto state = co_await reader.state_at(context, context.files(), point, std::move(keys));
   if (!state) co_return tl::unexpected(reading_failed(context, state.error()));
-  auto named = **state;
+  auto named = *state->file;
   named.name = point.time ? fmt::format("the state of {}", exact_time(*point.time))
                           : std::string("the earlier state");
   Terminal::note(fmt::format("Source: revision {}{}, from {}{}.", named.log.revision(),
                              point.time ? ", the state of " + exact_time(*point.time) : "",
-                             (*state)->name, named.log.has_changes() ? " and the change log" : ""));
-  if (reader.is_from_other_cluster((*state)->name)) {
-    co_return tl::unexpected(
-        Exit{ExitCode::kError,
-             "that state is from a cluster with another ID. Select the configuration of this "
-             "cluster with --config and --cluster-name"});
-  }
-  co_return std::make_shared<const recovery::DatabaseFile>(std::move(named));
+                             state->file->name,
+                             named.log.has_changes() ? " and the change log" : ""));
+  state->file = std::make_shared<const recovery::DatabaseFile>(std::move(named));
+  co_return *std::move(state);
 }
 
-Task<std::optional<Exit>> apply_at_flag(CommandContext& context, Request& request) {
+Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string command,
+                                        Request& request) {
   for (const std::string_view other : {"file", "rev"}) {
     if (request.flags.is_set(other))
       co_return bad_arguments(
@@ -135,9 +183,9 @@ Task<std::optional<Exit>> apply_at_flag(CommandContext& context, Request& reques
   const auto point = parse_point_flag(request.flags, "at");
   if (!point) co_return point.error();
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  auto state = co_await read_state(context, reader, *point);
+  auto state = co_await read_state(context, std::move(command), request, reader, *point);
   if (!state) co_return state.error();
-  request.file = *std::move(state);
+  request.file = std::move(state->file);
   co_return std::nullopt;
 }
 
@@ -152,6 +200,8 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
     co_return misuse("--snapshot-dir has no effect with --file");
   if (const auto format = flags.text("write-out"); format != "simple" && format != "json")
     co_return bad_feature(command + " supports the output formats simple and json");
+  const auto period = parse_period_flags(flags);
+  if (!period) co_return tl::unexpected(period.error());
   Result<void> begun;
   if (request.file) reader.use_file(request.file);
   if (!request.file) begun = co_await reader.use_cluster(context, context.files());
@@ -165,17 +215,17 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
   if (!begun && recovery::is_snapshot_failure(begun.error()))
     begun.error().message += "; --file uses a backup or a saved snapshot instead";
   if (!begun) co_return tl::unexpected(reading_failed(context, begun.error()));
-  recovery::DeletionQuestion question;
+  recovery::DeletionQuestion question{.since = period->from};
+  // Scripts have always got the whole list.
+  if (!period->from && flags.text("write-out") != "json") question.purpose = Purpose::kRecent;
   if (is_down == nullptr) {
     question = {.purpose = flags.on("yes") ? Purpose::kUndo : Purpose::kChoose,
                 .revision = flags.number("rev"),
                 .deletion = flags.number("deletion")};
   }
   std::optional<Exit> wrong;
-  question.resolve = [&](recovery::SharedDatabase file) {
-    auto in_file = request;
-    in_file.file = std::move(file);
-    return resolve_in_file(context, command, std::move(in_file), wrong);
+  question.resolve = [&] {
+    return resolve_in_history(context, command, request, reader.history(), wrong);
   };
   auto found = co_await recovery::search_deletions(reader, std::move(question), &Terminal::note);
   if (found) co_return *std::move(found);

@@ -8,6 +8,7 @@
 
 #include "ctl/commands/arguments.hpp"
 #include "ctl/context/command_context.hpp"
+#include "recovery/undo/burst_search.hpp"
 #include "recovery/undo/database_room.hpp"
 #include "recovery/undo/deletion_search.hpp"
 #include "recovery/undo/guarded_writes.hpp"
@@ -20,14 +21,17 @@ recovery::HistoryReader::Options reader_options(const Request& request);
 /// As failed(), but Ctrl-C while a file was being read ends the command like any other signal.
 Exit reading_failed(CommandContext& context, const Error& error);
 
-/// `name`: "at" or "to".
-Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name);
-/// Says on standard error which revision the state has, and where it comes from.
-Task<Parsed<recovery::SharedDatabase>> read_state(CommandContext& context,
-                                                  recovery::HistoryReader& reader,
-                                                  backup::PointInTime point);
+/// Of --from and --to, as far as they are set.
+Parsed<recovery::Period> parse_period_flags(const FlagValues& flags);
+/// Says on standard error which revision the state has, and where it comes from. `request` names
+/// the keys that matter.
+Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::string command,
+                                             const Request& request,
+                                             recovery::HistoryReader& reader,
+                                             backup::PointInTime point);
 /// For --at: sets `request.file` to that state.
-Task<std::optional<Exit>> apply_at_flag(CommandContext& context, Request& request);
+Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string command,
+                                        Request& request);
 
 /// For `undelete` and `deletions`. Without --file, it saves a snapshot first. If the cluster is
 /// down, a list is made from the monitor's files alone; `is_down` is then set.
@@ -35,6 +39,10 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
                                                       const Request& request,
                                                       recovery::HistoryReader& reader,
                                                       bool* is_down = nullptr);
+
+/// The danger, and then the error, of a command that writes what HistoryReader::doubts() is about.
+inline constexpr const char* kUnprovenValues =
+    "the values may be wrong, because the change log has failed its proof";
 
 /// Shows the progress of writes on a terminal.
 recovery::WriteProgress key_progress();

@@ -1,11 +1,14 @@
-// ctl/commands/object_names.hpp: Kubernetes objects in the arguments of commands, named as in
-// kubectl.
+// ctl/commands/object_names.hpp: what the arguments of commands stand for: keys, prefixes, or
+// Kubernetes objects named as in kubectl.
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
-#include "ctl/command.hpp"
+#include "ctl/commands/arguments.hpp"
+#include "recovery/history/key_target.hpp"
 
 namespace etcdmon::ctl {
 
@@ -18,7 +21,22 @@ bool has_object_names(const FlagValues& flags);
 /// wrong arguments.
 ///
 /// Cost: a request for a single key for each place where API servers may store the resource.
-Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::string_view command,
+Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::string command,
                                                Request& request);
+
+/// Where names are looked up. In a file, deleted keys count too.
+struct KeyPlaces {
+  std::vector<recovery::SharedDatabase> files{};
+  bool has_cluster = false;
+
+  static KeyPlaces of(const recovery::KeyHistory& history);
+};
+
+/// The one resolver of `history`, `diff`, `revert`, `deletions` and `undelete`. Without -n, -A and
+/// --prefix, the argument is the first of these that matches a key: "namespace/NAME", a key, a
+/// prefix, "RESOURCE/NAME". A namespace or a definition then includes its objects. Without an
+/// argument, it is all keys.
+Task<Parsed<recovery::KeyTarget>> find_target(CommandContext& context, std::string command,
+                                              const Request& request, KeyPlaces places);
 
 }  // namespace etcdmon::ctl

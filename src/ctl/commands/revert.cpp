@@ -1,12 +1,12 @@
 // `ctl revert`: gives keys the values that they had at an earlier time.
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/key_argument.hpp"
 #include "base/shell_word.hpp"
 #include "base/time_text.hpp"
 #include "ctl/changes/confirmation.hpp"
@@ -24,14 +24,24 @@ namespace {
 
 constexpr std::size_t kListedRevertKeys = 30;
 
+// What the plan compares with the present.
+struct EarlierStates {
+  recovery::Period period{};
+  recovery::PastState then{};
+  std::optional<recovery::PastState> end{};  ///< only with --from
+
+  backup::PointInTime start() const { return period.from ? period.before() : *period.to; }
+};
+
 struct Reversion {
   recovery::RevertPlan plan{};
-  std::string word{};  ///< the key or prefix
-  etcd::KeyRange range{};
-  std::int64_t revision = 0;  ///< of the earlier state
-  std::string again{};        ///< the same command
-  std::string undo{};         ///< returns to the state that the plan saw
+  recovery::KeyTarget target{};
+  std::int64_t revision = 0;      ///< of the earlier state
+  std::int64_t end_revision = 0;  ///< of the period; 0: there is none
+  std::string again{};            ///< the same command
+  std::string undo{};             ///< returns to the state that the plan saw
   std::vector<std::string> notes{};
+  bool is_unproven = false;
 };
 
 std::optional<Exit> check_revert_request(const Request& request) {
@@ -41,84 +51,182 @@ std::optional<Exit> check_revert_request(const Request& request) {
     return bad_arguments("revert needs one key, prefix or object");
   if (words[0].empty() && !flags.on("prefix"))
     return bad_arguments("the key is empty: add --prefix to revert all keys");
-  if (!flags.is_set("to"))
-    return bad_arguments("revert needs --to with a time, such as 03:12 (UTC) or 10m");
+  if (!flags.is_set("to") && !flags.is_set("from"))
+    return bad_arguments(
+        "revert needs --to with a time, such as 03:12 (UTC) or 10m. `history` lists what has "
+        "changed, and when");
   if (const auto format = flags.text("write-out"); format != "simple" && format != "json")
     return Exit{ExitCode::kBadFeature, "revert supports the output formats simple and json"};
   return std::nullopt;
 }
 
-// As for `undelete`, a word that is a key stands only for that key.
-Result<bool> names_one_key(const Request& request, const recovery::JoinedLog& now,
-                           const recovery::RevertOptions& options) {
-  const auto& word = request.arguments[0];
-  if (request.flags.on("prefix")) return false;
-  ETCDMON_TRY(const auto old, request.file->log.keys_at(etcd::KeyRange::one(word), 0));
-  ETCDMON_TRY(const auto present, now.keys_at(etcd::KeyRange::one(word), 0));
-  return recovery::is_single_key(
-      word, has_object_names(request.flags) || !old.empty() || !present.empty(), options);
+// Not as the user wrote it, since "10m" would name another time.
+std::string point_argument(const backup::PointInTime& point) {
+  return point.time ? shell_word(exact_time(*point.time)) : fmt::format("r{}", point.revision);
 }
 
-// `request.file` is the earlier state.
-Result<Reversion> plan_reversion(const Request& request, recovery::HistoryReader& reader,
-                                 const backup::PointInTime& point) {
+std::string revert_command(const recovery::PrintedCommands& commands,
+                           const recovery::KeyTarget& target, const recovery::Period& period,
+                           bool deletes_newer) {
+  return fmt::format("{} revert{} --to={}{}{} {}", commands.ctl,
+                     period.from ? " --from=" + point_argument(*period.from) : "",
+                     point_argument(*period.to), deletes_newer ? " --delete-newer" : "",
+                     commands.source_flags, target.argument());
+}
+
+// A reader gets a warning for these states. A writer must not guess.
+Task<Parsed<recovery::PastState>> read_certain_state(CommandContext& context,
+                                                     const Request& request,
+                                                     recovery::HistoryReader& reader,
+                                                     backup::PointInTime point) {
+  auto state = co_await read_state(context, "revert", request, reader, point);
+  if (!state) co_return state;
+  const auto revision = state->file->log.revision();
+  std::string refusal;
+  if (state->is_foreign) {
+    refusal =
+        "that state is from a cluster with another ID. Select the configuration of this cluster "
+        "with --config and --cluster-name";
+  } else if (state->latest_revision > revision && state->is_before_restore) {
+    refusal =
+        "the state at that time is unknown, because the changes arrived late. Specify a time "
+        "before or after them";
+  } else if (state->latest_revision > revision) {
+    refusal = fmt::format(
+        "the state at that time is unknown, because the changes arrived late. Specify one of the "
+        "revisions r{} to r{} instead; `history` lists their changes",
+        revision, state->latest_revision);
+  }
+  if (refusal.empty()) co_return state;
+  co_return tl::unexpected(Exit{ExitCode::kError, "nothing was written: " + refusal});
+}
+
+Task<Parsed<EarlierStates>> read_earlier_states(CommandContext& context, const Request& request,
+                                                recovery::HistoryReader& reader,
+                                                recovery::Period period) {
+  if (!period.to) period.to = {.revision = reader.history().newest().revision()};
+  EarlierStates states{.period = period};
+  auto then = co_await read_certain_state(context, request, reader, states.start());
+  if (!then) co_return tl::unexpected(then.error());
+  states.then = *std::move(then);
+  if (!period.from) co_return states;
+  auto end = co_await read_certain_state(context, request, reader, *period.to);
+  if (!end) co_return tl::unexpected(end.error());
+  if (!states.then.is_before_restore &&
+      (end->is_before_restore || end->file->log.revision() < states.then.file->log.revision()))
+    co_return misuse("--from is after --to");
+  states.end = *std::move(end);
+  co_return states;
+}
+
+Task<Parsed<recovery::KeyTarget>> find_reverted_keys(CommandContext& context,
+                                                     const Request& request,
+                                                     const recovery::KeyHistory& history,
+                                                     const EarlierStates& states) {
+  auto places = KeyPlaces::of(history);
+  places.files.push_back(states.then.file);
+  if (states.end) places.files.push_back(states.end->file);
+  auto target = co_await find_target(context, "revert", request, std::move(places));
+  // A run that deletes the key must not turn the same command into one for a prefix.
+  const auto& flags = request.flags;
+  if (target && target->parent.empty() && flags.on("delete-newer") && !flags.on("prefix") &&
+      !target->word.ends_with('/'))
+    target->match = recovery::KeyTarget::Match::kKey;
+  co_return target;
+}
+
+// A key that is missing both at the end of the period and now may have been written in between.
+// Only the plan shows which keys those are, so it is made again if the history has any of them.
+Result<void> plan_with_later_writes(recovery::HistoryReader& reader,
+                                    const recovery::RevertStates& states,
+                                    recovery::RevertOptions options, Reversion& reversion) {
+  std::map<std::string_view, bool> is_written;
+  options.was_written_later = [&is_written](std::string_view key) { return is_written[key]; };
+  ETCDMON_TRY(reversion.plan, recovery::plan_revert(states, reversion.target, options));
+  if (is_written.empty() || !options.time_before_restore.empty()) return {};
+  bool has_any = false;
+  const auto add = [&](const snapshot::KeyEntry& entry, const auto& /*time*/) {
+    const auto found = is_written.find(entry.key);
+    if (found != is_written.end()) has_any = found->second = true;
+  };
+  const recovery::RevisionRange later{reversion.end_revision + 1, states.now.revision()};
+  ETCDMON_TRY(const auto end, reader.search_backwards({reversion.target.keys(), later, add}));
+  if (later.first <= later.last && (!end.gaps.empty() || end.revision != later.first)) {
+    reversion.notes.emplace_back(
+        "Part of the history after the period is missing, so it is unknown whether a deleted key "
+        "was created and deleted again.");
+  }
+  if (!has_any) return {};
+  ETCDMON_TRY(reversion.plan, recovery::plan_revert(states, reversion.target, options));
+  return {};
+}
+
+Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReader& reader,
+                                 const EarlierStates& states, recovery::KeyTarget target) {
   const auto& history = reader.history();
-  const auto& word = request.arguments[0];
-  const auto& now = history.newest();
   const auto& commands = history.commands;
-  ETCDMON_TRY(const auto roots, recovery::KubernetesRoots::in(history));
-  recovery::RevertOptions options{.revision = request.file->log.revision(),
-                                  .deletes_newer = request.flags.on("delete-newer"),
+  const recovery::RevertStates logs{
+      states.then.file->log, states.end ? &states.end->file->log : nullptr, history.newest()};
+  recovery::RevertOptions options{.revision = logs.then.revision(),
+                                  .deletes_newer = flags.on("delete-newer"),
                                   .ctl = commands.ctl,
                                   .source_flags = commands.source_flags};
   // kubectl may be run in another directory.
   std::error_code ignored;
   options.patch_directory =
       std::filesystem::absolute(history.parts.back().path, ignored).parent_path();
-  if (point.time) {
-    ETCDMON_TRY(const auto* const log, reader.change_log());
-    if (log != nullptr && log->is_before_restore(*point.time))
-      options.time_before_restore = exact_time(*point.time);
-  }
-  ETCDMON_TRY(const bool is_key, names_one_key(request, now, options));
-  Reversion reversion{.word = word,
-                      .range = is_key ? etcd::KeyRange::one(word) : etcd::KeyRange::prefix(word),
-                      .revision = options.revision};
-  ETCDMON_TRY(reversion.plan,
-              recovery::plan_revert(request.file->log, now, reversion.range, roots, options));
-  const auto command = [&](const std::string& to, bool deletes_newer) {
-    return fmt::format("{} revert --to={}{}{}{} {}", commands.ctl, shell_word(to),
-                       deletes_newer ? " --delete-newer" : "",
-                       is_key || word.ends_with('/') ? "" : " --prefix", commands.source_flags,
-                       key_argument(word));
-  };
-  // Not as the user wrote it, since "10m" would name another time.
+  if (states.then.is_before_restore) options.time_before_restore = exact_time(*states.start().time);
+  Reversion reversion{.target = std::move(target),
+                      .revision = options.revision,
+                      .end_revision = logs.end == nullptr ? 0 : logs.end->revision(),
+                      .notes = reader.doubts(),
+                      .is_unproven = !reader.doubts().empty()};
+  auto& notes = reversion.notes;
+  notes.insert(notes.end(), reversion.target.notes.begin(), reversion.target.notes.end());
+  if (const auto done = plan_with_later_writes(reader, logs, options, reversion); !done)
+    return done.error();
   reversion.again =
-      command(point.time ? exact_time(*point.time) : fmt::format("r{}", point.revision),
-              options.deletes_newer);
-  const auto& writes = reversion.plan.writes;
-  reversion.undo =
-      command(fmt::format("r{}", now.revision()), reversion.plan.replacing() < writes.size());
+      revert_command(commands, reversion.target, states.period, options.deletes_newer);
+  if (!reversion.plan.changed_again.empty()) {
+    notes.push_back(fmt::format(
+        "To discard the later work on one of those keys too, run revert for it with --to={} alone.",
+        point_argument(states.start())));
+  }
   return reversion;
+}
+
+// After a period, other keys may be in use, so the way back is a period too.
+std::string undo_command(const recovery::KeyHistory& history, const Reversion& reversion,
+                         const recovery::WrittenKeys& written) {
+  const auto planned = history.newest().revision();
+  recovery::Period period;
+  period.to = {.revision = reversion.end_revision == 0 ? planned : written.revision};
+  if (reversion.end_revision != 0)
+    period.from = {.revision = std::max(planned + 1, written.first_revision)};
+  const auto& plan = reversion.plan;
+  return revert_command(history.commands, reversion.target, period,
+                        plan.replaced.size() < plan.writes.size());
 }
 
 // nullopt: the request matches keys, or those that it would delete are already gone.
 std::optional<Exit> check_match(const Request& request, const recovery::KeyHistory& history,
                                 const Reversion& reversion) {
-  const auto& plan = reversion.plan;
-  if (!plan.writes.empty() || !plan.left_out.empty() || !plan.objects.empty() ||
-      !plan.newer.empty() || plan.unchanged > 0)
-    return std::nullopt;
-  auto text =
-      fmt::format("no key matches {}, neither then nor now", go_quoted(request.arguments[0]));
+  if (reversion.plan.has_keys()) return std::nullopt;
+  const auto& target = reversion.target;
+  for (const auto& note : target.notes) Terminal::note(note);
+  const auto word = go_quoted(request.arguments[0]);
+  auto text = reversion.end_revision != 0 && target.is_found
+                  ? fmt::format("no key that matches {} was changed in that period", word)
+                  : fmt::format("no key matches {}, neither then nor now", word);
   if (request.flags.on("delete-newer")) {
     bool had_newer = false;
-    const auto done = history.visit(reversion.range, [&](const snapshot::KeyEntry& entry) {
-      had_newer = had_newer || entry.revision > reversion.revision;
+    const auto keys = target.keys();
+    const auto done = history.visit(keys.range, [&](const snapshot::KeyEntry& entry) {
+      had_newer = had_newer || (entry.revision > reversion.revision && keys.has(entry.key));
     });
     if (!done) return failed(done.error());
-    if (had_newer) return std::nullopt;
-    if (reversion.range.end.empty())
+    if (had_newer && reversion.end_revision == 0) return std::nullopt;
+    if (target.match == recovery::KeyTarget::Match::kKey)
       text += ". With --delete-newer, a prefix needs a trailing slash or --prefix";
   }
   return Exit{ExitCode::kError, std::move(text)};
@@ -161,6 +269,20 @@ void append_patch_summary(GoJsonWriter& json, const recovery::ObjectPatch& patch
   json.close(']');
 }
 
+void append_changes(GoJsonWriter& json, const Reversion& reversion, bool shows_secrets) {
+  const auto& plan = reversion.plan;
+  json.some("end_revision", reversion.end_revision).key("differences").open('[');
+  for (const auto& write : plan.writes) {
+    json.open('{').field("key", write.entry.key).key("lines").open('[');
+    for (const auto& line : plan.difference_of(write, shows_secrets)) json.value(line);
+    json.close(']').close('}');
+  }
+  json.close(']').key("changed_again").open('[');
+  for (const auto& [key, revision] : plan.changed_again)
+    json.open('{').field("key", key).field("revision", revision).close('}');
+  json.close(']');
+}
+
 // `written`: nullptr in a dry run.
 std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys* written,
                         const Printer& printer) {
@@ -178,6 +300,7 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
     }
     json.close(']');
   }
+  append_changes(json, reversion, printer.shows_secrets());
   json.field("unchanged", plan.unchanged).key("newer").open('[');
   for (const auto key : plan.newer) json.value(key);
   json.close(']').key("left_out").open('[');
@@ -226,7 +349,12 @@ Exit report_revert(const Request& request, Reversion& reversion, recovery::Writt
         "Reverted {}. The cluster is at revision {}. This command undoes the revert:\n  {}",
         recovery::key_count(written.written.size()), written.revision, reversion.undo));
   }
-  if (plan.unreverted() == 0) return {};
+  if (!plan.changed_again.empty() && request.flags.text("write-out") != "json") {
+    printer.line(fmt::format("Kept {} that changed again after the period, listed above.",
+                             recovery::key_count(plan.changed_again.size())));
+  }
+  if (plan.unreverted() == 0)
+    return reversion.is_unproven ? Exit{ExitCode::kError, kUnprovenValues} : Exit{};
   return {ExitCode::kError,
           fmt::format("not reverted: {}, listed above", recovery::key_count(plan.unreverted()))};
 }
@@ -236,20 +364,25 @@ ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked
   const bool is_dry_run = flags.on("dry-run");
   const auto& plan = reversion.plan;
   const auto max_keys = is_dry_run ? std::numeric_limits<std::size_t>::max() : kListedRevertKeys;
-  ChangePlan change{.lines = recovery::describe(plan, reversion.word, max_keys),
-                    .question = fmt::format("Change {}?", recovery::key_count(plan.writes.size())),
-                    .danger = checked.room.danger};
   // The plan may reach a terminal or a log even if standard output is a pipe.
-  for (auto& line : describe_objects(plan, max_keys, flags.on("show-secrets")))
+  const bool shows_secrets = flags.on("show-secrets");
+  ChangePlan change{
+      .lines = recovery::describe(plan, reversion.target.word, max_keys, shows_secrets),
+      .question = fmt::format("Change {}?", recovery::key_count(plan.writes.size())),
+      .danger = checked.room.danger};
+  for (auto& line : describe_objects(plan, max_keys, shows_secrets))
     change.lines.push_back(std::move(line));
   change.lines.insert(change.lines.end(), reversion.notes.begin(), reversion.notes.end());
   if (!plan.writes.empty() && !is_dry_run)
     change.lines.push_back("If this run is interrupted, finish it with: " + reversion.again);
-  if (plan.replacing() > 0) {
-    change.danger +=
-        fmt::format("{}this replaces or deletes the present value of {}",
-                    change.danger.empty() ? "" : "; ", recovery::key_count(plan.replacing()));
+  const auto add_danger = [&change](const std::string& danger) {
+    change.danger += (change.danger.empty() ? "" : "; ") + danger;
+  };
+  if (!plan.replaced.empty()) {
+    add_danger("this replaces or deletes the present value of " +
+               recovery::key_count(plan.replaced.size()));
   }
+  if (reversion.is_unproven) add_danger(kUnprovenValues);
   return change;
 }
 
@@ -260,7 +393,8 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   const bool is_dry_run = request.flags.on("dry-run");
   const auto checked = co_await check_room(context, writes);
   if (!checked) co_return failed(checked.error());
-  auto& notes = reversion.notes = checked->room.unknown;
+  auto& notes = reversion.notes;
+  notes.insert(notes.end(), checked->room.unknown.begin(), checked->room.unknown.end());
   if (const auto& shortage = checked->room.shortage; !shortage.empty()) {
     const auto& saved = history.newest();
     notes.push_back(fmt::format("Nothing can be written yet: {}.", shortage));
@@ -287,6 +421,7 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   if (stop) co_return *std::move(stop);
   const auto progress = key_progress();
   const auto done = co_await recovery::write_guarded(context, writes, progress, written);
+  reversion.undo = undo_command(history, reversion, written);
   if (done) co_return report_revert(request, reversion, written, printer);
   Terminal::note(
       fmt::format("At least {} of {} were changed. This command finishes the rest:\n  {}",
@@ -298,29 +433,28 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
 
 Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_revert_request(request)) co_return *std::move(wrong);
-  const auto point = parse_point_flag(request.flags, "to");
-  if (!point) co_return point.error();
-  if (const auto& time = point->time) {
-    Terminal::note(fmt::format("--to is {}.",
-                               explain_time(*time, SystemClock{}.now().wall, TimeZone::local())));
+  const auto period = parse_period_flags(request.flags);
+  if (!period) co_return period.error();
+  for (const auto& [name, point] : {std::pair("from", period->from), std::pair("to", period->to)}) {
+    if (!point || !point->time) continue;
+    Terminal::note(
+        fmt::format("--{} is {}.", name,
+                    explain_time(*point->time, SystemClock{}.now().wall, TimeZone::local())));
   }
   // The snapshot is both the present state for the plan, and a copy of what will be replaced.
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
   const auto saved = co_await reader.use_cluster(context, context.files());
   if (!saved) co_return reading_failed(context, saved.error());
   reader.keep_snapshots({reader.history().parts.back().path});
-  auto then = co_await read_state(context, reader, *point);
-  if (!then) co_return then.error();
-  auto named = request;
-  named.file = *std::move(then);
-  auto wrong = co_await replace_object_names(context, "revert", named);
-  if (wrong) co_return *std::move(wrong);
-  if (named.arguments.size() > 1) co_return bad_arguments("revert takes one object");
-  auto reversion = plan_reversion(named, reader, *point);
-  if (!reversion) co_return failed(reversion.error());
-  if (auto none = check_match(named, reader.history(), *reversion)) co_return *std::move(none);
+  const auto states = co_await read_earlier_states(context, request, reader, *period);
+  if (!states) co_return states.error();
+  auto target = co_await find_reverted_keys(context, request, reader.history(), *states);
+  if (!target) co_return target.error();
+  auto reversion = plan_reversion(request.flags, reader, *states, *std::move(target));
+  if (!reversion) co_return reading_failed(context, reversion.error());
+  if (auto none = check_match(request, reader.history(), *reversion)) co_return *std::move(none);
   if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
-  co_return co_await apply_reversion(context, named, reader.history(), *reversion, printer);
+  co_return co_await apply_reversion(context, request, reader.history(), *reversion, printer);
 }
 
 }  // namespace etcdmon::ctl

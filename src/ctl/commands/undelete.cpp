@@ -359,13 +359,16 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
   return {ExitCode::kError, recovery::key_count(missing) + " could not be restored"};
 }
 
-// What the newest part has is right, whatever older files could not be read.
-bool may_miss_newer_deletion(const UndeleteSource& source) {
+// What the newest part has is right, whatever is wrong with older files.
+bool depends_on_older_files(const UndeleteSource& source) {
   const auto compacted = source.history.newest().compact_revision();
-  return !source.reader.is_complete() &&
-         std::ranges::any_of(source.selection.keys, [&](const recovery::Candidate& each) {
-           return selected_at(each, source.selection) <= compacted;
-         });
+  return std::ranges::any_of(source.selection.keys, [&](const recovery::Candidate& each) {
+    return selected_at(each, source.selection) <= compacted;
+  });
+}
+
+bool has_unproven_values(const UndeleteSource& source) {
+  return !source.reader.doubts().empty() && depends_on_older_files(source);
 }
 
 std::string note_on_unknown_deletion(const UndeleteSource& source, std::int64_t last_seen) {
@@ -387,6 +390,8 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   if (source.selection.keys.empty()) co_return nothing_selected(request, source);
   auto& plan = checked->plan;
   note_saved_values(source, plan);
+  if (const auto& doubts = source.reader.doubts(); has_unproven_values(source))
+    plan.notes.insert(plan.notes.end(), doubts.begin(), doubts.end());
   const bool is_dry_run = request.flags.on("dry-run");
   if (!checked->room.shortage.empty()) {
     if (!is_dry_run) co_return refuse_for_room(request, history, *checked);
@@ -404,7 +409,8 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   };
   add_danger(checked->room.danger);
   if (source.has_unknown_deletion && !plan.writes.empty()) add_danger("the values may be outdated");
-  if (may_miss_newer_deletion(source) && !plan.writes.empty())
+  if (has_unproven_values(source) && !plan.writes.empty()) add_danger(kUnprovenValues);
+  if (!source.reader.is_complete() && depends_on_older_files(source) && !plan.writes.empty())
     add_danger("a file that could not be read may have newer values or deletions");
   WrittenKeys written;
   if (plan.writes.empty() && !is_dry_run) {
@@ -456,8 +462,9 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
     source.selection = recovery::select_deleted(source.target, source.deleted, *chosen);
   }
   const auto exit = co_await undelete_from(context, request, source, printer);
-  if (exit.code != ExitCode::kOk || !source.reader.has_failed() || !may_miss_newer_deletion(source))
-    co_return exit;
+  if (exit.code != ExitCode::kOk) co_return exit;
+  if (has_unproven_values(source)) co_return Exit{ExitCode::kError, kUnprovenValues};
+  if (!source.reader.has_failed() || !depends_on_older_files(source)) co_return exit;
   co_return Exit{ExitCode::kError,
                  "the result may be incomplete, because a backup or a segment could not be read"};
 }

@@ -1,6 +1,7 @@
 #include "ctl/terminal/transfer_progress.hpp"
 
 #include <cstdio>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -26,8 +27,8 @@ void TransferProgress::show_keys(std::int64_t done, std::int64_t total) {
                    human_number(static_cast<double>(total))));
 }
 
-void TransferProgress::clear() const {
-  if (any_) fmt::print(stderr, "\r\x1b[K");
+void TransferProgress::clear() {
+  if (std::exchange(any_, false)) fmt::print(stderr, "\r\x1b[K");
 }
 
 }  // namespace etcdmon::ctl

@@ -14,7 +14,7 @@ class TransferProgress {
   /// "12,000 of 200,000 keys".
   void show_keys(std::int64_t done, std::int64_t total);
   /// Removes the line, before other output.
-  void clear() const;
+  void clear();
 
  private:
   void show(std::string_view text);

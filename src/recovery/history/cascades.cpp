@@ -29,7 +29,7 @@ bool is_deleted_by(const Cascade& cascade, const KeyGeneration& generation) {
 
 }  // namespace
 
-Result<Cascades> Cascades::find(const KeyHistory& history, const UndeleteTarget& target) {
+Result<Cascades> Cascades::find(const KeyHistory& history, const KeyTarget& target) {
   Cascades cascades(history, target);
   const KeySet keys{.filter = [&target](std::string_view key) {
     const auto path = target.roots.path_of(key);

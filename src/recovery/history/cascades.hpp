@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "recovery/history/undelete_target.hpp"
+#include "recovery/history/key_target.hpp"
 
 namespace etcdmon::recovery {
 
@@ -30,7 +30,7 @@ struct Cascade {
 class Cascades {
  public:
   /// Also those outside the target, since they may have deleted its keys.
-  static Result<Cascades> find(const KeyHistory& history, const UndeleteTarget& target);
+  static Result<Cascades> find(const KeyHistory& history, const KeyTarget& target);
 
   /// The cascade that deleted a key, or is going to; nullptr: none.
   const Cascade* of(const KeyGeneration& generation) const;
@@ -38,14 +38,14 @@ class Cascades {
   const std::optional<Error>& obstacle() const { return obstacle_; }
 
  private:
-  Cascades(const KeyHistory& history, const UndeleteTarget& target)
+  Cascades(const KeyHistory& history, const KeyTarget& target)
       : history_(&history), target_(&target) {}
 
   void add_parent(const KeyGeneration& generation, const KeyGeneration* next);
   void add_release(const KeyGeneration& record, bool is_newest);
 
   const KeyHistory* history_;
-  const UndeleteTarget* target_;
+  const KeyTarget* target_;
   /// By root and name. A release is also listed under the name of its namespace.
   std::multimap<std::pair<std::string_view, std::string>, Cascade> by_name_;
   std::optional<Error> obstacle_;

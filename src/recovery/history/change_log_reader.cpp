@@ -1,12 +1,11 @@
 #include "recovery/history/change_log_reader.hpp"
 
 #include <algorithm>
-#include <limits>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "base/units.hpp"
 #include "recovery/history/change_spool.hpp"
 
 namespace etcdmon::recovery {
@@ -18,10 +17,11 @@ constexpr std::size_t kSegmentsWithoutNote = 200;
 constexpr std::size_t kMaxJoinedChanges = 2'000'000;
 constexpr std::uint64_t kMaxJoinedBytes = 4'000'000'000;
 
-std::vector<snapshot::KeyEntry> changes_of(const snapshot::SegmentRevision& revision) {
-  std::vector<snapshot::KeyEntry> changes;
-  revision.visit([&changes](const snapshot::KeyEntry& entry) { changes.push_back(entry); });
-  return changes;
+// `changes` is reused, since a week has millions of revisions.
+void read_changes(const snapshot::SegmentRevision& revision,
+                  std::vector<snapshot::KeyEntry>& changes) {
+  changes.clear();
+  for (auto rest = revision.records; !rest.empty();) changes.push_back(revision.take_change(rest));
 }
 
 backup::SegmentPart whole(const backup::StoredSegment& segment) {
@@ -32,9 +32,10 @@ backup::SegmentPart whole(const backup::StoredSegment& segment) {
 std::vector<std::int64_t> spool_needed(const snapshot::Segment& segment, RevisionRange range,
                                        ChangeFilter& filter, ChangeSpoolWriter& spool) {
   std::vector<std::int64_t> kept;
+  std::vector<snapshot::KeyEntry> changes;
   for (auto revision = range.last; revision >= range.first; --revision) {
     const auto before = spool.entries();
-    const auto changes = changes_of(*segment.find(revision));
+    read_changes(*segment.find(revision), changes);
     for (auto change = changes.rbegin(); change != changes.rend(); ++change)
       if (filter.keeps(*change)) spool.prepend(*change);
     if (spool.entries() > before) kept.push_back(revision);
@@ -67,58 +68,77 @@ std::string without_rev_flag(std::string text) {
   return text;
 }
 
-// A restore lowers the revision, or the capture has begun a chain because of it.
-bool precedes_restore(const backup::Stretch& stretch, const StoredFiles& files) {
-  return std::ranges::any_of(files.segments,
-                             [&](const backup::StoredSegment& each) {
-                               return each.name.chain.number > stretch.chain.number &&
-                                      each.name.chain.cause == backup::ChainCause::kRestored;
-                             }) ||
-         std::ranges::any_of(files.backups, [&](const backup::BackupRecord& each) {
-           // Its member may have lagged behind the one that was watched.
-           return each.taken_at > stretch.until + std::chrono::minutes(1) &&
-                  each.revision < stretch.last;
-         });
+// A change that arrived late was made after the last time up to which the log was complete. Returns
+// that time for `revision`, which `segment` has.
+WallTime complete_until(const backup::Stretch& stretch, const snapshot::Segment& segment,
+                        std::int64_t revision) {
+  const auto first = segment.first().revision;
+  while (revision > first && segment.find(revision)->stamp.is_late) --revision;
+  if (const auto& stamp = segment.find(revision)->stamp; !stamp.is_late) return stamp.time;
+  WallTime complete{};
+  for (const auto& each : stretch.segments)
+    if (each.name.last < first) complete = std::max(complete, each.name.until);
+  return complete;
+}
+
+// Calls `visit` for each of the revisions, oldest first, with its time.
+template <class Visit>
+void visit_with_times(const backup::Stretch& stretch, const snapshot::Segment& segment,
+                      RevisionRange revisions, const Visit& visit) {
+  auto complete = complete_until(stretch, segment, revisions.first);
+  for (auto number = revisions.first; number <= revisions.last; ++number) {
+    const auto& revision = *segment.find(number);
+    if (!revision.stamp.is_late) complete = revision.stamp.time;
+    visit(revision, ChangeTime{complete, revision.stamp.time});
+  }
+}
+
+Error unreadable_log(const Error& error) {
+  return {ErrorCode::kUnavailable, "the change log cannot be read: " + error.message};
 }
 
 }  // namespace
 
 ChangeLogReader::ChangeLogReader(const MonitorData& monitor, StoredFiles files,
                                  RevisionTimes& times, Reports reports)
-    : monitor_(monitor), files_(std::move(files)), times_(times), reports_(std::move(reports)) {
-  update_coverage();
+    : monitor_(monitor),
+      catalogue_({std::move(files.backups), std::move(files.segments)}, files.cluster),
+      cluster_(files.cluster.id),
+      scratch_directory_(std::move(files.scratch_directory)),
+      times_(times),
+      reports_(std::move(reports)) {
+  const auto& all = catalogue_.files().backups;
+  if (cluster_.none() && !all.empty()) cluster_ = all[0].cluster_id.value_or(ClusterId());
 }
 
-void ChangeLogReader::update_coverage() {
-  std::erase_if(files_.segments, [this](const backup::StoredSegment& each) {
-    return unusable_.contains(each.name);
+bool ChangeLogReader::is_present(const backup::Stretch& stretch) const {
+  return (cluster_.none() || stretch.chain.cluster == cluster_) &&
+         !catalogue_.precedes_restore(stretch);
+}
+
+std::vector<const backup::Stretch*> ChangeLogReader::stretches() const {
+  std::vector<const backup::Stretch*> present;
+  for (const auto& each : catalogue_.coverage().stretches)
+    if (!failure_ && is_present(each)) present.push_back(&each);
+  return present;
+}
+
+std::vector<backup::BackupRecord> ChangeLogReader::backups() const {
+  auto present = catalogue_.files().backups;
+  std::erase_if(present, [this](const backup::BackupRecord& each) {
+    return !cluster_.none() && each.cluster_id && *each.cluster_id != cluster_;
   });
-  coverage_ = backup::coverage_of(files_.segments, files_.backups);
+  return present;
 }
 
-void ChangeLogReader::keep_present_history(std::optional<std::uint64_t> cluster_id,
-                                           KnownChanges known) {
+void ChangeLogReader::set_present_history(KnownChanges known) {
   known_ = std::move(known);
-  if (!cluster_id && !files_.backups.empty() && files_.backups[0].cluster_id)
-    cluster_id = files_.backups[0].cluster_id->value;
-  const auto is_other = [&](ClusterId id) { return cluster_id && id.value != *cluster_id; };
-  std::erase_if(files_.backups, [&](const backup::BackupRecord& each) {
-    return each.cluster_id && is_other(*each.cluster_id);
-  });
-  std::set<backup::Chain> others;
+  if (const auto present = stretches(); !present.empty())
+    times_.set_log_end(present.back()->last, present.back()->until);
   WallTime until{};
-  for (const auto& stretch : coverage_.stretches) {
-    if (!is_other(stretch.chain.cluster) && !precedes_restore(stretch, files_)) continue;
-    others.insert(stretch.chain);
-    until = std::max(until, stretch.until);
-  }
-  std::erase_if(files_.segments, [&others](const backup::StoredSegment& each) {
-    return others.contains(each.name.chain);
-  });
-  update_coverage();
-  if (!coverage_.stretches.empty())
-    times_.set_log_end(coverage_.stretches.back().last, coverage_.stretches.back().until);
-  if (others.empty()) return;
+  for (const auto& each : catalogue_.coverage().stretches)
+    if (!is_present(each)) until = std::max(until, each.until);
+  if (until == WallTime()) return;
   reports_.note(fmt::format(
       "The change log up to {} is not searched: it is from before a restore, or from another "
       "cluster. --at=TIME reads it.",
@@ -127,8 +147,10 @@ void ChangeLogReader::keep_present_history(std::optional<std::uint64_t> cluster_
 
 Result<void> ChangeLogReader::check_history(const backup::StoredSegment& stored,
                                             const snapshot::Segment& segment) const {
+  std::vector<snapshot::KeyEntry> changes;
   for (const auto& revision : segment.revisions()) {
-    if (!known_.contradict(changes_of(revision))) continue;
+    read_changes(revision, changes);
+    if (!known_.contradict(changes)) continue;
     return Error{ErrorCode::kDataLoss,
                  fmt::format("{}: its revision {} is not the cluster's, so it is from before a "
                              "restore, or from another cluster with the same ID",
@@ -137,83 +159,85 @@ Result<void> ChangeLogReader::check_history(const backup::StoredSegment& stored,
   return {};
 }
 
-Result<std::vector<ChangeLogReader::Failure>> ChangeLogReader::visit(
-    const std::vector<backup::SegmentPart>& parts, const backup::SegmentVisitor& visitor) const {
-  std::vector<Failure> failures;
-  if (parts.empty()) return failures;
-  bool has_visitor_failed = false;
-  const auto faults = backup::walk_segments(
-      monitor_.files(), parts, {.check = std::bind_front(&ChangeLogReader::check_history, this)},
-      [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
-        auto next = visitor(part, segment);
-        has_visitor_failed = !next;
-        return next;
-      });
-  if (!faults) {
-    if (has_visitor_failed || faults.error().code == ErrorCode::kCancelled) return faults.error();
-    // Such as a missing key, or a bucket that is down.
-    failures.push_back(
-        {files_.segments, "the change log cannot be read: " + faults.error().message});
-    return failures;
-  }
-  for (const auto& fault : *faults) {
-    failures.push_back(
-        {{fault.segment}, "a segment of the change log is not used: " + fault.error.message});
-  }
-  return failures;
+void ChangeLogReader::show_progress(std::uint64_t done, std::uint64_t total) const {
+  if (reports_.on_progress) reports_.on_progress(done, total);
 }
 
-// False: some were unusable, so the caller must call update_coverage() and start again.
-Result<bool> ChangeLogReader::visit_needed(const std::vector<backup::SegmentPart>& parts,
-                                           const backup::SegmentVisitor& visitor) {
-  ETCDMON_TRY(const auto failures, visit(parts, visitor));
-  for (const auto& failure : failures) {
-    reports_.problem(failure.clause);
-    for (const auto& each : failure.segments) unusable_.insert(each.name);
+// Sets `failure_` if no segment can be read, as with a bucket that is down.
+Result<std::vector<backup::SegmentFault>> ChangeLogReader::walk(
+    const std::vector<backup::SegmentPart>& parts, const backup::Walk& how,
+    const backup::SegmentVisitor& visitor) {
+  bool has_visitor_failed = false;
+  const auto visit = [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
+    auto next = visitor(part, segment);
+    has_visitor_failed = !next;
+    return next;
+  };
+  if (parts.empty()) return std::vector<backup::SegmentFault>();
+  auto faults = backup::walk_segments(monitor_.files(), parts, how, visit);
+  if (faults || has_visitor_failed || faults.error().code == ErrorCode::kCancelled) return faults;
+  failure_ = unreadable_log(faults.error());
+  return std::vector<backup::SegmentFault>();
+}
+
+// False: some were unusable, so all pointers into the catalogue are invalid.
+Result<bool> ChangeLogReader::walk_needed(const std::vector<backup::SegmentPart>& parts,
+                                          const backup::Walk& how,
+                                          const backup::SegmentVisitor& visitor) {
+  ETCDMON_TRY(const auto faults, walk(parts, how, visitor));
+  if (failure_) reports_.problem(failure_->message);
+  for (const auto& fault : faults) {
+    reports_.problem("a segment of the change log is not used: " + fault.error.message);
+    unusable_.push_back(fault.segment.name);
   }
-  return failures.empty();
+  catalogue_.discard(faults);
+  return faults.empty() && !failure_;
+}
+
+void ChangeLogReader::report_unproven(const backup::Stretch& stretch,
+                                      RevisionRange revisions) const {
+  const auto verdict = catalogue_.judge_changes(stretch, revisions.first, revisions.last);
+  if (verdict.kind == backup::Verdict::Kind::kUnproven) reports_.doubt(verdict.text);
 }
 
 void ChangeLogReader::add_times(const backup::Stretch& stretch, const snapshot::Segment& segment,
                                 std::span<const std::int64_t> revisions) {
   // `history` asks for one revision at a time, so a call must not visit the whole segment.
-  const auto first = segment.first().revision;
-  const auto begin = std::ranges::lower_bound(revisions, first);
+  const auto begin = std::ranges::lower_bound(revisions, segment.first().revision);
   const auto end = std::ranges::upper_bound(revisions, segment.last().revision);
   if (begin == end) return;
-  const auto all = segment.revisions().begin();
-  const std::span wanted(all + (*begin - first), all + (*std::prev(end) - first + 1));
-
-  // A change that arrived late was made after the last time up to which the log was complete.
-  auto on_time = all + (*begin - first);
-  while (on_time != all && on_time->stamp.is_late) --on_time;
-  auto complete = on_time->stamp.is_late ? WallTime() : on_time->stamp.time;
-  if (on_time->stamp.is_late) {
-    for (const auto& each : stretch.segments)
-      if (each.name.last < first) complete = std::max(complete, each.name.until);
-  }
-  for (const auto& each : wanted) {
-    if (!each.stamp.is_late) complete = each.stamp.time;
-    if (std::ranges::binary_search(revisions, each.stamp.revision))
-      times_.add_logged(each.stamp.revision, {complete, each.stamp.time});
-  }
+  visit_with_times(stretch, segment, {*begin, *std::prev(end)},
+                   [&](const snapshot::SegmentRevision& each, const ChangeTime& time) {
+                     if (std::binary_search(begin, end, each.stamp.revision))
+                       times_.add_logged(each.stamp.revision, time);
+                   });
 }
 
-// nullopt: a file was unusable.
-Result<std::optional<KeyHistory::Part>> ChangeLogReader::join(const backup::Stretch& stretch,
-                                                              const ChangeQuery& query,
-                                                              const KeyHistory& later) {
-  const auto last = std::min(query.revisions.last, stretch.last);
-  ChangeFilter filter(query.needed, query.keys);
-  const auto seeded = later.visit(query.keys, [&](const snapshot::KeyEntry& entry) {
-    if (entry.is_deletion && entry.revision > last) filter.add_later_deletion(entry.key);
-  });
-  if (!seeded) return seeded.error();
-  const auto bases = bases_for(stretch, {query.revisions.first, last});
-  if (const auto count = stretch.segments_of(bases.back()->revision + 1, last).size();
-      count > kSegmentsWithoutNote)
-    reports_.note(fmt::format("Reading {} segments of the change log.", count));
-  ChangeSpoolWriter spool(files_.scratch_directory);
+// Returns the backup that the changes continue; nullptr: a segment was unusable.
+Result<const backup::BackupRecord*> ChangeLogReader::spool_changes(const backup::Stretch& stretch,
+                                                                   RevisionRange revisions,
+                                                                   bool is_checked,
+                                                                   ChangeFilter& filter,
+                                                                   ChangeSpoolWriter& spool) {
+  const auto bases = bases_for(stretch, revisions);
+  const auto segments = stretch.segments_of(bases.back()->revision + 1, revisions.last);
+  if (segments.size() > kSegmentsWithoutNote)
+    reports_.note(fmt::format("Reading {} segments of the change log.", segments.size()));
+  std::uint64_t done = 0;
+  std::uint64_t total = 0;
+  for (const auto& each : segments) total += each.bytes;
+  backup::Walk how;
+  if (is_checked) how.check = std::bind_front(&ChangeLogReader::check_history, this);
+  const auto add = [&](const backup::SegmentPart& part,
+                       const snapshot::Segment& segment) -> Result<backup::Next> {
+    const auto kept = spool_needed(segment, {part.first, part.last}, filter, spool);
+    // The revisions of another history have other times.
+    if (is_checked) add_times(stretch, segment, kept);
+    done += part.segment.bytes;
+    show_progress(std::min(done, total), total);
+    if (const auto limited = spool.limit_memory(); !limited) return limited.error();
+    return backup::Next::kContinue;
+  };
   const backup::BackupRecord* base = nullptr;
   for (const auto* const next : bases) {
     if (base != nullptr &&
@@ -225,51 +249,70 @@ Result<std::optional<KeyHistory::Part>> ChangeLogReader::join(const backup::Stre
           to_rfc3339(base->taken_at)));
       break;
     }
-    const auto parts = backup::parts_of(stretch, next->revision + 1, base ? base->revision : last);
-    const auto add = [&](const backup::SegmentPart& part,
-                         const snapshot::Segment& segment) -> Result<backup::Next> {
-      add_times(stretch, segment, spool_needed(segment, {part.first, part.last}, filter, spool));
-      if (const auto limited = spool.limit_memory(); !limited) return limited.error();
-      return backup::Next::kContinue;
-    };
-    ETCDMON_TRY(const bool is_whole, visit_needed(parts, add));
-    if (!is_whole) return std::nullopt;
+    const auto last = base == nullptr ? revisions.last : base->revision;
+    ETCDMON_TRY(const bool is_whole,
+                walk_needed(backup::parts_of(stretch, next->revision + 1, last), how, add));
+    if (!is_whole) return nullptr;
     base = next;
   }
-  const auto file = open_database(monitor_, base->name);
+  return base;
+}
+
+// `later`: nullptr if the stretch need not be of the present history. nullopt: a file was unusable.
+Result<std::optional<KeyHistory::Part>> ChangeLogReader::join(const backup::Stretch& stretch,
+                                                              const ChangeQuery& query,
+                                                              const KeyHistory* later) {
+  const auto last = std::min(query.revisions.last, stretch.last);
+  ChangeFilter filter(query.needed, query.keys);
+  if (later != nullptr) {
+    const auto seeded = later->visit(query.keys, [&](const snapshot::KeyEntry& entry) {
+      if (entry.is_deletion && entry.revision > last) filter.add_later_deletion(entry.key);
+    });
+    if (!seeded) return seeded.error();
+  }
+  ChangeSpoolWriter spool(scratch_directory_);
+  const auto found =
+      spool_changes(stretch, {query.revisions.first, last}, later != nullptr, filter, spool);
+  show_progress(0, 0);
+  if (!found) return found.error();
+  if (*found == nullptr) return std::nullopt;
+  const auto& base = **found;
+  const auto file = open_database(monitor_, base.name);
   if (!file && file.error().code == ErrorCode::kCancelled) return file.error();
-  if (!file || (*file)->log.revision() != base->revision) {
-    reports_.problem(
-        "not all backups were searched: " +
-        (file ? base->name + " does not have the revision in its record" : file.error().message));
-    std::erase_if(files_.backups,
-                  [base](const backup::BackupRecord& each) { return each.name == base->name; });
+  if (!file || (*file)->log.revision() != base.revision) {
+    const auto error =
+        file ? Error{ErrorCode::kDataLoss, base.name + " does not have the revision in its record"}
+             : file.error();
+    reports_.problem("not all backups were searched: " + error.message);
+    catalogue_.discard(base, error);
     return std::nullopt;
   }
   ETCDMON_TRY(auto changes, std::move(spool).finish());
   auto joined = **file;
   joined.log = JoinedLog(joined.log.base(), std::move(changes), last);
   return KeyHistory::Part{.file = std::make_shared<const DatabaseFile>(std::move(joined)),
-                          .path = base->name,
+                          .path = base.name,
                           .is_backup = true,
                           .is_excerpt = last < stretch.last};
 }
 
 // Retention deletes only the oldest segments of a chain, so a hole in it is a loss.
 void ChangeLogReader::report_missing(RevisionRange revisions) {
-  const auto& all = coverage_.stretches;
+  const auto all = stretches();
   for (std::size_t i = 1; i < all.size(); ++i) {
-    const RevisionRange hole{all[i - 1].last + 1, all[i].first - 1};
-    const auto usable_again = all[i].is_restorable() ? all[i].backups[0].revision : all[i].last;
+    const auto& before = *all[i - 1];
+    const auto& after = *all[i];
+    const RevisionRange hole{before.last + 1, after.first - 1};
+    const auto usable_again = after.is_restorable() ? after.backups[0].revision : after.last;
     const bool was_reported = std::ranges::any_of(unusable_, [&](const backup::SegmentName& each) {
-      return each.chain == all[i].chain && each.first <= hole.last && each.last >= hole.first;
+      return each.chain == after.chain && each.first <= hole.last && each.last >= hole.first;
     });
-    if (all[i].chain != all[i - 1].chain || was_reported || hole.first > revisions.last ||
+    if (after.chain != before.chain || was_reported || hole.first > revisions.last ||
         usable_again <= revisions.first || !reported_holes_.insert(hole.first).second)
       continue;
     reports_.problem(fmt::format(
         "the segment with the revisions {} to {} is missing from the change log, after {}",
-        hole.first, hole.last, to_string(all[i - 1].segments.back().name)));
+        hole.first, hole.last, to_string(before.segments.back().name)));
   }
 }
 
@@ -280,17 +323,15 @@ Result<std::vector<KeyHistory::Part>> ChangeLogReader::read(const ChangeQuery& q
   std::vector<KeyHistory::Part> parts;
   auto rest = query;
   while (!is_too_large_ && rest.revisions.first <= rest.revisions.last) {
-    const auto& all = coverage_.stretches;
-    const auto stretch = std::find_if(all.rbegin(), all.rend(), [&](const backup::Stretch& each) {
-      return each.last >= rest.revisions.first && each.base_of(rest.revisions.last) != nullptr;
+    const auto all = stretches();
+    const auto stretch = std::find_if(all.rbegin(), all.rend(), [&](const backup::Stretch* each) {
+      return each->last >= rest.revisions.first && each->base_of(rest.revisions.last) != nullptr;
     });
     if (stretch == all.rend()) break;
-    ETCDMON_TRY(auto part, join(*stretch, rest, later));
-    if (!part) {
-      update_coverage();
-      continue;
-    }
+    ETCDMON_TRY(auto part, join(**stretch, rest, &later));
+    if (!part) continue;
     const auto begin = part->file->log.base().revision();
+    report_unproven(**stretch, {begin + 1, part->file->log.revision()});
     parts.push_back(*std::move(part));
     if (begin <= rest.revisions.first) break;
     rest.revisions.last = begin - 1;
@@ -300,85 +341,115 @@ Result<std::vector<KeyHistory::Part>> ChangeLogReader::read(const ChangeQuery& q
 
 Result<void> ChangeLogReader::read_times(std::span<const std::int64_t> revisions) {
   if (revisions.empty()) return {};
-  for (const auto& stretch : coverage_.stretches) {
+  for (const auto* const stretch : stretches()) {
     std::vector<backup::SegmentPart> needed;
-    for (const auto& each : stretch.segments_of(revisions.front(), revisions.back())) {
+    for (const auto& each : stretch->segments_of(revisions.front(), revisions.back())) {
       const auto next = std::ranges::lower_bound(revisions, each.name.first);
       if (next == revisions.end() || *next > each.name.last || untimed_.contains(each.name))
         continue;
       if (last_timed_ && last_timed_->first == each.name) {
-        add_times(stretch, last_timed_->second, revisions);
+        add_times(*stretch, last_timed_->second, revisions);
       } else {
         needed.push_back(whole(each));
       }
     }
     const auto add = [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
-      add_times(stretch, segment, revisions);
+      add_times(*stretch, segment, revisions);
       last_timed_.emplace(part.segment.name, segment);
       return Result<backup::Next>(backup::Next::kContinue);
     };
-    ETCDMON_TRY(const auto failures, visit(needed, add));
-    for (const auto& failure : failures) {
-      reports_.note("Warning: exact times are missing, because " + failure.clause);
-      for (const auto& each : failure.segments) untimed_.insert(each.name);
+    const backup::Walk how{.after_fault = backup::Walk::AfterFault::kContinue,
+                           .check = std::bind_front(&ChangeLogReader::check_history, this)};
+    ETCDMON_TRY(const auto faults, walk(needed, how, add));
+    constexpr std::string_view kUntimed = "Warning: exact times are missing, because";
+    for (const auto& fault : faults) {
+      reports_.note(fmt::format("{} a segment of the change log is not used: {}", kUntimed,
+                                fault.error.message));
+      untimed_.insert(fault.segment.name);
     }
-    if (!failures.empty()) return read_times(revisions);
+    if (!failure_) continue;
+    // A later question that needs the segments reports this as its own problem.
+    reports_.note(fmt::format("{} {}", kUntimed, std::exchange(failure_, {})->message));
+    for (const auto& each : catalogue_.files().segments) untimed_.insert(each.name);
   }
   return {};
 }
 
-Result<SharedDatabase> ChangeLogReader::state_at(WallTime time) {
-  for (;; update_coverage()) {
-    if (files_.segments.empty() && !unusable_.empty())
-      return Error{ErrorCode::kUnavailable, "the state at that time needs the change log"};
-    const auto stretch = backup::find_stretch(coverage_, {.time = time});
-    if (!stretch) {
-      report_missing({0, std::numeric_limits<std::int64_t>::max()});
-      return Error{stretch.error().code, without_rev_flag(stretch.error().message)};
+Result<void> ChangeLogReader::search_backwards(const backup::Stretch& stretch,
+                                               const BackwardSearch& search) {
+  const auto last = search.revisions.last;
+  const auto parts =
+      backup::parts_of(stretch, std::max(stretch.first, search.revisions.first), last);
+  std::size_t count = 0;
+  const auto add = [&](const snapshot::SegmentRevision& revision, const ChangeTime& time) {
+    for (auto rest = revision.records; !rest.empty();) {
+      const auto change = revision.take_change(rest);
+      if (search.keys.has(change.key))
+        search.on_change(change, times_.narrow(change.revision, time));
     }
-    backup::TimeSearch search(**stretch, time);
-    const auto add = [&search](const backup::SegmentPart&, const snapshot::Segment& segment) {
-      search.add(segment);
-      return Result<backup::Next>(backup::Next::kContinue);
-    };
-    bool is_whole = true;
-    while (is_whole && search.next() != nullptr) {
-      ETCDMON_TRY(is_whole, visit_needed({whole(*search.next())}, add));
+  };
+  const auto visit = [&](const backup::SegmentPart& part, const snapshot::Segment& segment) {
+    ++count;
+    if (count == kSegmentsWithoutNote && parts.size() > count)
+      reports_.note(fmt::format("Searching up to {} older segments.", parts.size() - count));
+    report_unproven(stretch, {part.first, part.last});
+    visit_with_times(stretch, segment, {part.first, part.last}, add);
+    const bool goes_on = search.on_reached(part.first, segment.find(part.first)->stamp.time);
+    return Result<backup::Next>(goes_on ? backup::Next::kContinue : backup::Next::kStop);
+  };
+  const auto done = walk_needed(parts,
+                                {.after_fault = backup::Walk::AfterFault::kStop,
+                                 .check = std::bind_front(&ChangeLogReader::check_history, this),
+                                 .on_progress = reports_.on_progress},
+                                visit);
+  show_progress(0, 0);
+  if (!done) return done.error();
+  return {};
+}
+
+Result<PastState> ChangeLogReader::state_at(WallTime time) {
+  while (!failure_) {
+    const auto verdict = backup::resolve(catalogue_, monitor_.files(), {.time = time});
+    if (!verdict && verdict.error().code == ErrorCode::kCancelled) return verdict.error();
+    if (!verdict) return unreadable_log(verdict.error());
+    if (!verdict->is_readable()) {
+      if (catalogue_.faults().empty()) report_missing(kAllRevisions);
+      return Error{verdict->error().code, without_rev_flag(verdict->text)};
     }
-    if (!is_whole) continue;
-    const auto [revision, doubt, latest] = search.result();
-    ETCDMON_TRY(const auto part, join(**stretch, {{revision, revision}, NeededChanges::kLast}, {}));
+    const ChangeQuery query{{verdict->revision, verdict->revision}, NeededChanges::kLast};
+    ETCDMON_TRY(const auto part, join(*verdict->stretch, query, nullptr));
     if (!part) continue;
-    if (!doubt.empty()) reports_.note("Warning: " + without_rev_flag(doubt));
-    return part->file;
+    if (!verdict->text.empty()) reports_.doubt(without_rev_flag(verdict->text));
+    return PastState{.file = part->file,
+                     .latest_revision = verdict->latest_revision,
+                     .is_foreign = verdict->kind == backup::Verdict::Kind::kForeign,
+                     .is_before_restore = verdict->is_before_restore};
   }
+  return Error{ErrorCode::kUnavailable, "the state at that time needs the change log"};
 }
 
-bool ChangeLogReader::is_before_restore(WallTime time) const {
-  const auto* const stretch = coverage_.at(time);
-  return stretch != nullptr && precedes_restore(*stretch, files_);
-}
-
-RevisionRange ChangeLogReader::around(std::int64_t revision, Duration span) const {
-  RevisionRange range{0, std::numeric_limits<std::int64_t>::max()};
-  const auto& all = files_.segments;
-  const auto own = std::ranges::find_if(
-      all, [revision](const backup::StoredSegment& each) { return each.name.last >= revision; });
+RevisionRange ChangeLogReader::around(const backup::PointInTime& point, Duration span) const {
+  std::vector<const backup::SegmentName*> all;
+  for (const auto* const stretch : stretches())
+    for (const auto& each : stretch->segments) all.push_back(&each.name);
+  auto range = kAllRevisions;
   if (all.empty()) return range;
-  const auto time = (own == all.end() ? all.back() : *own).name.until;
-  for (const auto& each : all) {
-    if (each.name.until < time - span && each.name.last < revision)
-      range.first = std::max(range.first, each.name.last);
-    if (each.name.until > time + span && each.name.first > revision)
-      range.last = std::min(range.last, each.name.last);
+  const auto found = std::ranges::find_if(all, [&point](const backup::SegmentName* each) {
+    return point.time ? each->until >= *point.time : each->last >= point.revision;
+  });
+  const auto time = point.time.value_or((found == all.end() ? all.back() : *found)->until);
+  for (auto each = all.begin(); each != all.end(); ++each) {
+    const auto& name = **each;
+    if (each < found && name.until < time - span) range.first = std::max(range.first, name.last);
+    if (each > found && name.until > time + span) range.last = std::min(range.last, name.last);
   }
   return range;
 }
 
 std::vector<std::int64_t> ChangeLogReader::base_revisions() const {
   std::set<std::int64_t> sorted;
-  for (const auto& stretch : coverage_.stretches)
-    for (const auto& each : stretch.backups) sorted.insert(each.revision);
+  for (const auto* const stretch : stretches())
+    for (const auto& each : stretch->backups) sorted.insert(each.revision);
   return {sorted.rbegin(), sorted.rend()};
 }
 

@@ -10,20 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "backup/changes/point_in_time.hpp"
+#include "backup/catalogue.hpp"
 #include "recovery/history/change_filter.hpp"
-#include "recovery/history/key_history.hpp"
+#include "recovery/history/key_generations.hpp"
 #include "recovery/history/known_changes.hpp"
 #include "recovery/history/monitor_data.hpp"
 
 namespace etcdmon::recovery {
 
-struct RevisionRange {
-  std::int64_t first = 0;
-  std::int64_t last = 0;  ///< inclusive
-
-  bool operator==(const RevisionRange&) const = default;
-};
+class ChangeSpoolWriter;
 
 struct ChangeQuery {
   RevisionRange revisions{};  ///< the result may begin earlier, at a backup
@@ -31,8 +26,28 @@ struct ChangeQuery {
   etcd::KeyRange keys = etcd::KeyRange::all();
 };
 
-/// A segment or a backup that cannot be read is reported, and from then on treated as missing, so
-/// coverage() has the times that remain usable.
+/// Goes from the newest change to the oldest, and holds none of them.
+struct BackwardSearch {
+  KeySet keys{};
+  RevisionRange revisions = kAllRevisions;
+  /// In any order between two calls of `on_reached`.
+  std::function<void(const snapshot::KeyEntry&, const std::optional<ChangeTime>&)> on_change{};
+  /// All changes since `revision` were visited. False ends the search. May be empty.
+  std::function<bool(std::int64_t revision, std::optional<WallTime> time)> on_reached{};
+};
+
+/// The keys at an earlier moment, and what the catalogue says about it.
+struct PastState {
+  SharedDatabase file{};
+  /// Above the file's revision if the changes up to this one arrived late, so they may be older.
+  std::int64_t latest_revision = 0;
+  bool is_foreign = false;
+  bool is_before_restore = false;  ///< its revisions may now stand for other changes
+};
+
+/// A time may name a state from before a restore. Revisions, lists and searches are limited to the
+/// present history, where each revision has one meaning. A file that cannot be used is reported,
+/// and discarded from the catalogue.
 ///
 /// Threads:  one; the calls block.
 /// Lifetime: the monitor and the times must outlive it.
@@ -42,63 +57,73 @@ class ChangeLogReader {
   struct Reports {
     Notes note{};
     Notes problem{};  ///< the answer is incomplete; a clause
+    Notes doubt{};    ///< the answer may be wrong; the sentences of a Verdict
+    /// In stored bytes, and with 0 and 0 afterwards. May be empty.
+    std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
   };
 
-  /// Adds the times of the changes that it reads to `times`.
+  /// Adds the times of the changes that it reads to `times`. Without an ID in `files`, the cluster
+  /// is that of the newest backup.
   ChangeLogReader(const MonitorData& monitor, StoredFiles files, RevisionTimes& times,
                   Reports reports);
 
-  const backup::Coverage& coverage() const { return coverage_; }
-  /// The newest first.
-  const std::vector<backup::BackupRecord>& backups() const { return files_.backups; }
+  const backup::Catalogue& catalogue() const { return catalogue_; }
+  /// Of the present history, the oldest first.
+  std::vector<const backup::Stretch*> stretches() const;
+  /// Of the present cluster, the newest first.
+  std::vector<backup::BackupRecord> backups() const;
 
-  /// From now on, ignores what is from another cluster or from before a restore. Without an ID, the
-  /// cluster is that of the newest backup.
-  void keep_present_history(std::optional<std::uint64_t> cluster_id, KnownChanges known);
+  /// Call it before the present history is read: segments that contradict `known` are not used.
+  /// Says which part of the log is left out.
+  void set_present_history(KnownChanges known);
 
   /// One part for each stretch that has some of the revisions, the newest first.
   /// `later`: for the keys that were deleted after them.
   Result<std::vector<KeyHistory::Part>> read(const ChangeQuery& query, const KeyHistory& later);
   /// `revisions`: sorted. An answer is complete without times, so a failure is only noted.
   Result<void> read_times(std::span<const std::int64_t> revisions);
-  /// The state at that time, also in an earlier history of the cluster.
-  /// Errors: also kOutOfRange: the log does not cover it; those of unusable segments.
-  Result<SharedDatabase> state_at(WallTime time);
+  /// Errors: also those of Verdict::error(); kUnavailable: the log cannot be read.
+  Result<PastState> state_at(WallTime time);
+  /// Begins at `search.revisions.last`, which `stretch` must have. Ends early at an unusable
+  /// segment, and the stretches are then others.
+  Result<void> search_backwards(const backup::Stretch& stretch, const BackwardSearch& search);
+  /// Reports the segments with some of these revisions that were lost.
+  void report_missing(RevisionRange revisions);
 
-  /// Whether the revisions of that time may now stand for other changes.
-  bool is_before_restore(WallTime time) const;
-  /// The revisions that arrived within `span` of `revision`. Without a segment beyond them, the
-  /// range is open at that end.
-  RevisionRange around(std::int64_t revision, Duration span) const;
+  /// The revisions that arrived within `span` of `point`. Without a segment beyond them, the range
+  /// is open at that end.
+  RevisionRange around(const backup::PointInTime& point, Duration span) const;
   /// The revisions of the backups that the log continues, the newest first.
   std::vector<std::int64_t> base_revisions() const;
 
  private:
-  struct Failure {
-    std::vector<backup::StoredSegment> segments{};
-    std::string clause{};
-  };
-
-  Result<std::vector<Failure>> visit(const std::vector<backup::SegmentPart>& parts,
-                                     const backup::SegmentVisitor& visitor) const;
-  Result<bool> visit_needed(const std::vector<backup::SegmentPart>& parts,
-                            const backup::SegmentVisitor& visitor);
+  bool is_present(const backup::Stretch& stretch) const;
+  Result<std::vector<backup::SegmentFault>> walk(const std::vector<backup::SegmentPart>& parts,
+                                                 const backup::Walk& how,
+                                                 const backup::SegmentVisitor& visitor);
+  Result<bool> walk_needed(const std::vector<backup::SegmentPart>& parts, const backup::Walk& how,
+                           const backup::SegmentVisitor& visitor);
   Result<void> check_history(const backup::StoredSegment& stored,
                              const snapshot::Segment& segment) const;
   void add_times(const backup::Stretch& stretch, const snapshot::Segment& segment,
                  std::span<const std::int64_t> revisions);
+  Result<const backup::BackupRecord*> spool_changes(const backup::Stretch& stretch,
+                                                    RevisionRange revisions, bool is_checked,
+                                                    ChangeFilter& filter, ChangeSpoolWriter& spool);
   Result<std::optional<KeyHistory::Part>> join(const backup::Stretch& stretch,
-                                               const ChangeQuery& query, const KeyHistory& later);
-  void report_missing(RevisionRange revisions);
-  void update_coverage();
+                                               const ChangeQuery& query, const KeyHistory* later);
+  void report_unproven(const backup::Stretch& stretch, RevisionRange revisions) const;
+  void show_progress(std::uint64_t done, std::uint64_t total) const;
 
   const MonitorData& monitor_;
-  StoredFiles files_;
+  backup::Catalogue catalogue_;
+  ClusterId cluster_;
+  std::string scratch_directory_;
   RevisionTimes& times_;
   Reports reports_;
-  backup::Coverage coverage_;
   KnownChanges known_;
-  std::set<backup::SegmentName> unusable_;
+  std::optional<Error> failure_;  ///< of all segments, such as a missing key
+  std::vector<backup::SegmentName> unusable_;
   std::set<std::int64_t> reported_holes_;  ///< by their first revision
   /// `history` asks for the time of each change separately.
   std::optional<std::pair<backup::SegmentName, snapshot::Segment>> last_timed_;

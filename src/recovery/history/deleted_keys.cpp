@@ -14,27 +14,16 @@ namespace {
 constexpr std::size_t kListedOverwrites = 10;
 // In an idle cluster, consecutive revisions can be days apart.
 constexpr std::chrono::minutes kMaxPauseInDeletion{1};
-constexpr std::chrono::seconds kMaxPauseInAccident{5};
-// Enough for the changes that the monitor has not stored yet.
-constexpr std::chrono::seconds kMaxUncertainty{75};
 // Deletes that go on for longer in one place, as in a queue, are not part of an accident elsewhere.
 constexpr std::chrono::minutes kRoutineAfter{2};
-
-// Where times are vague, deletes are rather joined: once the change log has the exact times, the
-// printed command then restores fewer keys than were listed, not more.
-bool may_follow_within(const std::optional<ChangeTime>& before,
-                       const std::optional<ChangeTime>& after, Duration pause) {
-  return before && after && before->latest - before->earliest <= kMaxUncertainty &&
-         after->latest - after->earliest <= kMaxUncertainty &&
-         after->earliest - before->latest <= pause;
-}
 
 std::string_view shared_prefix(std::string_view a, std::string_view b) {
   if (b.starts_with(a)) return a;
   return a.substr(0, static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin()));
 }
 
-/// Assigns deleted keys to deletions.
+/// Assigns deleted keys to deletions. Where times are vague, deletes are rather joined: once the
+/// change log has the exact times, the printed command then restores fewer keys, not more.
 class DeletionGrouping {
  public:
   DeletionGrouping(const KubernetesRoots& roots, const RevisionTimes& times, DeletedKeys& found)
@@ -257,7 +246,7 @@ class DeletionGrouping {
 
 }  // namespace
 
-Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const UndeleteTarget& target,
+Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const KeyTarget& target,
                                       const RevisionTimes& times) {
   ETCDMON_TRY(const auto cascades, Cascades::find(history, target));
   DeletedKeys found{.obstacle = cascades.obstacle()};

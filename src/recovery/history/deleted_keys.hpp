@@ -44,7 +44,7 @@ struct DeletedKeys {
   bool has_existing_keys = false;
   std::optional<Error> obstacle{};  ///< see Cascades
 
-  static Result<DeletedKeys> find(const KeyHistory& history, const UndeleteTarget& target,
+  static Result<DeletedKeys> find(const KeyHistory& history, const KeyTarget& target,
                                   const RevisionTimes& times);
 
   /// The deletion that wrote `revision`; else all that were in progress then.

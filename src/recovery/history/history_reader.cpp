@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <limits>
 #include <map>
 #include <utility>
 
@@ -22,7 +21,7 @@ namespace {
 constexpr std::size_t kMaxSearchedBackups = 32;
 constexpr std::uint64_t kMaxSearchedBytes = 8'000'000'000;
 constexpr std::size_t kMaxNamedProblems = 10;
-constexpr auto kAnyRevision = std::numeric_limits<std::int64_t>::max();
+constexpr auto kAnyRevision = kAllRevisions.last;
 constexpr std::chrono::minutes kLongestWait{1};
 // After the monitor has closed a segment.
 constexpr std::chrono::seconds kStoringTime{15};
@@ -56,13 +55,28 @@ struct StoredEnd {
 
 std::optional<StoredEnd> end_of_stored(const ChangeLogReader& log) {
   std::optional<StoredEnd> end;
-  if (const auto& all = log.coverage().stretches; !all.empty())
+  if (const auto& all = log.catalogue().coverage().stretches; !all.empty())
     end = StoredEnd{all.back().last, all.back().until, all.back().chain.cluster};
-  for (const auto& each : log.backups()) {
+  for (const auto& each : log.catalogue().files().backups) {
     if (!each.is_bad() && (!end || each.taken_at > end->time))
       end = StoredEnd{each.revision, each.taken_at, each.cluster_id};
   }
   return end;
+}
+
+Error not_stored(WallTime time, const StoredEnd& end) {
+  return {ErrorCode::kOutOfRange,
+          fmt::format("the changes up to {} are not stored. The newest stored state is from {}: "
+                      "specify r{} for it",
+                      exact_time(time), to_rfc3339(end.time), end.revision)};
+}
+
+std::string choice_of_revisions(RevisionRange changes) {
+  return fmt::format(
+      "These keys changed at about that time, and etcd does not record exactly when. A revision "
+      "needs no waiting: r{} is the state before these changes, and r{} the one after them. "
+      "`ctl history` lists them.",
+      changes.first - 1, changes.last);
 }
 
 }  // namespace
@@ -157,13 +171,6 @@ void HistoryReader::add_saved_snapshots(std::int64_t compact_revision) {
   history_.parts = snapshots.read(cluster_->fits).parts;
 }
 
-void HistoryReader::forget_changes() {
-  std::erase_if(history_.parts, [this](const KeyHistory::Part& part) {
-    if (part.file->log.has_changes()) stored_.read_backups.erase(part.path);
-    return part.file->log.has_changes();
-  });
-}
-
 Result<void> HistoryReader::list_stored() {
   stored_.is_listed = true;
   auto files = monitor_.list();
@@ -177,14 +184,14 @@ Result<void> HistoryReader::list_stored() {
     stored_.is_accessible = false;
   stored_.segment_interval = (*files)->segment_interval;
   const Notes problem = [this](std::string_view clause) { report_problem(clause); };
-  stored_.log = std::make_unique<ChangeLogReader>(monitor_, **std::move(files), times_,
-                                                  ChangeLogReader::Reports{options_.note, problem});
-  if (!cluster_) return {};
-  auto& log = *stored_.log;
-  if (fresh_.file && !log.coverage().stretches.empty()) {
-    ETCDMON_TRY(cluster_->known, KnownChanges::of(fresh_.file->log.base()));
-  }
-  log.keep_present_history(cluster_->id, std::move(cluster_->known));
+  const Notes doubt = [this](std::string_view sentences) {
+    if (std::ranges::count(doubts_, sentences) > 0) return;
+    options_.note("Warning: " + doubts_.emplace_back(sentences));
+  };
+  if (cluster_ && cluster_->id) (*files)->cluster.id = ClusterId{*cluster_->id};
+  stored_.log = std::make_unique<ChangeLogReader>(
+      monitor_, **std::move(files), times_,
+      ChangeLogReader::Reports{options_.note, problem, doubt, options_.on_progress});
   return {};
 }
 
@@ -192,7 +199,79 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
   if (!stored_.is_listed) {
     if (const auto listed = list_stored(); !listed) return listed.error();
   }
+  if (!stored_.log || !cluster_ || std::exchange(stored_.knows_present, true))
+    return stored_.log.get();
+  if (const auto one = stored_.log->catalogue().require_one_cluster(); !one) {
+    report_problem(one.error().message);
+    stored_.log.reset();
+    return nullptr;
+  }
+  if (fresh_.file && !stored_.log->stretches().empty()) {
+    ETCDMON_TRY(cluster_->known, KnownChanges::of(fresh_.file->log.base()));
+  }
+  stored_.log->set_present_history(std::move(cluster_->known));
   return stored_.log.get();
+}
+
+// Visits the newest of the revisions that one snapshot has. Returns the next revision to search.
+Result<std::int64_t> HistoryReader::search_snapshots(const BackwardSearch& search) const {
+  const auto [first, last] = search.revisions;
+  const auto part = std::find_if(history_.parts.rbegin(), history_.parts.rend(), [&](auto& each) {
+    return each.file->log.compact_revision() < search.revisions.last;
+  });
+  if (part == history_.parts.rend()) return first - 1;
+  const auto& log = part->file->log.base();
+  if (log.revision() < last) return std::max(log.revision(), first - 1);
+  const auto begin = std::max(first, log.compact_revision() + 1);
+  const auto done = log.visit(search.keys.range, [&](const snapshot::KeyEntry& entry) {
+    if (entry.revision >= begin && entry.revision <= search.revisions.last &&
+        search.keys.has(entry.key))
+      search.on_change(entry, times_.of(entry.revision));
+  });
+  if (!done) return done.error();
+  const auto time = times_.of(begin);
+  search.on_reached(begin, time ? std::optional(time->latest) : std::nullopt);
+  return begin - 1;
+}
+
+Result<SearchEnd> HistoryReader::search_backwards(const BackwardSearch& search) {
+  ETCDMON_TRY(const auto* const log, change_log());
+  const auto stretches = [log] {
+    return log == nullptr ? std::vector<const backup::Stretch*>() : log->stretches();
+  };
+  auto next = history_.newest().revision();
+  if (const auto all = stretches(); !fresh_.file && !all.empty())
+    next = std::max(next, all.back()->last);
+  next = std::min(next, search.revisions.last);
+  SearchEnd end;
+  bool goes_on = true;
+  auto step = search;
+  step.on_reached = [&](std::int64_t revision, std::optional<WallTime> time) {
+    // The part between the previous source and this one is missing.
+    if (end.revision > next + 1) end.gaps.push_back({next + 1, end.revision - 1});
+    end.revision = revision;
+    next = revision - 1;
+    goes_on = !search.on_reached || search.on_reached(revision, time);
+    return goes_on;
+  };
+  // Revision 1 has no changes.
+  while (goes_on && next >= std::max<std::int64_t>(2, search.revisions.first)) {
+    const backup::Stretch* stretch = nullptr;
+    for (const auto* const each : stretches())
+      if (each->first <= next) stretch = each;
+    step.revisions = {search.revisions.first, next};
+    if (stretch != nullptr && stretch->last >= next) {
+      if (const auto done = stored_.log->search_backwards(*stretch, step); !done)
+        return done.error();
+      continue;
+    }
+    if (stretch != nullptr)
+      step.revisions.first = std::max(step.revisions.first, stretch->last + 1);
+    ETCDMON_TRY(next, search_snapshots(step));
+  }
+  for (const auto& gap : end.gaps)
+    if (stored_.log) stored_.log->report_missing(gap);
+  return end;
 }
 
 void HistoryReader::add_part(KeyHistory::Part part) {
@@ -283,83 +362,107 @@ bool HistoryReader::can_expect_segment(std::int64_t after) const {
          next->latest + *stored_.segment_interval + kStoringTime > SystemClock{}.now().wall;
 }
 
-// Null: no change was made between the newest stored state and `time`.
-Task<Result<SharedDatabase>> HistoryReader::state_at_time(etcd::MemberConnections& cluster,
-                                                          WallTime time) {
+// The first and the last of the revisions in which the keys have changed; {0, 0}: there is none.
+// nullopt: unknown.
+Task<std::optional<RevisionRange>> HistoryReader::find_changes_among(
+    etcd::MemberConnections& cluster, async::BlockingPool& pool, RevisionRange revisions,
+    const KeysInQuestion& keys) {
+  if (!fresh_.file) {
+    const auto saved = co_await use_cluster(cluster, pool);
+    if (!saved) co_return std::nullopt;
+    keep_snapshots({fresh_.path});
+  }
+  if (history_.newest().compact_revision() >= revisions.first) co_return std::nullopt;
+  const auto found = co_await keys();
+  const auto target = found.value_or(KeyTarget());
+  const auto wanted = target.keys();
+  RevisionRange changes;
+  const auto done = history_.newest().visit(wanted.range, [&](const snapshot::KeyEntry& entry) {
+    if (entry.revision >= revisions.first && entry.revision <= revisions.last &&
+        wanted.has(entry.key))
+      changes = {changes.first == 0 ? entry.revision : changes.first, entry.revision};
+  });
+  co_return done ? std::optional(changes) : std::nullopt;
+}
+
+// The revision with the state of `keys` at a time after the newest stored state. 0: that time is
+// stored by now.
+Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnections& cluster,
+                                                             async::BlockingPool& pool,
+                                                             WallTime time,
+                                                             const KeysInQuestion& keys) {
   const auto begun = std::chrono::steady_clock::now();
   for (bool is_first = true;; is_first = false) {
-    stored_ = {};
-    if (const auto listed = list_stored(); !listed) co_return listed.error();
+    if (!is_first) stored_ = {};
+    if (const auto listed = stored_.is_listed ? Result<void>() : list_stored(); !listed)
+      co_return listed.error();
     if (!stored_.log) {
       co_return Error{
           ErrorCode::kFailedPrecondition,
           "only the monitor's change log knows the times of changes: " + advice_for_older()};
     }
     const auto end = end_of_stored(*stored_.log);
-    if (!end || time <= end->time) co_return stored_.log->state_at(time);
+    if (!end || time <= end->time) co_return 0;
     const auto now = co_await read_any_key(cluster);
-    const bool is_same =
-        now && (!end->cluster || end->cluster->value == now->header().cluster_id());
-    if (is_same && now->header().revision() == end->revision) co_return SharedDatabase();
-    const bool is_ahead = is_same && now->header().revision() > end->revision;
-    if (is_ahead && is_first) monitor_.add_observed_times(times_);
-    const auto next = is_ahead ? times_.of(end->revision + 1) : std::nullopt;
-    if (next && next->earliest >= time) co_return SharedDatabase();
+    const bool continues = now && now->header().revision() >= end->revision &&
+                           (!end->cluster || end->cluster->value == now->header().cluster_id());
+    if (!continues) co_return not_stored(time, *end);
+    RevisionRange possible{end->revision, now->header().revision()};
+    if (possible.first < possible.last && !fresh_.file) monitor_.add_observed_times(times_);
+    possible = times_.revisions_at(time, possible);
+    if (possible.last == end->revision) co_return end->revision;
     const auto patience =
         std::min<Duration>(stored_.segment_interval.value_or(Duration()), kLongestWait) +
         kStoringTime;
-    if (!is_ahead || !can_expect_segment(end->revision) ||
-        std::chrono::steady_clock::now() >= begun + patience) {
-      co_return Error{ErrorCode::kOutOfRange,
-                      fmt::format("the changes up to {} are not stored. The newest stored state is "
-                                  "from {}: specify r{} for it",
-                                  exact_time(time), to_rfc3339(end->time), end->revision)};
-    }
+    const bool may_wait =
+        can_expect_segment(end->revision) && std::chrono::steady_clock::now() < begun + patience;
+    std::optional<RevisionRange> changes;
+    const RevisionRange undecided{possible.first + 1, possible.last};
+    if (is_first) changes = co_await find_changes_among(cluster, pool, undecided, keys);
+    if (changes && changes->first == 0) co_return possible.first;
+    if (changes) options_.note(choice_of_revisions(*changes));
+    if (!may_wait) co_return not_stored(time, *end);
     if (is_first) {
-      options_.note(fmt::format(
-          "Waiting for the monitor to store the latest changes, which takes up to a minute. The "
-          "newest stored state is r{}, from {}.",
-          end->revision, to_rfc3339(end->time)));
+      options_.note(
+          "Waiting for the monitor to store the exact times, which takes up to a minute.");
     }
     co_await async::sleep_for(kListInterval);
   }
 }
 
-Task<Result<SharedDatabase>> HistoryReader::state_at(etcd::MemberConnections& cluster,
-                                                     async::BlockingPool& pool,
-                                                     backup::PointInTime point) {
+Task<Result<PastState>> HistoryReader::state_at(etcd::MemberConnections& cluster,
+                                                async::BlockingPool& pool,
+                                                backup::PointInTime point, KeysInQuestion keys) {
   if (point.time) {
-    // A time also names a state from before a restore.
-    auto present = std::exchange(cluster_, std::nullopt);
-    auto state = co_await state_at_time(cluster, *point.time);
-    cluster_ = std::move(present);
-    if (!state || *state) co_return state;
-    point.revision = end_of_stored(*stored_.log).value_or(StoredEnd()).revision;
-    stored_ = {};
+    const auto revision = co_await revision_after_log(cluster, pool, *point.time, keys);
+    if (!revision) co_return revision.error();
+    if (*revision == 0) co_return stored_.log->state_at(*point.time);
+    point.revision = *revision;
   }
   if (!cluster_) cluster_ = Cluster{.revision = kAnyRevision, .compact_revision = kAnyRevision};
   auto state = state_at_revision(point.revision);
-  if (state || state.error().code != ErrorCode::kOutOfRange || fresh_.file) co_return state;
-  const auto usable = describe_coverage();
-  const auto saved = co_await use_cluster(cluster, pool);
-  if (!saved) {
-    for (const auto& line : usable) options_.note(line);
-    co_return with_context(saved.error(),
-                           fmt::format("revision {} is not in a backup or the change log, and the "
-                                       "cluster cannot be read",
-                                       point.revision));
+  if (!state && state.error().code == ErrorCode::kOutOfRange && !fresh_.file) {
+    const auto usable = describe_coverage();
+    const bool is_configured = stored_.is_configured;
+    const auto saved = co_await use_cluster(cluster, pool);
+    if (!saved) {
+      for (const auto& line : usable) options_.note(line);
+      co_return with_context(saved.error(),
+                             fmt::format("revision {} is not in a backup or the change log, and "
+                                         "the cluster cannot be read",
+                                         point.revision));
+    }
+    keep_snapshots({history_.part_at(point.revision).path});
+    // The monitor's files were searched above.
+    stored_ = {.is_listed = true, .is_configured = is_configured};
+    state = state_at_revision(point.revision);
   }
-  keep_snapshots({history_.part_at(point.revision).path});
-  // The monitor's files were searched above.
-  stored_ = {.is_listed = true, .is_configured = stored_.is_configured};
-  co_return state_at_revision(point.revision);
+  if (!state) co_return state.error();
+  co_return PastState{.file = *std::move(state)};
 }
 
-bool HistoryReader::is_from_other_cluster(const std::string& name) const {
-  if (!stored_.log || !cluster_ || !cluster_->id) return false;
-  return std::ranges::any_of(stored_.log->backups(), [&](const backup::BackupRecord& each) {
-    return each.name == name && each.cluster_id && each.cluster_id->value != *cluster_->id;
-  });
+void HistoryReader::clear_progress() const {
+  if (options_.on_progress) options_.on_progress(0, 0);
 }
 
 void HistoryReader::keep_snapshots(const std::set<std::string>& needed) const {
@@ -371,8 +474,9 @@ void HistoryReader::keep_snapshots(const std::set<std::string>& needed) const {
 std::vector<std::string> HistoryReader::describe_coverage() const {
   std::vector<std::string> lines;
   if (!stored_.log) return lines;
-  const auto& coverage = stored_.log->coverage();
-  for (const auto& each : coverage.stretches) {
+  const auto& coverage = stored_.log->catalogue().coverage();
+  for (const auto* const stretch : stored_.log->stretches()) {
+    const auto& each = *stretch;
     if (!each.is_restorable()) continue;
     lines.push_back(fmt::format("The change log covers {} to {} (revisions {} to {}).",
                                 to_rfc3339(each.from()), to_rfc3339(each.until),

@@ -16,9 +16,19 @@
 #include "async/blocking_pool.hpp"
 #include "etcd/member_connections.hpp"
 #include "recovery/history/change_log_reader.hpp"
+#include "recovery/history/key_target.hpp"
 #include "recovery/history/saved_snapshots.hpp"
 
 namespace etcdmon::recovery {
+
+/// The keys that a command is about, looked up in the history. nullopt: any may matter.
+using KeysInQuestion = std::function<Task<std::optional<KeyTarget>>()>;
+
+/// Where a search backwards has ended.
+struct SearchEnd {
+  std::int64_t revision = 0;          ///< the oldest one that was visited; 0: none
+  std::vector<RevisionRange> gaps{};  ///< newer revisions that no source has
+};
 
 /// Reads only what it is asked to add. A file that cannot be used is named in a note, and the
 /// others are still read.
@@ -32,7 +42,7 @@ class HistoryReader {
     std::filesystem::path snapshot_directory{};  ///< empty: the user has no home
     PrintedCommands commands{};
     Notes note{};
-    /// While a snapshot is received; with 0 and 0 afterwards.
+    /// While a snapshot is received, or segments are read; with 0 and 0 afterwards.
     std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
   };
 
@@ -47,6 +57,8 @@ class HistoryReader {
   /// The opposite, but not if the user has no access to the files at all, for example without their
   /// key. Commands then only warn, since they worked without these files in released versions.
   bool has_failed() const { return problems_ > 0 && stored_.is_accessible; }
+  /// Why what was read may be wrong, such as a failed proof. Each was also given as a note.
+  const std::vector<std::string>& doubts() const { return doubts_; }
   /// Whether it has found a configuration with backups.
   bool has_stored_files() const { return stored_.is_configured; }
 
@@ -64,10 +76,10 @@ class HistoryReader {
 
   /// After use_sample(), once the cluster has revealed its compaction.
   void add_saved_snapshots(std::int64_t compact_revision);
-  /// Drops what add_changes() has added, before the question changes.
-  void forget_changes();
   /// Lists the monitor's backups and segments, once. nullptr: there are none.
   Result<const ChangeLogReader*> change_log();
+  /// Reads the change log where it has the revisions, and the snapshots in history() elsewhere.
+  Result<SearchEnd> search_backwards(const BackwardSearch& search);
   /// Only those that the cluster has compacted.
   Result<void> add_changes(ChangeQuery query);
   /// `revisions`: sorted.
@@ -77,15 +89,15 @@ class HistoryReader {
   /// False: the limit for one command is reached, so it was not read.
   Result<bool> add_backup(const backup::BackupRecord& record);
 
-  /// The keys as they were at `point`. Asks the cluster only if the change log does not have them,
-  /// and then may wait a minute for its next segment.
+  /// The keys as they were at `point`. Asks the cluster only if the change log does not have them.
+  /// For a time that the log has not reached, it waits for the next segment only if `keys` changed
+  /// within seconds of that time; other keys may then be some seconds older.
   /// Errors: also kOutOfRange, with the usable times; those of use_cluster().
-  Task<Result<SharedDatabase>> state_at(etcd::MemberConnections& cluster, async::BlockingPool& pool,
-                                        backup::PointInTime point);
+  Task<Result<PastState>> state_at(etcd::MemberConnections& cluster, async::BlockingPool& pool,
+                                   backup::PointInTime point, KeysInQuestion keys);
 
-  /// Whether state_at() has used a backup whose cluster ID is not that of use_cluster().
-  bool is_from_other_cluster(const std::string& name) const;
-
+  /// Removes the line with the progress, before other output.
+  void clear_progress() const;
   /// After use_cluster(): applies the size limit to the saved snapshots, and says where they are.
   void keep_snapshots(const std::set<std::string>& needed) const;
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
@@ -108,6 +120,7 @@ class HistoryReader {
     bool is_accessible = true;
     std::optional<Duration> segment_interval{};
     std::unique_ptr<ChangeLogReader> log{};
+    bool knows_present = false;  ///< set_present_history() was called
     std::set<std::string> read_backups{};
     std::uint64_t read_bytes = 0;
   };
@@ -116,7 +129,14 @@ class HistoryReader {
   void add_part(KeyHistory::Part part);
   void report_problem(std::string_view clause);
   Result<SharedDatabase> state_at_revision(std::int64_t revision);
-  Task<Result<SharedDatabase>> state_at_time(etcd::MemberConnections& cluster, WallTime time);
+  Result<std::int64_t> search_snapshots(const BackwardSearch& search) const;
+  Task<Result<std::int64_t>> revision_after_log(etcd::MemberConnections& cluster,
+                                                async::BlockingPool& pool, WallTime time,
+                                                const KeysInQuestion& keys);
+  Task<std::optional<RevisionRange>> find_changes_among(etcd::MemberConnections& cluster,
+                                                        async::BlockingPool& pool,
+                                                        RevisionRange revisions,
+                                                        const KeysInQuestion& keys);
   bool can_expect_segment(std::int64_t after) const;
 
   const MonitorData& monitor_;
@@ -128,6 +148,7 @@ class HistoryReader {
   std::optional<Cluster> cluster_;
   Stored stored_;
   std::size_t problems_ = 0;
+  std::vector<std::string> doubts_;
 };
 
 /// "r48211", as in the names of backups, or what parse_moment() accepts. Errors: kInvalidArgument.

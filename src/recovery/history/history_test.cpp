@@ -107,6 +107,22 @@ TEST(RevisionTimes, PreferTheChangeLog) {
   }
 }
 
+TEST(RevisionTimes, NarrowTheRevisionsOfATime) {
+  const auto at = [](int seconds) { return WallTime(std::chrono::seconds(seconds)); };
+  RevisionTimes times(at(300));
+  times.add({{at(100), at(110), 10, 12}, {at(110), at(120), 15, 20}, {at(120), at(130), 20, 30}});
+  const struct {
+    int second;
+    RevisionRange possible, expected;
+  } cases[] = {{95, {5, 40}, {5, 10}},
+               {115, {5, 40}, {12, 20}},
+               {120, {5, 40}, {20, 20}},
+               {125, {5, 40}, {20, 40}},
+               {115, {25, 40}, {25, 40}}};
+  for (const auto& each : cases)
+    EXPECT_EQ(times.revisions_at(at(each.second), each.possible), each.expected) << each.second;
+}
+
 // Returns the same segment for each name.
 class MonitorWithOneSegment final : public MonitorData {
  public:

@@ -54,6 +54,8 @@ struct KeyGeneration {
 struct KeySet {
   etcd::KeyRange range = etcd::KeyRange::all();
   std::function<bool(std::string_view key)> filter{};  ///< optional
+
+  bool has(std::string_view key) const { return range_has(range, key) && (!filter || filter(key)); }
 };
 
 /// Calls `visit` for each key in order, with its generations up to `revision`, oldest first; 0: up

@@ -8,6 +8,13 @@
 
 namespace etcdmon::recovery {
 
+bool may_follow_within(const std::optional<ChangeTime>& before,
+                       const std::optional<ChangeTime>& after, Duration pause) {
+  return before && after && before->latest - before->earliest <= kMaxUncertainty &&
+         after->latest - after->earliest <= kMaxUncertainty &&
+         after->earliest - before->latest <= pause;
+}
+
 std::chrono::seconds margin_of(const ChangeTime& time) {
   return std::chrono::ceil<std::chrono::seconds>((time.latest - time.earliest) / 2);
 }
@@ -33,13 +40,14 @@ void RevisionTimes::add(std::vector<Interval> series) {
 }
 
 std::optional<ChangeTime> RevisionTimes::of(std::int64_t revision) const {
-  ChangeTime time{.latest = now_};
-  if (const auto logged = logged_.find(revision); logged != logged_.end()) {
-    time = logged->second;
-    if (time.earliest == time.latest) return time;
-  } else if (revision > log_end_.first) {
-    time.earliest = log_end_.second;
-  }
+  if (const auto logged = logged_.find(revision); logged != logged_.end())
+    return narrow(revision, logged->second);
+  return narrow(revision, {revision > log_end_.first ? log_end_.second : WallTime(), now_});
+}
+
+std::optional<ChangeTime> RevisionTimes::narrow(std::int64_t revision, ChangeTime logged) const {
+  if (logged.is_exact() && logged.latest != WallTime()) return logged;
+  auto time = logged;
   for (const auto& series : series_) {
     const auto after = std::ranges::lower_bound(series, revision, {}, &Interval::min);
     if (after != series.begin()) time.earliest = std::max(time.earliest, std::prev(after)->from);
@@ -48,6 +56,18 @@ std::optional<ChangeTime> RevisionTimes::of(std::int64_t revision) const {
   }
   if (time.earliest == WallTime() || time.earliest > time.latest) return std::nullopt;
   return time;
+}
+
+RevisionRange RevisionTimes::revisions_at(WallTime time, RevisionRange possible) const {
+  auto range = possible;
+  for (const auto& series : series_) {
+    for (const auto& each : series) {
+      if (each.to <= time) range.first = std::max(range.first, each.max);
+      if (each.from >= time) range.last = std::min(range.last, each.min);
+    }
+  }
+  // Observations of a lagging member, or of another history, prove nothing.
+  return range.first <= range.last ? range : possible;
 }
 
 }  // namespace etcdmon::recovery

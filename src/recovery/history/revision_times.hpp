@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,10 +15,29 @@
 
 namespace etcdmon::recovery {
 
+struct RevisionRange {
+  std::int64_t first = 0;
+  std::int64_t last = 0;  ///< inclusive
+
+  bool operator==(const RevisionRange&) const = default;
+};
+inline constexpr RevisionRange kAllRevisions{0, std::numeric_limits<std::int64_t>::max()};
+
 struct ChangeTime {
   WallTime earliest{};
   WallTime latest{};
+
+  bool is_exact() const { return earliest == latest; }
 };
+
+/// A longer pause separates two deletions, or two bursts of changes.
+inline constexpr std::chrono::seconds kMaxPauseInAccident{5};
+/// Enough for the changes that the monitor has not stored yet.
+inline constexpr std::chrono::seconds kMaxUncertainty{75};
+
+/// False if a time is unknown, or less certain than kMaxUncertainty.
+bool may_follow_within(const std::optional<ChangeTime>& before,
+                       const std::optional<ChangeTime>& after, Duration pause);
 
 /// "2026-03-02T15:00:00Z", or "2026-03-02T15:00:00Z ± 10 s".
 std::string time_text(const ChangeTime& time);
@@ -51,6 +71,10 @@ class RevisionTimes {
 
   /// nullopt: the revision is older than all observations.
   std::optional<ChangeTime> of(std::int64_t revision) const;
+  /// Narrows what the change log says about `revision` by the observations.
+  std::optional<ChangeTime> narrow(std::int64_t revision, ChangeTime logged) const;
+  /// Those of `possible` at which the cluster may have been at `time`.
+  RevisionRange revisions_at(WallTime time, RevisionRange possible) const;
 
  private:
   WallTime now_;

@@ -148,6 +148,28 @@ std::optional<std::string> manifest_of(std::string_view value) {
   return object.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
+ObjectOutline outline_of(std::string_view value) {
+  // Hashing JSON is recursive.
+  constexpr int kDeepest = 200;
+  using Event = nlohmann::json::parse_event_t;
+  const auto text = value.starts_with('{') ? std::string(value)
+                                           : snapshot::brief_kubernetes_json(value).value_or("");
+  if (text.empty()) return {};
+  bool is_shallow = true;
+  const auto keeps = [&is_shallow](int depth, Event event, const nlohmann::json& name) {
+    is_shallow = is_shallow && depth <= kDeepest;
+    if (event != Event::key || depth > 3) return is_shallow;
+    const auto& field = name.get_ref<const std::string&>();
+    if (depth == 1) return field != "status";
+    return field != (depth == 2 ? "managedFields" : "deployment.kubernetes.io/revision");
+  };
+  auto object = nlohmann::json::parse(text, keeps, false);
+  if (!is_shallow || !object_field(object, "/metadata").is_object()) return {};
+  auto& metadata = object["metadata"];
+  if (object_field(metadata, "/annotations").empty()) metadata.erase("annotations");
+  return {std::hash<nlohmann::json>{}(object) | 1U, metadata.contains("deletionTimestamp")};
+}
+
 bool is_terminating_object(std::string_view value) {
   const auto object = read_object(value);
   return object && object->is_terminating;

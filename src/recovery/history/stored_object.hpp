@@ -46,6 +46,13 @@ std::optional<std::string> whole_json_of(std::string_view value);
 /// As whole_json_of(), but only what is safe for `kubectl create`.
 std::optional<std::string> manifest_of(std::string_view value);
 
+/// What tells the work of a user from that of a controller.
+struct ObjectOutline {
+  std::size_t fingerprint = 0;  ///< stays the same in an update of the status; 0: not readable
+  bool is_terminating = false;
+};
+ObjectOutline outline_of(std::string_view value);
+
 bool is_terminating_object(std::string_view value);
 std::optional<WallTime> deletion_time_of(std::string_view value);
 

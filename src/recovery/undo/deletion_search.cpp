@@ -1,7 +1,6 @@
 #include "recovery/undo/deletion_search.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <optional>
 #include <set>
 #include <utility>
@@ -16,10 +15,10 @@ using backup::BackupRecord;
 using Purpose = DeletionQuestion::Purpose;
 
 constexpr std::ptrdiff_t kNearestBackups = 2;
-constexpr RevisionRange kAllRevisions{0, std::numeric_limits<std::int64_t>::max()};
 // Each round of a search reads the segments of the previous one again, so it grows quickly.
 constexpr int kSearchGrowth = 4;
 constexpr std::chrono::minutes kFirstSearchSpan{10};
+constexpr std::chrono::hours kFirstListedSpan{1};
 
 // Orders the backups by how likely they have `revision`, or any deletion for 0. Returns how many of
 // them are worth reading even if the first one has a match.
@@ -65,21 +64,21 @@ class DeletionSearcher {
  private:
   Task<> find_target() {
     found_.deleted = {};
-    Result<NamedKeys> named;
-    for (auto part = history_.parts.rbegin(); part != history_.parts.rend(); ++part) {
-      named = co_await question_.resolve(part->file);
-      if (named) break;
-    }
+    auto named = co_await question_.resolve();
     wrong_.reset();
-    const auto found = named ? find_deletions(*named) : named.error();
+    const auto found = named ? find_deletions(*std::move(named)) : named.error();
     if (!found) wrong_ = found.error();
   }
 
-  Result<void> find_deletions(const NamedKeys& named) {
-    ETCDMON_TRY(found_.target, UndeleteTarget::find(history_, named.word, named.match));
+  Result<void> find_deletions(KeyTarget target) {
+    found_.target = std::move(target);
     if (question_.revision != 0) return {};
     ETCDMON_TRY(found_.deleted, DeletedKeys::find(history_, found_.target, reader_.times()));
     return {};
+  }
+
+  bool is_list() const {
+    return question_.purpose == Purpose::kList || question_.purpose == Purpose::kRecent;
   }
 
   bool has_wrong_arguments() const { return wrong_ && wrong_->code == ErrorCode::kInvalidArgument; }
@@ -101,7 +100,7 @@ class DeletionSearcher {
 
   // A single key or a cascade is known from its beginning.
   bool is_self_contained() const {
-    return found_.target.match == UndeleteTarget::Match::kKey ||
+    return found_.target.match == KeyTarget::Match::kKey ||
            newest_match().is_of(found_.target.parent);
   }
 
@@ -116,14 +115,14 @@ class DeletionSearcher {
   }
 
   bool needs_backups() const {
-    if (history_.newest().compact_revision() == 0) return false;
+    if (history_.newest().compact_revision() == 0 || found_.searched_since) return false;
     if (!has_match()) return true;
     if (wrong_ || question_.revision != 0) return false;
     if (question_.deletion != 0) {
       const auto& log = history_.part_at(newest_match().first).file->log;
       return newest_match().first <= log.base().revision() && may_begin_earlier(newest_match());
     }
-    if (question_.purpose == Purpose::kList || !has_latest()) return true;
+    if (is_list() || !has_latest()) return true;
     // With the change log, backups would only add older deletions to choose from.
     return question_.purpose == Purpose::kChoose && !is_self_contained() &&
            std::ranges::none_of(history_.parts,
@@ -165,8 +164,8 @@ class DeletionSearcher {
 
   Task<Result<void>> search_around_deletion(const ChangeLogReader& log) {
     for (Duration span = kFirstSearchSpan;; span *= kSearchGrowth) {
-      const auto range = log.around(question_.deletion, span);
-      const auto inner = log.around(question_.deletion, span / 2);
+      const auto range = log.around({.revision = question_.deletion}, span);
+      const auto inner = log.around({.revision = question_.deletion}, span / 2);
       const bool is_cascade = has_match() && !wrong_ && newest_match().cascade;
       const bool is_known = is_cascade && newest_match().first > history_.end_of_gaps() &&
                             newest_match().first > history_.newest().compact_revision();
@@ -193,24 +192,52 @@ class DeletionSearcher {
     }
   }
 
+  // Begins at the backup before `point`, since a deletion needs the values that it has removed.
+  Task<Result<void>> list_since(const ChangeLogReader& log, backup::PointInTime point) {
+    const auto first =
+        std::min(log.around(point, Duration()).first, history_.newest().compact_revision());
+    const auto bases = log.base_revisions();
+    const auto base = std::ranges::lower_bound(bases, first, std::greater());
+    std::optional<WallTime> since;
+    for (const auto& each : log.backups()) {
+      if (base != bases.end() && *base != bases.back() && each.revision == *base)
+        since = each.taken_at;
+    }
+    if (since && since == found_.searched_since) co_return Result<void>{};
+    found_.searched_since = since;
+    const RevisionRange range{since ? *base : 0, kAllRevisions.last};
+    co_return co_await read_log(range, true);
+  }
+
+  Task<Result<void>> list_deletions(const ChangeLogReader& log) {
+    if (question_.since) co_return co_await list_since(log, *question_.since);
+    if (question_.purpose == Purpose::kList) co_return co_await read_log(kAllRevisions, true);
+    const auto end = log.stretches().back()->until;
+    for (Duration span = kFirstListedSpan;; span *= kSearchGrowth) {
+      const backup::PointInTime since{.time = end - span};
+      const auto done = co_await list_since(log, since);
+      if (!done || !found_.searched_since || has_match()) co_return done;
+    }
+  }
+
   Task<Result<void>> search_change_log() {
     if (question_.revision != 0 && has_match()) co_return Result<void>{};
     const auto log = reader_.change_log();
     if (!log) co_return log.error();
-    if (*log == nullptr || (*log)->coverage().stretches.empty()) co_return Result<void>{};
+    if (*log == nullptr || (*log)->stretches().empty()) co_return Result<void>{};
     if (question_.revision != 0) {
       const RevisionRange only{question_.revision, question_.revision};
       co_return co_await read_log(only, true);
     }
     if (question_.deletion != 0) co_return co_await search_around_deletion(**log);
-    if (question_.purpose == Purpose::kList) co_return co_await read_log(kAllRevisions, true);
+    if (is_list()) co_return co_await list_deletions(**log);
     co_return co_await search_latest_deletion(**log);
   }
 
   // An older backup cannot have a newer value of a key that is gone.
   bool has_last_value() const {
-    return !wrong_ && question_.purpose != Purpose::kList && question_.deletion == 0 &&
-           found_.target.match == UndeleteTarget::Match::kKey && !found_.deleted.vanished.empty();
+    return !wrong_ && !is_list() && question_.deletion == 0 &&
+           found_.target.match == KeyTarget::Match::kKey && !found_.deleted.vanished.empty();
   }
 
   Task<Result<void>> search_backups() {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "recovery/history/deleted_keys.hpp"
@@ -11,15 +12,10 @@
 
 namespace etcdmon::recovery {
 
-/// The arguments of UndeleteTarget::find().
-struct NamedKeys {
-  std::string word{};
-  UndeleteTarget::Match match = UndeleteTarget::Match::kAny;
-};
-
 struct DeletionQuestion {
   enum class Purpose : std::uint8_t {
     kList,    ///< all deletions
+    kRecent,  ///< those of the last hour at least, and further back until there are any
     kChoose,  ///< the latest ones, among which the user chooses
     kUndo,    ///< the latest one
   };
@@ -27,20 +23,23 @@ struct DeletionQuestion {
   Purpose purpose = Purpose::kList;
   std::int64_t revision = 0;  ///< the keys that existed then, instead of deletions; 0: not asked
   std::int64_t deletion = 0;  ///< a revision of the wanted deletion; 0: any
-  /// Looks up the user's arguments in a file, since the cluster may have no object of a resource
-  /// left. Errors: kInvalidArgument: no other file would help.
-  std::function<Task<Result<NamedKeys>>(SharedDatabase)> resolve{};
+  std::optional<backup::PointInTime> since{};  ///< for kList: older ones are not needed
+  /// Looks up the user's arguments, again whenever the history has grown.
+  /// Errors: kInvalidArgument: no other file would help.
+  std::function<Task<Result<KeyTarget>>()> resolve{};
 };
 
 /// Lifetime: has views of the reader's files.
 struct FoundDeletions {
-  UndeleteTarget target{};
+  KeyTarget target{};
   DeletedKeys deleted{};  ///< empty for a revision
+  /// A list has stopped at the backup of this time, although the change log goes further back.
+  std::optional<WallTime> searched_since{};
 };
 
 /// `reader`: its history has begun. Adds the change log and backups to it if the cluster has
 /// compacted what the question needs, the newest first.
-/// Errors: those of the reader, of `resolve` and of UndeleteTarget::find().
+/// Errors: those of the reader and of `resolve`.
 Task<Result<FoundDeletions>> search_deletions(HistoryReader& reader, DeletionQuestion question,
                                               Notes note);
 

@@ -25,8 +25,8 @@ std::string_view folder_of_deletion(const Deletion& deletion) {
 }
 
 // The argument, and whether it is a prefix.
-std::pair<std::string, bool> argument_for(const UndeleteTarget& target, const Deletion& deletion) {
-  if (!target.word.empty()) return {target.word, target.match == UndeleteTarget::Match::kPrefix};
+std::pair<std::string, bool> argument_for(const KeyTarget& target, const Deletion& deletion) {
+  if (!target.word.empty()) return {target.word, target.match == KeyTarget::Match::kPrefix};
   if (const auto& cascade = deletion.cascade; cascade && !cascade->is_release) {
     const auto root = target.roots.root_of_names();
     if (root && *root == target.roots.path_of(cascade->key).root) return {cascade->name, false};
@@ -79,7 +79,7 @@ std::optional<ChangeTime> printed_time(const Deletion& deletion) {
   return ChangeTime{before, before};
 }
 
-std::string undelete_command(const PrintedCommands& commands, const UndeleteTarget& target,
+std::string undelete_command(const PrintedCommands& commands, const KeyTarget& target,
                              const Deletion& deletion) {
   const auto [word, is_prefix] = argument_for(target, deletion);
   auto options = fmt::format("--deletion={}", deletion.first);
@@ -90,7 +90,7 @@ std::string undelete_command(const PrintedCommands& commands, const UndeleteTarg
 }
 
 std::vector<std::string> describe_deletions(const PrintedCommands& commands,
-                                            const UndeleteTarget& target,
+                                            const KeyTarget& target,
                                             std::vector<const Deletion*> deletions) {
   const auto hidden = std::ssize(deletions) - kNewestDeletions - kLargestDeletions;
   if (hidden > 0) {

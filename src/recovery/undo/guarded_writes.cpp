@@ -72,6 +72,9 @@ void settle_entries(const wire::TxnResponse& reply, PendingEntries& pending, Wri
         (found.empty() ? 0 : found[0].mod_revision()) == write->seen_revision) {
       unchanged.push_back(write);
     } else if (reply.succeeded() || is_as_planned) {
+      // It is unknown when a transaction whose response was lost has been applied.
+      if (result.written.empty())
+        result.first_revision = reply.succeeded() ? reply.header().revision() : 1;
       result.written.push_back(write->entry.key);
     } else {
       result.changed.push_back(write->entry);

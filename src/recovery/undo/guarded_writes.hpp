@@ -19,7 +19,8 @@ struct WrittenKeys {
   std::vector<KeyVersion> changed{};              ///< by another client in the meantime
   std::vector<std::string_view> too_large{};      ///< for one request to this cluster
   std::vector<std::string_view> deleted_again{};  ///< right after they were written
-  std::int64_t revision = 0;                      ///< of the cluster after the last transaction
+  std::int64_t first_revision = 0;  ///< none of them was written earlier; 0: none was written
+  std::int64_t revision = 0;        ///< of the cluster after the last transaction
 };
 
 inline constexpr const char* kExceedsRequestLimit =

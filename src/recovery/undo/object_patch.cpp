@@ -141,21 +141,26 @@ class FieldChooser {
       owners_now_.insert_or_assign("spec.replicas", "a HorizontalPodAutoscaler");
   }
 
+  /// Only what differs between `then` and `end` is reverted.
   // NOLINTNEXTLINE(misc-no-recursion): whole_json_of() limits the depth
-  json choose(const std::string& name, const json& then, const json& now) {
-    if (then == now || is_set_by_api_server(name)) return now;
+  json choose(const std::string& name, const json& then, const json& end, const json& now) {
+    if (then == now || then == end || is_set_by_api_server(name)) return now;
     auto chosen = now;
-    if (have_same_items(then, now) && !owners_now_.contains(name)) {
+    if (have_same_items(then, now) && have_same_items(end, now) && !owners_now_.contains(name)) {
       for (std::size_t i = 0; i < now.size(); ++i)
-        chosen[i] = choose(name_of_item(name, i), then[i], now[i]);
+        chosen[i] = choose(name_of_item(name, i), then[i], end[i], now[i]);
       return chosen;
     }
     const auto is_map = [](const json& each) { return each.is_object() || each.is_null(); };
-    if (!is_map(then) || !is_map(now) || (then.empty() && now.empty()))
-      return choose_whole(name, then, now);
+    // Some fields alone must not bring back a map that later work has removed.
+    const bool is_removed_later = now.is_null() && !end.is_null();
+    if (!is_map(then) || !is_map(end) || !is_map(now) || (then.empty() && now.empty()) ||
+        is_removed_later)
+      return choose_whole(name, then, end, now);
     chosen = json::object();
     for (const auto& key : member_names(then, now)) {
-      auto value = choose(name_of_member(name, key), member_of(then, key), member_of(now, key));
+      auto value = choose(name_of_member(name, key), member_of(then, key), member_of(end, key),
+                          member_of(now, key));
       if (!value.is_null() || (now.contains(key) && now[key].is_null()))
         chosen[key] = std::move(value);
     }
@@ -164,8 +169,10 @@ class FieldChooser {
   }
 
  private:
-  json choose_whole(const std::string& name, const json& then, const json& now) {
-    if (auto kept = reason_to_keep(name, then, now)) {
+  json choose_whole(const std::string& name, const json& then, const json& end, const json& now) {
+    auto kept = reason_to_keep(name, then, now);
+    if (!kept && end != now) kept = KeptField{printable_line(name), std::string(kChangedAgain)};
+    if (kept) {
       patch_.kept.push_back(*std::move(kept));
       return now;
     }
@@ -320,15 +327,19 @@ std::string field_manager_flag() {
 }
 
 std::optional<ObjectPatch> patch_to_revert(std::string_view then, std::string_view now,
-                                           std::int64_t revision, bool is_autoscaled) {
+                                           std::int64_t revision, bool is_autoscaled,
+                                           std::string_view end) {
   const auto old_text = whole_json_of(then);
   const auto present_text = whole_json_of(now);
-  if (!old_text || !present_text) return std::nullopt;
+  const auto end_text = end.empty() ? present_text : whole_json_of(end);
+  if (!old_text || !present_text || !end_text) return std::nullopt;
   const auto old = json::parse(*old_text);
   const auto present = json::parse(*present_text);
-  if (member_of(old, "apiVersion") != member_of(present, "apiVersion")) return std::nullopt;
+  const auto at_end = json::parse(*end_text);
+  for (const auto* const other : {&old, &at_end})
+    if (member_of(*other, "apiVersion") != member_of(present, "apiVersion")) return std::nullopt;
   ObjectPatch patch{.arguments = kubectl_arguments(present)};
-  auto reverted = FieldChooser(old, present, is_autoscaled, patch).choose("", old, present);
+  auto reverted = FieldChooser(old, present, is_autoscaled, patch).choose("", old, at_end, present);
   // The old values were meant for another object: its subjects could get another role, for example.
   const bool is_other_object =
       member_of(old["metadata"], "uid") != member_of(present["metadata"], "uid");

@@ -16,6 +16,9 @@ struct RevertedField {
   std::string then{};
 };
 
+/// The reason for a field that was changed in the reverted period, and again after it.
+inline constexpr std::string_view kChangedAgain = "changed again after the period";
+
 /// A field that differs, but keeps its present value.
 struct KeptField {
   std::string name{};
@@ -38,8 +41,10 @@ struct ObjectPatch {
 std::string field_manager_flag();
 
 /// `then`, `now`: stored values. `revision`: of `now`. `is_autoscaled`: an autoscaler targets the
-/// object. nullopt: a value cannot be fully decoded, or they are stored in different API versions.
+/// object. `end`: the value at the end of a period, if only the changes up to then are reverted.
+/// nullopt: a value cannot be fully decoded, or they are stored in different API versions.
 std::optional<ObjectPatch> patch_to_revert(std::string_view then, std::string_view now,
-                                           std::int64_t revision, bool is_autoscaled = false);
+                                           std::int64_t revision, bool is_autoscaled = false,
+                                           std::string_view end = {});
 
 }  // namespace etcdmon::recovery

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include "base/go_text.hpp"
 #include "base/key_argument.hpp"
@@ -14,6 +15,7 @@
 #include "base/units.hpp"
 #include "etcd/redact.hpp"
 #include "recovery/history/saved_snapshots.hpp"
+#include "recovery/undo/value_difference.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::recovery {
@@ -27,6 +29,18 @@ bool belongs_to_kubernetes(const KeyEntry* entry, const KubernetesRoots& roots) 
   const auto path = roots.path_of(entry->key);
   return has_kubernetes_mark(entry->value) ||
          (!path.prefix.empty() && (path.has_api_server || read_object(entry->value)));
+}
+
+bool is_secret_value(std::string_view key, std::string_view value) {
+  wire::KeyValue stored;
+  stored.set_key(std::string(key));
+  stored.set_value(std::string(value));
+  return etcd::is_secret(stored);
+}
+
+bool have_same_content(const KeyEntry* one, const KeyEntry* other) {
+  if (one == nullptr || other == nullptr) return one == other;
+  return one->lease == other->lease && one->value == other->value;
 }
 
 std::string command_to_print(const KeyEntry& then, const RevertOptions& options) {
@@ -111,12 +125,9 @@ ChangedObject changed_object(const KeyEntry& then, const KeyEntry& now, ObjectPa
                              const RevertOptions& options) {
   // A longer line is hard to paste. A terminal without line editing cuts it at 4 KiB.
   constexpr std::size_t kLongestInlinePatch = 1800;
-  wire::KeyValue stored;
-  stored.set_key(std::string(then.key));
-  stored.set_value(std::string(then.value));
   ChangedObject object{.old = {then.key, then.value, then.revision},
                        .manifest = manifest_of(then.value).value_or("null"),
-                       .is_secret = etcd::is_secret(stored)};
+                       .is_secret = is_secret_value(then.key, then.value)};
   const auto command = [&](std::string_view name, std::string text, bool is_secret) {
     const auto start =
         fmt::format("kubectl patch {} --type=json {}", patch.arguments, field_manager_flag());
@@ -145,6 +156,31 @@ const char* why_not_reverted(const KeyEntry& then, const KeyEntry* now) {
   return nullptr;
 }
 
+void add_patch(const KeyEntry& then, const KeyEntry& now, ObjectPatch patch,
+               const RevertOptions& options, RevertPlan& plan) {
+  if (!patch.fields.empty()) {
+    plan.objects.push_back(changed_object(then, now, std::move(patch), options));
+  } else if (patch.kept.empty()) {
+    ++plan.unchanged;
+  } else if (std::ranges::count(patch.kept, kChangedAgain, &KeptField::reason) > 0) {
+    plan.changed_again.push_back({now.key, now.revision});
+  } else {
+    plan.left_out.push_back(advice_without_patch(then, patch, options));
+  }
+}
+
+// Controllers change most objects again, so the fields are compared one by one.
+void add_object_changed_again(const KeyEntry& then, const KeyEntry& end, const KeyEntry& now,
+                              const RevertOptions& options, RevertPlan& plan) {
+  std::optional<ObjectPatch> patch;
+  if (end.create_revision == now.create_revision && !is_terminating_object(now.value)) {
+    patch = patch_to_revert(then.value, now.value, now.revision,
+                            options.is_autoscaled && options.is_autoscaled(now), end.value);
+  }
+  if (patch) return add_patch(then, now, *std::move(patch), options, plan);
+  plan.changed_again.push_back({now.key, now.revision});
+}
+
 void add_object(const KeyEntry& then, const KeyEntry* now, const KubernetesRoots& roots,
                 const RevertOptions& options, RevertPlan& plan) {
   using Kind = LeftOutKey::Kind;
@@ -161,19 +197,11 @@ void add_object(const KeyEntry& then, const KeyEntry* now, const KubernetesRoots
   }
   auto patch = patch_to_revert(then.value, now->value, now->revision,
                                options.is_autoscaled && options.is_autoscaled(*now));
-  if (!patch) {
-    left_out.push_back(
-        {then.key, Kind::kBlocked,
-         "The Kubernetes object has changed, but its versions cannot be fully "
-         "decoded and compared. Use `kubectl edit`; these commands print the old one",
-         command_to_print(then, options)});
-  } else if (!patch->fields.empty()) {
-    plan.objects.push_back(changed_object(then, *now, *std::move(patch), options));
-  } else if (patch->kept.empty()) {
-    ++plan.unchanged;
-  } else {
-    left_out.push_back(advice_without_patch(then, *patch, options));
-  }
+  if (patch) return add_patch(then, *now, *std::move(patch), options, plan);
+  left_out.push_back({then.key, Kind::kBlocked,
+                      "The Kubernetes object has changed, but its versions cannot be fully "
+                      "decoded and compared. Use `kubectl edit`; these commands print the old one",
+                      command_to_print(then, options)});
 }
 
 void add_newer(const KeyEntry& now, bool is_object, const RevertOptions& options,
@@ -190,31 +218,60 @@ void add_newer(const KeyEntry& now, bool is_object, const RevertOptions& options
          "The Kubernetes object is newer, but revert does not delete objects: Kubernetes would "
          "also delete what depends on them, such as the data in volumes"});
   } else {
+    plan.replaced.push_back({now.key, now.value, now.revision});
     plan.writes.push_back({.entry = {.key = now.key},
                            .seen_revision = now.revision,
                            .action = PlannedWrite::Action::kDelete});
   }
 }
 
-Result<std::vector<JoinedLog::Position>> sorted_keys(const JoinedLog& log,
-                                                     const etcd::KeyRange& range) {
-  ETCDMON_TRY(auto keys, log.keys_at(range, 0));
-  std::ranges::sort(keys, {}, [&log](JoinedLog::Position each) { return log.at(each).key; });
-  return keys;
-}
+/// Goes through the keys of one state in order.
+class StateCursor {
+ public:
+  /// `log`: nullptr for a state without keys.
+  static Result<StateCursor> of(const JoinedLog* log, const KeySet& keys) {
+    StateCursor cursor;
+    cursor.log_ = log;
+    if (log == nullptr) return cursor;
+    ETCDMON_TRY(cursor.positions_, log->keys_at(keys.range, 0));
+    const auto key_at = [log](JoinedLog::Position each) { return log->at(each).key; };
+    if (keys.filter)
+      std::erase_if(cursor.positions_, [&](auto each) { return !keys.filter(key_at(each)); });
+    std::ranges::sort(cursor.positions_, std::greater(), key_at);
+    return cursor;
+  }
+
+  /// Empty at the end.
+  std::string_view next_key() const {
+    return positions_.empty() ? std::string_view() : log_->at(positions_.back()).key;
+  }
+
+  /// nullptr: the next key is another one. The entry is valid until the next call.
+  const KeyEntry* take(std::string_view key) {
+    if (next_key() != key) return nullptr;
+    taken_ = log_->at(positions_.back());
+    positions_.pop_back();
+    return &taken_;
+  }
+
+ private:
+  const JoinedLog* log_ = nullptr;
+  std::vector<JoinedLog::Position> positions_;  ///< the next one is last
+  KeyEntry taken_;
+};
 
 /// What the other objects of the cluster say about one that is to be reverted. Each resource is
 /// read once, when it is first needed. If it cannot be read, the answer is no.
 class Surroundings {
  public:
-  Surroundings(const JoinedLog& now, const KubernetesRoots& roots, const etcd::KeyRange& reverted,
+  Surroundings(const JoinedLog& now, const KubernetesRoots& roots, const KeySet& reverted,
                std::int64_t since)
       : now_(now), roots_(roots), reverted_(reverted), since_(since) {}
 
   bool is_key_in_use(const KeyEntry& old) {
     // The user may delete all objects that have changed at once, so those prove nothing.
     const auto encryption = [this](const KeyEntry& each) {
-      const bool stays = each.revision <= since_ || !range_has(reverted_, each.key);
+      const bool stays = each.revision <= since_ || !reverted_.has(each.key);
       return stays ? encryption_of(each.value) : std::string();
     };
     return facts(encryptions_, std::string(roots_.path_of(old.key).prefix), encryption)
@@ -251,17 +308,36 @@ class Surroundings {
 
   const JoinedLog& now_;
   const KubernetesRoots& roots_;
-  const etcd::KeyRange& reverted_;
+  const KeySet& reverted_;
   std::int64_t since_;
   FactsByPrefix encryptions_;
   FactsByPrefix scale_targets_;
 };
 
-std::string shortened_value(const std::string& json) {
+// A long string, such as a file in a ConfigMap, is compared as a value of its own.
+std::string difference_of_field(const RevertedField& field) {
   constexpr std::size_t kLongest = 100;
-  if (json.empty()) return "not set";
-  if (json.size() <= kLongest) return json;
-  return fmt::format("{}... ({})", json.substr(0, kLongest), human_bytes(json.size()));
+  if (std::max(field.now.size(), field.then.size()) <= kLongest) {
+    return fmt::format(" {} -> {}", field.now.empty() ? "not set" : field.now,
+                       field.then.empty() ? "not set" : field.then);
+  }
+  const auto content = [](const std::string& text) -> std::optional<std::string> {
+    if (text.empty()) return std::nullopt;
+    return text.starts_with('"') ? nlohmann::json::parse(text).get<std::string>() : text;
+  };
+  const auto lines = describe_value_change(content(field.now), content(field.then));
+  return fmt::format("\n    {}", fmt::join(lines, "\n    "));
+}
+
+// One command restores a namespace or definition with all its objects, in the right order.
+void advise_undelete_of_parent(const KeyTarget& target, const RevertOptions& options,
+                               RevertPlan& plan) {
+  const auto parent = std::ranges::find(plan.left_out, target.parent, &LeftOutKey::key);
+  const KeyEntry entry{.key = target.parent};
+  if (parent == plan.left_out.end() || parent->command != undelete_of(entry, options)) return;
+  const auto reason = parent->reason;
+  for (auto& each : plan.left_out)
+    if (each.reason == reason) each.command = undelete_of({.key = target.word}, options);
 }
 
 std::string line_of_write(const PlannedWrite& write) {
@@ -280,7 +356,7 @@ void RevertPlan::add(const KeyEntry* then, const KeyEntry* now, const Kubernetes
   const bool is_object = belongs_to_kubernetes(then, roots) || belongs_to_kubernetes(now, roots);
   if (then == nullptr) return add_newer(*now, is_object, options, *this);
   const bool has_same_lease = now != nullptr && now->lease == then->lease;
-  if (has_same_lease && now->value == then->value) {
+  if (have_same_content(then, now)) {
     ++unchanged;
     return;
   }
@@ -292,10 +368,40 @@ void RevertPlan::add(const KeyEntry* then, const KeyEntry* now, const Kubernetes
     return;
   }
   if (now != nullptr && !has_same_lease) ++lose_lease;
+  if (now != nullptr) replaced.push_back({now->key, now->value, now->revision});
   writes.push_back({.entry = {then->key, then->value, then->revision},
                     .seen_revision = now == nullptr ? 0 : now->revision,
                     .action = then->lease != 0 ? PlannedWrite::Action::kPutKeepingLease
                                                : PlannedWrite::Action::kPut});
+}
+
+void RevertPlan::add_for_period(const KeyEntry* then, const KeyEntry* end, const KeyEntry* now,
+                                const KubernetesRoots& roots, const RevertOptions& options) {
+  if (have_same_content(then, end)) return;
+  // This is also how a second run finds the keys of an interrupted one.
+  if (have_same_content(then, now)) {
+    ++unchanged;
+    return;
+  }
+  const auto key = (then != nullptr ? then : end)->key;
+  // Values decide, not revisions, so that two accidents can be undone one after the other.
+  bool is_as_left = have_same_content(end, now);
+  if (is_as_left && end == nullptr && options.was_written_later)
+    is_as_left = !options.was_written_later(key);
+  const bool is_object = belongs_to_kubernetes(then, roots);
+  const bool was_being_deleted =
+      is_object && end != nullptr && now == nullptr && is_terminating_object(end->value);
+  const bool stays_anyway = then == nullptr ? !options.deletes_newer
+                                            : is_object && why_not_reverted(*then, now) != nullptr;
+  if (is_as_left || was_being_deleted || stays_anyway) return add(then, now, roots, options);
+  if (is_object && end != nullptr && now != nullptr)
+    return add_object_changed_again(*then, *end, *now, options, *this);
+  changed_again.push_back({key, now == nullptr ? 0 : now->revision});
+}
+
+bool RevertPlan::has_keys() const {
+  return !writes.empty() || !left_out.empty() || !objects.empty() || !newer.empty() ||
+         !changed_again.empty() || unchanged > 0;
 }
 
 std::size_t RevertPlan::unreverted() const {
@@ -303,52 +409,71 @@ std::size_t RevertPlan::unreverted() const {
                               left_out, LeftOutKey::Kind::kBlocked, &LeftOutKey::kind));
 }
 
-std::size_t RevertPlan::replacing() const {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      writes, [](const PlannedWrite& write) { return write.seen_revision != 0; }));
+std::vector<std::string> RevertPlan::difference_of(const PlannedWrite& write,
+                                                   bool shows_secrets) const {
+  const auto key = write.entry.key;
+  std::optional<std::string_view> from;
+  std::optional<std::string_view> to;
+  const auto present = std::ranges::lower_bound(replaced, key, {}, &KeyVersion::key);
+  if (present != replaced.end() && present->key == key) from = present->value;
+  if (write.action != PlannedWrite::Action::kDelete) to = write.entry.value;
+  if (!shows_secrets &&
+      (is_secret_value(key, from.value_or("")) || is_secret_value(key, to.value_or(""))))
+    return {"a Secret: --show-secrets prints the values"};
+  return describe_value_change(from, to);
 }
 
-bool is_single_key(std::string_view word, bool exists, const RevertOptions& options) {
-  // A run that deletes the key must not turn the same command into one for a prefix.
-  return !word.ends_with('/') && (exists || options.deletes_newer);
-}
-
-Result<RevertPlan> plan_revert(const JoinedLog& then, const JoinedLog& now,
-                               const etcd::KeyRange& range, const KubernetesRoots& roots,
+Result<RevertPlan> plan_revert(const RevertStates& states, const KeyTarget& target,
                                RevertOptions options) {
-  Surroundings surroundings(now, roots, range, options.revision);
+  const auto keys = target.keys();
+  Surroundings surroundings(states.now, target.roots, keys, options.revision);
   options.is_key_in_use = [&](const KeyEntry& old) { return surroundings.is_key_in_use(old); };
   options.is_autoscaled = [&](const KeyEntry& each) { return surroundings.is_autoscaled(each); };
-  ETCDMON_TRY(const auto old_keys, sorted_keys(then, range));
-  ETCDMON_TRY(const auto new_keys, sorted_keys(now, range));
+  ETCDMON_TRY(auto then, StateCursor::of(&states.then, keys));
+  ETCDMON_TRY(auto end, StateCursor::of(states.end, keys));
+  ETCDMON_TRY(auto now, StateCursor::of(&states.now, keys));
   RevertPlan plan;
-  auto next_old = old_keys.begin();
-  auto next_new = new_keys.begin();
-  while (next_old != old_keys.end() || next_new != new_keys.end()) {
-    const auto old = next_old == old_keys.end() ? KeyEntry() : then.at(*next_old);
-    const auto present = next_new == new_keys.end() ? KeyEntry() : now.at(*next_new);
-    const bool existed = !old.key.empty() && (present.key.empty() || old.key <= present.key);
-    const bool exists = !existed || old.key == present.key;
-    plan.add(existed ? &old : nullptr, exists ? &present : nullptr, roots, options);
-    if (existed) ++next_old;
-    if (exists) ++next_new;
+  for (;;) {
+    std::string_view key;
+    for (const auto next : {then.next_key(), end.next_key(), now.next_key()})
+      if (key.empty() || (!next.empty() && next < key)) key = next;
+    if (key.empty()) break;
+    if (states.end == nullptr) {
+      plan.add(then.take(key), now.take(key), target.roots, options);
+    } else {
+      plan.add_for_period(then.take(key), end.take(key), now.take(key), target.roots, options);
+    }
   }
+  advise_undelete_of_parent(target, options, plan);
   return plan;
 }
 
 std::vector<std::string> describe(const RevertPlan& plan, std::string_view target,
-                                  std::size_t max_keys) {
+                                  std::size_t max_keys, bool shows_secrets) {
   std::vector<std::string> lines;
   if (!plan.writes.empty())
     lines.push_back(fmt::format("Will change {}:", key_count(plan.writes.size())));
-  append_limited(lines, plan.writes.size(), max_keys,
-                 [&plan](std::size_t i) { return line_of_write(plan.writes[i]); });
+  append_limited(lines, plan.writes.size(), max_keys, [&](std::size_t i) {
+    auto text = line_of_write(plan.writes[i]);
+    for (const auto& line : plan.difference_of(plan.writes[i], shows_secrets))
+      text += "\n      " + line;
+    return text;
+  });
   append_folders(lines, plan.writes, target, max_keys);
   if (plan.lose_lease > 0) {
     lines.push_back(
         fmt::format("Will detach {} from a lease, since the old value did not have one.",
                     key_count(plan.lose_lease)));
   }
+  if (!plan.changed_again.empty()) {
+    lines.push_back(fmt::format("Will keep {} that changed again after the period:",
+                                key_count(plan.changed_again.size())));
+  }
+  append_limited(lines, plan.changed_again.size(), max_keys, [&plan](std::size_t i) {
+    const auto& [key, revision] = plan.changed_again[i];
+    return fmt::format("{}  {}", go_quoted(key),
+                       revision == 0 ? "deleted" : fmt::format("at revision {}", revision));
+  });
   append_left_out(lines, plan.left_out, max_keys);
   if (!plan.newer.empty()) {
     lines.push_back(fmt::format(
@@ -369,8 +494,7 @@ std::vector<std::string> describe(const ChangedObject& object, bool shows_secret
   for (const auto& each : object.patch.fields) {
     lines.push_back(hides || each.name.ends_with(kLastAppliedAnnotation)
                         ? "  " + each.name
-                        : fmt::format("  {}: {} -> {}", each.name, shortened_value(each.now),
-                                      shortened_value(each.then)));
+                        : fmt::format("  {}:{}", each.name, difference_of_field(each)));
   }
   if (!object.patch.kept.empty())
     lines.emplace_back("These fields differ too, but stay as they are:");

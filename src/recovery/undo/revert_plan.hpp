@@ -23,6 +23,8 @@ struct RevertOptions {
   std::string ctl{};           ///< the program with its flags, for printed commands
   std::string source_flags{};  ///< with which `undelete` finds the same snapshots
   std::filesystem::path patch_directory{};
+  /// Of a key that was deleted in the period and is missing now: whether it was written in between.
+  std::function<bool(std::string_view key)> was_written_later{};
   /// Whether an object of the same resource that is not to be reverted has the encryption key of an
   /// old value. plan_revert() sets it.
   std::function<bool(const snapshot::KeyEntry& old)> is_key_in_use{};
@@ -42,9 +44,17 @@ struct ChangedObject {
   std::map<std::filesystem::path, std::string> files{};
 };
 
-/// Lifetime: has views of the files of both states.
+/// A key that was changed in the period, and again after it.
+struct LaterChange {
+  std::string_view key{};
+  std::int64_t revision = 0;  ///< of its last change; 0: it is deleted
+};
+
+/// Lifetime: has views of the files of all states.
 struct RevertPlan {
   std::vector<PlannedWrite> writes{};
+  std::vector<KeyVersion> replaced{};  ///< the present values that `writes` destroy; sorted
+  std::vector<LaterChange> changed_again{};
   std::vector<LeftOutKey> left_out{};  ///< kIntended, or kBlocked if the user can still revert it
   std::vector<ChangedObject> objects{};
   std::vector<std::string_view> newer{};  ///< keys that were created since, and stay
@@ -54,24 +64,32 @@ struct RevertPlan {
   /// Call it for each key in order. nullptr: the key does not exist at that time.
   void add(const snapshot::KeyEntry* then, const snapshot::KeyEntry* now,
            const KubernetesRoots& roots, const RevertOptions& options);
+  /// The same if only the change from `then` to `end` is reverted.
+  void add_for_period(const snapshot::KeyEntry* then, const snapshot::KeyEntry* end,
+                      const snapshot::KeyEntry* now, const KubernetesRoots& roots,
+                      const RevertOptions& options);
 
+  /// False: no key matches, or none was changed in the period.
+  bool has_keys() const;
   /// How many keys keep a newer value, or stay missing, against the user's wish.
   std::size_t unreverted() const;
-  /// How many writes destroy a present value.
-  std::size_t replacing() const;
+  /// What one of `writes` changes in the value.
+  std::vector<std::string> difference_of(const PlannedWrite& write, bool shows_secrets) const;
 };
 
-/// Whether an argument without --prefix stands for one key. `exists`: as a key, then or now.
-bool is_single_key(std::string_view word, bool exists, const RevertOptions& options);
+/// The cluster at the last revisions of these logs.
+struct RevertStates {
+  const JoinedLog& then;
+  const JoinedLog* end;  ///< of the period; nullptr: all changes since `then` are reverted
+  const JoinedLog& now;
+};
 
-/// Compares the keys in `range` at the last revisions of both logs.
-Result<RevertPlan> plan_revert(const JoinedLog& then, const JoinedLog& now,
-                               const etcd::KeyRange& range, const KubernetesRoots& roots,
+Result<RevertPlan> plan_revert(const RevertStates& states, const KeyTarget& target,
                                RevertOptions options);
 
 /// For people, without `objects`. Each list has at most `max_keys` keys.
 std::vector<std::string> describe(const RevertPlan& plan, std::string_view target,
-                                  std::size_t max_keys);
+                                  std::size_t max_keys, bool shows_secrets = false);
 std::vector<std::string> describe(const ChangedObject& object, bool shows_secrets);
 
 }  // namespace etcdmon::recovery

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "recovery/undo/value_difference.hpp"
+
 namespace etcdmon::recovery {
 namespace {
 
@@ -22,6 +24,8 @@ std::string outcome_of(const RevertPlan& plan) {
         plan.lose_lease > 0 ? ", detached" : "");
   }
   if (!plan.objects.empty()) return "patch " + plan.objects[0].patch.fields[0].name;
+  if (!plan.has_keys()) return "not in the period";
+  if (!plan.changed_again.empty()) return "changed again";
   if (!plan.newer.empty()) return "newer";
   if (plan.unchanged > 0) return "unchanged";
   if (plan.unreverted() == 0) return "left alone";
@@ -162,12 +166,109 @@ TEST(RevertPlan, ALongPlanNamesEveryFolder) {
   }
 }
 
-TEST(RevertPlan, AKeyThatItHasDeletedDoesNotBecomeAPrefix) {
-  for (const bool exists : {false, true}) {
-    EXPECT_TRUE(is_single_key("/app", exists, {.deletes_newer = true}));
-    EXPECT_FALSE(is_single_key("/app/", exists, {.deletes_newer = true}));
-    EXPECT_EQ(is_single_key("/app", exists, {}), exists);
+TEST(RevertPlan, UndoesAPeriodAndLeavesLaterWorkAlone) {
+  const auto object = [](int a, int b, int status = 0) {
+    return fmt::format(
+        R"({{"kind":"A","apiVersion":"v1","metadata":{{"uid":"1"}},"a":{},"b":{},"status":{}}})", a,
+        b, status);
+  };
+  constexpr std::string_view kObject = "/registry/a/b";
+  const struct {
+    std::string_view key;
+    std::string then, end, now;  ///< empty: the key does not exist
+    std::int64_t last_write;     ///< the period ends at 8
+    std::string outcome;
+    bool deletes_newer = false;
+  } cases[] = {
+      {"/k", "good", "bad", "bad", 8, "good if at 8"},
+      {"/k", "good", "", "", 8, "good if at 0"},
+      {"/k", "good", "good", "later", 9, "not in the period"},
+      {"/k", "good", "good", "", 9, "not in the period"},
+      {"/k", "", "", "later", 9, "not in the period", true},
+      {"/k", "good", "bad", "later", 9, "changed again"},
+      {"/k", "good", "bad", "bad", 9, "good if at 9"},
+      {"/k", "good", "bad", "", 9, "changed again"},
+      {"/k", "good", "", "later", 9, "changed again"},
+      {"/k", "good", "", "", 9, "changed again"},
+      {"/k", "good", "bad", "good", 9, "unchanged"},
+      {"/k", "", "bad", "bad", 8, "newer"},
+      {"/k", "", "bad", "bad", 8, "delete if at 8", true},
+      {"/k", "", "bad", "later", 9, "changed again", true},
+      {"/k", "", "bad", "", 9, "unchanged", true},
+      {kObject, object(1, 1), object(2, 1), object(2, 1, 5), 9, "patch a"},
+      {kObject, object(1, 1), object(1, 2), object(3, 2), 9, "patch b"},
+      {kObject, object(1, 1), object(2, 2), object(3, 2), 9, "patch b"},
+      {kObject, object(1, 1), object(2, 1), object(3, 1), 9, "changed again"},
+      {kObject, object(1, 1), object(1, 1, 5), object(3, 1), 9, "unchanged"},
+      {kObject, object(1, 1), object(2, 1), "", 9, "changed again"},
+      {kObject, object(1, 1), "", "", 8, "blocked: ctl undelete --rev=7 /registry/a/b"},
+      {kObject, "k8s:enc:aescbc:v1:k:1", "k8s:enc:aescbc:v1:k:2", "k8s:enc:aescbc:v1:k:3", 9,
+       "changed again"},
+  };
+  for (const auto& each : cases) {
+    const snapshot::KeyEntry then{each.key, each.then, 5, 1};
+    const snapshot::KeyEntry end{each.key, each.end, 8, 1};
+    const snapshot::KeyEntry now{each.key, each.now, each.last_write, 1};
+    const auto if_exists = [](const auto& entry) { return entry.value.empty() ? nullptr : &entry; };
+    RevertPlan plan;
+    plan.add_for_period(if_exists(then), if_exists(end), if_exists(now), {},
+                        {.revision = 7,
+                         .deletes_newer = each.deletes_newer,
+                         .ctl = "ctl",
+                         .was_written_later = [&](std::string_view) { return now.revision > 8; }});
+    EXPECT_EQ(outcome_of(plan), each.outcome) << each.then << ", " << each.end << ", " << each.now;
+    for (const auto& changed : plan.objects) EXPECT_EQ(changed.patch.fields.size(), 1U);
   }
+}
+
+TEST(RevertPlan, ShowsValuesExceptThoseOfSecrets) {
+  const std::string secret = R"({"kind":"Secret","apiVersion":"v1","data":"sesame"})";
+  const struct {
+    std::string then, now;
+    bool shows_secrets, is_shown;
+  } cases[] = {{"sesame", "new", false, true},
+               {secret, "new", false, false},
+               {"old", secret, false, false},
+               {secret, "new", true, true}};
+  for (const auto& each : cases) {
+    const snapshot::KeyEntry then{"/copy", each.then, 5};
+    const snapshot::KeyEntry now{"/copy", each.now, 9};
+    RevertPlan plan;
+    plan.add(&then, &now, {}, {});
+    const auto text = fmt::to_string(fmt::join(describe(plan, "/", 9, each.shows_secrets), ""));
+    EXPECT_EQ(text.find("sesame") != std::string::npos, each.is_shown) << text;
+  }
+}
+
+TEST(ValueDifference, ShowsThePlaceThatChanges) {
+  const std::string filler(100, 'x');
+  const struct {
+    std::optional<std::string> from, to;
+    std::string shown;
+  } cases[] = {
+      {"bad", "good", R"("bad" -> "good")"},
+      {std::nullopt, "", R"(not set -> "")"},
+      {"\x1b[2J\xff", std::nullopt, R"("\x1b[2J\xff" -> not set)"},
+      {"same", "same", ""},
+      {filler + "1", filler + "2", R"(..."xxxxxxxxxxxxxxx1" -> ..."xxxxxxxxxxxxxxx2")"},
+      {R"({"a":{"b":0,"c":1},"d":"x"})", R"({"a":{"b":9,"c":1}})",
+       R"(a.b: 0 -> 9|d: "x" -> not set)"},
+      {R"({"a":1})", R"({"a": 1})", R"("{\"a\":1}" -> "{\"a\": 1}")"},
+      {"a\nb\nc\n", "a\nB\nc\nd\n", R"(line 2: "b" -> "B"|line 4: not set -> "d")"},
+      {"a\nb", "b\na", R"("a\nb" -> "b\na")"},
+  };
+  for (const auto& each : cases)
+    EXPECT_EQ(fmt::to_string(fmt::join(describe_value_change(each.from, each.to), "|")),
+              each.shown);
+  std::string lines;
+  std::string nested;
+  for (int i = 0; i < 20'000; ++i) {
+    lines += fmt::format("{}\n", i);
+    nested += R"({"a":)";
+  }
+  EXPECT_EQ(describe_value_change(lines, "a\nb").back(), "and 19995 more differences");
+  const std::string braces(20'000, '}');
+  EXPECT_EQ(describe_value_change(nested + "1" + braces, nested + "2" + braces).size(), 1U);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@ namespace etcdmon::recovery {
 
 namespace {
 
-Selection empty_selection(const UndeleteTarget& target) {
+Selection empty_selection(const KeyTarget& target) {
   return {.namespace_key = target.is_namespace() ? target.parent : std::string(),
           .includes_dependents = !target.parent.empty(),
           .roots = target.roots,
@@ -28,7 +28,7 @@ Result<std::vector<Candidate>> candidates_in(const KeyHistory& history, const et
   return sorted;
 }
 
-Result<Selection> select_existing(const KeyHistory& history, const UndeleteTarget& target,
+Result<Selection> select_existing(const KeyHistory& history, const KeyTarget& target,
                                   std::int64_t revision) {
   auto selection = empty_selection(target);
   selection.revision = revision == 0 ? history.newest().revision() : revision;
@@ -50,7 +50,7 @@ Result<Selection> select_existing(const KeyHistory& history, const UndeleteTarge
   return selection;
 }
 
-ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarget& target,
+ChosenDeletions default_deletions(const KeyHistory& history, const KeyTarget& target,
                                   const DeletedKeys& deleted) {
   auto choices = deleted.choices(target.parent);
   if (const auto* const own = deleted.last_of(target.parent)) {
@@ -73,7 +73,7 @@ ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarge
   return {std::move(choices), since};
 }
 
-std::int64_t last_seen_revision(const UndeleteTarget& target, const DeletedKeys& deleted) {
+std::int64_t last_seen_revision(const KeyTarget& target, const DeletedKeys& deleted) {
   if (deleted.vanished.empty() || deleted.obstacle || !deleted.choices(target.parent).empty())
     return 0;
   return deleted.vanished.rbegin()->first;
@@ -91,7 +91,7 @@ std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t 
   return notes;
 }
 
-Selection select_deleted(const UndeleteTarget& target, DeletedKeys& deleted,
+Selection select_deleted(const KeyTarget& target, DeletedKeys& deleted,
                          const ChosenDeletions& chosen) {
   auto selection = empty_selection(target);
   const auto& deletions = chosen.deletions;

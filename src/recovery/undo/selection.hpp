@@ -22,7 +22,7 @@ struct Selection {
 };
 
 /// The keys that existed at `revision`; 0: the newest one. Errors: kOutOfRange: it was compacted.
-Result<Selection> select_existing(const KeyHistory& history, const UndeleteTarget& target,
+Result<Selection> select_existing(const KeyHistory& history, const KeyTarget& target,
                                   std::int64_t revision);
 
 struct ChosenDeletions {
@@ -35,16 +35,16 @@ struct ChosenDeletions {
 /// If the user does not choose: the deletion of the target's parent, else all deletions in the
 /// newest file that has any, or the last one in the change log; and older ones that an interrupted
 /// run has begun to undo.
-ChosenDeletions default_deletions(const KeyHistory& history, const UndeleteTarget& target,
+ChosenDeletions default_deletions(const KeyHistory& history, const KeyTarget& target,
                                   const DeletedKeys& deleted);
 
 /// Takes the keys out of `deleted`.
-Selection select_deleted(const UndeleteTarget& target, DeletedKeys& deleted,
+Selection select_deleted(const KeyTarget& target, DeletedKeys& deleted,
                          const ChosenDeletions& chosen);
 
 /// If no deletion is known, but keys are missing after a gap: the last revision before the newest
 /// such gap. Otherwise 0.
-std::int64_t last_seen_revision(const UndeleteTarget& target, const DeletedKeys& deleted);
+std::int64_t last_seen_revision(const KeyTarget& target, const DeletedKeys& deleted);
 
 /// How to get the keys that were deleted in a gap after `revision`.
 std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t revision);

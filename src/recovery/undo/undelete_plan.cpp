@@ -180,8 +180,12 @@ void append_left_out(std::vector<std::string>& lines, const std::vector<LeftOutK
   std::map<std::string_view, std::vector<const LeftOutKey*>> by_reason;
   for (const auto& each : left_out) by_reason[each.reason].push_back(&each);
   for (const auto& group : by_reason) {
-    const auto& keys = group.second;
+    auto keys = group.second;
     lines.push_back(fmt::format("Will not write {}. {}:", key_count(keys.size()), group.first));
+    const auto share_command = [](const LeftOutKey* a, const LeftOutKey* b) {
+      return !a->command.empty() && a->command == b->command;
+    };
+    keys.erase(std::unique(keys.begin(), keys.end(), share_command), keys.end());
     append_limited(lines, keys.size(), max_keys, [&keys](std::size_t i) {
       return keys[i]->command.empty() ? go_quoted(keys[i]->key) : keys[i]->command;
     });

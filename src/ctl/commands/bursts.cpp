@@ -1,0 +1,87 @@
+#include "ctl/commands/bursts.hpp"
+
+#include <fmt/format.h>
+
+#include "ctl/commands/history_flags.hpp"
+#include "ctl/output/time_fields.hpp"
+#include "ctl/text/go_json_writer.hpp"
+#include "recovery/undo/burst_text.hpp"
+
+namespace etcdmon::ctl {
+
+namespace {
+
+std::string burst_json(const recovery::Burst& burst, const std::vector<std::string>& commands) {
+  std::string out;
+  GoJsonWriter json(out);
+  json.open('{').field("first_revision", burst.first).field("last_revision", burst.last);
+  write_time_fields(json, burst.began);
+  json.field("scope", burst.scope.word).field("created", burst.created);
+  json.field("overwritten", burst.overwritten).field("deleted", burst.deleted);
+  json.key("first_keys").open('[');
+  for (const auto& key : burst.first_keys) json.value(key);
+  json.close(']').key("resources").open('{');
+  for (const auto& [resource, count] : burst.resources) json.field(resource, count);
+  json.close('}').key("commands").open('[');
+  for (const auto& command : commands) json.value(command);
+  json.close(']').close('}');
+  return out;
+}
+
+void note_extent(const Request& request, const recovery::HistoryReader& reader,
+                 const recovery::BurstSearchEnd& end) {
+  for (const auto& line : recovery::describe_routine(end.routine)) Terminal::note(line);
+  for (const auto& [first, last] : end.gaps)
+    Terminal::note(fmt::format("The changes in the revisions {} to {} are unknown.", first, last));
+  if (!end.gaps.empty())
+    for (const auto& line : reader.describe_coverage()) Terminal::note(line);
+  auto further = std::string("--from searches further, as in --from=7d.");
+  if (!end.has_older) {
+    const bool may_have_log = !request.file && request.monitor->flags().empty() &&
+                              !reader.has_stored_files() &&
+                              reader.history().newest().compact_revision() > 0;
+    further = may_have_log ? "Older changes are compacted; --config reads the monitor's change log."
+                           : "The history begins there.";
+  }
+  const auto revision =
+      end.revision != 0 ? end.revision : reader.history().newest().compact_revision() + 1;
+  Terminal::note(fmt::format("Searched back to revision {}{}. {}", revision,
+                             end.time ? ", " + to_rfc3339(*end.time) : "", further));
+}
+
+}  // namespace
+
+Exit list_bursts(CommandContext& context, const Request& request, const HistoryQuestion& question,
+                 recovery::HistoryReader& reader, Printer& printer) {
+  const auto& target = question.target;
+  const auto& commands = reader.history().commands;
+  const auto print = [&](const std::vector<recovery::Burst>& bursts) {
+    reader.clear_progress();
+    if (request.flags.text("write-out") == "json") {
+      for (const auto& each : bursts)
+        printer.line(burst_json(each, recovery::undo_commands(commands, target, each)));
+    } else {
+      for (const auto& line : recovery::describe_bursts(commands, target, bursts))
+        printer.line(line);
+    }
+    return printer.flush();
+  };
+  const auto end = recovery::search_bursts(reader, target, question.period, print);
+  if (!printer.flush()) return output_closed();
+  if (!end) return reading_failed(context, end.error());
+  for (const auto& note : target.notes) Terminal::note(note);
+  note_extent(request, reader, *end);
+  if (request.file && !request.flags.is_set("file")) {
+    return {ExitCode::kError,
+            "the list has only what the monitor has stored, because the cluster cannot be read"};
+  }
+  if (reader.has_failed()) {
+    return {ExitCode::kError,
+            "the list may be incomplete, because a backup or a segment could not be read"};
+  }
+  if (end->bursts > 0) return {};
+  return {ExitCode::kError,
+          fmt::format("no changes were found for {}", go_quoted(request.arguments[0]))};
+}
+
+}  // namespace etcdmon::ctl

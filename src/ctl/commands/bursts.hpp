@@ -1,0 +1,19 @@
+// ctl/commands/bursts.hpp: `ctl history` for a prefix, a namespace or a definition.
+#pragma once
+
+#include "ctl/command.hpp"
+#include "recovery/undo/burst_search.hpp"
+
+namespace etcdmon::ctl {
+
+struct HistoryQuestion {
+  recovery::KeyTarget target{};
+  recovery::Period period{};
+};
+
+/// Prints each hour as soon as it is read. `reader`: its history has begun. `request.file` without
+/// --file means that the cluster is down.
+Exit list_bursts(CommandContext& context, const Request& request, const HistoryQuestion& question,
+                 recovery::HistoryReader& reader, Printer& printer);
+
+}  // namespace etcdmon::ctl

@@ -1,0 +1,89 @@
+// recovery/history/bursts.hpp: groups changes into bursts, so that an accident stands out from the
+// usual work of a cluster. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "recovery/history/key_target.hpp"
+#include "recovery/history/revision_times.hpp"
+
+namespace etcdmon::recovery {
+
+/// All changes of `scope` from the revision `first` to `last`, apart from routine ones. Reverting
+/// that period therefore undoes the burst, and no other one.
+struct Burst {
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+  std::optional<ChangeTime> began{};
+  std::optional<ChangeTime> ended{};
+  KeyTarget scope{};
+
+  // Numbers of keys, by the result of all their changes in the burst.
+  std::size_t created = 0;
+  std::size_t overwritten = 0;
+  std::size_t deleted = 0;
+  std::vector<std::string> first_keys{};  ///< a few, sorted
+  std::map<std::string, std::size_t> resources{};
+
+  bool has_revertible_keys = false;  ///< `revert` writes them, or prints their patches
+  bool has_new_plain_keys = false;
+  std::int64_t object_deletion = 0;  ///< where it first deletes a Kubernetes object; 0: nowhere
+
+  std::size_t keys() const { return created + overwritten + deleted; }
+};
+
+/// What is left out of all bursts.
+struct RoutineChanges {
+  std::size_t of_kubernetes = 0;  ///< updates of a status, and changes of events, pods and the like
+  std::size_t of_busy_keys = 0;   ///< of keys that change all the time
+  std::string busy_key{};         ///< one of those
+};
+
+/// A pause ends a burst. If steady traffic in one folder leaves no pause, each folder gets bursts
+/// of its own. A command must not undo the good write that came just before an accident, so a burst
+/// also ends before one of its new keys changes; where times are vague, before any key does.
+///
+/// It takes a history piece by piece, the newest first, and keeps no values.
+///
+/// Lifetime: the target must outlive it.
+class BurstFinder {
+ public:
+  explicit BurstFinder(const KeyTarget& target) : target_(target) {}
+
+  /// In any order.
+  void add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time);
+  /// Of the changes that it holds.
+  std::size_t size() const { return changes_.size(); }
+  /// Removes the bursts that reach `revision`, and returns them, the newest first. Add some minutes
+  /// of older changes before, which show where these bursts begin and what they have changed.
+  std::vector<Burst> take_since(std::int64_t revision);
+  const RoutineChanges& routine() const { return routine_; }
+
+  struct Change {
+    enum class Kind : std::uint8_t { kCreated, kOverwritten, kDeleted };
+
+    std::string key{};
+    std::int64_t revision = 0;
+    std::optional<ChangeTime> time{};
+    std::size_t fingerprint = 0;  ///< of an object without its status; 0: none
+    Kind kind = Kind::kOverwritten;
+    bool is_object = false;
+    bool is_taken = false;
+  };
+
+ private:
+  bool is_maintained(const ObjectPath& path);
+  std::vector<Change*> without_routine(std::int64_t revision);
+
+  const KeyTarget& target_;
+  std::vector<Change> changes_;
+  RoutineChanges routine_;
+  std::map<std::string, bool, std::less<>> maintained_;  ///< by the prefix of a resource
+};
+
+}  // namespace etcdmon::recovery

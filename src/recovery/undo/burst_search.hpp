@@ -1,0 +1,44 @@
+// recovery/undo/burst_search.hpp: finds bursts of changes, the newest first, and reads only as much
+// of the history as that takes.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "recovery/history/bursts.hpp"
+#include "recovery/history/history_reader.hpp"
+
+namespace etcdmon::recovery {
+
+/// Both ends belong to it.
+struct Period {
+  std::optional<backup::PointInTime> from{};
+  std::optional<backup::PointInTime> to{};
+
+  /// The last moment before `from`, which must be set.
+  backup::PointInTime before() const;
+  /// An unknown time may be in any period.
+  bool overlaps(RevisionRange revisions, const std::optional<ChangeTime>& time) const;
+};
+
+/// The revisions of `period`, and at least some minutes on both sides.
+Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period);
+
+struct BurstSearchEnd {
+  std::size_t bursts = 0;
+  std::int64_t revision = 0;  ///< the oldest one that was searched; 0: none
+  std::optional<WallTime> time{};
+  bool has_older = false;  ///< it has stopped before the beginning of the history
+  std::vector<RevisionRange> gaps{};
+  RoutineChanges routine{};
+};
+
+/// Calls `on_bursts` for about an hour at a time, with those that overlap `period`; false ends the
+/// search. Without `period.from`, it ends with the first hour that has any.
+/// `reader`: its history has begun. Errors: those of the reader.
+Result<BurstSearchEnd> search_bursts(
+    HistoryReader& reader, const KeyTarget& target, const Period& period,
+    const std::function<bool(const std::vector<Burst>&)>& on_bursts);
+
+}  // namespace etcdmon::recovery

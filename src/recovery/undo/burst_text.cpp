@@ -1,0 +1,123 @@
+#include "recovery/undo/burst_text.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/go_text.hpp"
+#include "base/printable_text.hpp"
+#include "base/units.hpp"
+#include "recovery/undo/undelete_plan.hpp"
+
+namespace etcdmon::recovery {
+
+namespace {
+
+constexpr std::ptrdiff_t kNewestBursts = 10;
+constexpr std::ptrdiff_t kLargestBursts = 10;
+
+std::string summary_of_burst(const Burst& burst) {
+  auto text = burst.first == burst.last
+                  ? fmt::format("Revision {}", burst.first)
+                  : fmt::format("Revisions {} to {}", burst.first, burst.last);
+  text += ", " + (burst.began ? time_text(*burst.began) : "time unknown");
+  if (burst.began && burst.ended) {
+    const auto lasted = burst.ended->earliest - burst.began->latest;
+    if (lasted >= std::chrono::seconds(1)) text += ", for " + human_duration(lasted);
+  }
+  std::vector<std::string> counts;
+  for (const auto& [count, what] :
+       {std::pair(burst.overwritten, "overwritten"), std::pair(burst.deleted, "deleted"),
+        std::pair(burst.created, "created")}) {
+    if (count > 0) counts.push_back(fmt::format("{} {}", key_count(count), what));
+  }
+  text += fmt::format(": {}", fmt::join(counts, ", "));
+  std::vector<std::string> kinds;
+  for (const auto& [resource, count] : burst.resources)
+    kinds.push_back(fmt::format("{}: {}", resource, count));
+  if (!kinds.empty() && burst.keys() > 1) text += fmt::format(" ({})", fmt::join(kinds, ", "));
+  return printable_line(text);
+}
+
+std::string keys_of_burst(const Burst& burst) {
+  std::vector<std::string> keys;
+  for (const auto& key : burst.first_keys) keys.push_back(go_quoted(key));
+  const auto more = burst.keys() - keys.size();
+  return fmt::format("{}{}", fmt::join(keys, ", "),
+                     more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+}  // namespace
+
+std::vector<std::string> undo_commands(const PrintedCommands& commands, const KeyTarget& target,
+                                       const Burst& burst) {
+  std::vector<std::string> found;
+  // With the user's own name, a namespace or definition returns with all its objects.
+  if (burst.object_deletion != 0) {
+    found.push_back(fmt::format("{} undelete --deletion={}{} {}", commands.ctl,
+                                burst.object_deletion, commands.source_flags, target.argument()));
+  }
+  if (burst.has_revertible_keys) {
+    // `revert` has no --file.
+    const auto& flags = commands.source_flags;
+    found.push_back(fmt::format("{} revert --from=r{} --to=r{}{}{} {}", commands.ctl, burst.first,
+                                burst.last, burst.has_new_plain_keys ? " --delete-newer" : "",
+                                flags.starts_with(" --file=") ? "" : flags,
+                                burst.scope.argument()));
+  }
+  return found;
+}
+
+std::vector<std::string> describe_bursts(const PrintedCommands& commands, const KeyTarget& target,
+                                         const std::vector<Burst>& bursts) {
+  std::vector<const Burst*> shown;
+  for (const auto& each : bursts) shown.push_back(&each);
+  const auto hidden = std::ssize(shown) - kNewestBursts - kLargestBursts;
+  if (hidden > 0) {
+    // An accident destroys values, so creations count least.
+    std::ranges::stable_sort(shown.begin() + kNewestBursts, shown.end(), std::greater(),
+                             [](const Burst* each) {
+                               return std::pair(each->overwritten + each->deleted, each->created);
+                             });
+    shown.erase(shown.end() - hidden, shown.end());
+    std::ranges::sort(shown);
+  }
+  std::vector<std::string> lines;
+  for (const auto* const each : shown) {
+    lines.push_back(summary_of_burst(*each));
+    lines.push_back("  " + keys_of_burst(*each));
+    const auto undo = undo_commands(commands, target, *each);
+    for (const auto& command : undo) lines.push_back("  " + command);
+    if (!undo.empty()) continue;
+    lines.emplace_back(each->created > 0
+                           ? "  Nothing to restore. `kubectl delete` removes new objects."
+                           : "  Nothing to restore, since these keys did not exist before.");
+  }
+  if (hidden > 0) {
+    lines.push_back(fmt::format(
+        "Not shown: smaller bursts ({}). Specify a longer prefix or --from and --to, or list all "
+        "with -w json.",
+        hidden));
+  }
+  return lines;
+}
+
+std::vector<std::string> describe_routine(const RoutineChanges& routine) {
+  std::vector<std::string> lines;
+  if (routine.of_kubernetes > 0) {
+    lines.push_back(fmt::format(
+        "Not listed: status updates, and changes of events, leases, pods and other objects that "
+        "controllers maintain ({}). To see a resource, name it: `history pods -A`.",
+        routine.of_kubernetes));
+  }
+  if (routine.of_busy_keys > 0) {
+    lines.push_back(fmt::format(
+        "Not listed: changes of keys that change all the time ({}), such as {}. `history KEY` "
+        "lists the versions of one key.",
+        routine.of_busy_keys, go_quoted(routine.busy_key)));
+  }
+  return lines;
+}
+
+}  // namespace etcdmon::recovery
