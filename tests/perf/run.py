@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, parse, previous, report, rules, sampling, scraping, sizing, status_api, worst_hour)
+                    largest, parse, past, previous, report, rules, sampling, scraping, sizing, status_api, worst_hour)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -38,6 +38,7 @@ NUMBERS = {
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
     "worst_hour": (worst_hour.measure, "what the change log costs etcd after a deletion of a million keys, and with a backlog of 600 MB"),
     "extraction": (extraction.measure, "`backup extract` of 1 GB and a million changes, against etcdutl"),
+    "past": (past.measure, "`ctl history` and `deletions` in a week of the change log, against gzip; CHANGE_LOG_DAYS=1 for a day"),
     "key_counts": (key_counts.measure, "what ten times the keys cost `ctl du`, prefix sizes and the count of keys"),
     "status_api": (status_api.measure, "CPU of a status request, against nginx"),
     "bench": (bench.measure, "the benchmark's load generator, against h2load"),
