@@ -2,7 +2,8 @@
 """retry_tests.py RETRIED PRESET CTEST ARGUMENT...: runs scripts/test/test.sh, and gives failed tests on real servers a second try.
 
 Such tests share their cores with all others. A crash or a sanitizer finding is never retried. The file RETRIED has a line for each
-retried test of a run of the gate, which fails if there are more than three.
+retried test of a run of the gate, which fails if there are more than three. A test that repeats a part of itself appends its own line to
+that file, whose path is in ETCDMON_RETRY_LOG.
 """
 
 import os
@@ -30,11 +31,12 @@ class Failure(Exception):
     """The gate fails."""
 
 
-def run(preset: str, arguments: list[str]) -> bool:
+def run(retried: Path, preset: str, arguments: list[str]) -> bool:
     """A crash of the program fails the gate even if no test notices it."""
     crashes = []
     with tempfile.NamedTemporaryFile("r") as log, subprocess.Popen(
-            [str(ROOT / "scripts/test/test.sh"), preset, *arguments], env={**os.environ, "ETCDMON_CRASH_LOG": log.name},
+            [str(ROOT / "scripts/test/test.sh"), preset, *arguments],
+            env={**os.environ, "ETCDMON_CRASH_LOG": log.name, "ETCDMON_RETRY_LOG": str(retried.resolve())},
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as tests:
         for line in tests.stdout or ():
             print(line, end="", flush=True)
@@ -44,6 +46,7 @@ def run(preset: str, arguments: list[str]) -> bool:
         crashes += log.readlines()
     if crashes:
         raise Failure(f"a crash or a sanitizer finding is never retried: {''.join(crashes[:50]).strip()}")
+    note_retries(retried, [])
     return tests.returncode == 0
 
 
@@ -59,7 +62,7 @@ def run_with_retry(retried: Path, preset: str, arguments: list[str]) -> None:
     results = build / "Testing/results.xml"
     results.unlink(missing_ok=True)
     note_retries(retried, [])
-    if run(preset, arguments):
+    if run(retried, preset, arguments):
         return
     # The second run must not hide a skip of the first.
     if not results.exists() or check_skips.main(preset, str(results)) != 0:
@@ -71,7 +74,7 @@ def run_with_retry(retried: Path, preset: str, arguments: list[str]) -> None:
         raise Failure("only tests on real servers are retried")
     note_retries(retried, failed)
     print(f"\n== second try: {', '.join(failed)}", flush=True)
-    if not run(preset, again):
+    if not run(retried, preset, again):
         raise Failure("the second try failed too")
 
 

@@ -50,15 +50,18 @@ class Calibration:
         self.age = self.interval + 1  # of the last scrape, at most
         self.peer_ports = [each.argv[each.argv.index("--listen-peer-urls") + 1].rsplit(":", 1)[1] for each in cluster.programs.values()]
         self.rows = []
+        self.repeated = set()  # phases
         self.now, self.current, self.status = 0, {}, {}
         self.started, self.earlier_elections = 0, 0
 
     def compare(self, phase, intervals, *sources):
-        """On a busy machine a scrape can be late or time out, so the next ones count too."""
+        """On a busy machine a scrape can be late or time out, so the next ones count too. The gate counts that as a retry."""
         time.sleep(intervals * self.interval + self.age if intervals else 0)
         rows = {}
         for attempt in range(2 if self.nightly else 6):
-            time.sleep(self.interval if attempt else 0)
+            if attempt:
+                self.repeated.add(phase)
+                time.sleep(self.interval)
             self.current = self.api.json("/api/v1/metrics/current")
             self.now = time.time()
             self.status = self.api.json("/api/v1/cluster/status")
@@ -356,6 +359,11 @@ def calibrate(options, folder, stack):
     for phase in (run.idle, run.burst, run.step, run.slow_requests, *([run.paused_leader] if options.nightly else []),
                   run.restart, run.outage, run.partition):
         phase()
+    if run.repeated:
+        line = f"Calibration (repeated: {', '.join(sorted(run.repeated))})"
+        print(line)
+        with open(os.environ.get("ETCDMON_RETRY_LOG", os.devnull), "a") as log:
+            print(line, file=log)
     return [metric.name for metric in Metric if {row.passes for row in run.rows if row.metric == metric} != {True}]
 
 

@@ -148,9 +148,7 @@ TEST_P(NextStep, LeadsFromAGrpcProxyToTheMembers) {
                             "--advertise-client-url=" + address});
   const auto listens = [&] { return kit::fetch("http://" + address + "/metrics").status != 0; };
   ASSERT_TRUE(kit::eventually(listens, std::chrono::seconds(30))) << proxy.err();
-  json found;
-  for (int attempt = 0; attempt < 10 && found["next"].is_null(); ++attempt)
-    found = check({"--endpoints=http://" + address});
+  auto found = check({"--endpoints=http://" + address});
   ASSERT_FALSE(found["verdicts"].empty()) << found << proxy.err();
   EXPECT_THAT(found["verdicts"][0]["summary"].get<std::string>(),
               HasSubstr("is etcd's gRPC proxy, which does not list them."));

@@ -30,6 +30,8 @@ class Retries(unittest.TestCase):
                 (["false"] * 4, "e2e", 0, "more than 3"),
                 (["false"], "chaos", 3, "more than 3"),
                 (["true"], "chaos", 4, "more than 3"),
+                (['echo part >>"$ETCDMON_RETRY_LOG"'], "e2e", 2, ""),
+                (['echo part >>"$ETCDMON_RETRY_LOG"'], "e2e", 3, "more than 3"),
                 (["false"], "unit", 0, "only tests on real servers"),
                 (["rmdir 0; false"], "e2e", 0, "failed too"),
                 (["kill -SEGV $$"], "e2e", 0, "never retried"),
