@@ -358,10 +358,11 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
         now.steady - known->last_true >= rule.values.pause)
       continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
-    // But a forecast ends when the database is full, even if its size has not changed.
+    // But a doubt may have replaced it, and a forecast ends when the database is full, even if its
+    // size has not changed.
     const bool is_full = rule.topic == Topic::kLittleSpace &&
                          input.assessment.has_verdict(model::Check::kAlarmNospace);
-    const bool is_same = known != nullptr && known->alert.evidence != model::Evidence::kHidden &&
+    const bool is_same = known != nullptr && known->alert.evidence == model::Evidence::kFound &&
                          reading.member != Reading::kCluster && !is_full &&
                          known->alert.value == finding.value &&
                          known->alert.threshold == finding.threshold;

@@ -63,6 +63,9 @@ bool continues_elsewhere(const Alert& alert, const Rule& rule,
                          const model::Assessment& assessment) {
   if (rule.topic == Topic::kNoQuorum)
     return assessment.quorum.has_quorum == false && !assessment.leader.leader;
+  // The alarm of another member has followed this one.
+  if (rule.topic == Topic::kFullDatabase)
+    return assessment.has_verdict(model::Check::kAlarmNospace);
   // The monitor itself may be cut off.
   if (assessment.healthy != false) return false;
   const auto* const member = assessment.find_member(alert.subject);

@@ -8,6 +8,7 @@
 #include "alert/rules/reported.hpp"
 #include "collect/judge/durations.hpp"
 #include "collect/membership.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::app {
 
@@ -156,10 +157,31 @@ std::optional<SteadyTime> newest_doubt(const model::Assessment& judged) {
   return newest;
 }
 
+// How long a run continues after a first sign: two more pulses.
+constexpr std::chrono::milliseconds kSignCounts{2'500};
+
+// When there last was a sign of something that only a longer observation proves: that a member is
+// slow or rejects new connections although the cluster seems healthy, or which links are cut.
+SteadyTime last_unconfirmed_sign(const model::ClusterView& view, SteadyTime now) {
+  const auto& judged = view.assessment;
+  if (model::is_cut(judged.partition) && judged.partition.cut_links.empty()) return now;
+  auto last = SteadyTime::min();
+  for (std::size_t i = 0; judged.healthy != false && i < judged.members.size(); ++i) {
+    if (judged.members[i].state != model::State::kServing) continue;
+    const auto& facts = view.observation.members[i];
+    if (facts.new_connection && !facts.new_connection->ok()) return now;
+    for (const auto* request : {&facts.pulse, &facts.linearizable_read}) {
+      if (*request && (*request)->rtt() - judged.members[i].distance >= model::kSlowAnswer)
+        last = std::max(last, (*request)->finished);
+    }
+  }
+  return last;
+}
+
 }  // namespace
 
 SingleRun::SingleRun(std::vector<alert::ActiveRule> rules, SteadyTime started)
-    : rules_(std::move(rules)), started_(started), doubts_end_(started) {}
+    : rules_(std::move(rules)), started_(started), doubts_end_(started), signs_end_(started) {}
 
 collect::MonitoringOptions SingleRun::monitoring_for(collect::MonitoringOptions configured) {
   constexpr std::chrono::milliseconds kInterval = kConfirmation - std::chrono::seconds(1);
@@ -172,12 +194,14 @@ collect::MonitoringOptions SingleRun::monitoring_for(collect::MonitoringOptions 
 bool SingleRun::is_complete(const model::ClusterView& view, SteadyTime now) {
   if (const auto since = newest_doubt(view.assessment))
     doubts_end_ = std::max(doubts_end_, *since + kDoubtLasts);
+  signs_end_ = std::max<SteadyTime>(signs_end_, last_unconfirmed_sign(view, now) + kSignCounts);
   constexpr std::chrono::seconds kRetryEndpoints{3};
   if (now - started_ >= kRetryEndpoints && has_no_member(view)) return true;
   if (view.observation.awaits_peer_ports) return false;
   if (!view.assessment.service.settled || awaits_other_cluster(view)) return false;
   if (!first_settled_) first_settled_ = now;
-  return now - *first_settled_ >= time_for_details(view) && !awaits_confirmation(view);
+  return now - *first_settled_ >= time_for_details(view) && now >= signs_end_ &&
+         !awaits_confirmation(view);
 }
 
 SteadyTime SingleRun::default_deadline(Duration usual) const {

@@ -43,6 +43,7 @@ class SingleRun {
   SteadyTime started_;
   std::optional<SteadyTime> first_settled_;
   SteadyTime doubts_end_;  ///< when the judge will have decided about all members in doubt
+  SteadyTime signs_end_;   ///< when the last unconfirmed sign of a fault no longer counts
 };
 
 /// What a single run lacks to decide a rule.

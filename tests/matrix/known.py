@@ -1,12 +1,13 @@
-"""Compares the violations of a cell with known_failures.toml."""
+"""Compares the violations of a cell with the section `matrix` of tests/known_faults.yaml."""
 
 import re
-import tomllib
 from dataclasses import dataclass
 from fnmatch import fnmatch
 from pathlib import Path
 
-FILE = Path(__file__).with_name("known_failures.toml")
+import yaml
+
+FILE = Path(__file__).resolve().parents[1] / "known_faults.yaml"
 
 
 @dataclass
@@ -30,7 +31,8 @@ class KnownFailure:
 
 
 def load(path=FILE):
-    return [KnownFailure(**entry) for entry in tomllib.loads(path.read_text()).get("failure", [])]
+    entries = yaml.safe_load(path.read_text())["matrix"]
+    return [KnownFailure(reason=entry.pop("user_sees", None) or entry.pop("harmless"), **entry) for entry in entries]
 
 
 def surprises(cell, violations, known):

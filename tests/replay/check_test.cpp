@@ -8,6 +8,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "app/single_run.hpp"
+#include "replay/known_differences.hpp"
 #include "replay/replay.hpp"
 #include "replay/stories.hpp"
 
@@ -18,39 +19,6 @@ using namespace std::chrono_literals;
 
 constexpr auto kTimeoutOfCheck = 15s;
 constexpr auto kBetweenChecks = 4s;
-
-// Seconds of a story in which the results differ. A replayed check has a new judge, but the old
-// connections and windows of the monitor's collector.
-struct KnownDifference {
-  std::string_view story;
-  double from;
-  double until;
-};
-constexpr KnownDifference kKnownDifferences[] = {
-    // A new judge has not identified the cut link yet, so its next step is to wait.
-    {"large-packets", 60, 70},
-    {"link-cut", 35, 82},
-    // One slow read does not make a member slow, and the recorded median lags by half a minute.
-    {"large-reads", 30, 52},
-    {"large-reads", 130, 165},
-    {"little-cpu", 27, 37},
-    {"little-cpu", 115, 135},
-    {"slow-disk", 30, 60},
-    {"slow-disk", 145, 155},
-    // A real check would have no connection to this member.
-    {"no-descriptors", 55, 100},
-    // The state of a silent member depends on what was seen when it became silent.
-    {"member-replace", 38, 47},
-    {"monitor-cut-off", 48, 205},
-    {"quorum-lost", 38, 72},
-    {"total-loss", 75, 105},
-};
-
-bool is_known_to_differ(std::string_view story, double at) {
-  return std::ranges::any_of(kKnownDifferences, [&](const KnownDifference& known) {
-    return known.story == story && known.from <= at && at <= known.until;
-  });
-}
 
 // A process that knows nothing of the steps before it.
 class ReplayedCheck {
@@ -101,6 +69,10 @@ std::string advice_in(const model::ClusterView& view) {
                      view.next->advice.text);
 }
 
+std::string name_and_subject(const model::Alert& alert) {
+  return alert.subject.empty() ? alert.rule : alert.rule + " " + alert.subject;
+}
+
 bool has_alert_like(const model::Alert& alert, const model::ClusterView& view) {
   return std::ranges::any_of(
       *view.alerts, [&alert](const model::AlertPtr& other) { return other->id == alert.id; });
@@ -108,8 +80,8 @@ bool has_alert_like(const model::Alert& alert, const model::ClusterView& view) {
 
 class Comparison {
  public:
-  Comparison(std::string story, const alert::Thresholds& thresholds)
-      : story_(std::move(story)), thresholds_(thresholds), monitor_(thresholds) {}
+  explicit Comparison(const alert::Thresholds& thresholds)
+      : thresholds_(thresholds), monitor_(thresholds) {}
 
   void step(const app::RecordedStep& step) {
     const auto now = step.seen.at.steady;
@@ -119,16 +91,14 @@ class Comparison {
     if (!check_ && now >= next_check_) check_.emplace(thresholds_, now);
     if (!check_ || !check_->step(step)) return;
     for (const auto& alert : app::current_alerts(check_->view())) rules_found_.insert(alert->rule);
-    const double at = std::chrono::duration<double>(now - *began_).count();
     // Two observers of a changing cluster may differ.
-    if (changed_at_ < check_->started() && !is_known_to_differ(story_, at)) {
-      SCOPED_TRACE(fmt::format("the check that ended at {:.1f} s", at));
-      compare();
-    }
+    if (changed_at_ < check_->started())
+      compare(std::chrono::duration<double>(now - *began_).count());
     check_.reset();
     next_check_ = now + kBetweenChecks;
   }
 
+  const std::vector<Difference>& differences() const { return differences_; }
   int full_comparisons() const { return full_comparisons_; }
   const std::set<std::string>& rules_found() const { return rules_found_; }
 
@@ -141,7 +111,13 @@ class Comparison {
     if (std::exchange(state_, state) != state) changed_at_ = now;
   }
 
-  void compare() {
+  void compare_texts(double at, const std::string& of_check, const std::string& of_monitor) {
+    if (of_check == of_monitor) return;
+    differences_.push_back(
+        {at, fmt::format(R"(check says "{}", the monitor "{}")", of_check, of_monitor)});
+  }
+
+  void compare(double at) {
     const auto& monitor = monitor_.view();
     const auto& check = check_->view();
     const auto unchecked = check_->unchecked();
@@ -154,19 +130,20 @@ class Comparison {
           return unchecked.contains(std::string(name_of(verdict.check)));
         });
     if (has_unchecked_problem) return;
-    EXPECT_EQ(states_in(check), states_in(monitor));
+    compare_texts(at, states_in(check), states_in(monitor));
     for (const auto& alert : found) {
-      EXPECT_TRUE(has_alert_like(*alert, monitor)) << "only check has " << alert->rule;
+      if (!has_alert_like(*alert, monitor))
+        differences_.push_back({at, "only check has " + name_and_subject(*alert)});
     }
     for (const auto& alert : app::current_alerts(monitor)) {
       // Its verdict is shown also if its alert yields to another one.
       const bool is_verdict = model::parse_check(alert->rule) && has_alert_like(*alert, check);
-      EXPECT_TRUE(is_found(alert) || is_verdict || unchecked.contains(alert->rule))
-          << "check misses " << alert->rule << ", and does not say so";
+      if (!is_found(alert) && !is_verdict && !unchecked.contains(alert->rule))
+        differences_.push_back({at, "check misses " + name_and_subject(*alert)});
     }
     if (monitor.maintenance || !is_comparable(found, is_found)) return;
     ++full_comparisons_;
-    EXPECT_EQ(advice_in(check), advice_in(monitor));
+    compare_texts(at, advice_in(check), advice_in(monitor));
   }
 
   // The monitor's headline also has alerts that check does not know, such as those about a problem
@@ -185,7 +162,6 @@ class Comparison {
     return firing == found.size() || (monitor.assessment.healthy == false && !has_full_database);
   }
 
-  std::string story_;
   alert::Thresholds thresholds_;
   ReplayedMonitor monitor_;
   std::optional<ReplayedCheck> check_;
@@ -193,6 +169,7 @@ class Comparison {
   SteadyTime next_check_;
   std::string state_;
   SteadyTime changed_at_;
+  std::vector<Difference> differences_;
   int full_comparisons_ = 0;
   std::set<std::string> rules_found_;
 };
@@ -208,10 +185,11 @@ TEST_P(CheckAndMonitor, Agree) {
                                                     {"quorum-lost", "QuorumLost"},
                                                     {"slow-disk", "HighLatency"},
                                                     {"frozen-watcher", "SlowWatchers"}};
-  Comparison usual(GetParam(), {});
+  Comparison usual(alert::Thresholds{});
   play(recording_of(GetParam()), [&usual](const app::RecordedStep& step, std::string_view note) {
     if (note.empty()) usual.step(step);
   });
+  EXPECT_EQ(surprises(usual.differences(), known_differences(GetParam())), "");
   EXPECT_GT(usual.full_comparisons(), 0);
   if (const auto rule = expected.find(GetParam()); rule != expected.end()) {
     EXPECT_TRUE(usual.rules_found().contains(rule->second)) << rule->second;
@@ -219,12 +197,27 @@ TEST_P(CheckAndMonitor, Agree) {
 }
 
 TEST(CheckAndMonitorWithLimits, AgreeAboutADatabaseAboveItsLimit) {
-  Comparison small("quiet", {.max_db_size = Bytes{4'096}});
+  Comparison small(alert::Thresholds{.max_db_size = Bytes{4'096}});
   play(recording_of("quiet"), [&small](const app::RecordedStep& step, std::string_view note) {
     if (note.empty()) small.step(step);
   });
+  EXPECT_EQ(surprises(small.differences(), {}), "");
   EXPECT_GT(small.full_comparisons(), 0);
   EXPECT_TRUE(small.rules_found().contains("DatabaseSize"));
+}
+
+TEST(KnownDifferences, ExcuseOnlyTheirTextsInTheirPeriodAndMustOccur) {
+  struct Row {
+    std::vector<Difference> found;
+    std::string surprises;
+  };
+  const KnownDifference known{.from = 10, .until = 20, .texts = {"a", "b"}};
+  for (const auto& row : {Row{{{10, "a"}, {15, "a"}, {20, "b"}}, ""},
+                          Row{{{10, "a"}, {15, "b"}, {15, "c"}}, "at 15.0 s: c\n"},
+                          Row{{{10, "a"}, {15, "b"}, {21, "b"}}, "at 21.0 s: b\n"},
+                          Row{{{10, "a"}}, "listed from 10 s, but no longer occurs: b\n"}}) {
+    EXPECT_EQ(surprises(row.found, {known}), row.surprises);
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Stories, CheckAndMonitor, ::testing::ValuesIn(recorded_stories()),

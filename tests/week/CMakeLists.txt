@@ -10,10 +10,8 @@ target_link_libraries(etcdmon_week PUBLIC etcdmon_pch etcdmon_app etcdmon_notify
 
 etcdmon_test(week_test
              SOURCES cases_test.cpp events.cpp events_test.cpp known_failures.cpp network_cases_test.cpp on_call_test.cpp oracle_test.cpp overlap_test.cpp
-                     random_test.cpp rare_failures.cpp upgrade_test.cpp week_test.cpp
-             LIBS etcdmon_week etcdmon_kit
+                     random_test.cpp upgrade_test.cpp week_test.cpp
+             LIBS etcdmon_week etcdmon_kit yaml-cpp
              LABEL week)
-# The lists change with most fixes of the monitor, and compile quickly alone.
-set_source_files_properties(known_failures.cpp rare_failures.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # It takes minutes of one core, so it starts first.
 set_tests_properties(week_test PROPERTIES COST 300 TIMEOUT 1500)

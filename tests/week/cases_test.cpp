@@ -160,8 +160,7 @@ const FaultCase kFaultCases[] = {
       {5400s, kRepairDisk, 3}},
      {"CRITICAL: 54 % of the requests to s1 of shop are failing.",
       "Resolved: Requests to s1 of shop are succeeding again. The error rate was high for 9 min 40 "
-      "s. Not "
-      "resolved: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "s. Now firing: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min."}},
     {"DatabaseFillsUpDuringASilence",
@@ -179,8 +178,8 @@ const FaultCase kFaultCases[] = {
      {"Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s3 of shop is fast again. It was slow for 10 min.",
-      "Resolved: s3 of shop is responding again. It was down for 10 min."}},
+      "Resolved: s3 of shop is responding again. It was down for 10 min.",
+      "Resolved: s3 of shop is fast again. It was slow for 10 min."}},
     {"SilenceAfterALostQuorum",
      {{1200s, kStop, 3},
       {1200s, kStop, 2},
@@ -275,8 +274,7 @@ const FaultCase kFaultCases[] = {
      {{1200s, kFailRequests, 45}, {2400s, kSlowDisk, 1}, {2454s, kFailRequests, 0}},
      {"CRITICAL: 45 % of the requests to s1 of shop are failing.",
       "Resolved: Requests to s1 of shop are succeeding again. The error rate was high for 21 min. "
-      "Not resolved: "
-      "s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Now firing: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 11 min."}},
     {"SlowMemberIsReplaced",
@@ -292,9 +290,8 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 9 min 50 s. Not resolved: "
-      "The "
-      "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "Resolved: s1 is no longer a member of shop. Not resolved: The disk of s2 of shop is slow: "
+      "p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 20 min."}},
     {"SlowMemberRestartsDuringASilence",
      {{0s, kSlowDisk, 1}, {1200s, kSilence, 59}, {1800s, kStop, 1}, {1800s, kStart, 1}},
@@ -316,7 +313,7 @@ const FaultCase kFaultCases[] = {
      {{1800s, kCorrupt, 2}, {3000s, kStop, 1}, {3000s, kReplace, 1}},
      {"CRITICAL: the data of s2 of shop differs from the other members, so its clients may read "
       "wrong values.",
-      "Resolved: s2 is no longer a member of shop. This problem lasted 20 min."}},
+      "Resolved: s2 is no longer a member of shop."}},
     {"MonitorRestartsAfterAFullDatabase",
      {{600s, kFill, 100}, {609s, kFreeSpace, 0}, {644s, kRestart, 0}},
      {"CRITICAL: the database of shop is full, so etcd refuses all writes.",
@@ -330,9 +327,8 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: the database of shop is 86 % full: 1.8 GB of 2.1 GB.",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: s2 of shop is responding again. It was down for 7 min 10 s.",
-      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. It was low on space for 7 "
-      "min "
-      "40 s."}},
+      "Resolved: the database of shop has space again: 300 MB of 2.1 GB. It was low on space for "
+      "18 min."}},
     {"AnotherMemberIsDownWhenQuorumReturns",
      {{0s, kStop, 3}, {600s, kStop, 1}, {643s, kStart, 3}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
@@ -359,9 +355,8 @@ const FaultCase kFaultCases[] = {
      {"CRITICAL: 51 % of the requests to s1 of shop are failing.",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "Resolved: Requests to s2 of shop are succeeding again. The error rate was high for 50 min. "
-      "Not resolved: "
-      "s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Not resolved: s1 of "
-      "shop is down.",
+      "Now firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Not resolved: "
+      "s1 of shop is down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 of shop is responding again. It was down for 30 min. Not resolved: The disk of "
       "s2 of "
@@ -405,10 +400,9 @@ const FaultCase kFaultCases[] = {
       "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 10 min. Not resolved: The "
-      "disk of "
-      "s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Not resolved: s3 of shop "
-      "is down.",
+      "Resolved: the cluster shop is available again. It was down for 10 min. Now firing: The disk "
+      "of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Not resolved: s3 of shop is "
+      "down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
@@ -464,7 +458,7 @@ const FaultCase kFaultCases[] = {
      {{600s, kCorrupt, 3}, {1800s, kRepairData, 0}},
      {"CRITICAL: the data of s3 of shop differs from the other members, so its clients may read "
       "wrong values.",
-      "Resolved: s3 is no longer a member of shop. This problem lasted 10 min."}},
+      "Resolved: s3 is no longer a member of shop."}},
     {"CorruptAlarm",
      {{600s, kCorrupt, 3}, {660s, kRaiseCorrupt, 0}, {780s, kRepairData, 0}},
      {"CRITICAL: the members of shop have different data, so etcd refuses all writes.",
@@ -509,8 +503,8 @@ const FaultCase kFaultCases[] = {
       {5032s, kStart, 2},
       {5065s, kStart, 3}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s2 of shop is responding again. It was down for 1 h 16 min. Not resolved: 97 % of "
-      "the requests to s1 of shop are failing. Not resolved: s3 of shop is down."}},
+      "Resolved: s2 of shop is responding again. It was down for 1 h 16 min. Now firing: 97 % of "
+      "the requests to s1 of shop are failing. Now firing: s3 of shop is down."}},
     {"CertificateExpiresDuringAReplacement",
      {{2400s, kStop, 3},
       {2400s, kExpire, 89},
@@ -524,9 +518,10 @@ const FaultCase kFaultCases[] = {
       "Not resolved: s3 of shop is down.",
       "CRITICAL: the TLS certificate of s3 of shop expires within an hour.",
       "Resolved: s3 is no longer a member of shop. This problem lasted 13 min.",
-      "Resolved: s3 is no longer a member of shop. This problem lasted 13 min. Not resolved: The "
-      "TLS certificate of s1 of shop expires within an hour. Not resolved: The TLS certificate of "
-      "s2 of shop expires within an hour.",
+      "CRITICAL: the TLS certificate of s4 of shop expires within an hour.",
+      "Resolved: s3 is no longer a member of shop. Not resolved: The TLS certificate of s1 of shop "
+      "expires within an hour. Not resolved: The TLS certificate of s2 of shop expires within an "
+      "hour. 1 more problem is open.",
       "CRITICAL: the TLS certificate of s1 of shop has expired, so connections fail.",
       "Resolved: the TLS certificate of s1 of shop was replaced. It had been expired for 8 "
       "min 20 s."}},

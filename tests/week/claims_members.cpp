@@ -253,13 +253,14 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
      &is_cut_from_leader, kSomeFail},
     {"Some members of {shop} cannot reach the leader", &some_miss_leader, kSomeFail},
     // Quorum.
-    {"The cluster still works", &accepts_writes},
-    Claim{"The cluster still works, but requests through {s3} fail", &accepts_writes, kSomeFail}
+    {"The cluster [still works|works again]", &accepts_writes},
+    Claim{"The cluster [still works|works again], but requests through {s3} fail", &accepts_writes,
+          kSomeFail}
         .recalling(&has_just_missed_leader),
-    Claim{"The cluster still works, but stops if one more member fails",
+    Claim{"The cluster [still works|works again], but stops if one more member fails",
           &all<&accepts_writes, kNeedsAll>}
         .after(&accepts_writes),
-    Claim{"The cluster still works, and can lose one more member",
+    Claim{"The cluster [still works|works again], and can lose one more member",
           &all<&accepts_writes, &can_lose_member>}
         .after(&accepts_writes),
     Claim{"It is not known yet whether the cluster still works", &lacks_member}

@@ -138,6 +138,8 @@ void Cluster::start(const std::string& member) {
     host.slowed_at = observed_at_;
     host.repaired_at = {};
     host.starts.push_back(observed_at_);
+    // The truth knows one expiry for the cluster, so a new member must present it too.
+    if (certificate_expires_at_ != WallTime::max()) use_certificate(certificate_expires_at_);
   }
   // Its old requests are no longer measured.
   sim_[member].values.set(kErrorRatio, 0);

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <stdexcept>
 #include <string_view>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 namespace etcdmon::week {
 
@@ -15,6 +17,12 @@ using collect::test::Mode;
 constexpr auto kRepairedAfter = 10min;
 // LeaderChanges counts an hour.
 constexpr auto kUntilAllIsSent = 75min;
+
+constexpr std::array<std::string_view, 23> kActionNames{
+    "kStop",    "kHang",        "kStart",     "kReplace",      "kSlowDisk",    "kRepairDisk",
+    "kElect",   "kFill",        "kFreeSpace", "kFailRequests", "kExpire",      "kRenew",
+    "kRestart", "kAcknowledge", "kSilence",   "kRefusePages",  "kAcceptPages", "kIsolate",
+    "kCutLink", "kHealNetwork", "kCorrupt",   "kRaiseCorrupt", "kRepairData"};
 
 void free_space(Simulation& week) {
   auto& shop = week.shop;
@@ -174,17 +182,28 @@ void play(const Steps& steps, Simulation& week) {
 }
 
 std::string to_code(const Steps& steps) {
-  constexpr std::array<std::string_view, 23> kNames{
-      "kStop",    "kHang",        "kStart",     "kReplace",      "kSlowDisk",    "kRepairDisk",
-      "kElect",   "kFill",        "kFreeSpace", "kFailRequests", "kExpire",      "kRenew",
-      "kRestart", "kAcknowledge", "kSilence",   "kRefusePages",  "kAcceptPages", "kIsolate",
-      "kCutLink", "kHealNetwork", "kCorrupt",   "kRaiseCorrupt", "kRepairData"};
   std::string code;
   for (const auto& step : steps) {
     code += fmt::format("{}{{{}s, {}, {}}}", code.empty() ? "" : ", ", step.at.count(),
-                        kNames.at(static_cast<std::size_t>(step.action)), step.number);
+                        kActionNames.at(static_cast<std::size_t>(step.action)), step.number);
   }
   return "{" + code + "}";
+}
+
+Steps from_code(const std::string& code) {
+  static const RE2 kStep(R"(\{(\d+)s, (\w+), (\d+)\})");
+  Steps steps;
+  re2::StringPiece rest(code);
+  int at = 0;
+  std::string name;
+  int number = 0;
+  while (RE2::FindAndConsume(&rest, kStep, &at, &name, &number)) {
+    const auto index = std::ranges::find(kActionNames, name) - kActionNames.begin();
+    if (index == std::ssize(kActionNames)) throw std::invalid_argument("unknown action: " + name);
+    steps.push_back({std::chrono::seconds(at), static_cast<Action>(index), number});
+  }
+  if (to_code(steps) != code) throw std::invalid_argument("invalid steps: " + code);
+  return steps;
 }
 
 }  // namespace etcdmon::week

@@ -51,5 +51,7 @@ void play(const Steps& steps, Simulation& week);
 
 /// "{{120s, kStop, 3}, {600s, kStart, 3}}": for the table of cases.
 std::string to_code(const Steps& steps);
+/// The reverse. Errors: throws std::invalid_argument for any other text.
+Steps from_code(const std::string& code);
 
 }  // namespace etcdmon::week

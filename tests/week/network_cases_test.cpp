@@ -74,8 +74,8 @@ const FaultCase kNetworkCases[] = {
       "Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
       "requests through s2 fail.",
       "CRITICAL: 100 % of the requests to s2 of shop are failing.",
-      "Resolved: the members of shop can reach each other again. The partition lasted 10 min. Not "
-      "resolved: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Resolved: the members of shop can reach each other again. The partition lasted 10 min. Now "
+      "firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Resolved: s2 of shop is fast again. It was slow for 12 min."}},
     {"MemberReturnsBehindACutLink",
      {{872s, kStop, 2}, {1143s, kCutLink, 2}, {1240s, kStart, 2}, {1293s, kHang, 1}},

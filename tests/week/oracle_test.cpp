@@ -336,7 +336,8 @@ TEST(Oracle, RequiresSeparateMessagesAboutWrongDataAndFailingWrites) {
 
 TEST(Oracle, ExcusesAKnownFailureOnlyWithItsKindAndItsFaults) {
   const std::vector<KnownFailure> known{
-      {"Name", {"kind"}, {{0s, kStop, 1}, {0s, kIsolate, 2}}, "reason"}};
+      {.kind = "kind", .steps = from_code("{{0s, kStop, 1}, {0s, kIsolate, 2}}")},
+      {.kind = "other", .seeds = {1}}};
   const Steps both{{0s, kCutLink, 1}, {60s, kHang, 3}};
   EXPECT_THAT(without_known_failures({{"kind", ""}}, both, known), IsEmpty());
   EXPECT_THAT(without_known_failures({{"other", ""}}, both, known), Not(IsEmpty()));

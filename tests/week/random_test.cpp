@@ -1,6 +1,7 @@
 // Random faults that overlap. Each message must be true, and people must learn of each change.
 // ETCDMON_SEQUENCES is the number of sequences, ETCDMON_FIRST_SEED the seed of the first one.
 // ETCDMON_SHRINK=0 prints a failing sequence as it is, which is faster.
+// ETCDMON_SHOW_KNOWN=1 also prints the failures that tests/known_faults.yaml lists.
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
@@ -17,6 +18,15 @@
 namespace etcdmon::week {
 namespace {
 
+unsigned from_environment(const char* name, unsigned otherwise) {
+  const char* given = std::getenv(name);
+  return given == nullptr ? otherwise : static_cast<unsigned>(std::stoul(given));
+}
+
+bool shows_known() {
+  return from_environment("ETCDMON_SHOW_KNOWN", 0) != 0;
+}
+
 struct Played {
   explicit Played(const Steps& steps) {
     week.settings.email.enabled = false;
@@ -26,7 +36,7 @@ struct Played {
     mistakes = week.mistakes();
     for (const auto& open : week.inbox().services().still_open())
       mistakes.push_back({"an incident that stays open", open});
-    unknown = without_known_failures(mistakes, steps);
+    unknown = shows_known() ? mistakes : without_known_failures(mistakes, steps);
   }
   bool has(const std::string& kind) const {
     return std::ranges::find(unknown, kind, &Mistake::kind) != unknown.end();
@@ -38,8 +48,7 @@ struct Played {
 };
 
 // As people read it.
-std::string describe(const Steps& steps, const std::string& kind) {
-  const Played played(steps);
+std::string describe(const Steps& steps, const Played& played, const std::string& kind) {
   auto text = "  " + to_code(steps) + "\n";
   const bool is_paged = std::ranges::all_of(played.mistakes, [&](const Mistake& mistake) {
     return mistake.kind != kind || mistake.text.find("pagerduty") != std::string::npos;
@@ -52,35 +61,78 @@ std::string describe(const Steps& steps, const std::string& kind) {
   return text;
 }
 
-unsigned from_environment(const char* name, unsigned otherwise) {
-  const char* given = std::getenv(name);
-  return given == nullptr ? otherwise : static_cast<unsigned>(std::stoul(given));
-}
-
 struct Found {
   Steps steps;        ///< the shortest
   unsigned seed = 0;  ///< of `steps`
   std::vector<unsigned> seeds;
 };
 
-// Removes the rare failures of this seed from `kinds`, and fails for those that are gone.
-void expect_rare_failures(unsigned seed, std::set<std::string>& kinds) {
-  for (const auto& failure : rare_failures()) {
-    if (std::ranges::count(failure.seeds, seed) == 0) continue;
-    EXPECT_EQ(kinds.erase(std::string(failure.kind)), 1U)
-        << "seed " << seed << " no longer causes \"" << failure.kind
-        << "\": remove it from rare_failures.cpp";
+bool is_listed(unsigned seed, const std::string& kind) {
+  return std::ranges::any_of(known_failures(), [&](const KnownFailure& failure) {
+    return failure.kind == kind && std::ranges::count(failure.seeds, seed) > 0;
+  });
+}
+
+// `seed`: that of the steps, or 0.
+void expect_to_fail(const KnownFailure& failure, const Steps& steps, unsigned seed) {
+  SCOPED_TRACE(seed == 0 ? to_code(steps) : fmt::format("seed {}", seed));
+  const Played played(steps);
+  auto kinds = failure.also;
+  kinds.push_back(failure.kind);
+  for (const auto& kind : kinds) {
+    EXPECT_GT(std::ranges::count(played.mistakes, kind, &Mistake::kind), 0)
+        << "no longer causes \"" << kind
+        << "\": remove it from tests/known_faults.yaml, and add it to FixedFailures";
+  }
+  for (const auto& mistake : played.unknown) {
+    const bool is_known =
+        std::ranges::count(kinds, mistake.kind) > 0 || is_listed(seed, mistake.kind);
+    if (shows_known() || !is_known) ADD_FAILURE() << describe(steps, played, mistake.kind);
   }
 }
 
 TEST(KnownFailures, StillFail) {
   for (const auto& failure : known_failures()) {
-    const Played played(failure.steps);
-    for (const auto kind : failure.kinds) {
-      EXPECT_GT(std::ranges::count(played.mistakes, kind, &Mistake::kind), 0)
-          << failure.name << " no longer causes \"" << kind
-          << "\": remove that kind, and move a case without kinds to cases_test.cpp";
-    }
+    if (!failure.steps.empty()) expect_to_fail(failure, failure.steps, 0);
+    for (const auto seed : failure.seeds) expect_to_fail(failure, random_steps(seed), seed);
+  }
+}
+
+TEST(FixedFailures, StayFixed) {
+  using enum Action;
+  const Steps table[] = {
+      // "Not resolved" or "still works", although that was not so at the previous message.
+      {{600s, kFailRequests, 31}, {1080s, kSlowDisk, 2}, {1380s, kFailRequests, 0}},
+      {{600s, kSlowDisk, 3}, {1185s, kRepairDisk, 3}, {1425s, kIsolate, 1}, {1485s, kSlowDisk, 3}},
+      {{3000s, kIsolate, 3}, {3540s, kStop, 1}, {3540s, kCorrupt, 2}, {7740s, kHealNetwork, 0}},
+      random_steps(1622),
+      random_steps(2500),
+      random_steps(13097),
+      random_steps(21000),
+      random_steps(29882),
+      // The duration of a problem whose member has left.
+      {{3000s, kFill, 80},
+       {3095s, kCorrupt, 2},
+       {3695s, kFill, 100},
+       {4295s, kRaiseCorrupt, 0},
+       {4304s, kRepairData, 0}},
+      {{3000s, kCorrupt, 3}, {3360s, kRestart, 0}},
+      {{1800s, kSlowDisk, 1}, {2400s, kRepairDisk, 1}, {2492s, kStop, 1}, {3092s, kReplace, 1}},
+      // The duration of a problem that moves to the alert of another member.
+      random_steps(3868),
+      random_steps(10983),
+      random_steps(28702),
+      // Redundancy does not return while a link is cut.
+      random_steps(27095),
+      random_steps(27835),
+      // A member is not known to be fast when it returns, and a defragmentation hides nothing.
+      random_steps(12407),
+      random_steps(3645),
+      random_steps(1019)};
+  for (const auto& steps : table) {
+    const Played played(steps);
+    for (const auto& mistake : played.mistakes)
+      ADD_FAILURE() << describe(steps, played, mistake.kind);
   }
 }
 
@@ -120,7 +172,8 @@ TEST(Recoveries, AreNeitherFalseNorMissing) {
        {2454s, kElect, 2}}};
   for (const auto& steps : table) {
     const Played played(steps);
-    for (const auto& mistake : played.unknown) ADD_FAILURE() << describe(steps, mistake.kind);
+    for (const auto& mistake : played.unknown)
+      ADD_FAILURE() << describe(steps, played, mistake.kind);
   }
 }
 
@@ -131,14 +184,14 @@ TEST(RandomFaults, CauseTrueMessages) {
   // The gate and `make nightly` set more for the release build, fewer for sanitizers.
   const auto count = from_environment("ETCDMON_SEQUENCES", 1'500);
   const auto first = from_environment("ETCDMON_FIRST_SEED", 1);
-  const bool shows_rare = from_environment("ETCDMON_SHOW_RARE", 0) != 0;
   for (unsigned seed = first; seed - first < count; ++seed) {
     const auto steps = random_steps(seed);
     std::set<std::string> kinds;
     const Played played(steps);
-    for (const auto& mistake : played.unknown) kinds.insert(mistake.kind);
+    for (const auto& mistake : played.unknown) {
+      if (shows_known() || !is_listed(seed, mistake.kind)) kinds.insert(mistake.kind);
+    }
     excused += played.unknown.size() < played.mistakes.size() ? 1 : 0;
-    if (!shows_rare) expect_rare_failures(seed, kinds);
     for (const auto& kind : kinds) {
       auto& example = found[kind];
       example.seeds.push_back(seed);
@@ -155,7 +208,7 @@ TEST(RandomFaults, CauseTrueMessages) {
     const auto steps = shrinks ? shrink(example.steps, fails) : example.steps;
     ADD_FAILURE() << fmt::format("{}, with the seeds {}. The smallest, from seed {}:\n", kind,
                                  fmt::join(example.seeds, ", "), example.seed)
-                  << describe(steps, kind);
+                  << describe(steps, Played(steps), kind);
   }
 }
 

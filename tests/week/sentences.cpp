@@ -138,8 +138,10 @@ Statement parse_sentence(const std::string& text) {
   Statement statement{.text = text};
   // The flags of a quoted command claim nothing.
   static const RE2 kFlags(" --(distribution|endpoints)=[^`]*`");
+  static const RE2 kNew("^Now firing: ");
   auto plain = text;
   RE2::Replace(&plain, kFlags, "`");
+  RE2::Replace(&plain, kNew, "");
   const auto whole = plain;
   statement.says_still = RE2::Replace(&plain, kStill, "");
   if (!match(whole, statement) && statement.says_still) match(plain, statement);
@@ -158,10 +160,11 @@ void add_sentences(std::string_view text, std::vector<Statement>& out) {
 }
 
 bool is_of_other_incident(const Statement& statement, const notify::NotifiedIncident& incident) {
-  constexpr std::string_view kRemains = "Not resolved: ";
-  return statement.text.starts_with(kRemains) &&
+  static const RE2 kRemains("(?:Not resolved|Now firing): (.*)");
+  std::string problem;
+  return RE2::FullMatch(statement.text, kRemains, &problem) &&
          std::ranges::none_of(incident.alerts, [&](const model::NotifiedAlert* alert) {
-           return alert->summary.find(statement.text.substr(kRemains.size())) != std::string::npos;
+           return alert->summary.find(problem) != std::string::npos;
          });
 }
 

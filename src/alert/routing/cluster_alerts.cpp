@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <string_view>
 #include <tuple>
 
 #include <fmt/format.h>
+
+#include "alert/headline/headline.hpp"
+#include "alert/rule.hpp"
 
 namespace etcdmon::alert {
 
@@ -50,7 +54,35 @@ std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::No
   return until > now ? std::optional(until) : std::nullopt;
 }
 
-std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts) {
+PreviousMessage::PreviousMessage(const ClusterAlerts& alerts, WallTime at) : at_(at) {
+  for (const auto& one : alerts) {
+    const auto& alert = one.entry->alert;
+    if (alert.resolved) continue;
+    const auto fact = fact_of(alert);
+    const bool is_ending =
+        one.evidence == model::Evidence::kEnding && !find_rule(alert.rule)->recurs;
+    if (is_ending || !what_still_holds(fact, one.evidence)) interrupted_.insert(alert.id);
+    if (!one.is_found()) continue;
+    had_outage_ = had_outage_ || stops_writes(alert.rule);
+    statements_.insert(first_sentence(alert.summary));
+  }
+}
+
+bool PreviousMessage::had(const model::NotifiedAlert& alert) const {
+  // One such alert continues while one member returns and another one fails.
+  if (fact_of(alert).topic == Topic::kFewerMembers)
+    return statements_.contains(first_sentence(alert.summary));
+  return alert.starts_at <= at_ && !interrupted_.contains(alert.id);
+}
+
+void mention_recovery(model::NotifiedAlert& alert) {
+  constexpr std::string_view kStill = "The cluster still works";
+  if (const auto at = alert.summary.find(kStill); at != std::string::npos)
+    alert.summary.replace(at, kStill.size(), "The cluster works again");
+}
+
+std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
+                                            const PreviousMessage* previous) {
   std::ranges::stable_sort(alerts, std::ranges::greater(), [](const model::NotifiedAlert* alert) {
     const auto fact = fact_of(*alert);
     // Topics are declared with causes before their effects.
@@ -64,8 +96,10 @@ std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAle
     named.push_back(fact);
     // These sentences are part of a title.
     const auto& title = alert->next.title;
+    const auto* const label =
+        previous == nullptr || previous->had(*alert) ? "Not resolved: " : "Now firing: ";
     if (texts.size() < kMostRemaining)
-      texts.push_back("Not resolved: " + (title.empty() ? first_sentence(alert->summary) : title));
+      texts.push_back(label + (title.empty() ? first_sentence(alert->summary) : title));
   }
   if (const auto more = named.size() - texts.size(); more > 0)
     texts.push_back(

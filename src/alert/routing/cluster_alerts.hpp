@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,8 +34,30 @@ Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& gr
 std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::NotifiedAlert& alert,
                                     WallTime now);
 
+/// What held when a channel received its previous message about the cluster. Readers take "still"
+/// and "Not resolved" to refer to that message, so only what has continued since may be called so.
+class PreviousMessage {
+ public:
+  PreviousMessage(const ClusterAlerts& alerts, WallTime at);
+
+  /// Whether the problem that the alert states now existed then.
+  bool had(const model::NotifiedAlert& alert) const;
+  bool had_outage() const { return had_outage_; }
+
+ private:
+  WallTime at_;
+  bool had_outage_ = false;
+  std::set<std::string> interrupted_;  ///< ids of alerts that fired, but whose problem was absent
+  std::set<std::string> statements_;   ///< the first sentences of the alerts that were found
+};
+
 /// "Not resolved: s3 of shop is down." for the worst of these alerts, without those that others
-/// account for; at most three texts.
-std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts);
+/// account for; at most three texts. A problem that `previous` did not have is "Now firing".
+std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
+                                            const PreviousMessage* previous = nullptr);
+
+/// For a message that is sent before the resolved notification of an outage: the cluster does not
+/// "still" work, but "again".
+void mention_recovery(model::NotifiedAlert& alert);
 
 }  // namespace etcdmon::alert

@@ -76,6 +76,24 @@ std::string describe_total(const model::Alert& ended, const model::Incident& inc
   return fmt::format(" The outages of this incident total {}.", human_duration(total));
 }
 
+// A problem of the cluster ends with the last of its members' alerts. A channel may know only an
+// earlier one, whose resolved notification has waited and must state the whole duration.
+bool extend_earlier_ends(const model::Alert& last, NotificationGroup& group) {
+  if (!last.cleared_at || scope_of(last.rule) != Scope::kCluster ||
+      !last.labels->contains("member_id"))
+    return false;
+  bool changed = false;
+  for (auto& [id, entry] : group.entries) {
+    auto& alert = entry.alert;
+    if (!alert.resolved || alert.rule != last.rule || alert.cluster != last.cluster ||
+        alert.ends_at >= last.cleared_at)
+      continue;
+    alert.summary = with_duration(alert.summary, alert.rule, *last.cleared_at - alert.starts_at);
+    changed = true;
+  }
+  return changed;
+}
+
 void index(const Route& route, std::map<std::string, const Route*>& routes) {
   routes.emplace(route.name, &route);
   for (const auto& child : route.routes) index(child, routes);
@@ -179,6 +197,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   copy_texts(firing.alert);
   firing.alert.next = alert.next;
   for (const auto& key : firing.groups) {
+    if (!has_same_end && extend_earlier_ends(alert, groups_.at(key))) changed_groups_.insert(key);
     auto& shown = groups_.at(key).entries.at(alert.id).alert;
     const double slowness_before = fact_of(shown).slowness;
     copy_texts(shown);
@@ -304,20 +323,15 @@ void NotificationRouter::note_removed_member(const std::string& cluster, MemberI
     for (auto& [id, entry] : group.entries) {
       auto& alert = entry.alert;
       if (!alert.resolved || !alert.ends_at || !concerns_it(alert)) continue;
-      alert.summary = left_text(alert.subject, cluster, *alert.ends_at - alert.starts_at);
+      alert.summary =
+          left_text(alert.rule, alert.subject, cluster, *alert.ends_at - alert.starts_at);
       changed_groups_.insert(key);
     }
   }
 }
 
 void NotificationRouter::schedule(const std::string& group_key, SteadyTime at) {
-  auto [entry, is_new] = due_at_.try_emplace(group_key, at);
-  if (!is_new) {
-    if (entry->second <= at) return;
-    due_.erase({entry->second, group_key});
-    entry->second = at;
-  }
-  due_.emplace(at, group_key);
+  due_.add(group_key, at);
 }
 
 void NotificationRouter::schedule_cluster(const std::string& cluster, Now now) {
@@ -331,18 +345,12 @@ void NotificationRouter::schedule_all(Now now) {
 }
 
 std::optional<SteadyTime> NotificationRouter::next_due() const {
-  if (due_.empty()) return std::nullopt;
-  return due_.begin()->first;
+  return due_.next();
 }
 
 NotificationRouter::Step NotificationRouter::step(Now now) {
   Step step;
-  while (!due_.empty() && due_.begin()->first <= now.steady) {
-    const auto key = due_.begin()->second;
-    due_.erase(due_.begin());
-    due_at_.erase(key);
-    step_group(key, now, step);
-  }
+  while (const auto key = due_.take(now.steady)) step_group(*key, now, step);
   for (auto& message : step.notifications) {
     // A resolved message would close the incident that another group keeps open under this key.
     std::erase_if(message.alerts, [&](const model::NotifiedAlert& alert) {
@@ -431,46 +439,6 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
   return contexts;
 }
 
-// A message about an end says what remains of its incident. Of the other incidents of the cluster,
-// it names lost members and what applications notice, if the channel knows them or they are muted.
-void NotificationRouter::name_remaining_problems(model::Notification& message) const {
-  const auto& end = message.alerts.front();
-  if (!end.resolved || find_rule(end.rule) == nullptr) return;
-  std::vector<const model::NotifiedAlert*> remaining;
-  const auto alerts = alerts_of(end.cluster);
-  for (const auto& other : alerts) {
-    const auto& alert = other.entry->alert;
-    if (!other.is_found() || alert.severity == Severity::kInfo ||
-        fades_until(alerts, alert, message.created_at))
-      continue;
-    const auto fact = fact_of(alert);
-    // It begins to fade only when the alert of its cause resolves, which may be seconds later.
-    const auto is_ending_cause = [&fact](const ClusterAlert& cause) {
-      return !cause.entry->alert.resolved && cause.evidence == model::Evidence::kEnding &&
-             fades_after(fact_of(cause.entry->alert), fact);
-    };
-    if (std::ranges::any_of(alerts, is_ending_cause)) continue;
-    const auto* const sent = other.entry->sent_to(message.channel);
-    const bool matters = alert.incident == end.incident || fact.topic == Topic::kLostMember ||
-                         fact.impact > model::Impact::kNone;
-    const bool is_about_to_be_sent = sent == nullptr || !sent->is_known();
-    if (matters && (!is_about_to_be_sent || !is_sent_to(*other.group, alert, message)))
-      remaining.push_back(&alert);
-  }
-  message.remains = describe_remaining(std::move(remaining));
-}
-
-// Whether the group would send the alert to the channel of the message.
-bool NotificationRouter::is_sent_to(const NotificationGroup& group,
-                                    const model::NotifiedAlert& alert,
-                                    const model::Notification& message) const {
-  const auto& route = route_named(group.route);
-  return std::ranges::count(route.channels, message.channel) > 0 &&
-         options_.filter_of(message.channel).accepts_firing(alert.severity) &&
-         muted_by_route(route, message.created_at).empty() &&
-         !is_muted_by_user(alert.labels, message.created_at);
-}
-
 void NotificationRouter::step_group(const std::string& key, Now now, Step& step) {
   const auto found = groups_.find(key);
   if (found == groups_.end()) return;
@@ -488,7 +456,7 @@ void NotificationRouter::step_group(const std::string& key, Now now, Step& step)
                                     return known_outside(alerts_of(cluster), group, channel);
                                   });
   if (result.next_due) schedule(key, *result.next_due);
-  for (auto& message : result.messages) name_remaining_problems(message);
+  for (auto& message : result.messages) relate_to_previous(message);
   const bool changed = changed_groups_.erase(key) > 0 || result.changed;
   std::ranges::move(result.messages, std::back_inserter(step.notifications));
   for (const auto& [id, entry] : group.entries) clusters.erase(entry.alert.cluster);

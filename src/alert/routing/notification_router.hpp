@@ -17,6 +17,7 @@
 #include "alert/routing/acknowledgement_set.hpp"
 #include "alert/routing/alert_routing.hpp"
 #include "alert/routing/cluster_alerts.hpp"
+#include "alert/routing/due_groups.hpp"
 #include "alert/routing/group.hpp"
 #include "alert/routing/inhibit.hpp"
 #include "alert/routing/replaced_incidents.hpp"
@@ -150,6 +151,9 @@ class NotificationRouter {
   void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;
   void pass_on_acknowledgement(const model::Alert& ended, Now now);
   model::Impact present_impact(const model::Incident& incident) const;
+  const PreviousMessage* previous_message(const std::string& cluster,
+                                          const std::string& channel) const;
+  void relate_to_previous(model::Notification& message);
   void name_remaining_problems(model::Notification& message) const;
   bool is_sent_to(const NotificationGroup& group, const model::NotifiedAlert& alert,
                   const model::Notification& message) const;
@@ -178,9 +182,10 @@ class NotificationRouter {
   std::map<std::string, NotificationGroup> groups_;  ///< by key
   /// Keys of the groups with built-in alerts, by cluster.
   std::map<std::string, std::set<std::string>> groups_by_cluster_;
-  std::set<std::pair<SteadyTime, std::string>> due_;  ///< times and group keys
-  std::map<std::string, SteadyTime> due_at_;          ///< the same by group key
-  std::set<std::string> changed_groups_;              ///< since the last step
+  DueGroups due_;
+  std::set<std::string> changed_groups_;  ///< since the last step
+  /// By cluster and channel. Not saved.
+  std::map<std::pair<std::string, std::string>, PreviousMessage> previous_messages_;
   IncidentBook incidents_;
   ReplacedIncidents replaced_;
   SilenceSet silences_;

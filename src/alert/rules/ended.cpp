@@ -10,6 +10,7 @@
 #include "alert/rule.hpp"
 #include "alert/rules/leader_changes.hpp"
 #include "base/units.hpp"
+#include "model/slow_answer.hpp"
 
 namespace etcdmon::alert {
 
@@ -19,12 +20,23 @@ namespace {
 
 using enum Condition;
 
+// Until then, nothing shows whether a member that has returned is fast.
+constexpr auto kFirstMeasurement = 15s;
+constexpr std::string_view kLinksAreCut = "members are cut off from each other";
+
 // "10 min" instead of "9 min 59 s".
 std::string duration_text(Duration lasted) {
   constexpr std::chrono::seconds kStep{10};
   if (lasted >= std::chrono::minutes(5))
     lasted = std::chrono::round<std::chrono::seconds>(lasted / kStep.count()) * kStep.count();
   return human_duration(lasted);
+}
+
+// Of a member that has left. Empty unless the rule reports that it was lost.
+std::string duration_of_loss(std::string_view rule, Duration lasted) {
+  const auto* const known = find_rule(rule);
+  if (known == nullptr || known->topic != Topic::kLostMember) return {};
+  return fmt::format(" This problem lasted {}.", duration_text(lasted));
 }
 
 // Index of the member that an alert concerns; nullopt: it concerns none, or one that has left.
@@ -54,6 +66,14 @@ std::string_view problem_of_member(const model::Assessment& assessment, std::siz
   const bool is_cut_off =
       std::ranges::count(assessment.partition.cut_off, assessment.members[member].name) > 0;
   return needs == kMemberHasLoad && is_cut_off ? "it cannot reach the leader" : "";
+}
+
+// A short defragmentation, for example. It does not end or hide the slowness of the member.
+bool is_busy_for_a_moment(const model::Assessment& assessment, std::size_t member) {
+  const auto& judged = assessment.members[member];
+  return assessment.at.steady - judged.since < model::kLongestStall &&
+         (assessment.has_verdict(model::Check::kBackendBusy, judged.id) ||
+          assessment.has_verdict(model::Check::kDefragmenting, judged.id));
 }
 
 // The first sign that an outage returns. Its proof takes several seconds more.
@@ -87,13 +107,19 @@ bool may_be_at_risk(const model::Assessment& assessment) {
          });
 }
 
+// Two members with a cut link cannot form a quorum, also if both work with the present leader.
+bool is_contradicted_by_cut(const Rule& rule, const model::Assessment& assessment) {
+  return model::is_cut(assessment.partition) &&
+         (rule.ended.needs == kLinksWork || rule.meaning.problem == ProblemKind::kOneMoreFailure);
+}
+
 // The links of a member are not known to work while it is down, or has only just returned. But a
 // partition that was still found long after a member went down was between the others.
 std::string_view problem_of_links(const RuleInput& input, const model::Alert& alert) {
   constexpr auto kLinksShow = 1min;
   const auto& assessment = input.assessment;
   const auto now = input.seen.at;
-  if (model::is_cut(assessment.partition)) return "members are cut off from each other";
+  if (model::is_cut(assessment.partition)) return kLinksAreCut;
   const auto last_found = now.steady - (now.wall - alert.cleared_at.value_or(now.wall));
   const bool are_all_up = assessment.quorum.available >= assessment.quorum.voters;
   const bool has_unknown_link =
@@ -166,6 +192,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   const bool concerns_member = needs == kMemberWorks || needs == kMemberHasLoad;
   if (concerns_member && member) {
     if (assessment.members[*member].state.contact == model::Contact::kUntried) return Doubt{};
+    if (needs == kMemberHasLoad && is_busy_for_a_moment(assessment, *member)) return Doubt{};
     if (const auto trouble = problem_of_member(assessment, *member, needs); !trouble.empty())
       return doubt(fmt::format("{} of {}", alert.subject, alert.cluster), trouble);
   }
@@ -179,6 +206,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   if (!assessment.quorum.has_quorum && needs != kMemberHasLoad) return Doubt{};
   auto trouble = problem_of_cluster(assessment, needs);
   if (trouble.empty() && needs == kLinksWork) trouble = problem_of_links(input, alert);
+  if (trouble.empty() && is_contradicted_by_cut(*rule, assessment)) trouble = kLinksAreCut;
   if (trouble.empty())
     return unless(rule->meaning.problem != ProblemKind::kOneMoreFailure ||
                   !may_be_at_risk(assessment));
@@ -201,11 +229,12 @@ bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert
         !problem_of_member(assessment, index, needs).empty())
       return true;
     if (needs == kMemberWorks) return false;
+    if (assessment.at.steady - member->since < kFirstMeasurement) return true;
   }
   if (assessment.quorum.voters == 0) return false;
   return assessment.outage_since || assessment.service.reads == false ||
          !problem_of_cluster(assessment, needs).empty() ||
-         (needs == kLinksWork && model::is_cut(assessment.partition));
+         is_contradicted_by_cut(*rule, assessment);
 }
 
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending) {
@@ -225,9 +254,9 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
     const auto name = member_in(subject);
     const bool has_successor = std::ranges::any_of(
         input.seen.members, [&name](const auto& facts) { return facts.entry.name == name; });
-    if (!has_successor) return left_text(subject, alert.cluster, ending.lasted);
-    return fmt::format("{} of {} has been replaced by a new member. This problem lasted {}.", name,
-                       alert.cluster, duration);
+    if (!has_successor) return left_text(alert.rule, subject, alert.cluster, ending.lasted);
+    return fmt::format("{} of {} has been replaced by a new member.{}", name, alert.cluster,
+                       duration_of_loss(alert.rule, ending.lasted));
   }
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
   if (alert.member_state != model::State::kDown) {
@@ -245,15 +274,28 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
                      fmt::arg("size", describe_size(input, member)));
 }
 
+std::string with_duration(std::string ended, std::string_view rule, Duration lasted) {
+  constexpr std::string_view kEnd = "{duration}.";
+  const auto* const known = find_rule(rule);
+  auto words = known == nullptr ? std::string_view() : std::string_view(known->ended.text);
+  const auto sentence = words.rfind(". ");
+  if (!words.ends_with(kEnd) || sentence == std::string_view::npos) return ended;
+  words = words.substr(sentence, words.size() - kEnd.size() - sentence);
+  if (const auto at = ended.rfind(words); at != std::string::npos)
+    ended.replace(at + words.size(), std::string::npos, duration_text(lasted) + ".");
+  return ended;
+}
+
 std::string ending_text(std::string_view rule, std::string_view subject, std::string_view cluster) {
   return fmt::format(
       "{} is not currently detected on {}{}{}. The alert stays open until its end is confirmed.",
       rule, subject, subject.empty() ? "" : " of ", cluster);
 }
 
-std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted) {
-  return fmt::format("{} is no longer a member of {}. This problem lasted {}.", member_in(subject),
-                     cluster, duration_text(lasted));
+std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
+                      Duration lasted) {
+  return fmt::format("{} is no longer a member of {}.{}", member_in(subject), cluster,
+                     duration_of_loss(rule, lasted));
 }
 
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary) {

@@ -32,8 +32,12 @@ bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert
 
 /// Of a built-in rule: "infra3 of prod is responding again. It was down for 3 min 40 s."
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending);
-/// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s."
-std::string left_text(std::string_view subject, std::string_view cluster, Duration lasted);
+/// A result of ended_text() with another duration. Unchanged if it does not end with one.
+std::string with_duration(std::string ended, std::string_view rule, Duration lasted);
+/// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s." It has a duration only
+/// if the member was lost: nobody can tell when its other problems ended once it has stopped.
+std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
+                      Duration lasted);
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the
 /// summary is the value that is over: "MemberGone no longer fires for s3 of shop. It did for 35 s."
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);

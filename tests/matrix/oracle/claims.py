@@ -12,7 +12,7 @@ DELAY = 40
 CLAIMS = (
     (r"(?i)(?<!when it is full, )all writes (have failed|fail)\b|quorum is lost|(refuses all|not accepting) writes|cluster \w+ is (still )?down",
      lambda truth, window, _: not window & (truth.outage | truth.without_majority), "writes succeeded"),
-    (r"(?i)^healthy\b|applications (work|are working)\b|still works|cluster \w+ is available again",
+    (r"(?i)^healthy\b|applications (work|are working)\b|still works|cluster works again|cluster \w+ is available again",
      lambda truth, window, _: window <= truth.outage, "all writes failed"),
     # While a member is replaced, the cluster does not have it.
     (r"^Healthy\b", lambda truth, window, member: window <= truth.failing[member] - truth.injected["replacement"], "requests to {member} failed"),

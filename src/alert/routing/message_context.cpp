@@ -1,0 +1,82 @@
+// What a message says about the rest of its cluster, and about the time since the previous one.
+#include <algorithm>
+#include <utility>
+
+#include "alert/headline/headline.hpp"
+#include "alert/routing/notification_router.hpp"
+#include "alert/rule.hpp"
+
+namespace etcdmon::alert {
+
+using model::Severity;
+
+const PreviousMessage* NotificationRouter::previous_message(const std::string& cluster,
+                                                            const std::string& channel) const {
+  const auto found = previous_messages_.find({cluster, channel});
+  return found == previous_messages_.end() ? nullptr : &found->second;
+}
+
+void NotificationRouter::relate_to_previous(model::Notification& message) {
+  name_remaining_problems(message);
+  std::set<std::string> clusters;
+  for (const auto& alert : message.alerts) clusters.insert(alert.cluster);
+  for (const auto& cluster : clusters) {
+    const auto alerts = alerts_of(cluster);
+    const auto* const previous = previous_message(cluster, message.channel);
+    // The alert of an outage is kept for some minutes after its end.
+    const bool has_just_recovered = previous != nullptr && previous->had_outage() &&
+                                    std::ranges::any_of(alerts, [](const ClusterAlert& one) {
+                                      return stops_writes(one.entry->alert.rule);
+                                    });
+    for (auto& alert : message.alerts) {
+      if (has_just_recovered && alert.cluster == cluster) mention_recovery(alert);
+    }
+    // Updates do not notify anyone.
+    if (message.kind != model::NotificationKind::kUpdated)
+      previous_messages_.insert_or_assign({cluster, message.channel},
+                                          PreviousMessage(alerts, message.created_at));
+  }
+}
+
+// A message about an end says what remains of its incident. Of the other incidents of the cluster,
+// it names lost members and what applications notice, if the channel knows them or they are muted.
+void NotificationRouter::name_remaining_problems(model::Notification& message) const {
+  const auto& end = message.alerts.front();
+  if (!end.resolved || find_rule(end.rule) == nullptr) return;
+  std::vector<const model::NotifiedAlert*> remaining;
+  const auto alerts = alerts_of(end.cluster);
+  for (const auto& other : alerts) {
+    const auto& alert = other.entry->alert;
+    if (!other.is_found() || alert.severity == Severity::kInfo ||
+        fades_until(alerts, alert, message.created_at))
+      continue;
+    const auto fact = fact_of(alert);
+    // It begins to fade only when the alert of its cause resolves, which may be seconds later.
+    const auto is_ending_cause = [&fact](const ClusterAlert& cause) {
+      return !cause.entry->alert.resolved && cause.evidence == model::Evidence::kEnding &&
+             fades_after(fact_of(cause.entry->alert), fact);
+    };
+    if (std::ranges::any_of(alerts, is_ending_cause)) continue;
+    const auto* const sent = other.entry->sent_to(message.channel);
+    const bool matters = alert.incident == end.incident || fact.topic == Topic::kLostMember ||
+                         fact.impact > model::Impact::kNone;
+    const bool is_about_to_be_sent = sent == nullptr || !sent->is_known();
+    if (matters && (!is_about_to_be_sent || !is_sent_to(*other.group, alert, message)))
+      remaining.push_back(&alert);
+  }
+  message.remains =
+      describe_remaining(std::move(remaining), previous_message(end.cluster, message.channel));
+}
+
+// Whether the group would send the alert to the channel of the message.
+bool NotificationRouter::is_sent_to(const NotificationGroup& group,
+                                    const model::NotifiedAlert& alert,
+                                    const model::Notification& message) const {
+  const auto& route = route_named(group.route);
+  return std::ranges::count(route.channels, message.channel) > 0 &&
+         options_.filter_of(message.channel).accepts_firing(alert.severity) &&
+         muted_by_route(route, message.created_at).empty() &&
+         !is_muted_by_user(alert.labels, message.created_at);
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,152 @@
+# The faults that the product has today. Tests accept exactly these, and fail if one of them no longer occurs.
+# CONTRIBUTING.md ("Known faults") explains the fields.
+
+# `check` and the monitor give different results in a recorded story (tests/replay).
+check:
+  - story: large-reads
+    from: 142
+    until: 172
+    differences: &misses_latency [check misses HighLatency etcd1, check misses HighLatency etcd2, check misses HighLatency etcd3]
+    user_sees: &latency_lags For about 30 s after reads are fast again, the monitor still reports them as slow, while `check` does not.
+  - story: little-cpu
+    from: 109
+    until: 139
+    differences: [check misses HighLatency etcd2, check misses HighLatency etcd3]
+    user_sees: *latency_lags
+  - story: slow-disk
+    from: 136
+    until: 166
+    differences: *misses_latency
+    user_sees: *latency_lags
+  - story: link-cut
+    from: 84
+    until: 93
+    differences:
+      - check says "healthy, etcd3 serving, etcd1 serving, etcd2 serving", the monitor "unhealthy, etcd3 serving, etcd1 serving, etcd2 failing"
+    user_sees: &recovery_lags After a member starts or a link is repaired, `check` may say "Healthy" some seconds before the monitor does.
+  - story: member-replace
+    from: 40
+    until: 46
+    differences:
+      - >-
+        check says "healthy, etcd1 out_of_reach, etcd3 serving, etcd2 serving, http://localhost:12379 unknown",
+        the monitor "unhealthy, etcd1 unknown, etcd3 serving, etcd2 serving, http://localhost:12379 unknown"
+      - >-
+        check says "Healthy. MemberUnreachable etcd1: etcd1 is up: its peers can reach it. This monitor cannot resolve its host name:
+        add a reachable address for the member to this monitor's endpoints.",
+        the monitor "One member may be down. MemberUnreachable etcd1: Start etcd1, and do not restart anything else.
+        A stopped container loses its DNS name. If etcd is running, check DNS. Run the command in the directory of the Compose file.
+        Without Compose, leave out `compose`. If etcd does not come up, find the cause with
+        `etcd-monitor check --hosts --distribution=docker --endpoints=localhost:12379,localhost:22379,localhost:32379`."
+    user_sees: *recovery_lags
+  - story: quorum-lost
+    from: 38
+    until: 72
+    differences:
+      - check says "unhealthy, etcd1 unknown, etcd2 failing, etcd3 unknown", the monitor "unhealthy, etcd1 down, etcd2 failing, etcd3 down"
+    user_sees: &missed_the_stop >-
+      If most containers or pods have stopped, `check` reports their state as unknown, while a monitor that saw them stop reports them as down.
+      If all have stopped, the status of `check` is unknown too.
+  - story: total-loss
+    from: 75
+    until: 105
+    differences:
+      - >-
+        check says "unknown, etcd1 unknown, etcd2 unknown, etcd3 unknown, http://etcd.default.svc.test:2379 down",
+        the monitor "unhealthy, etcd1 down, etcd2 down, etcd3 down, http://etcd.default.svc.test:2379 down"
+      - check misses QuorumLost
+    user_sees: *missed_the_stop
+  - story: monitor-cut-off
+    from: 48
+    until: 110
+    differences:
+      - check says "unhealthy, etcd3 serving, etcd1 serving, etcd2 unknown", the monitor "healthy, etcd3 serving, etcd1 serving, etcd2 out_of_reach"
+      - >-
+        check says "One more failure may stop the cluster. MemberUnreachable etcd2: Start the host of etcd2 or repair its network, then start etcd there.
+        Do not restart anything else. If etcd does not come up, find the cause with
+        `etcd-monitor check --hosts --distribution=systemd --endpoints=https://10.77.0.11:2379`.",
+        the monitor "The monitor cannot reach etcd2. MemberUnreachable etcd2: etcd2 is up: its peers can reach it.
+        Repair the network between this monitor and etcd2, and do not restart it."
+    harmless: The recording has a page of metrics every 10 s. A real check reads one every 2 s while a member is silent, and two of them decide.
+
+# A message of the simulated week is false, missing or superfluous (tests/week).
+week:
+  - mistake: 'nothing new: {s3} of {shop} has caught up with the leader'
+    steps: '{{1200s, kSlowDisk, 3}, {1560s, kIsolate, 2}, {2100s, kHealNetwork, 0}}'
+    user_sees: &extra_end When faults overlap, a resolved notification may repeat an earlier one, or name a problem that was not notified by itself.
+  - mistake: 'nothing new: {s3} is no longer a member of {shop}'
+    seeds: [17302, 19307]
+    user_sees: *extra_end
+  - mistake: 'nothing new: The disk of {s1} of {shop} is fast again'
+    seeds: [19491]
+    user_sees: *extra_end
+  - mistake: an end without a start
+    seeds: [3909, 4475, 6884, 9608, 12837, 15051, 20153, 21171, 22339, 22524, 22566]
+    user_sees: *extra_end
+
+  - mistake: 'nothing new: {s3} of {shop} [is|are] down'
+    seeds: [4617, 19645, 24305, 25928, 27744, 28323]
+    user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
+  - mistake: 'nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}'
+    seeds: [8776]
+    user_sees: *repeated
+  - mistake: 'nothing new: Only {2} of the {3} members of {shop} are up'
+    seeds: [17302]
+    user_sees: *repeated
+  - mistake: 'nothing new: {20} % of the requests to {s1} of {shop} are failing'
+    seeds: [2550, 7501, 7804, 24836]
+    user_sees: *repeated
+  - mistake: 'nothing new: {s1} of {shop} is slow: median read latency is {0.18 s} (limit {0.1 s})'
+    seeds: [23137]
+    user_sees: *repeated
+
+  - mistake: 'no end: all writes fail'
+    seeds: [29154]
+    user_sees: If a CORRUPT alarm overlaps a lost quorum and a restart of the monitor, the incident may stay open in a chat channel after writes work again.
+
+  - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'
+    steps: '{{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}}'
+    also: ['no end: some requests fail']
+    user_sees: &too_long >-
+      While a member is down, the monitor may miss that a partition or failing requests have ended.
+      The resolved notification is then late, and its duration includes that time.
+  - mistake: 'untrue: The error rate was high for {10 min}'
+    seeds: [10387, 11088, 23852, 27124]
+    user_sees: *too_long
+  - mistake: 'untrue: It refused them for {10 min}'
+    steps: '{{3000s, kCorrupt, 1}, {3000s, kFill, 100}, {3000s, kRaiseCorrupt, 0}, {3060s, kRepairData, 0}}'
+    user_sees: If a NOSPACE alarm follows a CORRUPT alarm, its resolved notification counts only its own time without writes.
+  - mistake: 'untrue: [It was low on space|It was nearly full] for {1 h}'
+    seeds: [1492, 1629]
+    user_sees: If the members' databases are nearly full at different times, the resolved notification may state the duration for only one member.
+
+  - mistake: 'untrue: Network fault in {shop}: {s2 and s3} cannot reach each other'
+    seeds: [25727]
+    user_sees: &outdated The notification that an outage is over may still list a cut link or a slow disk that was repaired shortly before, with its next step.
+  - mistake: 'untrue: Repair the network of {s3}: its [links|link] to {s1 and s2} [are|is] cut'
+    seeds: [25727]
+    user_sees: *outdated
+  - mistake: 'untrue: If only the large ping fails, check the MTU'
+    seeds: [25727]
+    user_sees: *outdated
+  - mistake: 'untrue: Do not restart anything'
+    seeds: [25727]
+    user_sees: *outdated
+  - mistake: 'untrue: The disk of {s1} of {shop} is slow: p99 fsync latency is {1.9 s} (limit {1 s})'
+    seeds: [7149]
+    user_sees: *outdated
+  - mistake: 'untrue: The leader of {shop} has changed {4} times within {3 minutes}'
+    seeds: [16678, 20255, 22584, 23285, 23527]
+    user_sees: The number of leader changes covers the hour before the last change, which may be up to 10 minutes before the notification.
+
+# A cell on real servers breaks a rule of the oracle (tests/matrix).
+matrix:
+  - violation: '^consistent: `check` has the cause large_reads, and the API has none in the first minute'
+    overlapping: ["*/large-reads"]
+    user_sees: The monitor compares members over a minute, so `check` may name the cause of slowness first.
+  - violation: '^cause: the API blames disk .*has stalled'
+    overlapping: ["*/link-cut", "*/large-packets"]
+    user_sees: If a link works in only one direction, the diagnosis may briefly blame a stalled disk.
+  - violation: '^consistent: the incident page has an outage of .* at least'
+    overlapping: ["*/large-packets"]
+    user_sees: If writes hang while reads work, the outage is detected after 10 s or more, and its reported duration is too short.
