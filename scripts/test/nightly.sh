@@ -150,6 +150,7 @@ run_part() {
       build_program
       scripts/fetch/get-released.sh 0.6.0
       tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.6.0
+      ETCDMON_RELEASED=$PWD/.deps/etcd-monitor-0.6.0 python3 -B tests/e2e/fleet_ledger_test.py "$program" BesideRelease
       ;;
     undelete)
       scripts/fetch/get-etcd-3.5.sh

@@ -44,16 +44,19 @@ Result<void> Standby::start() {
   ETCDMON_TRY(auto copy, store::StateCopy::open(options_.path));
   copy_.file = std::make_shared<store::StateCopy>(std::move(copy));
   ETCDMON_TRY(origin_, store::read_origin(options_.path));
-  // The beats of another fleet say nothing about this one.
+  // The holders of another fleet say nothing about this one.
   if (origin_.fleet != options_.fleet) origin_ = {};
   const bool is_older = !origin_.is_in_fleet() && has_state_file(options_.path);
   const bool yields = origin_.hands_over || origin_.short_runs >= LeaseTimes::kMaxShortRuns;
   watch_.emplace(holder_, store::OwnerWatch::LocalState{.holders = origin_.holders,
                                                         .is_older_than_fleet = is_older,
-                                                        .beat = origin_.beat,
                                                         .is_fork = origin_.is_fork,
                                                         .yields = yields});
   table_ = std::make_unique<store::OwnerTable>(options_.postgres);
+  ledger_ = std::make_unique<store::SharedLedger>(options_.path);
+  if (const auto opened = ledger_->open(origin_.is_in_fleet()); !opened)
+    logger_.warn("changes that only this monitor has may be missing",
+                 {{"why", opened.error().message}});
   return api_.start();
 }
 
@@ -75,18 +78,19 @@ Task<> Standby::stop(Deadline deadline) {
   co_await api_.stop(deadline);
   if (table_) static_cast<void>(co_await table_->leave(holder_));
   if (table_) co_await table_->close(deadline);
+  if (ledger_) co_await ledger_->close(deadline);
   co_await files_.close(deadline);
   copy_.file.reset();
 }
 
 Task<Result<TakenLease>> Standby::run() {
-  std::optional<SteadyTime> unavailable_since;
   while (true) {
     const auto asked = steady_clock::now();
     auto owner = co_await table_->read();
     std::optional<TakenLease> lease;
     if (owner) {
       if (auto checked = check_clusters(*owner); !checked) co_return std::move(checked).error();
+      co_await exchange_ledger();
       lease = co_await handle(*owner, asked);
       if (!lease && asked >= reports_.next) co_await report(asked);
     } else {
@@ -97,14 +101,37 @@ Task<Result<TakenLease>> Standby::run() {
     }
     // PostgreSQL may serve reads and fail all writes: with a full disk, or while it waits for a
     // synchronous replica. No monitor can take the lease then.
-    if (owner && (reports_.is_stored || watch_->changed_at() == asked))
-      unavailable_since.reset();
-    else if (!unavailable_since)
-      unavailable_since = asked;
-    if (!lease && unavailable_since) lease = watch_without_database(*unavailable_since);
-    if (lease) co_return std::move(*lease);
+    const bool can_write = owner && (reports_.is_stored || watch_->changed_at() == asked);
+    auto unconfirmed = watch_->without_database(can_write, asked, steady_clock::now());
+    if (!lease && unconfirmed) lease = watch_without_database(*std::move(unconfirmed));
+    if (lease) {
+      co_await apply_ledger(*lease);
+      co_return std::move(*lease);
+    }
     co_await async::sleep_until(asked + LeaseTimes::kRenewEvery);
   }
+}
+
+// A failure does not prevent a take-over: the active monitor tries again.
+Task<> Standby::exchange_ledger() {
+  const auto exchanged = co_await ledger_->exchange(*table_);
+  if (!exchanged && !reports_.is_ledger_failing)
+    logger_.warn("cannot merge the changes of other monitors",
+                 {{"why", exchanged.error().message}});
+  reports_.is_ledger_failing = !exchanged;
+}
+
+Task<> Standby::apply_ledger(TakenLease& lease) {
+  if (origin_.is_in_fleet()) {
+    const auto changed = co_await ledger_->apply();
+    if (!changed)
+      logger_.error(
+          "cannot write the changes of other monitors to state.db: tokens that were revoked there "
+          "may be accepted until this monitor is restarted",
+          {{"why", changed.error().message}});
+    if (changed.value_or(false)) lease.copies_all = true;
+  }
+  lease.ledger = std::move(ledger_);
 }
 
 Result<void> Standby::check_clusters(const store::Owner& owner) const {
@@ -126,11 +153,7 @@ Result<void> Standby::check_clusters(const store::Owner& owner) const {
 Task<> Standby::report(SteadyTime asked) {
   reports_.next = asked + store::FleetMember::kReportEvery;
   store::MemberReport own{.holder = holder_, .facts = options_.facts, .is_ready = status_.is_ready};
-  if (!own.is_ready)
-    own.detail = status_.detail;
-  else if (!replaced_.kept_as.empty())
-    own.detail =
-        fmt::format("changes that the fleet does not have are kept in {}", replaced_.kept_as);
+  if (!own.is_ready) own.detail = status_.detail;
   const auto members = co_await table_->report(std::move(own));
   reports_.is_stored = members.has_value();
   if (!members) co_return;
@@ -149,8 +172,8 @@ Task<> Standby::report(SteadyTime asked) {
 }
 
 Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime asked) {
-  const auto finding = watch_->add(owner.row, asked, owner.changed);
-  if (finding == Finding::kIsNewest) co_return co_await take_with_own_state(std::move(owner));
+  const auto finding = watch_->add(owner.row, asked);
+  if (finding == Finding::kResumes) co_return co_await take_with_own_state(std::move(owner));
   if (owner.row.beat == 0) {
     show({}, "no monitor is watching the clusters yet");
     co_return std::nullopt;
@@ -162,10 +185,9 @@ Task<std::optional<TakenLease>> Standby::handle(store::Owner owner, SteadyTime a
                    "standby to take over");
     co_return std::nullopt;
   }
-  if (finding == Finding::kIsBehind) {
+  if (finding == Finding::kWentBack) {
     show(store::parse_monitor_facts(owner.about).host,
-         "PostgreSQL lacks the newest changes: this monitor keeps its state.db until they are "
-         "stored again, or takes over with it");
+         "PostgreSQL has lost data: this monitor is waiting for the active one to store it again");
     co_return std::nullopt;
   }
   const bool is_copied = co_await copy(owner, asked + kCopySlice);
@@ -197,7 +219,7 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
     if (renewed && !renewed->accepted) co_return std::nullopt;
     if (renewed) reply = *renewed;
   }
-  save_origin({.holders = {holder_}, .beat = reply.row.beat, .short_runs = 1});
+  save_origin({.holders = {holder_}, .short_runs = 1});
   auto lease = taken({reply.row, {holder_}, asked});
   lease.copies_all = store::parse_monitor_facts(owner.about).format != options_.facts.format;
   lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
@@ -205,39 +227,28 @@ Task<std::optional<TakenLease>> Standby::take_with_copy(store::Owner owner) {
 }
 
 Task<std::optional<TakenLease>> Standby::take_with_own_state(store::Owner owner) {
+  const bool is_first = owner.row.beat == 0 && !origin_.is_in_fleet();
   // Before the lease is taken, since the reply may be lost.
   watch_->claim();
   auto holders = watch_->local().holders;
-  const auto changed = watch_->local().beat;
   // Once for each process: on a slow disk, PostgreSQL may need several attempts.
   if (origin_.holders != holders)
-    save_origin({.holders = holders, .beat = changed, .short_runs = origin_.short_runs + 1});
+    save_origin({.holders = holders, .short_runs = origin_.short_runs + 1});
   const auto asked = steady_clock::now();
   auto facts = options_.facts;
-  const bool is_of_other =
-      owner.row.beat > 0 && std::ranges::find(holders, owner.row.holder) == holders.end();
-  facts.owner_since =
-      is_of_other ? SystemClock{}.now().wall : store::parse_monitor_facts(owner.about).owner_since;
-  const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts), changed);
+  facts.owner_since = store::parse_monitor_facts(owner.about).owner_since;
+  const auto reply = co_await table_->take(std::move(owner.row), holder_, to_json(facts));
   if (!reply)
     show({}, fmt::format("this monitor cannot take the lease: {}", reply.error().message));
   if (!reply || !reply->accepted) co_return std::nullopt;
   auto lease = taken({reply->row, std::move(holders), asked});
   lease.copies_all = true;
-  if (is_of_other) {
-    logger_.warn(
-        "PostgreSQL lacks the newest changes: this monitor is taking over with its state.db");
-    lease.owner_seen = SystemClock{}.now().wall - (steady_clock::now() - watch_->changed_at());
-  }
+  lease.is_first = is_first;
   co_return std::move(lease);
 }
 
-std::optional<TakenLease> Standby::watch_without_database(SteadyTime unavailable_since) {
-  const auto now = steady_clock::now();
-  const bool was_owner = !origin_.holders.empty();
-  const auto wait =
-      was_owner || origin_.is_fork ? LeaseTimes::kContinueAfter : LeaseTimes::kWatchAfter;
-  if (now - unavailable_since < wait) return std::nullopt;
+TakenLease Standby::watch_without_database(store::HeldLease lease) {
+  const bool was_owner = !lease.holders().empty();
   logger_.warn(
       was_owner ? "PostgreSQL is unavailable: this monitor continues, since it was the active one"
                 : "PostgreSQL is unavailable: this monitor is becoming active too, since the "
@@ -246,9 +257,6 @@ std::optional<TakenLease> Standby::watch_without_database(SteadyTime unavailable
   // A state.db from before the fleet stays one.
   if (!was_owner && !watch_->local().is_older_than_fleet) save_origin(origin_.forked());
   origin_.hands_over = false;
-  store::HeldLease lease({.holder = was_owner ? origin_.holders.back() : holder_}, origin_.holders,
-                         SteadyTime{}, origin_.beat);
-  lease.on_failed(unavailable_since, now);
   auto continued = taken(std::move(lease));
   continued.copies_all = true;
   return continued;
@@ -258,11 +266,12 @@ void Standby::save_origin(store::StateOrigin origin) {
   origin_ = std::move(origin);
   origin_.fleet = options_.fleet;
   const auto saved = store::save_origin(options_.path, origin_);
-  if (!saved) logger_.warn("a restart may lose new silences", {{"why", saved.error().message}});
+  if (!saved) logger_.warn("a restart may repeat notifications", {{"why", saved.error().message}});
 }
 
 TakenLease Standby::taken(store::HeldLease lease) {
   return {.table = std::move(table_),
+          .ledger = nullptr,
           .lease = std::move(lease),
           .origin = origin_,
           .at = steady_clock::now()};
@@ -295,8 +304,7 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
     if (!next) co_return std::move(next).error();
     const bool is_last = next->rows.empty();
     if (!is_last) {
-      copy_.has_new_records |= std::ranges::any_of(
-          next->rows, [](const store::StateRow& row) { return row.table == "record"; });
+      copy_.has_new_accounts |= std::ranges::any_of(next->rows, &store::concerns_accounts);
       auto put = [file = copy_.file, rows = std::move(next->rows)] { return file->put(rows); };
       const auto written = co_await files_.run(std::move(put));
       if (!written) co_return written.error();
@@ -306,33 +314,39 @@ Task<Result<bool>> Standby::copy_rows(store::Owner owner, SteadyTime until) {
     if (!copy_.is_complete) {
       const auto completed = co_await complete_copy(facts);
       if (!completed) co_return completed.error();
-    } else if (origin_.beat < copy_.position.beat) {
-      origin_.beat = copy_.position.beat;
-      auto save = [path = options_.path, origin = origin_] {
-        return store::save_origin(path, origin);
-      };
-      // A full disk also fails the copy, which reports it.
-      static_cast<void>(co_await files_.run(std::move(save)));
     }
-    if (std::exchange(copy_.has_new_records, false)) {
-      auto read = [file = copy_.file] { return file->accounts(); };
-      auto accounts = co_await files_.run(std::move(read));
-      if (!accounts) co_return std::move(accounts).error();
-      api_.set_accounts(*std::move(accounts));
-    }
-    watch_->set_copied(copy_.position.beat);
+    const auto updated = co_await update_accounts();
+    if (!updated) co_return updated.error();
+    watch_->set_copied();
     co_return true;
   }
   co_return false;
 }
 
+Task<Result<void>> Standby::update_accounts() {
+  // An earlier release does not write to the ledger.
+  if (copy_.has_new_accounts) {
+    const auto read = co_await ledger_->read_state();
+    copy_.has_new_accounts = !read;
+  }
+  if (!ledger_->has_new_accounts()) co_return Result<void>();
+  auto accounts = co_await ledger_->accounts();
+  if (!accounts) co_return std::move(accounts).error();
+  api_.set_accounts(*std::move(accounts));
+  co_return Result<void>();
+}
+
 Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
+  // The users and tokens of a state.db from outside the fleet must not become valid in it.
+  if (origin_.is_in_fleet() && !watch_->local().is_older_than_fleet) {
+    auto read = co_await ledger_->read_state();
+    if (!read) co_return read;
+  }
   const bool has_watched = !origin_.holders.empty() || origin_.is_fork;
   const auto since = has_watched ? owner.owner_since : std::nullopt;
   const auto spool =
       std::filesystem::path(options_.path).replace_filename(store::kSpoolFile).string();
-  const store::StateOrigin origin{
-      .copied_from = std::move(owner.host), .beat = copy_.position.beat, .fleet = options_.fleet};
+  const store::StateOrigin origin{.copied_from = std::move(owner.host), .fleet = options_.fleet};
   // The alerts of another fleet concern other clusters.
   auto find = [file = copy_.file, path = options_.path,
                fleet = origin.fleet]() -> Result<store::UnsharedDeliveries> {
@@ -353,26 +367,29 @@ Task<Result<void>> Standby::complete_copy(store::MonitorFacts owner) {
     co_return aside.error();
   }
   if (!aside->empty()) {
-    if (origin_.is_in_fleet()) replaced_.kept_as = *aside;
     logger_.warn(
-        "state.db was replaced by a copy of the active monitor's: silences, users and tokens that "
-        "were only changed here no longer apply",
+        origin_.is_in_fleet() && !watch_->local().is_older_than_fleet
+            ? "state.db was replaced by a copy of the active monitor's, which lacks some entries "
+              "of its audit log"
+            : "state.db was not from this fleet, and was replaced by a copy of the active "
+              "monitor's: its silences, users and tokens no longer apply",
         {{"kept_as", *aside}});
   }
   origin_ = origin;
   copy_.is_complete = true;
+  copy_.has_new_accounts = true;
   if (unshared)
     std::ranges::move(orphans_of(*unshared, options_.routing, SystemClock{}.now()),
-                      std::back_inserter(replaced_.orphans));
+                      std::back_inserter(orphans_));
   co_await pass_on_orphans();
   co_return Result<void>();
 }
 
 Task<> Standby::pass_on_orphans() {
-  if (replaced_.orphans.empty()) co_return;
-  const auto added = co_await table_->add_orphans(replaced_.orphans);
+  if (orphans_.empty()) co_return;
+  const auto added = co_await table_->add_orphans(orphans_);
   if (added)
-    replaced_.orphans.clear();
+    orphans_.clear();
   else
     logger_.warn("alerts that only this monitor has sent cannot be passed to the active one yet",
                  {{"why", added.error().message}});

@@ -20,7 +20,7 @@
 namespace etcdmon::standby {
 
 /// Reads the lease in PostgreSQL every second, and keeps the local state.db as a copy of the
-/// owner's. A take-over then is a normal start with this file.
+/// owner's. A take-over writes the ledger into this file, and is then a normal start.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction, also after a failed start().
@@ -60,8 +60,12 @@ class Standby {
   Task<std::optional<store::TakenLease>> take_with_copy(store::Owner owner);
   Task<std::optional<store::TakenLease>> take_with_own_state(store::Owner owner);
   Result<void> check_clusters(const store::Owner& owner) const;
-  /// nullopt: it is too early.
-  std::optional<store::TakenLease> watch_without_database(SteadyTime unavailable_since);
+  store::TakenLease watch_without_database(store::HeldLease lease);
+  Task<> exchange_ledger();
+  /// Before this monitor starts with state.db.
+  Task<> apply_ledger(store::TakenLease& lease);
+  /// After rows were copied: gives the API the users and tokens of the ledger.
+  Task<Result<void>> update_accounts();
   /// Lets the owner resolve the alerts that were only sent with the state.db that is replaced.
   Task<> pass_on_orphans();
   /// The copy has all rows, and replaces state.db.
@@ -83,22 +87,20 @@ class Standby {
   struct Reports {
     SteadyTime next{};
     bool is_stored = false;  ///< PostgreSQL has accepted the last one
+    bool is_ledger_failing = false;
   } reports_;
   store::StateOrigin origin_;
   std::unique_ptr<store::OwnerTable> table_;
+  std::unique_ptr<store::SharedLedger> ledger_;
   std::optional<store::OwnerWatch> watch_;
   struct Copy {
     std::shared_ptr<store::StateCopy> file;
     store::CopyPosition position;
     int generation = 0;
     bool is_complete = false;
-    bool has_new_records = false;
+    bool has_new_accounts = false;
   } copy_;
-  /// What the fleet does not have of a state.db that was replaced.
-  struct Replaced {
-    std::string kept_as{};                       ///< the file, if it has changes by users
-    std::vector<model::Notification> orphans{};  ///< until PostgreSQL has them
-  } replaced_;
+  std::vector<model::Notification> orphans_;  ///< of a replaced state.db, until PostgreSQL has them
   net::Resolver resolver_;
   api::StandbyStatus status_;
   api::StandbyApi api_;

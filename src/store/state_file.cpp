@@ -1,5 +1,6 @@
 #include "store/state_file.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <filesystem>
 #include <system_error>
@@ -13,6 +14,7 @@
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
 #include "store/detail/sqlite_copy.hpp"
+#include "store/fleet/ledger_subjects.hpp"
 
 namespace etcdmon::store {
 
@@ -174,6 +176,25 @@ Result<std::vector<Record>> read_accounts(const std::string& path) {
   return select_accounts(database);
 }
 
+std::vector<Record> read_silences(const std::string& path) {
+  auto database = Database::open_to_read(path);
+  if (!database) return {};
+  return detail::select_records(*database, Kind::kSilence).value_or(std::vector<Record>());
+}
+
+std::vector<std::string> returned_silences(const std::string& restored, const std::string& replaced,
+                                           WallTime now) {
+  const auto before = read_silences(replaced);
+  std::vector<std::string> ids;
+  for (const auto& silence : read_silences(restored)) {
+    const auto same = std::ranges::lower_bound(before, silence.key, {}, &Record::key);
+    if ((same == before.end() || *same != silence) &&
+        !is_ending(subject_of(name_of(silence.kind), silence.key), silence.body, now))
+      ids.push_back(silence.key);
+  }
+  return ids;
+}
+
 // Migrates it if it is older, and merges its log, so that it can be renamed alone.
 Result<RestoredState> prepare(const std::string& path) {
   ETCDMON_TRY(auto state, open_state(path));
@@ -260,6 +281,7 @@ Result<RestoredState> restore_state(const std::string& path, const std::string& 
   // Reading would merge the log of another file into this one.
   detail::set_aside_foreign_log(path, now);
   if (auto accounts = read_accounts(path)) restored->replaced_accounts = *std::move(accounts);
+  restored->returned_silences = returned_silences(copy, path, now);
   ETCDMON_TRY(restored->aside, detail::replace_file(path, copy, "replaced", now));
   return restored;
 }

@@ -41,6 +41,8 @@ struct RestoredState {
   std::vector<Record> accounts{};  ///< its users and tokens
   /// Those of the replaced file; nullopt: it was missing or unreadable.
   std::optional<std::vector<Record>> replaced_accounts{};
+  /// Its silences that have not expired, unless the replaced file had them unchanged.
+  std::vector<std::string> returned_silences{};
 };
 /// Replaces the file by a copy of `from`. The old file and its logs are kept under another name.
 /// Errors: kNotFound, kDataLoss: `from` is missing or damaged, and nothing was changed;

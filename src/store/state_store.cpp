@@ -152,7 +152,6 @@ struct StateStore::State {
     Result<void> save(const Change& change);
     Result<void> save_all(const std::vector<std::shared_ptr<const Change>>& changes);
     Result<void> save_rows(const Change& change, Now now);
-    Result<void> put(const Record& record);
     Result<std::vector<Record>> records(Kind kind) {
       return detail::select_records(database, kind);
     }
@@ -270,14 +269,13 @@ Result<void> StateStore::State::Tables::save_all(
 
 Result<void> StateStore::State::Tables::save_rows(const Change& change, Now now) {
   for (const auto& record : change.put) {
-    if (auto done = put(record); !done) return done;
+    if (auto done = detail::put_record(database, record, now.wall); !done) return done;
   }
   for (const auto& render : change.render) {
-    if (auto done = put(render()); !done) return done;
+    if (auto done = detail::put_record(database, render(), now.wall); !done) return done;
   }
-  for (const auto& [kind, key] : change.remove) {
-    auto remove = database.query("DELETE FROM record WHERE kind = ?1 AND key = ?2");
-    if (auto done = remove.bind_all(name_of(kind), key).run(); !done) return done;
+  for (const auto& key : change.remove) {
+    if (auto done = detail::delete_record(database, key, now.wall); !done) return done;
   }
   for (const auto& event : change.history) {
     auto insert =
@@ -295,11 +293,6 @@ Result<void> StateStore::State::Tables::save_rows(const Change& change, Now now)
     if (auto done = add(entry); !done) return done;
   }
   return {};
-}
-
-Result<void> StateStore::State::Tables::put(const Record& record) {
-  auto insert = database.query("INSERT OR REPLACE INTO record(kind, key, body) VALUES(?1, ?2, ?3)");
-  return insert.bind_all(name_of(record.kind), record.key, record.body).run();
 }
 
 Result<void> StateStore::State::Tables::add(const AuditEntry& entry) {

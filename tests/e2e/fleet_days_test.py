@@ -113,59 +113,6 @@ class FormerOwner(DaysCase):
         self.assertEqual(self.events(), 1, "stored from its spool")
 
 
-class OlderDatabase(DaysCase):
-    """PostgreSQL is restored from a dump that is older than the last take-over."""
-    api = {"host": "127.0.0.1", "auth": {"enabled": True}}
-
-    def status_with(self, monitor: Monitor, token: str) -> int:
-        return monitor.send("GET", "/api/v1/silences", Authorization=f"Bearer {token}")[0]
-
-    def revoke_after_dump(self) -> None:
-        """Afterwards, `b` watches and `a` stands by."""
-        self.start_pair()
-        self.kept, self.revoked = (self.a.command("token", "create", name, "--role=admin").stdout.strip() for name in ("ops", "leaver"))
-        self.wait("the tokens", lambda: self.status_with(self.b, self.revoked) == 200)
-        self.dump = self.postgres.dump()
-        self.a.program.stop()
-        self.wait("the take-over", self.b.watches, 30)
-        self.a.start()
-        self.wait("the standby", self.a.stands_by, 30)
-        self.assertEqual(self.b.command("token", "revoke", "leaver").returncode, 0)
-        self.wait("the revocation", lambda: self.status_with(self.a, self.revoked) == 401 and not self.postgres.sql(
-            "SELECT key FROM etcd_monitor.fleet_state WHERE tab='record' AND key LIKE '%leaver%' AND body IS NOT NULL"))
-
-    def assert_newest_state(self, *monitors: Monitor) -> None:
-        self.wait("a working pair", lambda: all(self.status_with(each, self.kept) == 200 for each in monitors), 30)
-        self.assertEqual([self.status_with(each, self.revoked) for each in monitors], [401] * len(monitors))
-
-    def test_while_both_run(self) -> None:
-        self.revoke_after_dump()
-        self.postgres.restore(self.dump)
-        self.wait("the state to be stored again", lambda: "lost the latest writes" in self.b.log() and self.a.stands_by())
-        self.assert_newest_state(self.a, self.b)
-        self.b.program.stop()
-        self.wait("the take-over", self.a.watches, 30)
-        self.assert_newest_state(self.a)
-
-    def test_while_the_owner_is_stopped_and_a_new_monitor_starts_first(self) -> None:
-        self.revoke_after_dump()
-        self.a.program.stop()
-        time.sleep(25)  # the new monitor must not reach the beat of the last change
-        self.assertEqual(self.b.command("token", "create", "late", "--role=viewer").returncode, 0)
-        time.sleep(2)
-        self.b.program.stop()
-        self.postgres.restore(self.dump)
-        new = self.monitor("c")
-        new.start()
-        self.wait("the new monitor to watch", new.watches, 30)
-        self.assertEqual(new.command("token", "create", "meanwhile", "--role=viewer").returncode, 0)
-        self.b.start()
-        self.wait("the newer state to win", lambda: self.b.watches() and new.stands_by(), 30)
-        self.assert_newest_state(self.b, new)
-        self.assertEqual(len(list(new.folder.glob("state.db.replaced-*Z"))), 1, "the change that was made meanwhile is kept")
-        self.assertEqual(list(self.a.folder.glob("state.db.replaced-*")), [], "an ordinary take-over keeps no copy")
-
-
 class ReadOnlyDatabase(DaysCase):
     def test_the_standby_returns_from_a_replica(self) -> None:
         replica = self.postgres.replicate(self.folder / "replica", self.postgres.port)

@@ -101,8 +101,9 @@ class WithoutDatabaseNightly(LeaseCase):
         gate.open()
         self.wait("it to stand by", self.a.stands_by, 40)
         self.wait("the resolved notification", lambda: self.receiver.pages("resolved")["PostgresUnavailable"])
-        kept, = self.a.folder.glob("state.db.replaced-*Z")
-        self.wait("the status to name the file", lambda: kept.name in self.fleet(self.b, "status").stdout)
+        self.wait("its changes to apply", lambda: self.b.watches() and self.silences(self.b) == 1)
+        self.assertNotIn("early", self.b.command("token", "list").stdout)
+        self.assertEqual(len(list(self.a.folder.glob("state.db.replaced-*Z"))), 1, "only that file has their audit entries")
         self.assertEqual(len(self.receiver.pages("resolved")["PostgresUnavailable"]), 1)
 
     def test_the_owner_resolves_an_alert_that_only_the_standby_has_sent(self) -> None:
@@ -148,13 +149,15 @@ class WithoutDatabaseNightly(LeaseCase):
         self.assertEqual(self.silence(self.b)[0], 503)
         self.assertEqual(self.b.command("token", "create", "ci", "--role=viewer").returncode, 0)
         self.postgres.start()
-        self.wait("it to have the lease", lambda: self.status()[1][:1] == ["active"] and "is taking over with its state.db" in self.b.log() and self.b.watches(), 50)
+        self.wait("it to have the lease", lambda: self.status()[1][:1] == ["active"] and "this one is taking over" in self.b.log() and self.b.watches(), 50)
         self.a.start()
         self.wait("the former owner to stand by", self.a.stands_by, 30)
         self.b.program.stop()
         self.wait("the take-over", self.a.watches)
         self.assertEqual(self.silences(self.a), 1)
-        self.assertEqual(len(self.receiver.pages()["Key1"]), 1)
+        self.assertIn("ci", self.a.command("token", "list").stdout)
+        self.assertLessEqual(len(self.receiver.pages()["Key1"]), 2, "PostgreSQL did not have the alert")
+        self.assertEqual(self.receiver.pages("resolved")["Key1"], [], "it still fires")
 
     def test_the_owner_continues_after_a_long_reboot(self) -> None:
         self.a.start()

@@ -192,8 +192,7 @@ void become_standby(const Process& process, const store::Owner& owner) {
   restart(process);
 }
 
-void hand_over(Process& process, std::string_view why) {
-  process.logger.warn("this monitor is handing over; restarting as a standby", {{"why", why}});
+void stop_and_restart(Process& process) {
   process.restarts = true;
   process.scope.spawn("stop", stop(process));
 }
@@ -206,14 +205,14 @@ Task<> stand_by(Process& process) {
   process.stands_by = false;
   const auto& settings = process.options.loaded.settings;
   auto on_replaced = [&process](const store::Owner& owner) { become_standby(process, owner); };
-  auto on_hand_over = [&process](std::string_view why) { hand_over(process, why); };
+  auto restarter = [&process] { stop_and_restart(process); };
   auto ownership = std::make_unique<store::Ownership>(
       process.loop.get_executor(), *std::move(taken),
       store::Ownership::Options{.facts = monitor_facts(settings),
                                 .password = settings.storage.postgres.password,
                                 .state_path = state_path(settings).value(),
                                 .on_replaced = std::move(on_replaced),
-                                .on_hand_over = std::move(on_hand_over)},
+                                .restart = std::move(restarter)},
       process.logger);
   start_watching(process, {std::move(ownership), process.standby->take_clients()});
 }

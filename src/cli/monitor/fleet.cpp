@@ -200,8 +200,8 @@ void warn_if_provisional(const app::Settings& settings, WallTime at) {
     if (!origin || !origin->is_in_fleet()) return;
   }
   fmt::print(stderr,
-             "warning: the change is provisional ({}). If another monitor is or becomes the active "
-             "one, check that the change was applied there\n",
+             "warning: the change is provisional ({}). Only this machine has it; the fleet applies "
+             "it as soon as this monitor connects to PostgreSQL\n",
              why);
 }
 

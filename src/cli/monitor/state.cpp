@@ -5,12 +5,14 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/state_directory.hpp"
 #include "base/shell_word.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
+#include "store/fleet/state_copy.hpp"
 #include "store/state_file.hpp"
 
 namespace etcdmon::cli {
@@ -124,12 +126,30 @@ std::string describe_accounts(const store::RestoredState& restored, const std::s
       text, flags);
 }
 
+std::string describe_restore(const store::RestoredState& restored, const std::string& path,
+                             const StateOptions& options) {
+  std::vector<std::string> parts;
+  if (auto accounts = describe_accounts(restored, storage_flags(path, options)); !accounts.empty())
+    parts.push_back(std::move(accounts));
+  if (!restored.returned_silences.empty())
+    parts.push_back(fmt::format(
+        "silences that you may have ended or changed are back: {}. Once the monitor runs, check "
+        "them with `etcd-monitor silence list`.",
+        fmt::join(restored.returned_silences, ", ")));
+  if (store::read_origin(path).value_or(store::StateOrigin()).is_in_fleet())
+    parts.emplace_back(
+        "this monitor belongs to a fleet. When it starts in the fleet, it applies all later "
+        "changes to users, tokens and silences again. To undo those too, follow \"Return to an old "
+        "state\" on the manual's page about standby monitors.");
+  return fmt::format("{}", fmt::join(parts, "\nwarning: "));
+}
+
 Result<StateOutcome> restore_state_file(const std::string& path, const StateOptions& options) {
   const auto from = options.arguments.empty() ? path + ".backup" : options.arguments[0];
   ETCDMON_TRY(auto restored, store::restore_state(path, from, SystemClock{}.now().wall));
   const auto aside = restored.aside.empty() ? "" : "; the old file is " + restored.aside;
   return StateOutcome{fmt::format("{} was restored from {}{}", path, from, aside), restored.tables,
-                      describe_accounts(restored, storage_flags(path, options))};
+                      describe_restore(restored, path, options)};
 }
 
 template <auto Work>
@@ -151,7 +171,8 @@ Command state_command() {
           "state.db contains firing alerts, a record of sent notifications, undelivered "
           "notifications, users and tokens.\nA running monitor writes state.db.backup once a day. "
           "Stop the monitor before a repair or restore.\nA restore also brings back revoked "
-          "tokens, removed users, old passwords, and silences that you have ended.\n\nExit code 0: "
+          "tokens, removed users, old passwords, and silences that you have ended, except in a "
+          "fleet.\n\nExit code 0: "
           "valid, copied, restored, "
           "or completely repaired; 1: otherwise; 2: invalid flags or arguments.",
       .examples =

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "store/fleet/record_versions.hpp"
+#include "store/fleet/sqlite_records.hpp"
+
 namespace etcdmon::store::detail {
 
 namespace {
@@ -40,6 +43,18 @@ Result<std::vector<std::string>> select_keys(Database& database, Kind kind) {
   std::vector<std::string> keys;
   for (auto& record : records) keys.push_back(std::move(record.key));
   return keys;
+}
+
+Result<void> put_record(Database& database, const Record& record, WallTime now) {
+  SqliteRecords records(database);
+  write_record(records, name_of(record.kind), record.key, record.body, now);
+  return records.status();
+}
+
+Result<void> delete_record(Database& database, const RecordKey& key, WallTime now) {
+  SqliteRecords records(database);
+  write_record(records, name_of(key.kind), key.key, std::nullopt, now);
+  return records.status();
 }
 
 }  // namespace etcdmon::store::detail

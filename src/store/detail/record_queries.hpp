@@ -1,4 +1,4 @@
-// store/detail/record_queries.hpp: reads the table of records in state.db.
+// store/detail/record_queries.hpp: reads and writes the table of records in state.db.
 #pragma once
 
 #include <string>
@@ -15,5 +15,10 @@ Result<std::vector<Record>> select_records(Database& database, Kind kind);
 Result<std::vector<Record>> select_records(Database& database, Kind kind, const std::string& first,
                                            const std::string& last);
 Result<std::vector<std::string>> select_keys(Database& database, Kind kind);
+
+/// In a fleet, these also save the version of what a person has changed. Call them in a
+/// transaction.
+Result<void> put_record(Database& database, const Record& record, WallTime now);
+Result<void> delete_record(Database& database, const RecordKey& key, WallTime now);
 
 }  // namespace etcdmon::store::detail

@@ -24,6 +24,12 @@ constexpr std::size_t kMaxBytes = 1U << 20U;
 constexpr std::array<std::string_view, 2> kFirst{"outbox", "record"};
 constexpr std::array<std::string_view, 4> kLogs{"attempt", "attempt_alert", "history", "audit"};
 
+// Users and tokens are copied with their versions in one write, before everything else. A version
+// without its record would look like a removal by an earlier release.
+constexpr std::string_view kIsAccountRow =
+    R"(1 IN (instr(c.key, '["user",'), instr(c.key, '["version","user/'),
+             instr(c.key, '["api_token",'), instr(c.key, '["version","api_token/')))";
+
 int rank(std::string_view table) {
   if (const auto* const at = std::ranges::find(kFirst, table); at != kFirst.end())
     return static_cast<int>(at - kFirst.begin());
@@ -115,7 +121,8 @@ struct ChangedRows::Table {
   std::string name;
   bool has_number = false;
   std::string changed;
-  std::string add_all;
+  std::string add_all;  ///< empty: another Table has these rows
+  bool is_one_write = false;
 };
 
 ChangedRows::ChangedRows(Database& database, std::vector<std::unique_ptr<Table>> tables)
@@ -129,8 +136,11 @@ Result<ChangedRows> ChangedRows::record(Database& database) {
   auto made = database.run(
       "CREATE TEMP TABLE fleet_changed(tab TEXT, key TEXT, sent INTEGER, PRIMARY KEY(tab, key)) "
       "WITHOUT ROWID; CREATE INDEX temp.fleet_sent ON fleet_changed(sent) WHERE sent>0; "
-      "CREATE TEMP TABLE fleet_account AS SELECT kind, key, body FROM record WHERE kind IN "
-      "('user', 'api_token'); "
+      "CREATE TEMP VIEW fleet_account AS SELECT kind, key, body FROM record WHERE kind IN ('user', "
+      "'api_token') UNION ALL SELECT kind, key, body FROM record WHERE kind='version' AND (key "
+      "GLOB 'user/*' OR key GLOB 'api_token/*'); "
+      "CREATE TEMP TABLE fleet_before AS SELECT * FROM fleet_account; "
+      "CREATE TEMP TABLE fleet_now(kind, key, body); "
       "CREATE TEMP TABLE fleet_audit AS SELECT ifnull(max(seq), 0) AS last FROM audit");
   std::vector<std::unique_ptr<Table>> tables;
   for (const auto& sql : all) {
@@ -138,11 +148,19 @@ Result<ChangedRows> ChangedRows::record(Database& database) {
     if (made) made = database.run(trigger(sql, "UPDATE", {"OLD", "NEW"}));
     if (made) made = database.run(trigger(sql, "DELETE", {"OLD"}));
     Table table{.name = sql.name, .has_number = sql.has_number};
-    table.changed = fmt::format(
-        "SELECT c.key, CASE WHEN t.{0} IS NULL THEN '' ELSE json_array(t.{1}) END FROM "
-        "fleet_changed c LEFT JOIN main.{2} t ON {3} WHERE c.tab='{2}' ORDER BY c.key",
-        sql.primary_key.front(), fmt::join(sql.columns, ", t."), sql.name,
-        sql.matches("t", "c.key"));
+    const auto changed = [&sql](std::string_view condition) {
+      return fmt::format(
+          "SELECT c.key, CASE WHEN t.{0} IS NULL THEN '' ELSE json_array(t.{1}) END FROM "
+          "fleet_changed c LEFT JOIN main.{2} t ON {3} WHERE c.tab='{2}' AND {4} ORDER BY c.key",
+          sql.primary_key.front(), fmt::join(sql.columns, ", t."), sql.name,
+          sql.matches("t", "c.key"), condition);
+    };
+    const bool has_accounts = sql.name == "record";
+    table.changed = changed(has_accounts ? fmt::format("NOT {}", kIsAccountRow) : "1");
+    if (has_accounts)
+      tables.insert(tables.begin(), std::make_unique<Table>(Table{.name = sql.name,
+                                                                  .changed = changed(kIsAccountRow),
+                                                                  .is_one_write = true}));
     table.add_all = fmt::format(
         "INSERT OR IGNORE INTO fleet_changed SELECT '{0}', {1}, 0 FROM main.{0} t{2}", sql.name,
         sql.key_of("t"),
@@ -184,7 +202,7 @@ Result<bool> ChangedRows::collect(const Table& table, std::size_t& bytes,
   while (true) {
     ETCDMON_TRY(const bool row, query.step());
     if (!row) return true;
-    if (bytes >= kMaxBytes) return false;
+    if (bytes >= kMaxBytes && !table.is_one_write) return false;
     rows.push_back({table.name, query.text(0), query.text(1)});
     bytes += rows.back().body.size() + rows.back().key.size();
   }
@@ -192,6 +210,7 @@ Result<bool> ChangedRows::collect(const Table& table, std::size_t& bytes,
 
 Result<void> ChangedRows::add_all(std::span<const StateRow> stored) {
   for (const auto& table : tables_) {
+    if (table->add_all.empty()) continue;
     auto add = database_->query(table->add_all.c_str());
     const auto last = std::ranges::find(stored, table->name, &StateRow::table);
     const bool is_known = last != stored.end() && is_log(table->name);
@@ -201,7 +220,8 @@ Result<void> ChangedRows::add_all(std::span<const StateRow> stored) {
   return {};
 }
 
-// Triggers do not see what `etcd-monitor user` and `token` write: accounts and audit entries.
+// Triggers do not see what `etcd-monitor user` and `token` write: accounts with their versions,
+// and audit entries.
 Result<void> ChangedRows::add_changes_of_commands() {
   {
     auto version = database_->query("PRAGMA data_version");
@@ -210,13 +230,12 @@ Result<void> ChangedRows::add_changes_of_commands() {
     if (std::exchange(data_version_, current) == current) return {};
   }
   for (const char* sql :
-       {"INSERT OR IGNORE INTO fleet_changed SELECT 'record', json_array(kind, key), 0 FROM "
-        "(SELECT * FROM (SELECT kind, key, body FROM record WHERE kind IN ('user', 'api_token') "
-        "EXCEPT SELECT * FROM fleet_account) UNION SELECT * FROM (SELECT * FROM fleet_account "
-        "EXCEPT SELECT kind, key, body FROM record))",
-        "DELETE FROM fleet_account",
-        "INSERT INTO fleet_account SELECT kind, key, body FROM record WHERE kind IN ('user', "
-        "'api_token')",
+       {// The accounts are read once, since another command may change them meanwhile.
+        "DELETE FROM fleet_now", "INSERT INTO fleet_now SELECT * FROM fleet_account",
+        "INSERT OR IGNORE INTO fleet_changed SELECT 'record', json_array(kind, key), 0 FROM "
+        "(SELECT * FROM (SELECT * FROM fleet_now EXCEPT SELECT * FROM fleet_before) UNION "
+        "SELECT * FROM (SELECT * FROM fleet_before EXCEPT SELECT * FROM fleet_now))",
+        "DELETE FROM fleet_before", "INSERT INTO fleet_before SELECT * FROM fleet_now",
         "INSERT OR IGNORE INTO fleet_changed SELECT 'audit', printf('%019d', seq), 0 FROM audit "
         "WHERE seq > (SELECT last FROM fleet_audit)",
         "UPDATE fleet_audit SET last=(SELECT ifnull(max(seq), 0) FROM audit)"}) {

@@ -127,6 +127,21 @@ TEST(ChangedRows, CopyTheQueueFirstAndLogsLast) {
   EXPECT_TRUE(rest->is_complete);
 }
 
+TEST(ChangedRows, CopyAccountsWithTheirVersionsInTheFirstWrite) {
+  auto state = new_state();
+  auto changed = ChangedRows::record(state);
+  ASSERT_TRUE(changed);
+  ASSERT_TRUE(state.run(
+      "INSERT INTO record VALUES('alert', 'a', ''), ('version', 'user/ann', ''), ('user', 'ann', "
+      "''), ('version', 'api_token/ci', ''), ('api_token', 'ci', printf('%.*c', 2000000, 'x'))"));
+  const auto first = changed->collect(0);
+  ASSERT_TRUE(first);
+  EXPECT_THAT(keys(*first), ElementsAre(R"(record["api_token","ci"])", R"(record["user","ann"])",
+                                        R"(record["version","api_token/ci"])",
+                                        R"(record["version","user/ann"])"));
+  EXPECT_FALSE(first->lacks_only_logs);
+}
+
 TEST(ChangedRows, LeaveOutLogsThatAreStored) {
   auto state = new_state();
   ASSERT_TRUE(

@@ -10,71 +10,62 @@ namespace {
 
 constexpr SteadyTime kFirstRead{std::chrono::hours(1)};
 
-TEST(OwnerWatch, NeverCopiesAnOlderState) {
+TEST(OwnerWatch, GivesARunningOwnerTimeToStoreWhatWasLost) {
   using enum OwnerWatch::Finding;
   const OwnerRow old{.holder = "a1", .beat = 20};
-  const OwnerRow refilling{.holder = "b2", .beat = 101, .is_incomplete = true};
   const struct {
     const char* name;
-    OwnerWatch::LocalState local;
-    OwnerRow row;
-    OwnerWatch::Finding first;
-    OwnerWatch::Finding after_six_reads;
-  } table[] = {{"the last owner", {.holders = {"b1"}, .beat = 100}, old, kIsNewest, kIsNewest},
-               {"a standby", {.beat = 100}, old, kIsBehind, kIsNewest},
-               {"a standby that lost nothing", {.beat = 20}, old, kWorks, kFailed},
-               {"while the owner stores it again", {.beat = 100}, refilling, kIsBehind, kIsNewest},
-               {"a new monitor", {}, refilling, kWorks, kFailed}};
-  for (const auto& [name, local, row, first, after_six_reads] : table) {
-    OwnerWatch watch("c1", local);
-    EXPECT_EQ(watch.add(row, kFirstRead), first) << name;
-    for (int second = 1; second < 5; ++second)
-      watch.add(row, kFirstRead + std::chrono::seconds(second));
-    EXPECT_EQ(watch.add(row, kFirstRead + std::chrono::seconds(5)), after_six_reads) << name;
+    OwnerRow last;
+    OwnerWatch::Finding finding;
+  } table[] = {{"it has taken the lease again", {.holder = "b1.1", .beat = 101}, kWorks},
+               {"it is gone", old, kFailed}};
+  for (const auto& [name, last, finding] : table) {
+    OwnerWatch watch("c1", {});
+    EXPECT_EQ(watch.add({.holder = "b1", .beat = 100}, kFirstRead), kWorks) << name;
+    for (int second = 1; second < 6; ++second)
+      EXPECT_EQ(watch.add(old, kFirstRead + std::chrono::seconds(second)), kWentBack) << name;
+    EXPECT_EQ(watch.add(last, kFirstRead + std::chrono::seconds(6)), finding) << name;
   }
 }
 
-TEST(OwnerWatch, AForkWinsOnlyIfNoOtherMonitorHasContinued) {
-  using enum OwnerWatch::Finding;
+TEST(OwnerWatch, WatchesWithoutPostgresSoonerIfItHasWatchedBefore) {
   const struct {
-    const char* name;
-    std::int64_t changed;
-    int renewals;  // in each second
-    OwnerWatch::Finding after_six_reads;
-  } table[] = {{"the owner is gone", 90, 0, kIsNewest},
-               {"it had stored more", 95, 0, kFailed},
-               {"it is alive", 90, 1, kWorks}};
-  for (const auto& [name, changed, renewals, after_six_reads] : table) {
-    OwnerWatch watch("b2", {.beat = 90, .is_fork = true});
-    auto finding = kIsOwner;
-    for (int second = 0; second < 6; ++second)
-      finding = watch.add({.holder = "a1", .beat = 100 + second * renewals},
-                          kFirstRead + std::chrono::seconds(second), changed);
-    EXPECT_EQ(finding, after_six_reads) << name;
+    OwnerWatch::LocalState local;
+    int seconds;
+    const char* holder;
+  } table[] = {{{}, 30, "a2"}, {{.is_fork = true}, 10, "a2"}, {{.holders = {"a1"}}, 10, "a1"}};
+  for (const auto& [local, seconds, holder] : table) {
+    OwnerWatch watch("a2", local);
+    const auto due = kFirstRead + std::chrono::seconds(seconds);
+    EXPECT_FALSE(watch.without_database(false, kFirstRead, due - std::chrono::seconds(1)));
+    const auto lease = watch.without_database(false, due, due);
+    ASSERT_TRUE(lease) << seconds;
+    EXPECT_EQ(lease->row().holder, holder);
+    EXPECT_FALSE(watch.without_database(true, due, due));
   }
 }
 
 TEST(OwnerWatch, AYieldingMonitorGivesStandbysTwiceTheirTime) {
-  OwnerWatch watch("a2", {.holders = {"a1"}, .beat = 90, .yields = true});
+  OwnerWatch watch("a2", {.holders = {"a1"}, .yields = true});
   for (int read = 1; read <= 12; ++read)
     EXPECT_EQ(watch.add({.holder = "a1", .beat = 100}, kFirstRead + std::chrono::seconds(read)),
-              read < 12 ? OwnerWatch::Finding::kYields : OwnerWatch::Finding::kIsNewest);
+              read < 12 ? OwnerWatch::Finding::kYields : OwnerWatch::Finding::kResumes);
 }
 
 TEST(OwnerWatch, SlowReadsDoNotDelayTheFirstLease) {
   OwnerWatch watch("a1", {});
   EXPECT_EQ(watch.add({}, kFirstRead), OwnerWatch::Finding::kWorks);
-  EXPECT_EQ(watch.add({}, kFirstRead + std::chrono::seconds(6)), OwnerWatch::Finding::kIsNewest);
+  EXPECT_EQ(watch.add({}, kFirstRead + std::chrono::seconds(6)), OwnerWatch::Finding::kResumes);
 }
 
 TEST(HeldLease, AMonitorWithoutTheLeaseNeverTakesItWhileItWatches) {
-  HeldLease lease({.holder = "b1"}, {}, kFirstRead, 100);
+  HeldLease lease({.holder = "b1"}, {}, kFirstRead);
   for (const std::int64_t beat : {0, 20, 200})
     EXPECT_EQ(lease.on_refused({.holder = "a1", .beat = beat}), HeldLease::Refusal::kReplaced);
 }
 
 TEST(HeldLease, IsTakenAgainIfItWasReleasedBeforeTheOutage) {
-  HeldLease lease({.holder = "a1"}, {"a1"}, kFirstRead, 90);
+  HeldLease lease({.holder = "a1"}, {"a1"}, kFirstRead);
   EXPECT_EQ(lease.on_refused({.holder = "a1", .beat = 100, .released = true}),
             HeldLease::Refusal::kWritesLost);
 }

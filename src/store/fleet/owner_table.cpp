@@ -11,6 +11,7 @@
 #include "async/blocking_pool.hpp"
 #include "os/signals.hpp"
 #include "store/detail/fleet_database.hpp"
+#include "store/fleet/ledger_rows.hpp"
 #include "store/json.hpp"
 
 namespace etcdmon::store {
@@ -24,8 +25,7 @@ constexpr std::int64_t kShard = 1;
 constexpr std::int64_t kRowsPerRead = 1'000;
 constexpr std::chrono::milliseconds kRenewalCheck{500};
 
-// OwnerRow::is_incomplete and the request for a hand-over are fields of `about`, which earlier
-// releases ignore.
+// The request for a hand-over is a field of `about`, which earlier releases ignore.
 // `body` is NULL for a deleted row. Keys are compared by byte, so that those of logs are in order.
 constexpr const char* kTables =
     R"(CREATE TABLE IF NOT EXISTS fleet_owner(
@@ -68,14 +68,10 @@ Result<void> create_tables(FleetDatabase& database, const char* script, const st
 
 Result<Owner> read_owner(FleetDatabase& database) {
   ETCDMON_TRY(const auto rows,
-              database.query("SELECT holder, beat, released, about, about::jsonb ? 'incomplete', "
-                             "(SELECT coalesce(max(beat), 0) FROM fleet_state WHERE shard=$1) "
-                             "FROM fleet_owner WHERE shard=$1",
+              database.query("SELECT holder, beat, released, about FROM fleet_owner WHERE shard=$1",
                              PgValues::of(kShard)));
   if (rows.rows() == 0) return Owner();
-  return Owner{{rows.text(0, 0), rows.number(0, 1), rows.number(0, 2) != 0, rows.number(0, 4) != 0},
-               rows.text(0, 3),
-               rows.number(0, 5)};
+  return Owner{{rows.text(0, 0), rows.number(0, 1), rows.number(0, 2) != 0}, rows.text(0, 3)};
 }
 
 Result<std::vector<FleetMember>> read_members(FleetDatabase& database) {
@@ -198,6 +194,8 @@ Task<Result<LeaseReply>> OwnerTable::write(OwnerRow known, OwnerWrite write) {
 }
 
 Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrite& write) {
+  if (auto stored = store_ledger_entries(database, write.ledger); !stored)
+    return std::move(stored).error();
   if (held.holder == known.holder) known.beat = std::max(known.beat, held.beat);
   const auto& rows = write.rows;
   auto values = PgValues::of(kShard, std::string_view(known.holder), known.beat,
@@ -210,8 +208,8 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
   ETCDMON_TRY(
       const auto beat,
       database.query(
-          "WITH own AS (UPDATE fleet_owner SET beat=beat+1, released=($4<>0), about=CASE WHEN $5>0 "
-          "THEN ((about::jsonb - 'incomplete') || $9::jsonb)::text WHEN $9<>'{}' THEN "
+          "WITH own AS (UPDATE fleet_owner SET beat=beat+1, released=($4<>0), about=CASE WHEN "
+          "$9<>'{}' THEN "
           "(about::jsonb || $9::jsonb)::text ELSE about END WHERE shard=$1 AND holder=$2 AND "
           "beat=$3 AND NOT released RETURNING beat, about::jsonb ? 'hand_over'), "
           "put AS (INSERT INTO fleet_state SELECT $1, r.tab, r.key, own.beat, nullif(r.body, "
@@ -223,43 +221,51 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
           "r(tab, key) WHERE r.tab=s.tab AND r.key=s.key)) "
           "SELECT * FROM own",
           values));
-  auto done = reply(database, beat,
-                    {.holder = known.holder,
-                     .released = write.release,
-                     .is_incomplete = known.is_incomplete && write.remove_before == 0});
+  auto done = reply(database, beat, {.holder = known.holder, .released = write.release});
   held = done && done->accepted && !write.release ? done->row : OwnerRow();
   return done;
 }
 
 Task<Result<LeaseReply>> OwnerTable::take(OwnerRow seen, std::string holder, std::string about,
-                                          std::int64_t changed) {
+                                          std::int64_t last_beat) {
   return state_->run([seen = std::move(seen), holder = std::move(holder), about = std::move(about),
-                      changed](Connection& connection) -> Result<LeaseReply> {
+                      last_beat](Connection& connection) -> Result<LeaseReply> {
     auto& database = connection.database;
-    const bool is_incomplete = changed > seen.beat || (changed > 0 && seen.is_incomplete);
-    const std::string_view mark = is_incomplete ? R"({"incomplete": true})" : "{}";
-    auto values = PgValues::of(kShard, std::string_view(holder), std::string_view(about), mark,
-                               std::max(seen.beat, changed) + 1);
+    auto values = PgValues::of(kShard, std::string_view(holder), std::string_view(about),
+                               std::max(seen.beat, last_beat) + 1);
     if (seen.beat > 0) values.add(std::string_view(seen.holder)).add(seen.beat);
-    // The newest entries of the audit log may be those of an owner that continued from an older
-    // state. Were they kept, that monitor would conclude that its changes have survived.
     ETCDMON_TRY(const auto beat,
-                database.query(
-                    seen.beat == 0
-                        ? "INSERT INTO fleet_owner VALUES($1, $2, $5, false, ($3::jsonb || "
-                          "$4::jsonb)::text) ON CONFLICT DO NOTHING RETURNING beat, false"
-                        : "WITH own AS (UPDATE fleet_owner SET holder=$2, beat=$5, released=false, "
-                          "about=($3::jsonb || $4::jsonb)::text WHERE shard=$1 AND holder=$6 "
-                          "AND beat=$7 RETURNING beat), gone AS (DELETE FROM fleet_state USING own "
-                          "WHERE $4<>'{}' AND shard=$1 AND tab='audit' AND key IN (SELECT key FROM "
-                          "fleet_state WHERE shard=$1 AND tab='audit' ORDER BY key DESC LIMIT "
-                          "1000)) SELECT beat, false FROM own",
-                    values));
-    auto done = reply(database, beat, {.holder = holder, .is_incomplete = is_incomplete});
+                database.query(seen.beat == 0
+                                   ? "INSERT INTO fleet_owner VALUES($1, $2, $4, false, $3) ON "
+                                     "CONFLICT DO NOTHING RETURNING beat, false"
+                                   : "UPDATE fleet_owner SET holder=$2, beat=$4, released=false, "
+                                     "about=$3 WHERE shard=$1 AND holder=$5 AND beat=$6 RETURNING "
+                                     "beat, false",
+                               values));
+    auto done = reply(database, beat, {.holder = holder});
     connection.held = done && done->accepted ? done->row : OwnerRow();
     connection.asked = std::chrono::steady_clock::now();
     return done;
   });
+}
+
+Task<Result<Ledger::Checksums>> OwnerTable::ledger_checksums() {
+  return state_->run(
+      [](Connection& connection) { return read_ledger_checksums(connection.database); });
+}
+
+Task<Result<LedgerEntries>> OwnerTable::ledger_entries(std::vector<std::size_t> buckets) {
+  return state_->run([buckets = std::move(buckets)](Connection& connection) {
+    return read_ledger_entries(connection.database, buckets);
+  });
+}
+
+Task<Result<void>> OwnerTable::update_ledger(LedgerEntries added, LedgerEntries forgotten) {
+  return state_->run(
+      [added = std::move(added), gone = std::move(forgotten)](Connection& connection) {
+        const auto stored = store_ledger_entries(connection.database, added);
+        return stored ? delete_ledger_entries(connection.database, gone) : stored;
+      });
 }
 
 Task<Result<bool>> OwnerTable::request_hand_over(std::string holder) {

@@ -1,4 +1,5 @@
-// store/fleet/owner_table.hpp: the lease and the copy of the owner's state.db in PostgreSQL.
+// store/fleet/owner_table.hpp: the lease, the copy of the owner's state.db, and the ledger in
+// PostgreSQL.
 #pragma once
 
 #include <chrono>
@@ -14,14 +15,14 @@
 #include "store/fleet/changed_rows.hpp"
 #include "store/fleet/fleet_member.hpp"
 #include "store/fleet/lease.hpp"
+#include "store/fleet/ledger.hpp"
 #include "store/history/postgres_history.hpp"
 
 namespace etcdmon::store {
 
 struct Owner {
   OwnerRow row;
-  std::string about;         ///< what the owner says about itself: MonitorFacts as JSON
-  std::int64_t changed = 0;  ///< the beat of the last change of a row
+  std::string about;  ///< what the owner says about itself: MonitorFacts as JSON
 };
 
 /// What happened to a change of the lease.
@@ -33,9 +34,9 @@ struct LeaseReply {
 
 struct OwnerWrite {
   std::vector<StateRow> rows{};
-  bool release = false;  ///< any monitor may take the lease then
-  /// Also deletes rows that were last stored before this beat, except logs, and ends
-  /// OwnerRow::is_incomplete. 0: neither.
+  LedgerEntries ledger{};  ///< is stored first, also if the write is refused
+  bool release = false;    ///< any monitor may take the lease then
+  /// Also deletes rows that were last stored before this beat, except logs. 0: none.
   std::int64_t remove_before = 0;
   std::string about = "{}";  ///< JSON: the fields of Owner::about that have changed
 };
@@ -80,11 +81,16 @@ class OwnerTable {
   Task<Result<Owner>> read();
   /// The only write of an owner: renews the lease, proves it, and stores rows.
   Task<Result<LeaseReply>> write(OwnerRow known, OwnerWrite write);
-  /// Succeeds only if the row is still the one that was seen. `changed`: the beat of the last
-  /// change in a state.db that will replace the stored rows; 0: the holder continues with those.
-  /// The new beat is above both.
+  /// Succeeds only if the row is still the one that was seen. The new beat is above that of
+  /// `seen` and above `last_beat`, which PostgreSQL may have lost.
   Task<Result<LeaseReply>> take(OwnerRow seen, std::string holder, std::string about,
-                                std::int64_t changed = 0);
+                                std::int64_t last_beat = 0);
+
+  Task<Result<Ledger::Checksums>> ledger_checksums();
+  Task<Result<LedgerEntries>> ledger_entries(std::vector<std::size_t> buckets);
+  /// Stores those of `added` that win, and deletes `forgotten` unless a later version is stored.
+  /// Any monitor may call it.
+  Task<Result<void>> update_ledger(LedgerEntries added, LedgerEntries forgotten);
 
   /// Asks `holder` to let a standby take over. False: it does not have the lease.
   Task<Result<bool>> request_hand_over(std::string holder);

@@ -1,6 +1,5 @@
 #include "store/fleet/ownership.hpp"
 
-#include <algorithm>
 #include <random>
 #include <utility>
 
@@ -31,8 +30,8 @@ Ownership::Ownership(Executor executor, TakenLease taken, Options options, const
     : taken_(std::move(taken)),
       options_(std::move(options)),
       logger_(logger),
-      repairs_from_(taken_.owner_seen ? steady_clock::now() + LeaseTimes::kRepairPause
-                                      : SteadyTime()),
+      repairs_from_(taken_.is_first ? SteadyTime()
+                                    : steady_clock::now() + LeaseTimes::kRepairPause),
       scope_(executor, logger) {
   options_.facts.owner_since = SystemClock{}.now().wall;
   taken_.table->renew_while_busy();
@@ -43,6 +42,7 @@ Result<void> Ownership::start(StateStore& store) {
   store_ = &store;
   scope_.spawn("lease of the fleet", renew());
   scope_.spawn("report to the fleet", report());
+  scope_.spawn("ledger of the fleet", follow_ledger());
   return {};
 }
 
@@ -55,7 +55,8 @@ void Ownership::reload(MonitorFacts facts, Secret password) {
 
 void Ownership::hand_over(std::string_view why) {
   if (scope_.stopping() || std::exchange(taken_.origin.hands_over, true)) return;
-  options_.on_hand_over(why);
+  logger_.warn("this monitor is handing over; restarting as a standby", {{"why", why}});
+  options_.restart();
 }
 
 Task<> Ownership::renew() {
@@ -89,6 +90,29 @@ Task<> Ownership::report() {
   }
 }
 
+// Silences, incidents and maintenances are read from state.db only at the start.
+Task<> Ownership::follow_ledger() {
+  bool is_failing = false;
+  while (true) {
+    co_await async::sleep_for(LeaseTimes::kRenewEvery);
+    // A monitor that has lost the lease exchanges its ledger as a standby.
+    if (!failure_.empty() ||
+        !taken_.lease.is_confirmed(steady_clock::now(), LeaseTimes::kMessageAge))
+      continue;
+    auto exchanged = co_await taken_.ledger->exchange(*taken_.table);
+    const auto is_outdated = co_await taken_.ledger->is_state_outdated();
+    if (is_outdated.value_or(false)) break;
+    if (!is_outdated) exchanged = is_outdated.error();
+    if (!exchanged && !is_failing)
+      logger_.warn("cannot merge the changes of other monitors",
+                   {{"why", exchanged.error().message}});
+    is_failing = !exchanged;
+  }
+  logger_.warn("another monitor had changes that this one lacks; restarting to apply them");
+  keeps_lease_ = !taken_.origin.hands_over;
+  options_.restart();
+}
+
 Task<bool> Ownership::write(bool release) {
   const auto asked = steady_clock::now();
   auto collecting = store_->changed_rows(stored_.number);
@@ -96,8 +120,9 @@ Task<bool> Ownership::write(bool release) {
   ChangedState changed{.is_complete = false, .lacks_only_logs = false};
   if (collected && collected->has_value()) changed = std::move(**collected);
   OwnerWrite change{.rows = std::move(changed.rows), .release = release};
-  if (changed.lacks_only_logs) change.remove_before = remove_before_;
-  const bool is_change = !change.rows.empty();
+  if (changed.lacks_only_logs) change.remove_before = stored_.remove_before;
+  // Without holders, the file may not be from this fleet.
+  if (!taken_.lease.holders().empty()) change.ledger = versions_in(change.rows);
   auto clusters = options_.facts.clusters;
   if (clusters != stored_.clusters)
     change.about = nlohmann::json{{"clusters", clusters}}.dump(
@@ -113,11 +138,11 @@ Task<bool> Ownership::write(bool release) {
   has_more_ = reply && changed.number > 0 && !changed.is_complete;
   const bool accepted = reply && reply->accepted;
   if (accepted) {
-    taken_.lease.on_accepted(reply->row, asked, is_change);
+    taken_.lease.on_accepted(reply->row, asked);
     if (changed.number > 0) stored_.number = changed.number;
     if (changed.lacks_only_logs) {
       stored_.until = asked;
-      remove_before_ = 0;
+      stored_.remove_before = 0;
     }
     stored_.clusters = std::move(clusters);
     if (reply->is_hand_over_requested) hand_over("requested by `fleet hand-over`");
@@ -153,17 +178,16 @@ Task<> Ownership::take_again(OwnerRow found) {
   logger_.warn("PostgreSQL has lost the latest writes of this monitor: storing them again");
   // The event log accepts names that continue the first one.
   const auto holder = row().holder + ".1";
-  const auto& own = taken_.lease.holders();
-  if (std::ranges::find(own, found.holder) == own.end())
+  if (!taken_.lease.was_holder(found.holder))
     repairs_from_ = steady_clock::now() + LeaseTimes::kRepairPause;
   taken_.lease.add_holder(holder);
-  remove_before_ = 0;
+  stored_.remove_before = 0;
   co_await update_origin();
   const auto asked = steady_clock::now();
-  const auto taken = co_await taken_.table->take(std::move(found), holder, to_json(options_.facts),
-                                                 taken_.lease.changed());
+  const auto taken =
+      co_await taken_.table->take(std::move(found), holder, to_json(options_.facts), row().beat);
   if (!taken || !taken->accepted) co_return;
-  taken_.lease.on_accepted(taken->row, asked, true);
+  taken_.lease.on_accepted(taken->row, asked);
   taken_.copies_all = true;
 }
 
@@ -171,13 +195,12 @@ Task<bool> Ownership::update_origin() {
   if (taken_.lease.holders().empty()) co_return true;
   auto origin = taken_.origin;
   origin.holders = taken_.lease.holders();
-  origin.beat = taken_.lease.changed();
   if (origin == origin_.saved) co_return true;
   auto save = [path = options_.state_path, origin] { return save_origin(path, origin); };
   const auto saved = co_await origin_.writer.run(std::move(save));
   // Once for each name: a full disk would otherwise fill the log.
   if (!saved && origin.holders != origin_.saved.holders)
-    logger_.warn("new silences may be lost at the next start", {{"why", saved.error().message}});
+    logger_.warn("a restart may repeat notifications", {{"why", saved.error().message}});
   origin_.saved = origin;
   co_return saved.has_value();
 }
@@ -189,7 +212,7 @@ Task<> Ownership::copy_all() {
   if (!counted)
     logger_.error("cannot read state.db: standbys may be missing its latest rows",
                   {{"why", counted.error().message}});
-  remove_before_ = row().beat;
+  stored_.remove_before = row().beat;
   has_more_ = true;
 }
 
@@ -197,7 +220,7 @@ Task<> Ownership::release(Deadline deadline) {
   co_await scope_.close();
   bool is_last = false;
   while (store_ != nullptr && steady_clock::now() < deadline) {
-    const bool accepted = co_await write(is_last);
+    const bool accepted = co_await write(is_last && !keeps_lease_);
     if (accepted && is_last) {
       taken_.origin.short_runs = 0;
       break;
@@ -209,6 +232,7 @@ Task<> Ownership::release(Deadline deadline) {
   auto saving = update_origin();
   static_cast<void>(co_await async::with_deadline(std::move(saving), deadline));
   co_await origin_.writer.close(deadline);
+  co_await taken_.ledger->close(deadline);
   co_await taken_.table->close(deadline);
 }
 
@@ -231,8 +255,8 @@ Task<Result<void>> Ownership::stored(Deadline deadline) {
   while (stored_.until < asked) {
     if (is_unavailable() || steady_clock::now() >= deadline)
       co_return Error{ErrorCode::kUnavailable,
-                      "PostgreSQL has not confirmed it. Until it does, the change is provisional: "
-                      "a standby that takes over will not have it"};
+                      "PostgreSQL has not confirmed it. The change is provisional: only this "
+                      "monitor has it until it reaches PostgreSQL again"};
     wake();
     attempted_.reset();
     static_cast<void>(co_await attempted_.wait_until(deadline));

@@ -17,6 +17,7 @@
 #include "base/log.hpp"
 #include "store/fleet/monitor_facts.hpp"
 #include "store/fleet/owner_table.hpp"
+#include "store/fleet/shared_ledger.hpp"
 #include "store/fleet/state_copy.hpp"
 
 namespace etcdmon::store {
@@ -27,12 +28,14 @@ std::string new_holder(const std::string& host);
 /// The result of a take-over.
 struct TakenLease {
   std::unique_ptr<OwnerTable> table;
+  std::unique_ptr<SharedLedger> ledger;
   HeldLease lease;
   /// The copy in PostgreSQL may lack rows of the local state.db, which is newer.
   bool copies_all = false;
   /// When the last owner was seen to work, which may still run. nullopt: there was no other one.
   std::optional<WallTime> owner_seen{};
-  StateOrigin origin{};  ///< as it is saved
+  bool is_first = false;  ///< of a new fleet, so no other monitor can have begun a repair
+  StateOrigin origin{};   ///< as it is saved
   SteadyTime at{};
 };
 
@@ -47,7 +50,7 @@ class Ownership {
     /// Another monitor is the owner now. Must end this process or stop all its work.
     std::function<void(const Owner&)> on_replaced;
     /// Must stop this monitor, which calls release(), and start it again as a standby.
-    std::function<void(std::string_view why)> on_hand_over;
+    std::function<void()> restart;
   };
 
   Ownership(Executor executor, TakenLease taken, Options options, const Logger& logger);
@@ -62,7 +65,8 @@ class Ownership {
   void hand_over(std::string_view why);
   /// state.db has changed: stores it soon.
   void wake() { changed_.set(); }
-  /// Stores the rest, and lets another monitor take the lease at once.
+  /// Stores the rest. Unless this monitor restarts to apply the ledger, another one may take the
+  /// lease at once.
   Task<> release(Deadline deadline);
 
   /// Returns when a message may be sent: this monitor is still the owner, or PostgreSQL does not
@@ -91,6 +95,7 @@ class Ownership {
  private:
   Task<> renew();
   Task<> report();
+  Task<> follow_ledger();
   MemberReport own_report() const;
   /// False: it was not accepted.
   Task<bool> write(bool release);
@@ -98,24 +103,24 @@ class Ownership {
   Task<> on_refused(OwnerRow found);
   Task<> take_again(OwnerRow found);
   Task<> copy_all();
-  /// Saves the names of this monitor and the beat of its last change, if they have changed.
-  /// False: that failed, which it logs.
+  /// Saves the names of this monitor, if they have changed. False: that failed, which it logs.
   Task<bool> update_origin();
 
   TakenLease taken_;
   Options options_;
   Logger logger_;
   StateStore* store_ = nullptr;
-  SteadyTime repairs_from_;         ///< until then, steps of another owner may still run
-  std::int64_t remove_before_ = 0;  ///< OwnerWrite::remove_before, once all rows are stored
+  SteadyTime repairs_from_;  ///< until then, steps of another owner may still run
   /// What PostgreSQL has.
   struct Stored {
     std::int64_t number = 0;              ///< of the last collection
     SteadyTime until{};                   ///< all changes up to then
     std::vector<std::string> clusters{};  ///< in the lease
+    std::int64_t remove_before = 0;       ///< OwnerWrite::remove_before, once all rows are stored
   } stored_;
-  bool has_more_ = false;  ///< the next write must follow at once
-  std::string failure_;    ///< of the last write; empty: it was answered
+  bool has_more_ = false;     ///< the next write must follow at once
+  bool keeps_lease_ = false;  ///< during its restart
+  std::string failure_;       ///< of the last write; empty: it was answered
   std::vector<FleetMember> members_;
   struct OriginFile {
     StateOrigin saved{};

@@ -16,6 +16,8 @@
 #include "store/detail/file_lock.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
+#include "store/fleet/record_versions.hpp"
+#include "store/fleet/sqlite_records.hpp"
 #include "store/json.hpp"
 
 namespace etcdmon::store {
@@ -39,8 +41,8 @@ void remove_with_logs(const std::string& path) {
   for (const auto* suffix : {"", "-wal", "-shm"}) std::filesystem::remove(path + suffix, none);
 }
 
-// Each change by a user has an entry in the audit log. A file that cannot be read may have any.
-bool has_all_changes_of(Database& copy, const std::string& path) {
+// A file that cannot be read may have any entries.
+bool has_audit_log_of(Database& copy, const std::string& path) {
   std::error_code unknown;
   if (!std::filesystem::exists(path, unknown)) return !unknown;
   auto old = Database::open(path, detail::Sharing::kShared);
@@ -86,7 +88,6 @@ Result<StateOrigin> read_origin(const std::string& state_path) {
   for (const auto& holder : saved.value("holders", json::array()))
     if (holder.is_string()) origin.holders.push_back(holder);
   origin.copied_from = saved.value("copied_from", "");
-  origin.beat = saved.value("beat", std::int64_t{0});
   origin.is_fork = saved.value("fork", false);
   origin.fleet = saved.value("fleet", "");
   origin.short_runs = saved.value("short_runs", 0);
@@ -96,13 +97,9 @@ Result<StateOrigin> read_origin(const std::string& state_path) {
 
 Result<void> save_origin(const std::string& state_path, const StateOrigin& origin) {
   const auto path = origin_path(state_path);
-  const auto text = json{{"holders", origin.holders},
-                         {"copied_from", origin.copied_from},
-                         {"beat", origin.beat},
-                         {"fork", origin.is_fork},
-                         {"fleet", origin.fleet},
-                         {"short_runs", origin.short_runs},
-                         {"hands_over", origin.hands_over}}
+  const auto text = json{{"holders", origin.holders},       {"copied_from", origin.copied_from},
+                         {"fork", origin.is_fork},          {"fleet", origin.fleet},
+                         {"short_runs", origin.short_runs}, {"hands_over", origin.hands_over}}
                         .dump();
   const auto error = os::write_atomically(path, text, {.for_owner_of_parent = true});
   return error ? cannot_write(path, error) : Result<void>();
@@ -193,17 +190,19 @@ Result<std::string> StateCopy::complete(const StateOrigin& origin) {
   const auto& path = state_->path;
   ETCDMON_TRY(const auto before, read_origin(path));
   const bool was_in_fleet = before.is_in_fleet() && before.fleet == origin.fleet;
-  const bool is_kept = !was_in_fleet || !has_all_changes_of(state_->database, path);
-  // First: a crash in between leaves an old state.db, which must not count as the newest one.
-  if (auto saved = save_origin(path, {.copied_from = origin.copied_from, .fleet = origin.fleet});
-      !saved)
+  const bool is_kept = !was_in_fleet || !has_audit_log_of(state_->database, path);
+  // `user` and `token` may change the copy while this monitor is stopped.
+  SqliteRecords records(state_->database);
+  begin_versions(records);
+  if (!records.status()) return records.status().error();
+  // A crash must not leave the copy with the old holders, or a foreign file as one of the fleet.
+  if (auto saved = save_origin(path, was_in_fleet ? origin : StateOrigin()); !saved)
     return std::move(saved).error();
   // Closing the database merges its log into the file.
   state_->writer.reset();
   state_->database = Database();
   ETCDMON_TRY(auto aside,
-              detail::replace_file(path, state_->next(),
-                                   was_in_fleet && !before.is_fork ? "replaced" : "before-fleet",
+              detail::replace_file(path, state_->next(), was_in_fleet ? "replaced" : "before-fleet",
                                    SystemClock{}.now().wall));
   if (auto saved = save_origin(path, origin); !saved) return std::move(saved).error();
   if (!is_kept && !aside.empty()) {
@@ -213,14 +212,6 @@ Result<std::string> StateCopy::complete(const StateOrigin& origin) {
   if (auto opened = state_->use(path); !opened) return std::move(opened).error();
   ETCDMON_TRY(state_->writer, RowWriter::make(state_->database));
   return aside;
-}
-
-Result<std::vector<Record>> StateCopy::accounts() {
-  std::vector<Record> found;
-  for (const auto kind : {Kind::kUser, Kind::kApiToken})
-    if (auto added = add_records(state_->database, kind, found); !added)
-      return std::move(added).error();
-  return found;
 }
 
 }  // namespace etcdmon::store

@@ -17,10 +17,9 @@ namespace etcdmon::store {
 
 /// Where the state.db of a monitor comes from. Saved beside it, in "state.db.fleet".
 struct StateOrigin {
-  /// The holders of the lease under which it was the newest one. Empty: a copy, or no fleet.
+  /// The holders of the lease that have written it. Empty: a copy, or no fleet.
   std::vector<std::string> holders{};
   std::string copied_from{};  ///< the host of the owner; empty: it is no copy
-  std::int64_t beat = 0;      ///< of its last change, some seconds ago at most; 0: unknown
   bool is_fork = false;       ///< it was a copy, and has then been used without the lease
   std::string fleet{};        ///< its name
   int short_runs = 0;         ///< as the owner, in a row; see LeaseTimes::kStableAfter
@@ -28,7 +27,7 @@ struct StateOrigin {
 
   bool is_in_fleet() const { return !holders.empty() || !copied_from.empty() || is_fork; }
   /// After a monitor has begun to change it without the lease.
-  StateOrigin forked() const { return {.beat = beat, .is_fork = true, .fleet = fleet}; }
+  StateOrigin forked() const { return {.is_fork = true, .fleet = fleet}; }
   bool operator==(const StateOrigin&) const = default;
 };
 /// Errors: kDataLoss.
@@ -63,11 +62,10 @@ class StateCopy {
   Result<void> put(std::span<const StateRow> rows);
   /// Before complete(): compares state.db with the copy, which has all rows.
   Result<UnsharedDeliveries> unshared_deliveries();
-  /// The copy has all rows: it replaces state.db. A state.db from outside the fleet, or with a
-  /// change by a user that the copy lacks, is kept under the returned name; empty: it is not kept.
+  /// The copy has all rows: it replaces state.db. A state.db from outside the fleet, or with
+  /// entries of the audit log that the copy lacks, is kept under the returned name; empty: it is
+  /// not kept.
   Result<std::string> complete(const StateOrigin& origin);
-  /// After complete(): users and API tokens.
-  Result<std::vector<Record>> accounts();
 
  private:
   struct State;

@@ -3,33 +3,23 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "store/fleet/lease.hpp"
+#include "store/fleet/ledger.hpp"
+#include "store/testing/memory_records.hpp"
 
 namespace etcdmon::store::simulation {
 
-struct Value {
-  double since = 0;
-  bool sent = false;
-  bool operator==(const Value&) const = default;
-};
-enum class Table : std::uint8_t { kOutbox, kAlert, kSilence };
-using Key = std::pair<Table, int>;
-using State = std::map<Key, Value>;
-
-struct Row {
-  std::int64_t beat = 0;
-  std::optional<Value> value{};  // nullopt: deleted
-};
+using Rows = std::map<Key, std::optional<Value>>;  // nullopt: deleted
 
 struct Request {
-  enum class Kind : std::uint8_t { kRead, kCopy, kTake, kWrite };
+  enum class Kind : std::uint8_t { kRead, kCopy, kTake, kWrite, kChecksums, kBuckets, kUpload };
   Kind kind = Kind::kRead;
   double asked = 0;
   double runs_at = 0;  // infinity: it is lost
@@ -37,11 +27,12 @@ struct Request {
   double arrives_at = 0;  // 0: not executed yet
   OwnerRow row{};         // that the sender knows; then the one in the database
   std::string holder{};
-  std::int64_t after = 0;  // kCopy: the last beat of the copy
-  std::map<Key, std::optional<Value>> rows{};
-  bool has_all = false;      // kWrite: rows of earlier owners are deleted
-  bool keeps_state = false;  // kTake: the local state is newer than all copies
-  std::int64_t changed = 0;  // kTake: the beat of its last change; kCopy: of the newest row
+  std::int64_t beat = 0;  // kCopy: that of the copy; kTake: the last one; kWrite: remove_before
+  Rows rows{};
+  LedgerEntries ledger{};  // to be stored; kBuckets: the reply
+  Ledger::Checksums checksums{};
+  std::vector<std::size_t> buckets{};
+  bool keeps_state = false;  // kTake: with the local state
   bool is_step = false;      // a repair waits for it
   bool accepted = false;
 };
@@ -52,72 +43,90 @@ class LossyDatabase {
 
   double down_until = 0;
 
+  const OwnerRow& row() const { return log_.back().row; }
+  const LedgerEntries& ledger() const { return log_.back().ledger->entries; }
+
   void run(double now, Request& request) {
-    if (request.kind == Request::Kind::kTake && row_ == request.row) {
-      request.accepted = true;
-      commit(now, request.holder, request);
-    }
-    if (request.kind == Request::Kind::kWrite && row_ == request.row) {
-      if (request.asked < newest_[row_.holder]) faults_.push_back("accepted an older write");
-      newest_[row_.holder] = request.asked;
-      request.accepted = true;
-      commit(now, row_.holder, request);
-    }
-    if (request.kind == Request::Kind::kCopy) {
-      for (const auto& [key, row] : rows_) {
-        if (row.beat > request.after) request.rows[key] = row.value;
-        request.changed = std::max(request.changed, row.beat);
-      }
-    }
-    request.row = row_;
+    using enum Request::Kind;
+    if (!request.ledger.empty()) store(now, request.ledger);
+    if ((request.kind == kTake || request.kind == kWrite) && row() == request.row)
+      commit(now, request);
+    if (request.kind == kCopy)
+      for (const auto& [key, row] : *log_.back().rows)
+        if (row.beat > request.beat) request.rows[key] = row.value;
+    if (request.kind == kChecksums) request.checksums = log_.back().ledger->checksums;
+    if (request.kind == kBuckets)
+      for (const auto& [subject, entry] : ledger())
+        if (std::ranges::binary_search(request.buckets, Ledger::bucket_of(subject)))
+          request.ledger.emplace(subject, entry);
+    request.row = row();
   }
 
-  // The promoted replica has not received the newest writes.
+  // The promoted replica, or the dump, lacks the newest writes.
   void fail_over(double now, double lag, double outage) {
-    for (; !log_.empty() && log_.back().at > now - lag; log_.pop_back()) {
-      row_ = log_.back().row;
-      for (const auto& [key, row] : log_.back().rows) {
-        if (row)
-          rows_[key] = *row;
-        else
-          rows_.erase(key);
-      }
-    }
+    while (log_.size() > 1 && log_.back().at > now - lag) log_.pop_back();
     down_until = now + outage;
   }
 
  private:
-  struct Before {
-    double at;
-    OwnerRow row;
-    std::map<Key, std::optional<Row>> rows;
+  struct Row {
+    std::int64_t beat = 0;
+    std::optional<Value> value{};
+  };
+  struct LedgerRows {
+    LedgerEntries entries{};
+    Ledger::Checksums checksums{};
+  };
+  /// All tables after a write. Those that it has not changed are shared.
+  struct Tables {
+    double at = 0;
+    OwnerRow row{};
+    std::shared_ptr<const std::map<Key, Row>> rows = std::make_shared<std::map<Key, Row>>();
+    std::shared_ptr<const LedgerRows> ledger = std::make_shared<LedgerRows>();
   };
 
-  void commit(double now, const std::string& holder, const Request& request) {
-    Before before{now, row_, {}};
-    const bool is_take = request.kind == Request::Kind::kTake;
-    const bool is_incomplete =
-        is_take ? request.changed > row_.beat || (request.changed > 0 && row_.is_incomplete)
-                : row_.is_incomplete && !request.has_all;
-    row_ = {.holder = holder,
-            .beat = std::max(row_.beat, request.changed) + 1,
-            .is_incomplete = is_incomplete};
-    const auto put = [&](const Key& key, std::optional<Value> value) {
-      const auto old = rows_.find(key);
-      before.rows.emplace(key, old == rows_.end() ? std::nullopt : std::optional(old->second));
-      rows_[key] = {row_.beat, value};
-    };
-    for (const auto& [key, value] : request.rows) put(key, value);
-    if (request.has_all)
-      for (const auto& [key, row] : std::map(rows_))
-        if (row.value && !request.rows.contains(key)) put(key, {});
-    log_.push_back(std::move(before));
+  // PostgreSQL compares the texts.
+  void store(double now, const LedgerEntries& entries) {
+    auto ledger = std::make_shared<LedgerRows>(*log_.back().ledger);
+    for (const auto& [subject, entry] : entries) {
+      const auto old = ledger->entries.find(subject);
+      const bool is_known = old != ledger->entries.end();
+      if (is_known && to_text(entry) <= to_text(old->second)) continue;
+      auto& sum = ledger->checksums[Ledger::bucket_of(subject)];
+      if (is_known) sum -= Ledger::checksum(subject, old->second);
+      sum += Ledger::checksum(subject, entry);
+      ledger->entries[subject] = entry;
+    }
+    auto next = log_.back();
+    next.at = now;
+    next.ledger = std::move(ledger);
+    log_.push_back(std::move(next));
+  }
+
+  void commit(double now, Request& request) {
+    request.accepted = true;
+    auto next = log_.back();
+    next.at = now;
+    if (request.kind == Request::Kind::kTake) {
+      next.row = {.holder = request.holder, .beat = std::max(row().beat, request.beat) + 1};
+      return log_.push_back(std::move(next));
+    }
+    if (request.asked < newest_[row().holder]) faults_.emplace_back("accepted an older write");
+    newest_[row().holder] = request.asked;
+    ++next.row.beat;
+    if (!request.rows.empty() || request.beat > 0) {
+      auto rows = std::make_shared<std::map<Key, Row>>(*next.rows);
+      for (const auto& [key, value] : request.rows) (*rows)[key] = {next.row.beat, value};
+      for (auto& [key, row] : *rows)
+        if (row.beat < request.beat && row.value && key.table != Table::kAudit)
+          row = {next.row.beat, std::nullopt};
+      next.rows = std::move(rows);
+    }
+    log_.push_back(std::move(next));
   }
 
   std::vector<std::string>& faults_;
-  OwnerRow row_;
-  std::map<Key, Row> rows_;
-  std::deque<Before> log_;
+  std::vector<Tables> log_{Tables()};
   std::map<std::string, double> newest_;
 };
 
