@@ -317,7 +317,7 @@ class SecuredLog(PastCase):
                 self.ctl(*words, CONFIG, code=1, says=says)
         self.environment["AGE_KEY_FILE"] = "age.key"
         self.assertEqual(self.value_at(moment, SECRET), before[SECRET])
-        self.assertIn("undelete --deletion", self.bursts("namespace/shop", CONFIG)[0]["commands"][0])
+        self.assertIn("undelete --deletion", self.bursts("namespace/shop", "--from=1h", CONFIG)[0]["commands"][0])
         [deletion] = [each for each in self.listed() if each["name"]]
         self.type_commands(f"  {deletion['command']} --yes")
         self.assertEqual(self.contents(), before)

@@ -206,7 +206,7 @@ class RevertObjects(KubernetesCase):
         self.request("DELETE", self.path("Secret") + "/web")
         self.change("Deployment", {"spec": {"minReadySeconds": 7}})
         self.change("Deployment", {"status": {"replicas": 1}}, "kube-controller-manager", "web/status")
-        later, accident, *_ = map(json.loads, self.ctl("history", f"namespace/{self.namespace}", "-w=json", says="status updates").splitlines())
+        later, accident, *_ = map(json.loads, self.ctl("history", f"namespace/{self.namespace}", "--from=1h", "-w=json", says="status updates").splitlines())
         self.assertEqual((later["resources"], accident["resources"]), ({"deployments": 1}, {"deployments": 1, "secrets": 1}))
         undelete, revert = accident["commands"]
         self.shell(undelete + " --yes")

@@ -389,6 +389,19 @@ bool may_be_key(const Request& request, const recovery::KeyTarget& target,
          !has_keys_with(history, target.word + '/');
 }
 
+// Programs rely on `history namespace/NAME -w json` for the versions of that one object.
+bool wants_object_only(const Request& request, const recovery::KeyTarget& target) {
+  const auto& flags = request.flags;
+  return target.match == recovery::KeyTarget::Match::kParent && flags.text("write-out") == "json" &&
+         !flags.is_set("from") && !flags.is_set("to") && !has_object_names(flags);
+}
+
+Task<Exit> list_object(CommandContext& context, Request request, Printer& printer) {
+  const auto set = request.flags.set(*request.flags.find("all-namespaces"), "true");
+  if (!set) co_return failed(set.error());
+  co_return co_await run_history(context, request, printer);
+}
+
 }  // namespace
 
 Task<Exit> run_history(CommandContext& context, const Request& request, Printer& printer) {
@@ -410,6 +423,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   places.has_cluster = !resolved.file;
   auto target = co_await find_target(context, "history", resolved, std::move(places));
   if (!target) co_return target.error();
+  if (wants_object_only(request, *target))
+    co_return co_await list_object(context, request, printer);
   // The cluster's own history also has the keys that were just deleted.
   recovery::HistoryReader with_snapshot(*request.monitor, reader_options(request));
   Result<void> saved;
@@ -422,6 +437,8 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
     }
     if (!target) co_return target.error();
   }
+  if (wants_object_only(request, *target))
+    co_return co_await list_object(context, request, printer);
   const HistoryQuestion question{*std::move(target), *period};
   auto& source = resolved.file ? reader : with_snapshot;
   if (may_be_key(request, question.target, source.history())) {
