@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "backup/archive_reader.hpp"
+#include "backup/changes/capture_directory.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "base/shell_word.hpp"
@@ -231,6 +232,10 @@ class ConfiguredMonitor final : public recovery::MonitorData {
   }
 
   backup::HistoryFiles& files() const override { return archive_.value(); }
+
+  bool ask_to_store() const override {
+    return backup::CaptureDirectory::ask_to_store(archive_.value().job);
+  }
 
   void add_observed_times(recovery::RevisionTimes& times) const override {
     // Without these flags, a monitor on this host may be watching another cluster.

@@ -424,7 +424,9 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
     if (!may_wait) co_return not_stored(time, *end);
     if (is_first) {
       options_.note(
-          "Waiting for the monitor to store the exact times, which takes up to a minute.");
+          "Waiting for the monitor to store the exact times. If it runs on another host, that "
+          "takes up to a minute.");
+      if (monitor_.ask_to_store()) continue;
     }
     co_await async::sleep_for(kListInterval);
   }

@@ -43,6 +43,9 @@ class MonitorData {
   virtual Result<std::optional<StoredFiles>> list() const = 0;
   /// For backup::walk_segments() and backup::resolve(). Requires that list() has found files.
   virtual backup::HistoryFiles& files() const = 0;
+  /// Lets a monitor on this host store its newest changes now. False: none has done so. Requires
+  /// that list() has found files.
+  virtual bool ask_to_store() const { return false; }
   /// Adds the revisions that the running monitor has observed, if it can be asked.
   virtual void add_observed_times(RevisionTimes& times) const = 0;
 };
