@@ -319,7 +319,7 @@ class OneVerdict(ChangeLogCase):
             "missing": (segment, None, covered, "are missing", (1, 1, 1)),
             "foreign": (segment, self.segments()[0][2].read_bytes(), covered, f"{segment.name}: it has the revisions", (1, 1, 1)),
             "late": (segment, originals[segment], late, "were captured late", (0, 1, 0)),
-            "unproven": (record, originals[record].replace(b'"proven"', b'"failed"'), covered, "The data may be wrong", (0, 1)),
+            "unproven": (record, originals[record].replace(b'"proven"', b'"failed"'), covered, "The data may be wrong", (0, 1, 0)),
         }
         commands = (["backup", "extract", "--file=then.db"], ["backup", "restore-plan"], ["ctl", "get", "k"])
         for name, (path, content, at, text, codes) in table.items():
