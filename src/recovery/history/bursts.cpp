@@ -34,7 +34,16 @@ bool have_exact_times(const BurstChange& a, const BurstChange& b) {
   return a.time && b.time && a.time->is_exact() && b.time->is_exact();
 }
 
+// Changes that arrived late, or that only the monitor's coarse history has seen.
+bool is_vague(const BurstChange& change) {
+  return change.time && change.time->latest - change.time->earliest > kLongestShortBurst;
+}
+
 bool is_pause(const BurstChange& before, const BurstChange& after) {
+  const auto is_exact = [](const BurstChange& change) {
+    return change.time && change.time->is_exact();
+  };
+  if ((is_exact(before) && is_vague(after)) || (is_vague(before) && is_exact(after))) return true;
   if (may_follow_within(before.time, after.time, kMaxPauseInAccident)) return false;
   if (before.time && after.time && after.time->earliest - before.time->latest > kMaxPauseInAccident)
     return true;

@@ -168,6 +168,17 @@ TEST(Bursts, AreNotCutWhereTheHistoryIsReadInPieces) {
   EXPECT_EQ(finder.size(), 0U);
 }
 
+TEST(Bursts, DoNotJoinALateChangeToOneWithAKnownTime) {
+  const auto target = target_named("/");
+  BurstFinder finder(target);
+  const WallTime stopped(std::chrono::seconds(100));
+  finder.add({.key = "/good", .value = "v", .revision = 1, .version = 2},
+             ChangeTime{stopped, stopped});
+  finder.add({.key = "/bad", .value = "v", .revision = 2, .version = 2},
+             ChangeTime{stopped, stopped + std::chrono::seconds(30)});
+  EXPECT_EQ(finder.take_since(0).size(), 2U);
+}
+
 TEST(Bursts, EveryChangeIsUndoneByExactlyOneCommand) {
   const auto target = target_named("/");
   for (unsigned seed = 0; seed < 60; ++seed) {

@@ -197,7 +197,15 @@ Result<void> HistoryReader::list_stored() {
 
 Result<const ChangeLogReader*> HistoryReader::change_log() {
   if (!stored_.is_listed) {
-    if (const auto listed = list_stored(); !listed) return listed.error();
+    auto listed = list_stored();
+    // What etcd has compacted since the last segment is only in the memory of the capture.
+    const auto end = listed && stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
+    if (end && cluster_ && cluster_->compact_revision != kAnyRevision &&
+        end->revision < cluster_->compact_revision && monitor_.ask_to_store()) {
+      stored_ = {};
+      listed = list_stored();
+    }
+    if (!listed) return listed.error();
   }
   if (!stored_.log || !cluster_ || std::exchange(stored_.knows_present, true))
     return stored_.log.get();

@@ -87,6 +87,11 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
   for (const auto* const each : shown) {
     lines.push_back(summary_of_burst(*each));
     lines.push_back("  " + keys_of_burst(*each));
+    if (each->first < each->last && each->began &&
+        each->began->latest - each->began->earliest > kMaxPauseInAccident * 2)
+      lines.emplace_back(
+          "  Their exact times are unknown, so these changes may be unrelated. Check each key in "
+          "the plan.");
     const auto undo = undo_commands(commands, target, *each);
     for (const auto& command : undo) lines.push_back("  " + command);
     if (!undo.empty()) continue;
