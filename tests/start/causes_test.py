@@ -281,6 +281,35 @@ def removed(stage):
     stage.expect("removed", ["m3"])
 
 
+@case
+def forced_from_a_member_that_lagged(stage):
+    first, second, third = stage.serve()
+    first.stop()
+    second.put({"/newer": "write"})
+    require(lambda: third.keys() == stage.keys, 60, "the write on m3")
+    second.stop()
+    third.stop()
+    first.configure(force_new_cluster="true")
+    first.start()
+    require(lambda: first.etcdctl("endpoint", "health"), 60, "the forced cluster")
+    for member in (second, third):
+        restart_with(member, "true")
+    stage.follow(stage.wait_for_cause("forced-new-cluster"))
+    require(lambda: first.etcdctl("endpoint", "health"), 60, "the restart")
+    stage.expect("removed", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
+
+
+@case
+def database_is_locked(stage):
+    third = stage.serve()[2]
+    third.stop()
+    third.host.spawn("setpriv", "--reuid=etcd", "etcd", "--name=m3", f"--data-dir={DATA}", "--listen-peer-urls=http://127.0.0.1:3380",
+                     "--listen-client-urls=http://127.0.0.1:3379", "--advertise-client-urls=http://127.0.0.1:3379")
+    require(lambda: "restarting local member" in third.host.file("/var/log/messages").read_text(), 60, "the other etcd")
+    third.start()
+    stage.expect("database-locked", ["m3"])
+
+
 def restart_with(member, command):
     member.stop()
     member.host.run(command)

@@ -129,9 +129,10 @@ report_files() {
   if ls "${wal:-$data/member/wal}"/*.wal >/dev/null; then say 'files wal'; elif [ -e "$data/member" ]; then say 'files no-wal'; else say 'files none'; fi
   stat -L -c 'db-bytes %s' "$data/member/snap/db"
   report_owner "$data/member"
-  inode=$(stat -L -c %i "$data/member/snap/db")
-  awk -v inode="$inode" -v main="$main" '$2 == "FLOCK" && $6 ~ ":" inode "$" && $5 != main { print $5 }' /proc/locks | while read -r pid; do
-    say "lock $(describe_process "$pid")"
+  # Another file system may have the same inode, so the holder must have this very file open.
+  database=$(stat -L -c %d:%i "$data/member/snap/db")
+  awk -v inode="${database#*:}" -v main="$main" '$2 == "FLOCK" && $6 ~ ":" inode "$" && $5 != main { print $5 }' /proc/locks | while read -r pid; do
+    ! stat -L -c %d:%i "/proc/$pid"/fd/* | grep -qxF "$database" || say "lock $(describe_process "$pid")"
   done
   report_other_data
 }

@@ -6,6 +6,7 @@
 
 #include "base/shell_word.hpp"
 #include "distribution/container_access.hpp"
+#include "etcdlog/start/pattern.hpp"
 #include "etcdlog/start/steps.hpp"
 
 namespace etcdmon::etcdlog {
@@ -169,6 +170,30 @@ Fix restore_own_database(const Situation& situation, const Subject& subject) {
   return fix;
 }
 
+// A quorum is not enough if it was forced from a member that lagged, or restored in place.
+Fix keep_newer_data(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  Fix fix{
+      fmt::format("Do not move the data of {0}: it has revision {1}, but the cluster of {2} only "
+                  "{3}, so it has writes that the cluster lacks. "
+                  "Restore all members from it, which discards what {2} has got since. To give "
+                  "those writes up instead, "
+                  "follow \"Replacing a member\" in the runbooks.",
+                  subject.name(), subject.start().revision.value_or(0), keeper.name(),
+                  keeper.site().client.revision)};
+  if (subject.data_dir().empty()) return fix;
+  const auto copy = "./" + std::to_string(subject.start().revision.value_or(0)) + ".db";
+  add_stop(fix.steps, subject);
+  fix.steps.push_back({.text = "Copy its database to this machine.",
+                       .command = copy_database(situation, subject, copy)});
+  const auto list = to_text(subject.initial_cluster());
+  add_restore(fix.steps, situation,
+              "Plan the restore. If several members are newer, use only the copy with the highest "
+              "revision.",
+              copy + (list.empty() ? "" : " --initial-cluster=" + shell_word(list)) +
+                  restore_flags(situation, subject, false));
+  return fix;
+}
+
 bool is_only_member(const Situation& situation, const Subject& subject) {
   const auto peers = subject.known_peers();
   const auto listed = peers.empty() ? subject.initial_cluster().size() : peers.size();
@@ -219,6 +244,8 @@ Fix wait_for_others(const Situation& situation, const Subject& subject) {
 
 Fix get_data_back(const Situation& situation, const Subject& subject, Remains remains) {
   if (const auto* const keeper = situation.quorum_for(subject)) {
+    if (subject.has_data() != false && subject.start().revision > keeper->site().client.revision)
+      return keep_newer_data(situation, subject, *keeper);
     auto fix = join_cluster(situation, {&subject}, *keeper);
     if (subject.cluster().none() && subject.has_data() != false)
       fix.summary +=
@@ -283,6 +310,12 @@ FixStep restore_alone(const Situation& situation, const Subject& survivor) {
               survivor.name()),
           .command = situation.own_command("backup restore-plan" +
                                            restore_flags(situation, survivor, true))};
+}
+
+bool changes_membership(const Fix& fix) {
+  return std::ranges::any_of(fix.steps, [](const FixStep& step) {
+    return contains(step.command, "etcd-monitor member ") || step.command == "restore/restore.sh";
+  });
 }
 
 FixStep ask_hosts(const Situation& situation) {

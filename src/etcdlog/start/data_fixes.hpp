@@ -38,6 +38,9 @@ Fix create_cluster(const Situation& situation, const Subjects& members, const Pe
 /// For a cluster whose second voter never started, so that the first one has lost its quorum.
 FixStep restore_alone(const Situation& situation, const Subject& survivor);
 
+/// Whether it changes the member list, on which every other such fix depends.
+bool changes_membership(const Fix& fix);
+
 /// The step for when only logs were read.
 FixStep ask_hosts(const Situation& situation);
 

@@ -44,7 +44,12 @@ StartFinding without_data(const Situation& situation, const Subject& subject) {
                   fmt::format("{} has no data, but the cluster knows it as a member that had some.",
                               subject.name()));
   finding.fix = get_data_back(situation, subject, Remains::kNothing);
-  if (report.lacks_volume) {
+  if (!report.wal_dir.empty() && report.db_bytes) {
+    finding.fix.summary = fmt::format(
+        "If --wal-dir is new and the old log is still in {}/member/wal, remove that setting "
+        "instead. {}",
+        report.data, finding.fix.summary);
+  } else if (report.lacks_volume) {
     finding.evidence.push_back(
         {"Its data directory is not on a persistent volume, so it is lost with each new "
          "container."});
@@ -69,6 +74,22 @@ MaybeFinding emptied(const Situation& situation, const Subject& subject) {
       (began_empty && start.failed_with("is out of range [lastIndex")))
     return without_data(situation, subject);
   return {};
+}
+
+// Each start with that option removes the others again, and the forced member may have lagged.
+MaybeFinding forced_out(const Situation& situation, const Subject& subject) {
+  if (!subject.start().failed_with("permanently removed")) return {};
+  const auto* const keeper = situation.quorum_for(subject);
+  if (keeper == nullptr || keeper->setting("force-new-cluster") != "true") return {};
+  auto finding = finding_for(
+      subject, "forced-new-cluster",
+      fmt::format("{} was started with --force-new-cluster, which has removed all other members.",
+                  keeper->name()));
+  finding.fix = change_settings(
+      "Remove that setting, restart it, and run this check again. Do not move the data of the "
+      "others: they may have newer writes.",
+      *keeper, {{"force-new-cluster", ""}});
+  return finding;
 }
 
 MaybeFinding removed(const Situation& situation, const Subject& subject) {
@@ -242,7 +263,7 @@ StartFinding missing_pod(const Subject& subject) {
 }  // namespace
 
 MaybeFinding find_data_cause(const Situation& situation, const Subject& subject) {
-  for (const auto rule : {&removed, &emptied, &not_as_listed, &damaged})
+  for (const auto rule : {&forced_out, &removed, &emptied, &not_as_listed, &damaged})
     if (auto finding = rule(situation, subject)) return finding;
   return {};
 }

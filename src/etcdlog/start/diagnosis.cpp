@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "base/units.hpp"
+#include "etcdlog/start/data_fixes.hpp"
 #include "etcdlog/start/rules.hpp"
 #include "etcdlog/start/steps.hpp"
 
@@ -121,6 +123,16 @@ StartFinding unexplained(const Subject& subject) {
   return finding;
 }
 
+// Each fix was made for the member list as it is now.
+void defer_later_changes(std::vector<StartFinding>& findings) {
+  bool is_first = true;
+  for (auto& finding : findings) {
+    if (!changes_membership(finding.fix) || std::exchange(is_first, false)) continue;
+    finding.fix.steps = {{.text = "Finish the steps above first, and run this check again: the "
+                                  "steps for this member depend on the new member list."}};
+  }
+}
+
 }  // namespace
 
 std::string_view name_of(Progress progress) {
@@ -175,6 +187,7 @@ StartDiagnosis diagnose_start(const StartFacts& facts) {
   for (const auto* const subject : open)
     if (subject->progress() != Progress::kWaiting || !lacks_others)
       add_finding(findings, unexplained(*subject));
+  defer_later_changes(findings);
   return diagnosis;
 }
 

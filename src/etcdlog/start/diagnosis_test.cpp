@@ -153,10 +153,40 @@ TEST(StartDiagnosis, DoesNotReplaceAMemberForAFaultOfItsHostOrSettings) {
       {"is lower than determined cluster version: 3.7", "version-too-old"},
       {"incompatible with current running cluster", "logged-error"},
       {"write /data/member/wal/0.tmp: read-only file system", "logged-error"},
+      {"invalid value 8GB for ETCD_QUOTA_BACKEND_BYTES: parse error", "invalid-value"},
+      {"conflicting environment variable ETCD_NAME is shadowed", "flag-and-variable"},
+      {"cannot access data directory: mkdir m3.etcd: permission denied", "wrong-data-dir"},
       {"something new", "unknown"}};
   for (const auto& [error, cause] : cases)
     EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2, 3}, 5), failed_site(3, error)}),
                 AllOf(testing::StartsWith(cause + ": "), keeps_all_data()));
+}
+
+TEST(StartDiagnosis, KeepsDataThatIsNewerThanThatOfAForcedCluster) {
+  constexpr auto* kRemoved = "the member has been permanently removed from the cluster";
+  auto forced = serving_site(1, 0xc, {1}, 5);
+  forced.report.settings["force-new-cluster"] = "true";
+  EXPECT_THAT(advice_for({forced, failed_site(3, kRemoved)}),
+              AllOf(testing::StartsWith("forced-new-cluster"), keeps_all_data()));
+  auto newer = failed_site(3, kRemoved);
+  newer.report.starts.back().revision = 7;
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), newer}),
+              AllOf(keeps_all_data(), HasSubstr("restore-plan ./7.db")));
+}
+
+TEST(StartDiagnosis, ChangesTheMemberListForOneMemberAtATime) {
+  constexpr auto* kRemoved = "the member has been permanently removed from the cluster";
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), failed_site(2, kRemoved),
+                          failed_site(3, kRemoved)}),
+              AllOf(HasSubstr("member add m2"), Not(HasSubstr("member add m3")),
+                    HasSubstr("run this check again")));
+}
+
+TEST(StartDiagnosis, NamesASkippedVersion) {
+  auto older = serving_site(1, 0xc, {1, 2, 3}, 5);
+  older.report.starts.back().version = "3.4.23";
+  EXPECT_THAT(advice_for({older, failed_site(3, "unmarshal should never fail")}),
+              AllOf(testing::StartsWith("version-skipped"), keeps_all_data()));
 }
 
 TEST(StartDiagnosis, KeepsTheClusterThatHasKeysHoweverSmallItIs) {

@@ -29,6 +29,74 @@ MaybeFinding unknown_flag(const Situation& /*situation*/, const Subject& subject
   return finding;
 }
 
+MaybeFinding invalid_value(const Situation& /*situation*/, const Subject& subject) {
+  static const Pattern kValue(R"(invalid (?:boolean )?value .* for (?:flag )?(ETCD_\w+|-[-\w]+))");
+  std::string name;
+  if (!kValue.find(subject.start().failure, name)) return {};
+  auto finding = finding_for(subject, "invalid-value",
+                             fmt::format("{} has an invalid value for {}.", subject.name(), name));
+  finding.fix = change_host(
+      "Correct the value. Sizes are plain numbers of bytes, and `etcd --help` has the other "
+      "formats.",
+      subject,
+      step_for(subject, fmt::format("Correct {} in the settings of {}.", name, subject.name())));
+  return finding;
+}
+
+MaybeFinding flag_and_variable(const Situation& /*situation*/, const Subject& subject) {
+  static const Pattern kVariable(R"(conflicting environment variable.*?(ETCD_\w+))");
+  std::string name;
+  if (!kVariable.find(subject.start().failure, name)) return {};
+  auto finding = finding_for(
+      subject, "flag-and-variable",
+      fmt::format("{} has both {} and its flag, which etcd refuses.", subject.name(), name));
+  finding.fix =
+      change_host("Keep only one of them.", subject,
+                  step_for(subject, fmt::format("Remove {} or its flag from the settings of {}.",
+                                                name, subject.name())));
+  return finding;
+}
+
+// etcd ignores a misspelt key in its configuration file.
+MaybeFinding default_data_dir(const Situation& /*situation*/, const Subject& subject) {
+  const auto& start = subject.start();
+  if (!start.failed_with("permission denied") || !start.failed_with(" " + subject.name() + ".etcd"))
+    return {};
+  auto finding = finding_for(
+      subject, "wrong-data-dir",
+      fmt::format("{0} has no data-dir setting, so etcd tries to use ./{0}.etcd.", subject.name()));
+  finding.fix = change_host(
+      "Name its data directory. In a configuration file, etcd ignores a misspelt key.", subject,
+      step_for(subject,
+               "Set data-dir to the directory that has its folder `member`, or for a new member to "
+               "one that etcd may write to."));
+  return finding;
+}
+
+// -1: unknown.
+int minor_version_of(const Subject& subject) {
+  static const Pattern kMinor(R"(^3\.(\d{1,3})\.)");
+  std::string minor;
+  return kMinor.find(subject.start().version, minor) ? std::stoi(minor) : -1;
+}
+
+MaybeFinding skipped_version(const Situation& situation, const Subject& subject) {
+  if (!subject.start().has_failed()) return {};
+  for (const auto& other : situation.subjects()) {
+    const int minor = minor_version_of(other);
+    if (other.is_in_trouble() || minor < 0 || minor_version_of(subject) < minor + 2) continue;
+    auto finding =
+        finding_for(subject, "version-skipped",
+                    fmt::format("{} runs etcd {}, but {} runs {}.", subject.name(),
+                                subject.start().version, other.name(), other.start().version));
+    finding.fix = change_host(
+        "Keep the data, and upgrade all members one minor version at a time.", subject,
+        step_for(subject, fmt::format("Install etcd 3.{} on {} again.", minor, subject.name())));
+    return finding;
+  }
+  return {};
+}
+
 MaybeFinding downgrade(const Situation& /*situation*/, const Subject& subject) {
   static const Pattern kNeeded(R"(determined.cluster.version"?: ?"?(\d+\.\d+))");
   std::string needed;
@@ -252,8 +320,9 @@ MaybeFinding foreign_address(const Situation& situation, const Subject& subject)
 }  // namespace
 
 MaybeFinding find_settings_cause(const Situation& situation, const Subject& subject) {
-  for (const auto rule : {&unknown_flag, &downgrade, &equal_names, &name_not_listed,
-                          &peer_url_differs, &foreign_address}) {
+  for (const auto rule :
+       {&unknown_flag, &invalid_value, &flag_and_variable, &default_data_dir, &skipped_version,
+        &downgrade, &equal_names, &name_not_listed, &peer_url_differs, &foreign_address}) {
     if (auto finding = rule(situation, subject)) return finding;
   }
   return {};

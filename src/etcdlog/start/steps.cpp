@@ -109,9 +109,10 @@ void add_settings(Steps& steps, const Subject& subject, const NewSettings& setti
     const auto place = place_of(subject, name);
     // etcd refuses an option that is both a flag and a variable.
     const auto& start = subject.start();
-    const auto usual = start.reads_config_file                  ? Form::kYaml
-                       : start.uses_variables && !value.empty() ? Form::kVariable
-                                                                : Form::kFlag;
+    const auto usual = start.reads_config_file ? Form::kYaml
+                       : start.uses_variables && (!value.empty() || !subject.setting(name).empty())
+                           ? Form::kVariable
+                           : Form::kFlag;
     auto step = step_for(subject, fmt::format("Change the settings of {} in {}.", subject.name(),
                                               describe_place(subject, place)));
     if (place) step.file = place->file;
