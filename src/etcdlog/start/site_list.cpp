@@ -44,6 +44,10 @@ bool stands_for(const Site& site, const model::MemberEntry& entry) {
   if (!site.peer_url.empty() && port_in(site.peer_url) != port_in(url)) return false;
   const auto host = host_in(url);
   const auto own = subject.setting("initial-advertise-peer-urls");
+  // An entry that has never started may have been added with a wrong port.
+  if (entry.name.empty() && site.host == host && !is_loopback_host(host) &&
+      site.client.port != PortState::kAnswers)
+    return true;
   if (is_same_host(site.host, host) || (!is_loopback_host(host) && subject.has_address(host)))
     return !own.empty() ? port_in(own.substr(0, own.find(','))) == port_in(url)
                         : site.peer.url.empty() || port_in(site.peer.url) == port_in(url) ||
