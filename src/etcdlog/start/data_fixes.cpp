@@ -73,11 +73,14 @@ class JoinPlan {
       add_own(fmt::format("Add {} to the member list.", subject.name()),
               member_command("add", subject, " --no-wait"));
     add_start(steps_, subject);
-    if ((!is_expected || entry->learner) && !adds_itself)
-      add_own(fmt::format("Wait until {} has caught up, and make it a voter. Ignore what this "
-                          "command says about starting it.",
-                          subject.name()),
-              member_command("add", subject));
+    if ((is_expected && !entry->learner) || adds_itself) return;
+    // It has to reach the new member, and only the user's endpoints have a container's published
+    // port.
+    const auto* const reached = subject.run_by().name == "docker" ? nullptr : &keeper_;
+    steps_.push_back({.text = fmt::format("Wait until {} has caught up, and make it a voter. "
+                                          "Ignore what this command says about starting it.",
+                                          subject.name()),
+                      .command = situation_.own_command(member_command("add", subject), reached)});
   }
 
   // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
