@@ -169,7 +169,7 @@ Fix restore_own_database(const Situation& situation, const Subject& subject) {
                        .command = copy_database(situation, subject, kCopy)});
   add_restore(fix.steps, situation,
               "Plan the restore. This checks the copy, and says if a backup has newer data.",
-              std::string(kCopy) + restore_flags(situation, subject, true));
+              std::string(kCopy) + restore_flags(situation, subject, false));
   return fix;
 }
 
@@ -265,7 +265,7 @@ Fix get_data_back(const Situation& situation, const Subject& subject, Remains re
       fix.steps, situation,
       "Plan the restore. For a snapshot that another program made, pass its path instead of "
       "--at=latest.",
-      "--at=latest" + restore_flags(situation, subject, true));
+      "--at=latest" + restore_flags(situation, subject, false));
   return fix;
 }
 
