@@ -40,7 +40,7 @@ std::vector<model::MemberEntry> without_shared_urls(std::vector<model::MemberEnt
   return members;
 }
 
-std::string check_flags(const CheckAccess& access, const RestoredMembers& members) {
+std::string check_flags(const CheckAccess& access, const std::vector<std::string>& endpoints) {
   std::string command = access.config_flags;
   const auto add = [&command](std::string_view flag, const std::string& value) {
     if (!value.empty()) command += fmt::format(" --{}={}", flag, shell_word(value));
@@ -49,7 +49,7 @@ std::string check_flags(const CheckAccess& access, const RestoredMembers& member
     add("cluster", access.cluster);
     return command;
   }
-  add("endpoints", fmt::format("{}", fmt::join(members.client_urls(), ",")));
+  add("endpoints", fmt::format("{}", fmt::join(endpoints, ",")));
   add("cacert", access.tls.ca_file);
   add("cert", access.tls.cert_file);
   add("key", access.tls.key_file);
@@ -172,7 +172,10 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
   const RestoredMembers members(
       without_shared_urls(options.old_members.empty() ? backup.members : options.old_members),
       facts.voters);
-  facts.check_flags = check_flags(options.check, members);
+  // The names of services resolve only inside their containers, so the user's ports are kept.
+  const bool is_published = distribution.name == "docker" && !options.endpoints.empty();
+  facts.check_flags =
+      check_flags(options.check, is_published ? options.endpoints : members.client_urls());
   if (auto warning = members.about_left_out(); !warning.empty())
     plan.warnings.push_back(fmt::format("{} {}", warning, distribution.keep_stopped));
   const auto endpoints = members.replace_endpoints(options.check.endpoints);
