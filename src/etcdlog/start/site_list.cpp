@@ -123,7 +123,7 @@ bool add_listed_members(std::vector<Site>& sites, std::span<const model::MemberE
         known != sites.end() ? *known : sites.emplace_back(Site{.host = std::string(host_in(url))});
     if (site.name.empty()) site.name = entry.name;
     if (site.peer_url.empty()) site.peer_url = url;
-    if (known == sites.end() || site.client.url.empty()) {
+    if (site.client.url.empty()) {
       const auto own = std::ranges::find_if(
           entry.client_urls, [&](const auto& each) { return host_in(each) == host_in(url); });
       if (own != entry.client_urls.end()) site.client.url = *own;
