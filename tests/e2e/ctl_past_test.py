@@ -609,6 +609,17 @@ class Nightly(InterruptedRevert):
         time.sleep(1)
         self.assertEqual(self.value_at("0s", "/k", says="Waiting for the monitor"), "good")
 
+    def test_undelete_gets_values_that_were_compacted_before_their_segment(self) -> None:
+        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "1m"})
+        self.put({"/users/7": "old"})
+        self.put({"/users/7": "newest", "/users/13": "new"})
+        self.delete_prefix("/users/")
+        self.put({"tick": ""})
+        time.sleep(1)
+        self.compact()
+        self.ctl("undelete", "/users/", CONFIG, "--yes", says="Restored 2 keys")
+        self.assertEqual(self.contents()["/users/7"], "newest")
+
     def test_more_changes_than_fit_into_memory(self) -> None:
         self.start_monitor()
         values = {f"/big/{number}": str(number % 10) * 500_000 for number in range(40)}
