@@ -445,6 +445,15 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
     const auto exit = co_await list_versions(context, resolved, question, reader, printer);
     if (exit) co_return *exit;
   }
+  // Bursts need a snapshot. A user who may not take one still gets the object's own versions.
+  if (!saved && saved.error().code == ErrorCode::kPermissionDenied &&
+      question.target.match == recovery::KeyTarget::Match::kParent &&
+      !has_object_names(request.flags)) {
+    Terminal::note(
+        "Only the versions of this object are listed. The changes of its objects need the root "
+        "role.");
+    co_return co_await list_object(context, request, printer);
+  }
   if (!saved) co_return reading_failed(context, saved.error());
   co_return list_bursts(context, resolved, question, source, printer);
 }
