@@ -58,6 +58,7 @@ test   python3-h2                                     an HTTP/2 peer that misbeh
 test   iproute2                                       network namespaces for true partitions
 test   iputils-ping                                   a next step tests a link with it
 test   nftables                                       cuts links inside them
+test   dnsmasq-base                                   DNS for the hosts of a member that does not start
 test   xz-utils                                       compressed logs
 test   bzip2                                          compressed logs
 test   zstd                                           compressed logs
