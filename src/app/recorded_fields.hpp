@@ -68,7 +68,7 @@ ETCDMON_FIELDS(model::MetricsFacts, at, process_start_time, has_leader, is_leade
                defrag_inflight, snapshot_apply_inflight, leader_changes_seen, server_id, quota,
                compact_revision, auth_revision, watchers, leases, client_connections,
                proposals_pending, commit_index, long_syncs, peers, link_heartbeat_bytes, revision,
-               put_bytes);
+               put_bytes, leases_expired, leases_renewed);
 ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,
                sent_failures_total, received_failures_total, received_bytes_total, rtt_count,
                rtt_sum_seconds, receives_snapshot);
@@ -86,7 +86,7 @@ ETCDMON_FIELDS(model::MemoryBeforeExit, usual, last, at);
 ETCDMON_FIELDS(model::ShortValues, now, last_interval);
 ETCDMON_FIELDS(model::RecentRates, error_ratio, failed_proposals, failed_heartbeats, cpu_cores,
                client_sent_bytes, client_received_bytes, read_requests, requests, events, syncs,
-               commits, reads, writes, since_last_sync);
+               commits, reads, writes, since_last_sync, failing_method);
 ETCDMON_FIELDS(model::RecentTimes, count, p50, p90, p95, p99);
 ETCDMON_FIELDS(model::SinceLastSync, lasted, received_bytes, sent_bytes, proposals_pending_for);
 ETCDMON_FIELDS(model::LatencySummary, operation, source, origin, count, window, p50_ms, p95_ms,

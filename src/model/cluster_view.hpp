@@ -69,6 +69,8 @@ struct RecentRates {
   std::optional<double> events{};                 ///< per second, to watchers
   std::optional<RecentTimes> syncs{}, commits{}, reads{}, writes{};
   SinceLastSync since_last_sync{};
+  /// The gRPC method with over half of the latest failures, which may be old. Empty: there is none.
+  std::string_view failing_method{};
 };
 
 /// Rates and quantiles for people and for the history. Read them through model/periods.hpp.
@@ -129,6 +131,7 @@ struct ClusterMetrics {
   std::optional<double> db_growth_rate;                            ///< bytes per second
   MetricValues totals;                                             ///< of MemberView::values
   NowWindows windows{};
+  std::string_view failing_method{};  ///< as in RecentRates; empty also if no request fails now
 };
 
 /// What is known about the backups of a cluster.

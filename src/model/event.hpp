@@ -51,6 +51,9 @@ enum class EventKind : std::uint8_t {
   kCauseEnded,  ///< as kCauseFound
   kWritesRose,
   kWritesFell,
+  kReadsRose,
+  kReadsFell,
+  kLeasesExpired,
   kCount
 };
 std::string_view name_of(EventKind kind);         ///< "leader_changed"
@@ -64,7 +67,7 @@ struct Event {
   std::string subject;  ///< the member's name, or the subject of the verdict
   std::string text;     ///< one line
   WallTime at;
-  /// Of kCauseFound, kCauseEnded, kWritesRose and kWritesFell; else null.
+  /// Of kCauseFound, kCauseEnded, and the rises and falls of writes and reads; else null.
   std::shared_ptr<const RecordedCause> cause{};
 };
 

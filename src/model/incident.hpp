@@ -1,6 +1,7 @@
 // model/incident.hpp: alerts that have one cause.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -77,6 +78,7 @@ struct Incident {
   std::optional<Outages> outages = Outages{};
   std::vector<IncidentNote> notes{};           ///< the oldest first
   std::optional<IncidentAnalysis> analysis{};  ///< nullopt: not analysed yet
+  std::int64_t expired_leases = 0;             ///< because the cluster was slow or unavailable
 
   bool operator==(const Incident&) const = default;
 };

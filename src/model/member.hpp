@@ -121,6 +121,9 @@ struct MetricsFacts {
   std::optional<double> link_heartbeat_bytes;
   std::optional<double> revision{};
   std::optional<double> put_bytes{};  ///< counter of the bytes of all keys and values that were put
+  /// Counters that grow only while the member is the leader.
+  std::optional<double> leases_expired{};
+  std::optional<double> leases_renewed{};
 };
 
 /// HashKV of one member at one revision.

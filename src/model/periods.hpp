@@ -10,8 +10,8 @@
 namespace etcdmon::model {
 
 enum class Period : std::uint8_t {
-  /// For rules and anomaly baselines: five minutes, with all requests and etcd's own choice of
-  /// error codes. Probes cover ten minutes, and the medians of requests and probes one.
+  /// For rules and anomaly baselines: five minutes.
+  /// Probes cover ten minutes, and the medians of requests and probes one.
   kRules,
   /// For people and the API: see now_windows(). Counts what clients experience.
   kNow,

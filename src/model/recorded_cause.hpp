@@ -1,6 +1,7 @@
 // model/recorded_cause.hpp: a diagnosis with its start and its end.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,8 +12,12 @@
 
 namespace etcdmon::model {
 
-/// A rise of writes that one group of keys leads is recorded in the same way, although it need not
-/// cause a problem. Its diagnosis has no kind, and its text is the sentence about the writes.
+/// The load that a recorded rise is about.
+enum class RisenLoad : std::uint8_t { kWrites, kReads, kSentBytes };
+
+/// A sharp rise of reads, or of writes that one group of keys leads, is recorded in the same way,
+/// although it need not cause a problem. Its diagnosis has no kind, and its text describes the
+/// rise.
 struct RecordedCause {
   Diagnosis diagnosis{};
   WallTime since{};
@@ -21,7 +26,9 @@ struct RecordedCause {
   bool is_end_known = true;
   std::vector<std::string> alerts{};    ///< ids of those that it explains
   Severity severity = Severity::kInfo;  ///< the highest of these alerts
+  RisenLoad load = RisenLoad::kWrites;  ///< unless it is a cause
 
+  bool is_rise_of_reads() const { return load != RisenLoad::kWrites; }
   bool is_cause() const { return diagnosis.is_known(); }
   bool overlaps(WallTime from, WallTime to) const {
     return since <= to && (!until || *until >= from);
