@@ -96,6 +96,12 @@ void Objectives::register_metrics(const std::string& name) {
           return budget.burn_rates.front().value_or(kUnknown);
         });
   }
+  add("etcdmon_objective_writes_ratio",
+      "Fraction of seconds in which writes were accepted, over the period; it decides the error "
+      "budget.",
+      "availability", [](const insight::BudgetStatus& budget) {
+        return budget.writes_percent.value_or(kUnknown) / 100;
+      });
 }
 
 void Objectives::add(const model::ClusterView& view) {

@@ -84,15 +84,16 @@ BudgetStatus availability_budget(const ServiceLevel& level, const ObjectiveSetti
                                  WallTime now) {
   const auto target = objective.availability;
   const auto counts = last(level, objective.period, now);
-  const auto known = counts.good + counts.bad;
-  BudgetStatus status{.objective = "availability", .target_percent = target, .actual_percent = {}};
-  if (known > 0)
-    status.actual_percent = 100 * static_cast<double>(counts.good) / static_cast<double>(known);
+  BudgetStatus status{.objective = "availability",
+                      .target_percent = target,
+                      .actual_percent = counts.quorum_percent(),
+                      .writes_percent = counts.writes_percent()};
   status.budget = duration<double>(objective.period).count() * allowed(target);
-  status.used = static_cast<double>(counts.bad);
+  status.used = static_cast<double>(counts.without_writes());
   for (std::size_t i = 0; i < kBurnWindows.size(); ++i) {
     const seconds window = kBurnWindows.at(i).longer;
-    status.burn_rates.at(i) = time_burn_rate(last(level, window, now).bad, window, target);
+    status.burn_rates.at(i) =
+        time_burn_rate(last(level, window, now).without_writes(), window, target);
   }
   return status;
 }

@@ -41,7 +41,9 @@ struct BudgetStatus {
   std::string_view objective;  ///< "availability", "read latency"
   double target_percent = 0;
   std::optional<double> actual_percent;  ///< nullopt: nothing is known
-  /// Seconds, or reads; may be exceeded.
+  /// Only of the availability, whose budget it decides. `actual_percent` is the time with quorum.
+  std::optional<double> writes_percent{};
+  /// Seconds without writes, or reads; may be exceeded.
   double budget = 0;
   double used = 0;
   /// By the longer windows of kBurnWindows. nullopt: too few reads.

@@ -34,6 +34,7 @@ Json to_json(const BudgetStatus& budget, std::string_view name, std::string_view
   return {{"name", name},
           {"target_percent", budget.target_percent},
           {"actual_percent", rounded(budget.actual_percent)},
+          {"writes_percent", rounded(budget.writes_percent)},
           {"unit", unit},
           {"budget", left ? rounded(budget.budget) : Json()},
           {"used", budget.used},
@@ -49,6 +50,7 @@ Json days_of(const ServiceLevel& level, WallTime from, WallTime now) {
     days.push_back({{"date", to_rfc3339(start).substr(0, 10)},
                     {"good_seconds", counts.good},
                     {"bad_seconds", counts.bad},
+                    {"read_only_seconds", counts.read_only},
                     {"unknown_seconds", std::max(0.0, std::floor(passed.count() - known))},
                     {"reads", counts.reads},
                     {"slow_reads", counts.slow}});

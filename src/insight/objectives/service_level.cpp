@@ -25,7 +25,8 @@ constexpr std::size_t kWaitForAlert = 60;
 
 constexpr std::array kCounts = {&LevelCounts::good,           &LevelCounts::bad,
                                 &LevelCounts::reads,          &LevelCounts::slow,
-                                &LevelCounts::unreported_bad, &LevelCounts::unreported_slow};
+                                &LevelCounts::unreported_bad, &LevelCounts::unreported_slow,
+                                &LevelCounts::read_only};
 
 // [index, good, bad, …] without zeros at the end: most slots have no bad seconds.
 json to_rows(const TimeSlots& slots) {
@@ -59,6 +60,11 @@ std::optional<bool> quorum_in(const model::ClusterView& view) {
   if (view.observation.round_void || !quorum.has_quorum) return std::nullopt;
   // During an election no read succeeds, but quorum counts as lost only if there is no new leader.
   return *quorum.has_quorum && (leader.leader || leader.disputed);
+}
+
+bool has_alarm(const model::Assessment& assessment) {
+  return assessment.has_verdict(model::Check::kAlarmNospace) ||
+         assessment.has_verdict(model::Check::kAlarmCorrupt);
 }
 
 // True: operators were notified of an alert that explains why the budget is used up.
@@ -95,7 +101,14 @@ void ServiceLevel::add(const model::ClusterView& view, std::chrono::milliseconds
   }
   const auto has_quorum = quorum_in(view);
   if (has_quorum == false) correct_good_seconds(view, counted);
-  for (auto at = counted; at < counted + seconds; at += 1s) add_second(at, has_quorum, is_reported);
+  const bool is_read_only = has_quorum == true && has_alarm(view.assessment);
+  for (auto at = counted; at < counted + seconds; at += 1s) {
+    add_second(at, has_quorum, is_reported);
+    if (!is_read_only) continue;
+    record(at, {.read_only = 1});
+    // It counts as a second without writes already, and must not be corrected into another one.
+    good_since_.reset();
+  }
 }
 
 void ServiceLevel::correct_good_seconds(const model::ClusterView& view, WallTime end) {

@@ -16,8 +16,8 @@
 
 namespace etcdmon::insight {
 
-/// Judges each second by the published views: with quorum, without, or unknown. Counts the
-/// monitor's linearizable reads too.
+/// Judges each second by the published views: with quorum, without, or unknown, and whether an
+/// alarm refuses writes. Counts the monitor's linearizable reads too.
 ///
 /// Pure but for its state. Threads: the loop only.
 class ServiceLevel {

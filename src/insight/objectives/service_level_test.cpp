@@ -29,6 +29,7 @@ class Level : public testing::Test {
     if (has_quorum == false && lost_since_)
       view.assessment.verdicts.push_back(
           {.check = model::Check::kQuorumLost, .since = *lost_since_});
+    if (alarm_) view.assessment.verdicts.push_back({.check = *alarm_});
     if (!alert_.empty()) {
       auto alert = std::make_shared<model::Alert>();
       alert->rule = alert_;
@@ -62,6 +63,7 @@ class Level : public testing::Test {
   Now now_{SteadyTime(1h), WallTime(1'760'000'000s)};
   std::optional<SteadyTime> lost_since_;
   bool has_leader_ = true;
+  std::optional<model::Check> alarm_;
   std::string alert_;
   ServiceLevel level_;
   ObjectiveSettings objective_{.availability = 99.9, .fast_reads = 99, .period = 720h};
@@ -101,6 +103,30 @@ TEST_F(Level, CountsAnOutageFromItsBeginning) {
   run(6s, false);
   EXPECT_EQ(all().good, 16);
   EXPECT_EQ(all().bad, 10);
+}
+
+TEST_F(Level, AnAlarmUsesTheBudgetAlthoughQuorumHolds) {
+  run(61s, true);
+  for (const auto alarm : {model::Check::kAlarmNospace, model::Check::kAlarmCorrupt}) {
+    alarm_ = alarm;
+    run(20s, true);
+  }
+  level_ = ServiceLevel::parse(level_.to_json()).value();
+  const auto budget = availability_budget(level_, objective_, now_.wall);
+  EXPECT_EQ(budget.actual_percent, 100);
+  EXPECT_EQ(budget.writes_percent, 60);
+  EXPECT_EQ(budget.used, 40);
+  EXPECT_THAT(find_burning_budgets("prod", level_, objective_, now_.wall), testing::IsEmpty())
+      << "the alarm has its own alert";
+}
+
+TEST_F(Level, ASecondWithoutWritesCountsOnce) {
+  alarm_ = model::Check::kAlarmNospace;
+  run(21s, true);
+  lost_since_ = now_.steady - 4s;
+  run(6s, false);
+  EXPECT_EQ(all().without_writes(), 26);
+  EXPECT_EQ(all().writes_percent(), 0);
 }
 
 TEST_F(Level, AnElectionIsAnOutage) {
@@ -218,6 +244,7 @@ TEST_F(Level, IsShownWithUnitsAndUnknownTime) {
   EXPECT_EQ(shown["days"][0], nlohmann::json({{"date", "2024-10-04"},
                                               {"good_seconds", 600},
                                               {"bad_seconds", 60},
+                                              {"read_only_seconds", 0},
                                               {"unknown_seconds", 3611.0},
                                               {"reads", 0},
                                               {"slow_reads", 0}}));

@@ -18,7 +18,7 @@ const Schema& ObjectiveSettings::schema() {
   using T = ObjectiveSettings;
   static const auto kSchema = Schema::of<T>(
       "Objectives", {field("availability", &T::availability,
-                           "Percentage of the time that the cluster must have quorum.")
+                           "Percentage of the time that the cluster must accept writes.")
                          .min(kLeastPercent)
                          .max(kMostPercent),
                      field("read_latency", &T::read_latency,

@@ -11,7 +11,18 @@ LevelCounts& LevelCounts::operator+=(const LevelCounts& more) {
   slow += more.slow;
   unreported_bad += more.unreported_bad;
   unreported_slow += more.unreported_slow;
+  read_only += more.read_only;
   return *this;
+}
+
+std::optional<double> LevelCounts::quorum_percent() const {
+  if (good + bad <= 0) return std::nullopt;
+  return 100 * static_cast<double>(good) / static_cast<double>(good + bad);
+}
+
+std::optional<double> LevelCounts::writes_percent() const {
+  if (good + bad <= 0) return std::nullopt;
+  return 100 * static_cast<double>(good - read_only) / static_cast<double>(good + bad);
 }
 
 std::int64_t TimeSlots::index_of(WallTime at) const {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "base/clock.hpp"
@@ -19,6 +20,12 @@ struct LevelCounts {
   std::int64_t slow = 0;             ///< … that took longer than the objective allows
   std::int64_t unreported_bad = 0;   ///< part of `bad` that no alert reported
   std::int64_t unreported_slow = 0;  ///< part of `slow` that no alert reported
+  std::int64_t read_only = 0;        ///< part of `good` in which an alarm made etcd refuse writes
+
+  std::int64_t without_writes() const { return bad + read_only; }
+  /// Of the seconds that are known; nullopt: none is.
+  std::optional<double> quorum_percent() const;
+  std::optional<double> writes_percent() const;
 
   LevelCounts& operator+=(const LevelCounts& more);
   bool operator==(const LevelCounts&) const = default;

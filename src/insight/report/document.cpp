@@ -66,6 +66,14 @@ Mark mark_of(const std::optional<bool>& met) {
   return *met ? Mark::kGood : Mark::kBad;
 }
 
+Cell measured_cell(const ObjectiveResult& objective) {
+  const auto judged = objective.judged_percent();
+  auto cell = number(judged ? share_text(*judged) : "unknown", mark_of(objective.is_met));
+  if (objective.writes_percent && objective.actual_percent)
+    cell.detail = fmt::format("for writes; {} with quorum", share_text(*objective.actual_percent));
+  return cell;
+}
+
 Section objectives_section(const Report& report) {
   Section section{
       .heading = "Objectives",
@@ -75,16 +83,15 @@ Section objectives_section(const Report& report) {
       .if_empty = "Nothing has been measured yet.",
       .source =
           "the monitor's linearizable reads, evaluated every second. Available: the cluster has "
-          "quorum and a leader. Not measured: the monitor was not running or could not tell. The "
+          "quorum and a leader, and no alarm makes it refuse writes. Not measured: the monitor was "
+          "not running or could not tell. The "
           "error budget covers the objective's own period, up to now. "
           "Details: /api/v1/objectives"};
   for (const auto& cluster : report.clusters) {
     for (const auto& objective : cluster.objectives) {
-      section.rows.push_back(
-          {text(cluster.name), text(objective.name, objective.required),
-           number(objective.actual_percent ? share_text(*objective.actual_percent) : "unknown",
-                  mark_of(objective.is_met)),
-           budget_cell(objective), text(objective.evidence)});
+      section.rows.push_back({text(cluster.name), text(objective.name, objective.required),
+                              measured_cell(objective), budget_cell(objective),
+                              text(objective.evidence)});
     }
   }
   return section;
@@ -274,14 +281,14 @@ std::vector<Figure> figures_of(const Report& report) {
   std::string where;
   for (const auto& cluster : report.clusters) {
     for (const auto& objective : cluster.objectives) {
-      if (objective.name != "availability" || !objective.actual_percent) continue;
-      if (worst != nullptr && *worst->actual_percent <= *objective.actual_percent) continue;
+      if (!objective.writes_percent) continue;
+      if (worst != nullptr && *worst->writes_percent <= *objective.writes_percent) continue;
       worst = &objective;
       where = cluster.name;
     }
   }
   if (worst != nullptr) {
-    figures.push_back({share_text(*worst->actual_percent),
+    figures.push_back({share_text(*worst->writes_percent),
                        report.clusters.size() > 1 ? fmt::format("lowest availability ({})", where)
                                                   : std::string("availability"),
                        mark_of(worst->is_met)});

@@ -30,6 +30,7 @@ Object to_object(const ClusterReport& cluster) {
                           {"required", each.required},
                           {"target_percent", each.target_percent},
                           {"actual_percent", percent_or_null(each.actual_percent)},
+                          {"writes_percent", percent_or_null(each.writes_percent)},
                           {"met", each.is_met ? Object(*each.is_met) : Object()},
                           {"budget_left_percent", percent_or_null(each.budget_left_percent)},
                           {"evidence", each.evidence}});

@@ -29,25 +29,27 @@ ObjectiveResult availability_of(const ReportFacts::Cluster& cluster, const Level
       .name = "availability",
       .required = fmt::format("available {} % of the time", objective.availability),
       .target_percent = objective.availability,
-      .actual_percent = {},
+      .actual_percent = counts.quorum_percent(),
       .evidence = "not measured",
       .budget_left_percent =
           availability_budget(*cluster.level, objective, facts.now).left_percent(),
-      .budget_period = objective.period};
+      .budget_period = objective.period,
+      .writes_percent = counts.writes_percent()};
   // Time that is unknown may have been good, so it breaks no promise.
   const auto allowed = (facts.to - facts.from) * (1 - objective.availability / 100);
-  if (std::chrono::seconds(counts.bad) > allowed)
+  const std::chrono::seconds without_writes(counts.without_writes());
+  if (without_writes > allowed)
     result.is_met = false;
   else if (known >= (facts.to - facts.from) / 2)
     result.is_met = true;
   if (known.count() > 0) {
-    result.evidence =
-        fmt::format("unavailable for {} of {}", human_duration(std::chrono::seconds(counts.bad)),
-                    human_duration(known));
+    result.evidence = fmt::format("unavailable for {} of {}", human_duration(without_writes),
+                                  human_duration(known));
+    if (counts.read_only > 0)
+      result.evidence += fmt::format("; of that, {} with quorum, but an alarm refused writes",
+                                     human_duration(std::chrono::seconds(counts.read_only)));
     if (unknown >= std::chrono::minutes(1))
       result.evidence += fmt::format("; {} not measured", human_duration(unknown));
-    result.actual_percent =
-        100 * static_cast<double>(counts.good) / static_cast<double>(known.count());
   }
   return result;
 }

@@ -28,6 +28,12 @@ struct ObjectiveResult {
   std::optional<double> budget_left_percent;  ///< now, over `budget_period`
   std::chrono::hours budget_period{};
   std::optional<bool> is_met{};  ///< nullopt: too little of the period is known
+  /// Only of the availability, which is judged by it. `actual_percent` is the time with quorum.
+  std::optional<double> writes_percent{};
+
+  std::optional<double> judged_percent() const {
+    return writes_percent ? writes_percent : actual_percent;
+  }
 };
 
 struct ClusterReport {

@@ -45,6 +45,25 @@ TEST_F(ReportOfAMonth, JudgesAvailabilityByTheBudgetOfThePeriod) {
   EXPECT_EQ(report().clusters[0].objectives[0].is_met, false);
 }
 
+TEST_F(ReportOfAMonth, DoesNotCountAFullDatabaseAsAvailable) {
+  ServiceLevel level;
+  model::ClusterView view;
+  view.assessment.quorum.has_quorum = true;
+  view.assessment.leader.leader = MemberId{1};
+  for (int second = 0; second <= 1'200; ++second) {
+    if (second == 901) view.assessment.verdicts.push_back({.check = model::Check::kAlarmNospace});
+    view.assessment.at = {SteadyTime(second * 1s), test::kEnd - 30min + second * 1s};
+    level.add(view, 100ms);
+  }
+  sample_.facts().from = test::kEnd - 30min;
+  sample_.facts().clusters[0].level = &level;
+  const auto availability = report().clusters[0].objectives[0];
+  EXPECT_EQ(availability.actual_percent, 100);
+  EXPECT_EQ(availability.writes_percent, 75);
+  EXPECT_EQ(availability.is_met, false);
+  EXPECT_THAT(report_markdown(report()), HasSubstr("**75 %** (for writes; 100 % with quorum)"));
+}
+
 TEST_F(ReportOfAMonth, MeasuresIncidentsFromTheFirstSign) {
   const auto incidents = report().incidents;
   ASSERT_EQ(incidents.size(), 2U);
