@@ -174,9 +174,9 @@ def _load_and_hosts() -> Section:
         Line(8, [
             graph(Text("Requests", "Requests started by method, without the monitor's."),
                   {"{{method}}": series.requests(MEMBERS, " by (method) ")}, series.RATE),
-            graph(Text("Failed requests", "Share of requests with a server-side error, and of those that the client canceled, usually after a timeout.",
+            graph(Text("Failed requests", "Share of requests that had a server-side error, or that the client canceled, usually after a timeout.",
                        "etcdHighNumberOfFailedGRPCRequests", "No client requests"),
-                  {"server-side errors": share_of_errors('code!="canceled"'), "canceled": share_of_errors('code="canceled"')},
+                  {"all failures": share_of_errors('code!=""'), "canceled": share_of_errors('code="canceled"')},
                   Format("percentunit", Limits(warning=0.01, critical=0.05))),
             graph(Text("Watchers", "Slow watchers have fallen behind: their clients see changes late.", "SlowWatchers"),
                   {"watchers": f"sum({_each('watchers')})", "slow": f"sum({_each('slow_watchers')})"}),

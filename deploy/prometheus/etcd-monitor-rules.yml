@@ -89,7 +89,7 @@ groups:
       - alert: EtcdRequestsFailing
         # The counters leave out the monitor's own requests. Below two requests a second, one failure is no meaningful rate.
         expr: >-
-          sum without (code) (rate(etcdmon_member_request_errors_total{code!="canceled"}[5m]))
+          sum without (code) (rate(etcdmon_member_request_errors_total[5m]))
           / (sum without (method) (rate(etcdmon_member_requests_total[5m])) >= 2) > 0.01
         for: 10m
         labels: {severity: warning}

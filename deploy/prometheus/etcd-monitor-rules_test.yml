@@ -142,6 +142,10 @@ tests:
             exp_annotations:
               summary: 5% of the requests to s1 of shop are failing.
               runbook_url: http://m:8080/docs/runbooks/etcdHighNumberOfFailedGRPCRequests
+          - exp_labels: {severity: warning, instance: 'm:8080', cluster: shop, member: s3}
+            exp_annotations:
+              summary: 10% of the requests to s3 of shop are failing.
+              runbook_url: http://m:8080/docs/runbooks/etcdHighNumberOfFailedGRPCRequests
 
   - name: a cluster with every fault
     interval: 15s

@@ -11,6 +11,7 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/cause_problem.hpp"
+#include "alert/headline/failed_requests.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/texts.hpp"
@@ -113,6 +114,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.since = expired->not_after;
       return;
     case kOther:
+      if (problem.rule == kFailedRequests) problem.method = cluster.metrics.failing_method;
       if (problem.rule == name_of(model::Check::kPartition)) {
         problem.members = cluster.assessment.partition.cut_off;
         if (!problem.members.empty())
@@ -282,7 +284,7 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const bool is_slowness = level_of(problem) == Impact::kSlow && !check;
   const bool is_not_found =
       alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;
-  if (is_slowness && is_not_found)
+  if ((is_slowness || alert.rule == kFailedRequests) && is_not_found)
     return cluster->assessment.quorum.has_quorum == true && !has_moved(alert, *cluster);
   if (check == model::Check::kCertificateExpiry)
     return alert.evidence == model::Evidence::kEnding &&
@@ -394,7 +396,8 @@ bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_v
 void add_alerts(const ClusterView& cluster, std::vector<bool>& reported, Problems& problems) {
   const model::Alert* last_of_user = nullptr;
   for (const auto& alert : *cluster.alerts) {
-    if (alert->state != AlertState::kFiring || alert->severity == Severity::kInfo) continue;
+    const bool counts = alert->state == AlertState::kFiring || requests_fail_now(*alert, cluster);
+    if (!counts || alert->severity == Severity::kInfo) continue;
     // Thousands of them may fire, and the first one says enough.
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
     if (is_planned(cluster, alert->rule, alert->subject)) continue;
@@ -536,11 +539,13 @@ Headline headline_of(const model::Incident& incident, std::span<const model::Ale
     if (was_affected_by(incident, others)) problem.otherwise = kOthersAffect;
     auto out = describe_end(problem, incident.effect.until.value_or(*incident.ended_at));
     out.level = incident.effect.level;
-    return out;
+    return with_expired_leases(std::move(out), incident.expired_leases);
   }
   Problems problems;
   for (const auto& alert : firing) problems.add(*alert, cluster);
-  return problems.empty() ? describe(problem_of(incident)) : problems.headline();
+  return with_expired_leases(
+      problems.empty() ? describe(problem_of(incident)) : problems.headline(),
+      incident.expired_leases);
 }
 
 Impact impact_of(std::string_view rule, std::string_view subject) {

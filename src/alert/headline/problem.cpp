@@ -154,7 +154,8 @@ std::string sentence_about_rule(const Problem& problem, std::string_view verb) {
 
 void describe_other(const Problem& problem, Headline& out) {
   if (has_text(problem)) {
-    out.text = problem.meaning->headline;
+    out.text = problem.method.empty() ? std::string(problem.meaning->headline)
+                                      : fmt::format("{} requests are failing.", problem.method);
     out.impact = problem.meaning->impact;
     if (out.level == Impact::kNone && problem.otherwise != kApplicationsWork)
       out.impact = problem.otherwise;
@@ -296,6 +297,13 @@ Headline describe_end(const Problem& problem, WallTime ended) {
                              exact_duration(problem.without_writes));
   if (out.impact.empty()) out.impact = fmt::format("It lasted {}.", exact_duration(lasted));
   return out;
+}
+
+Headline with_expired_leases(Headline headline, std::int64_t leases) {
+  if (leases <= 0) return headline;
+  const auto loss = fmt::format(" {} {} expired.", leases, leases == 1 ? "lease" : "leases");
+  headline.impact = shorten_sentence(headline.impact, kLongestImpact - loss.size()) + loss;
+  return headline;
 }
 
 }  // namespace etcdmon::alert

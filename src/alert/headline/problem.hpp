@@ -41,6 +41,7 @@ struct Problem {
   /// Of all alerts of its incident, which may have had more impact than this problem.
   model::Impact worst_of_incident = model::Impact::kNone;
   Duration without_writes{0};  ///< the total of all outages of its incident
+  std::string_view method{};   ///< that has most of the failed requests; empty: none
 };
 
 /// What the name and the subject of an alert tell; the state of the cluster may tell more.
@@ -57,5 +58,7 @@ model::Headline describe(const Problem& problem);
 /// The problem is over, but its alert still fires.
 model::Headline describe_recovery(const Problem& problem);
 model::Headline describe_end(const Problem& problem, WallTime ended);
+/// Adds "30 leases expired." to the impact, unless there are none.
+model::Headline with_expired_leases(model::Headline headline, std::int64_t leases);
 
 }  // namespace etcdmon::alert

@@ -1,4 +1,6 @@
 // Rules on requests that fail.
+#include "alert/headline/failed_requests.hpp"
+
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
@@ -20,7 +22,7 @@ void say_failed_proposals(const RuleInput& input, const Reading& reading, double
       "quorum.";
 }
 
-// Percentage of the clients' requests that ended with a server-side error code. It is 0 for members
+// Metric::kErrorRatio as a percentage. It is 0 for members
 // with up to one request a second, since one failure among few requests is no meaningful rate.
 void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   constexpr double kFewRequests = 1;
@@ -37,13 +39,18 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
 
 void say_failed_requests(const RuleInput& input, const Reading& reading, double /*limit*/,
                          Finding& out) {
-  const auto rate = input.members[reading.member].values.get(Metric::kRequestRate);
-  out.summary = fmt::format("{} of the requests to {} are failing.", human_percent(reading.value),
-                            full_name(input, reading));
+  const auto& member = input.members[reading.member];
+  const auto method = member.recent.failing_method;
+  out.summary = fmt::format("{} of the requests to {} are failing{}.", human_percent(reading.value),
+                            full_name(input, reading),
+                            method.empty() ? "" : fmt::format(", mostly {} requests", method));
   out.detail = fmt::format(
-      "It receives {}, averaged over five minutes. Only server-side errors count: Unknown, "
-      "FailedPrecondition, ResourceExhausted, Internal, Unavailable, DataLoss, DeadlineExceeded.",
-      human_rate(rate.value_or(0)));
+      "It receives {}, averaged over five minutes. A request has failed if it has a server-side "
+      "error, or if its client gives up and cancels it. Watches and keep-alives do not count.",
+      human_rate(member.values.get(Metric::kRequestRate).value_or(0)));
+  if (method == "Lock" || method == "Campaign")
+    out.detail +=
+        fmt::format(" {} requests wait for the holder of the lock, which may be stuck.", method);
 }
 
 }  // namespace
@@ -73,8 +80,8 @@ std::vector<Rule> failed_request_rules() {
        .next = {&find_why_slow},
        .chart = Chart{Metric::kProposalsFailedRate},
        .relations = relations},
-      {.name = "etcdHighNumberOfFailedGRPCRequests",
-       .help = "Requests are failing with server-side error codes.",
+      {.name = kFailedRequests,
+       .help = "Requests are failing with server-side errors, or are canceled by their clients.",
        .tuning = beyond({kOff, 1.0, 5.0}, {0s, 10min, 5min}),
        .measure = &failed_share,
        .say = &say_failed_requests,

@@ -120,7 +120,8 @@ constexpr std::array kClusterRows = std::to_array<ClusterRow>({
      "Requests across all members in the last five minutes, without the monitor's.", Kind::kGauge,
      [](const ClusterView& v) { return total_of_responding(v, model::Metric::kRequestRate); }},
     {"etcdmon_cluster_error_ratio",
-     "Fraction of requests that failed with a server-side error in the last five minutes, 0 to 1.",
+     "Fraction of requests that had a server-side error or were canceled in the last five minutes, "
+     "0 to 1.",
      Kind::kGauge,
      [](const ClusterView& v) { return total_of_responding(v, model::Metric::kErrorRatio); }},
     {"etcdmon_cluster_read_latency_p50_seconds", "Median read latency over six scrape intervals.",

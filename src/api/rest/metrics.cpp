@@ -91,6 +91,7 @@ std::string current_metrics_page(const ClusterView& view) {
 
   json.member("cluster", view.cluster).member("view_version", view.version);
   json.member("error_ratio", metrics.error_ratio);
+  json.member_or_null("failing_method", metrics.failing_method);
   json.member("db_quota", metrics.db_quota);
   json.member("db_growth_bytes_per_second", metrics.db_growth_rate);
   write_forecasts(json, view);

@@ -101,6 +101,22 @@ void set_sizes(ClusterMetrics& out, std::span<const MemberView> members) {
   out.db_growth_rate = largest->values.get(kDbGrowthRate);
 }
 
+// The method of the members that have over half of all failures.
+std::string_view failing_method_of(std::span<const MemberView> members) {
+  const auto failures_of = [](const MemberView& member) {
+    return model::value_in(Period::kNow, member, kErrorRatio).value_or(0) *
+           model::value_in(Period::kNow, member, kRequestRate).value_or(0);
+  };
+  for (const auto& candidate : members) {
+    const auto method = candidate.recent.failing_method;
+    double lead = 0;
+    for (const auto& member : members)
+      lead += member.recent.failing_method == method ? failures_of(member) : -failures_of(member);
+    if (lead > 0) return method;
+  }
+  return {};
+}
+
 }  // namespace
 
 ClusterMetrics combine(const model::Observation& observation, std::span<const MemberView> members) {
@@ -110,6 +126,7 @@ ClusterMetrics combine(const model::Observation& observation, std::span<const Me
     out.totals.assign(each.metric, model::total_in(Period::kRules, members, each.metric));
   out.request_rate = model::total_in(Period::kNow, members, kRequestRate);
   out.error_ratio = model::total_in(Period::kNow, members, kErrorRatio);
+  if (out.error_ratio > 0.0) out.failing_method = failing_method_of(members);
 
   auto read = latency_of(kReads, observation, members);
   out.read_latency_p50_ms = read.p50_ms;

@@ -84,7 +84,8 @@ constexpr double kQuickFailure = 1;
 // A broken page may claim any number of requests.
 constexpr double kMostCounted = 1e18;
 
-// How the requests of a window ended.
+// How the requests of a window ended. A request that its client has canceled has failed: that is
+// how etcd sees a client's timeout.
 struct Outcomes {
   double all = 0;
   double failed = 0;
@@ -119,8 +120,6 @@ std::optional<model::RecentTimes>* times_in(model::RecentRates& recent,
 class Derivation {
  public:
   enum class Peers : std::uint8_t { kAll, kActive };
-  // As etcd's own rules, those of the monitor do not count clients that give up.
-  enum class Errors : std::uint8_t { kServerSide, kAlsoCancelled };
 
   // Series store microseconds, and the window must include a page at `from`.
   Derivation(const Digest& digest, const series::MemberSeries& series, SteadyTime from,
@@ -133,7 +132,7 @@ class Derivation {
 
   model::RecentRates recent() {
     const auto reads = rate(Family::kGrpcStarted, Group::kRead);
-    const auto ended = outcomes(Errors::kServerSide);
+    const auto ended = outcomes();
     model::RecentRates out{
         .error_ratio = ended ? std::optional(ended->share_of(ended->failed)) : std::nullopt,
         .failed_proposals = rate(Family::kProposalsFailed),
@@ -175,7 +174,7 @@ class Derivation {
   void for_rules() {
     for (const auto& [metric, family] : kGauges) set(out_.values, metric, last(family));
     rates();
-    if (auto ended = outcomes(Errors::kServerSide)) {
+    if (auto ended = outcomes()) {
       // Without a new request, a failure may be an earlier one of the monitor.
       if (out_.values.get(kRequestRate) == 0.0) ended = Outcomes{};
       set_error_ratios(*ended);
@@ -189,7 +188,7 @@ class Derivation {
 
   void client_rates() {
     rates();
-    const auto ended = outcomes(Errors::kAlsoCancelled);
+    const auto ended = outcomes();
     const auto started = out_.values.get(kRequestRate);
     if (!ended || !started) return;
     // Without a new request, a failure may be an earlier one of the monitor: the ratio is unknown.
@@ -238,14 +237,14 @@ class Derivation {
     return column ? window_.counter(*column).increase() : std::nullopt;
   }
 
-  std::optional<Outcomes> outcomes(Errors errors) const {
+  std::optional<Outcomes> outcomes() const {
     Outcomes ended;
     auto all = increase(Family::kGrpcHandled, Group::kSucceeded);
     for (std::size_t i = 0; i < kErrorGroups.size(); ++i) {
       const auto group = kErrorGroups.at(i).group;
       const auto count = increase(Family::kGrpcHandled, group);
       all = add(all, count);
-      if (!count || (group == Group::kCancelled && errors == Errors::kServerSide)) continue;
+      if (!count) continue;
       ended.by_code.at(i) = *count;
       ended.failed += *count;
     }

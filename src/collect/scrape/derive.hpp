@@ -39,7 +39,7 @@ struct PageView {
 PageView derive_page(const Digest& digest, const series::MemberSeries& series, SteadyTime at,
                      Duration window = kRateWindow);
 
-/// The rates between two pages, as clients see them: with cancelled requests as failures.
+/// The rates between two pages, for people and for the history.
 void derive_client_rates(const Digest& digest, const series::MemberSeries& series,
                          std::pair<SteadyTime, SteadyTime> pages, PageView& out);
 /// The quantiles between these pages, without requests that failed quickly. Round trips to peers

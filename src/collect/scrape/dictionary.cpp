@@ -104,6 +104,34 @@ Group group_of_code(std::string_view code) {
   return std::ranges::find(kOthers, code) != kOthers.end() ? Group::kOtherError : Group::kSucceeded;
 }
 
+constexpr auto kNamedMethods = std::to_array<std::string_view>({"",
+                                                                "Range",
+                                                                "RangeStream",
+                                                                "Put",
+                                                                "DeleteRange",
+                                                                "Txn",
+                                                                "Compact",
+                                                                "LeaseGrant",
+                                                                "LeaseRevoke",
+                                                                "LeaseTimeToLive",
+                                                                "LeaseLeases",
+                                                                "Lock",
+                                                                "Unlock",
+                                                                "Campaign",
+                                                                "Proclaim",
+                                                                "Leader",
+                                                                "Resign",
+                                                                "Authenticate",
+                                                                "Status",
+                                                                "Alarm",
+                                                                "MemberList"});
+
+std::uint8_t number_of_method(std::string_view method) {
+  const auto* const found = std::ranges::find(kNamedMethods, method);
+  return static_cast<std::uint8_t>(found == kNamedMethods.end() ? 0
+                                                                : found - kNamedMethods.begin());
+}
+
 bool set_grpc_group(const Labels& labels, Meaning& out) {
   using enum Family;
   const auto method = labels.find("grpc_method");
@@ -120,6 +148,7 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
     out.group = group_of_method(*method);
   } else {
     out.group = group_of_code(labels.find("grpc_code").value_or(""));
+    if (out.group != Group::kSucceeded) out.method = number_of_method(*method);
     const bool may_be_quick = out.group == Group::kUnavailable || out.group == Group::kOtherError ||
                               out.group == Group::kResourceExhausted;
     if (may_be_quick && timed != Group::kOther)
@@ -157,6 +186,10 @@ Group group_of_method(std::string_view method) {
   if (method == "Txn") return Group::kTxn;
   if (method.starts_with("Lease")) return Group::kLease;
   return method == "Authenticate" ? Group::kLogin : Group::kOther;
+}
+
+std::string_view name_of_method(std::uint8_t method) {
+  return kNamedMethods.at(method);
 }
 
 std::string_view name_of(Family family) {

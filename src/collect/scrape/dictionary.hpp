@@ -75,6 +75,10 @@ enum class Group : std::uint8_t {
 /// The group of a started request: kRead to kOther.
 Group group_of_method(std::string_view method);
 
+/// Of Meaning::method: "Lock". Empty: 0, which stands for all methods that applications rarely
+/// call.
+std::string_view name_of_method(std::uint8_t method);
+
 /// The metric that a group of requests counts for.
 struct GroupMetric {
   Group group;
@@ -106,6 +110,7 @@ struct Meaning {
   Part part = Part::kValue;
   Group group = Group::kAll;
   Group also = Group::kAll;  ///< a second group that the value is added to; kAll: none
+  std::uint8_t method = 0;   ///< of failed requests: see name_of_method(). It has no column
   std::uint64_t peer = 0;    ///< member id; 0: none, or a peer that etcd does not know
   double bound = 0;          ///< of a bucket; may be +Inf
 

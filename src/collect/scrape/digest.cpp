@@ -75,6 +75,7 @@ void Digest::bind(const PageReader& reader, series::MemberSeries& series, Steady
       server_id_ = meaning.peer;
       return;
     }
+    meaning.method = 0;
     const auto also = std::exchange(meaning.also, Group::kAll);
     slots_[slot] = column_for(meaning);
     if (also == Group::kAll) return;
@@ -206,6 +207,8 @@ model::MetricsFacts Digest::facts(SteadyTime at, std::span<const double> row) co
   facts.compact_revision = known(value(Family::kCompactRevision));
   facts.revision = known(value(Family::kRevision));
   facts.put_bytes = known(value(Family::kPutBytes));
+  facts.leases_expired = known(value(Family::kLeasesExpired));
+  facts.leases_renewed = known(value(Family::kLeasesRenewed));
   facts.auth_revision = known(value(Family::kAuthRevision));
   facts.watchers = known(value(Family::kWatchers));
   facts.proposals_pending = known(value(Family::kProposalsPending));

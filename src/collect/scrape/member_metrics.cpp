@@ -72,6 +72,7 @@ bool MemberMetrics::is_restart(std::span<const double> row, WallTime wall) const
 void MemberMetrics::on_restart() {
   clients_.connections = {};
   clients_.leases = {};
+  clients_.failures = {};
   series_.note_restart();
   reader_.forget();
   earlier_.last_sync = {};
@@ -102,8 +103,10 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   std::vector<double> row;
   digest_.fill(outcome.values, row);
   const bool restarted = is_restart(row, wall);
+  const double failures = count_failures(digest_, row);
   clients_.own_requests->remove_from(digest_, row, restarted || !page_.at);
   if (restarted) on_restart();
+  clients_.failures.add(reader_, outcome.values, {at, failures, count_failures(digest_, row)});
   // After failed scrapes, the counts since the last page are still needed.
   const auto longest = std::max(options_.rate_window, options_.probe_window);
   series_.set_retention(longest + (at - page_.at.value_or(at)));
@@ -126,6 +129,7 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   auto& recent = page_.view.recent;
   recent = derive_recent(digest_, series_, previous, at, earlier_.baseline);
   recent.since_last_sync = earlier_.last_sync.add(at, LastSync::totals_of(digest_, row));
+  recent.failing_method = clients_.failures.name();
   if (recent.reads) page_.view.values.set(kServerReadP50, recent.reads->p50);
   if (recent.writes) page_.view.values.set(kServerWriteP50, recent.writes->p50);
   if (const auto size = page_.view.values.get(kDbSize)) {

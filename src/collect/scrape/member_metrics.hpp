@@ -14,6 +14,7 @@
 #include "collect/scrape/connection_estimate.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/digest.hpp"
+#include "collect/scrape/failing_method.hpp"
 #include "collect/scrape/last_sync.hpp"
 #include "collect/scrape/lease_count.hpp"
 #include "collect/scrape/node_metrics.hpp"
@@ -112,6 +113,7 @@ class MemberMetrics {
     std::shared_ptr<OwnRequests> own_requests = std::make_shared<OwnRequests>();
     ConnectionEstimate connections;
     LeaseCount leases;
+    FailingMethod failures;
 
     void describe(const Digest& digest, std::span<const double> row, PageView& view);
   };

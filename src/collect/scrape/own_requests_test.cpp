@@ -74,14 +74,66 @@ TEST_F(ClientRequests, MethodsAndCodesAddUp) {
                                               {Metric::kResourceExhaustedRatio, 0.04},
                                               {Metric::kOtherErrorRatio, 0.05},
                                               {Metric::kErrorRatio, 0.15}}) {
-    for (const auto period : {Period::kNow, Period::kLastInterval})
+    for (const auto period : {Period::kNow, Period::kLastInterval, Period::kRules})
       EXPECT_NEAR(member_.get(metric, period).value_or(-1), value, 1e-9) << model::name_of(metric);
   }
-  EXPECT_EQ(member_.get(Metric::kErrorRatio, Period::kRules), 0.12);
-  EXPECT_EQ(member_.get(Metric::kCanceledRatio, Period::kRules), 0);
 
   member_.scrape();
   EXPECT_EQ(member_.get(Metric::kUnavailableRatio, Period::kLastInterval), std::nullopt);
+}
+
+TEST_F(ClientRequests, TheMethodWithMostFailuresIsNamed) {
+  struct Calls {
+    const char* method;
+    double count;
+    const char* code;
+  };
+  const struct {
+    const char* name;
+    std::vector<Calls> calls;
+    int own_failures;
+    const char* method;
+  } table[] = {
+      {"a stuck lock, whose lines are new",
+       {{"Lock", 100, "Canceled"}, {"Put", 5, "Unavailable"}},
+       0,
+       "Lock"},
+      {"several codes",
+       {{"Txn", 30, "Internal"}, {"Txn", 30, "Canceled"}, {"Put", 40, "Canceled"}},
+       0,
+       "Txn"},
+      {"no majority",
+       {{"Range", 30, "Unavailable"}, {"Put", 30, "Unavailable"}, {"Txn", 30, "Unavailable"}},
+       0,
+       ""},
+      {"canceled watches", {{"Watch", 900, "Canceled"}, {"Put", 10, "Internal"}}, 0, "Put"},
+      {"refused requests", {{"Range", 900, "NotFound"}, {"Put", 10, "Internal"}}, 0, "Put"},
+      {"the monitor's own reads",
+       {{"Range", 50, "Unavailable"}, {"Put", 10, "Unavailable"}},
+       50,
+       ""},
+      {"an unknown method", {{"Other", 50, "Internal"}}, 0, ""},
+  };
+  for (const auto& row : table) {
+    member_.scrape(std::chrono::minutes(5));
+    send_own_reads(row.own_failures, ErrorCode::kUnavailable);
+    for (const auto& [method, count, code] : row.calls) member_.calls(method, count, code);
+    member_.scrape();
+    const auto view = member_.view();
+    EXPECT_EQ(view.recent.failing_method, row.method) << row.name;
+    EXPECT_EQ(combine({}, {&view, 1}).failing_method, row.method) << row.name;
+  }
+}
+
+TEST_F(ClientRequests, FailuresFromBeforeTheFirstPageNameNoMethod) {
+  member_.restart();
+  member_.calls("Txn", 9000, "Internal");
+  member_.line("process_cpu_seconds_total") = -1;
+  member_.scrape();
+  EXPECT_EQ(member_.view().recent.failing_method, "");
+  member_.calls("Put", 10, "Internal");
+  member_.scrape();
+  EXPECT_EQ(member_.view().recent.failing_method, "Put");
 }
 
 TEST_F(ClientRequests, ProbesChangeNothingForRulesAnomaliesAndCauses) {

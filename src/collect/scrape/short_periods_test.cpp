@@ -102,18 +102,18 @@ TEST(ShortPeriods, AnIntervalWithoutAPageHasNoRate) {
   EXPECT_EQ(member.get(Period::kNow, Metric::kRequestRate), 20);
 }
 
-TEST(ShortPeriods, OnlyRulesIgnoreClientsThatGiveUp) {
-  for (const auto& [code, now, for_rules] :
-       std::vector<std::tuple<std::string, double, double>>{{"Canceled", 0.25, 0},
-                                                            {"Unavailable", 0.25, 0.25},
-                                                            {"DeadlineExceeded", 0.25, 0.25},
-                                                            {"NotFound", 0, 0}}) {
+TEST(ShortPeriods, RulesCountTheSameFailures) {
+  for (const auto& [code, ratio] :
+       std::vector<std::pair<std::string, double>>{{"Canceled", 0.25},
+                                                   {"Unavailable", 0.25},
+                                                   {"DeadlineExceeded", 0.25},
+                                                   {"NotFound", 0}}) {
     CountingMember member(code);
     member.puts(30);
     member.puts(10, code);
     member.scrape();
-    EXPECT_EQ(member.get(Period::kNow, Metric::kErrorRatio), now) << code;
-    EXPECT_EQ(member.get(Period::kRules, Metric::kErrorRatio), for_rules) << code;
+    EXPECT_EQ(member.get(Period::kNow, Metric::kErrorRatio), ratio) << code;
+    EXPECT_EQ(member.get(Period::kRules, Metric::kErrorRatio), ratio) << code;
   }
 }
 

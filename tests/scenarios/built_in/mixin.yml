@@ -69,7 +69,9 @@ tests:
       - {series: 'grpc_server_handled_total{instance="infra2", grpc_method="Put", grpc_type="unary", grpc_code="OK"}', values: '0+900x40'}
       - {series: 'grpc_server_handled_total{instance="infra2", grpc_method="Put", grpc_type="unary", grpc_code="Internal"}', values: '0+100x40'}
       - {series: 'grpc_server_started_total{instance="infra3", grpc_method="Put", grpc_type="unary"}', values: '0+1000x40'}
-      - {series: 'grpc_server_handled_total{instance="infra3", grpc_method="Put", grpc_type="unary", grpc_code="Canceled"}', values: '0+1000x40'}
+      - {series: 'grpc_server_handled_total{instance="infra3", grpc_method="Put", grpc_type="unary", grpc_code="OK"}', values: '0+1000x40'}
+      - {series: 'grpc_server_handled_total{instance="infra3", grpc_method="Watch", grpc_type="bidi_stream", grpc_code="Canceled"}', values: '0+1000x40'}
+      - {series: 'grpc_server_handled_total{instance="infra3", grpc_method="LeaseKeepAlive", grpc_type="bidi_stream", grpc_code="Unavailable"}', values: '0+1000x40'}
     alert_rule_test:
       - {eval_time: 5m, alertname: etcdHighNumberOfFailedGRPCRequests}
       - {eval_time: 7m, alertname: etcdHighNumberOfFailedGRPCRequests, exp_alerts: [{exp_labels: {severity: critical, subject: infra2}}]}
@@ -78,6 +80,20 @@ tests:
         exp_alerts:
           - {exp_labels: {severity: warning, subject: infra1}}
           - {exp_labels: {severity: critical, subject: infra2}}
+
+  - name: clients give up waiting for a lock
+    interval: 1m
+    input_series:
+      - {series: 'grpc_server_started_total{instance="infra1", grpc_method="Put", grpc_type="unary"}', values: '0+780x20'}
+      - {series: 'grpc_server_handled_total{instance="infra1", grpc_method="Put", grpc_type="unary", grpc_code="OK"}', values: '0+780x20'}
+      - {series: 'grpc_server_started_total{instance="infra1", grpc_method="Lock", grpc_type="unary"}', values: '0+220x20'}
+      - {series: 'grpc_server_handled_total{instance="infra1", grpc_method="Lock", grpc_type="unary", grpc_code="Canceled"}', values: '0+220x20'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: etcdHighNumberOfFailedGRPCRequests
+        exp_alerts:
+          - exp_labels: {severity: critical, subject: infra1}
+            exp_annotations: {summary: '22 % of the requests to infra1 of test are failing, mostly Lock requests.'}
 
   - name: requests are slow
     interval: 1m

@@ -1,0 +1,39 @@
+#include "alert/headline/failed_requests.hpp"
+
+#include <algorithm>
+
+#include "alert/incident/consequences.hpp"
+#include "alert/rule_input.hpp"
+#include "model/periods.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+// Its headline says more, also in the minute after its problem, while the rates still show it.
+bool has_explaining_alert(const model::ClusterView& cluster) {
+  return std::ranges::any_of(*cluster.alerts, [](const model::AlertPtr& other) {
+    return other->state == model::AlertState::kFiring && other->severity > model::Severity::kInfo &&
+           other->rule != kFailedRequests && explains(other->rule, kFailedRequests);
+  });
+}
+
+}  // namespace
+
+bool requests_fail_now(const model::Alert& alert, const model::ClusterView& cluster) {
+  using model::Period;
+  if (alert.rule != kFailedRequests || !alert.threshold || has_explaining_alert(cluster))
+    return false;
+  const auto& members = cluster.observation.members;
+  const auto found = std::ranges::find(members, alert.subject, &subject_of);
+  const auto index = static_cast<std::size_t>(found - members.begin());
+  if (index >= cluster.members.size()) return false;
+  const auto& member = cluster.members[index];
+  const auto ratio_in = [&member](Period period) {
+    return value_in(period, member, model::Metric::kErrorRatio);
+  };
+  return ratio_in(Period::kNow) > *alert.threshold / 100 && ratio_in(Period::kLastInterval) > 0.0 &&
+         member.recent.error_ratio > 0.0;
+}
+
+}  // namespace etcdmon::alert

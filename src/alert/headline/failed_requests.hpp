@@ -1,0 +1,18 @@
+// alert/headline/failed_requests.hpp: when the headline of a cluster says that requests are
+// failing.
+#pragma once
+
+#include <string_view>
+
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::alert {
+
+inline constexpr std::string_view kFailedRequests = "etcdHighNumberOfFailedGRPCRequests";
+
+/// The rule waits for minutes before it notifies, but a cluster is not healthy while the chart of
+/// its failed requests is above the rule's limit. True: `alert` is of that rule, and its member is
+/// above the limit now. False also while another alert may explain the failures.
+bool requests_fail_now(const model::Alert& alert, const model::ClusterView& cluster);
+
+}  // namespace etcdmon::alert

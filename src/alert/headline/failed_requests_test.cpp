@@ -1,0 +1,68 @@
+#include "alert/headline/failed_requests.hpp"
+
+#include <gtest/gtest.h>
+
+#include "alert/headline/headline.hpp"
+#include "alert/testing/scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Metric;
+
+class FailedRequests : public testing::Test {
+ protected:
+  FailedRequests() { scene_.assessment.healthy = true; }
+
+  // The shares of the last five minutes and of the present.
+  model::Headline after(Duration time, double five_minutes, double now) {
+    scene_.set(Metric::kRequestRate, 50).set(Metric::kErrorRatio, five_minutes);
+    auto& member = scene_.members[0];
+    auto present = member.values;
+    present.set(Metric::kErrorRatio, now);
+    member.short_values =
+        std::make_shared<const model::ShortValues>(model::ShortValues{present, present});
+    member.recent.error_ratio = now;
+    for (Duration passed{0}; passed < time; passed += 10s) {
+      scene_.advance(10s);
+      (void)engine_.step(scene_.now, scene_.input());
+    }
+    view_.observation = scene_.seen;
+    view_.assessment = scene_.assessment;
+    view_.members = scene_.members;
+    view_.alerts = engine_.active();
+    return headline_of(view_);
+  }
+
+  Scene scene_ = Scene::of(3);
+  Engine engine_{"prod", [] {
+                   auto rules = default_rules();
+                   std::erase_if(rules, [](const ActiveRule& each) {
+                     return each.rule->name != kFailedRequests;
+                   });
+                   return rules;
+                 }()};
+  model::ClusterView view_;
+};
+
+TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
+  EXPECT_EQ(after(10s, 0.005, 0.005).text, "Healthy.");
+  EXPECT_EQ(after(10s, 0.02, 0.22).text, "Requests are failing.");
+  view_.metrics.failing_method = "Lock";
+  const auto headline = after(1min, 0.06, 0.22);
+  EXPECT_EQ(headline.text, "Lock requests are failing.");
+  EXPECT_EQ(headline.tone, model::Tone::kCritical);
+  EXPECT_EQ(headline.level, model::Impact::kSomeFail);
+  EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kPending);
+  EXPECT_EQ(after(10s, 0.06, 0).text, "Healthy.");
+}
+
+TEST_F(FailedRequests, AreInThePastOnceTheyHaveEnded) {
+  EXPECT_EQ(after(6min, 0.22, 0.22).text, "Requests are failing.");
+  EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kFiring);
+  EXPECT_EQ(after(20s, 0.15, 0).text, "Requests failed.");
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
