@@ -2,6 +2,7 @@
 #include <array>
 #include <chrono>
 #include <future>
+#include <optional>
 #include <string>
 
 #include <boost/asio/io_context.hpp>
@@ -68,7 +69,13 @@ TEST(BusiestClient, IsFoundByItsPresentTraffic) {
   };
   auto requests = start(ClientLoad::kRequests);
   auto reads = start(ClientLoad::kLargeReads);
-  while (requests.wait_for(50ms) != std::future_status::ready) {
+  std::optional<ClientConnection> script;
+  for (int round = 0; requests.wait_for(50ms) != std::future_status::ready; ++round) {
+    if (round == 20) {
+      auto& opened = script.emplace(listener, "127.0.0.6");
+      transfer(opened.member, opened.client, 10);
+    }
+    if (round == 60) script.reset();
     for (auto& each : writer) transfer(each.client, each.member, 5);
     transfer(watcher.member, watcher.client, 20);
     transfer(lister.member, lister.client, 200);
@@ -79,6 +86,7 @@ TEST(BusiestClient, IsFoundByItsPresentTraffic) {
       ContainsRegex("^127.0.0.5 sends 0 B/s, receives [1-9][0-9]+ B/s, connections: 1\n"
                     "127.0.0.3 sends [1-9][0-9]+ B/s, receives 0 B/s, connections: 2\n127.0.0.4 "));
   EXPECT_THAT(by_requests, ContainsRegex("127.0.0.2 sends 0 B/s, receives 0 B/s, connections: 1"));
+  EXPECT_THAT(by_requests, ContainsRegex("127.0.0.6 sends 0 B/s, receives [1-9]"));
   EXPECT_THAT(reads.get(), ContainsRegex("^127.0.0.5 [^\n]*\n127.0.0.4 "));
 }
 

@@ -12,19 +12,20 @@ namespace etcdmon::alert {
 
 namespace {
 
-// The kernel counts bytes since a connection was opened, so it takes two readings. A connection
-// that was opened between them counts in full. Linux has `bytes_sent` only since 4.19.
+// The kernel counts bytes since a connection was opened, so the first reading is subtracted. It
+// forgets a closed connection, so frequent readings are needed to see a script that runs etcdctl.
+// Linux has `bytes_sent` only since 4.19.
 std::string client_traffic_command(const AdvisedMember& member, ClientLoad load) {
   // Puts a writer before its watchers, and a reader of megabytes before an ordinary writer.
   constexpr int kWeightOfRequests = 10;
   return fmt::format(
-      R"(for pause in 5 0; do ss -HtniO state established '( sport = :{} )'; echo; sleep $pause; )"
+      R"(for i in $(seq 25); do ss -HtniO state established '( sport = :{} )'; echo; sleep 0.2; )"
       R"(done | awk '!NF {{later = 1; next}} {{split("", v); for (i = 5; i <= NF; i++) )"
-      R"({{split($i, f, ":"); v[f[1]] = f[2]}}}} !later {{r[$4] = v["bytes_received"]; )"
-      R"(s[$4] = v["bytes_acked"]; next}} {{a = $4; sub(/:[0-9]+$/, "", a); n[a]++; )"
-      R"(R[a] += v["bytes_received"] - r[$4]; S[a] += v["bytes_acked"] - s[$4]}} END {{for (a in n) )"
-      R"(printf "%.0f %s sends %.0f B/s, receives %.0f B/s, connections: %d\n", {} * R[a] + S[a], )"
-      R"(a, R[a] / 5, S[a] / 5, n[a]}}' | sort -rn | head | cut -d ' ' -f 2-)",
+      R"({{split($i, f, ":"); v[f[1]] = f[2]}}; r[$4] = v["bytes_received"]; )"
+      R"(s[$4] = v["bytes_acked"]}} !later {{r0[$4] = r[$4]; s0[$4] = s[$4]}} END {{for (c in r) )"
+      R"({{a = c; sub(/:[0-9]+$/, "", a); n[a]++; R[a] += r[c] - r0[c]; S[a] += s[c] - s0[c]}}; )"
+      R"(for (a in n) printf "%.0f %s sends %.0f B/s, receives %.0f B/s, connections: %d\n", )"
+      R"({} * R[a] + S[a], a, R[a] / 5, S[a] / 5, n[a]}}' | sort -rn | head | cut -d ' ' -f 2-)",
       listening_port(member), load == ClientLoad::kLargeReads ? 0 : kWeightOfRequests);
 }
 
