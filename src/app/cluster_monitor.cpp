@@ -172,6 +172,15 @@ void ClusterMonitor::set_leading_writes(alert::LeadingWrites recent,
   set_circumstance(&alert::Circumstances::retained_writes, std::move(retained));
 }
 
+void ClusterMonitor::set_risen_reads(alert::RisenReads reads) {
+  set_circumstance(&alert::Circumstances::risen_reads, std::move(reads));
+}
+
+void ClusterMonitor::add_expired_leases(std::int64_t leases, WallTime since) {
+  if (auto* const notifier = listener_.notifier)
+    notifier->add_expired_leases(name(), leases, since);
+}
+
 void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
   using alert::Circumstances;
   // In the order of OwnWork.

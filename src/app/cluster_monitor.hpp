@@ -120,6 +120,10 @@ class ClusterMonitor {
   /// From the next step on: see alert::Circumstances. Call it again when the rise is over. Growing
   /// prefixes reach the diagnosis through set_findings().
   void set_leading_writes(alert::LeadingWrites recent, alert::LeadingWrites retained = {});
+  /// From the next step on: see alert::Circumstances.
+  void set_risen_reads(alert::RisenReads reads);
+  /// Adds leases that began to expire at this time to the impact of the stall before it.
+  void add_expired_leases(std::int64_t leases, WallTime since);
   /// From the next step on.
   void set_own_work(alert::OwnWork work, bool is_running);
 

@@ -36,6 +36,7 @@ constexpr auto kRuleGaps = std::to_array<RuleGap>({
     {"CompactionStalled", Gap::kHistory},
     {"BenchmarkRegression", Gap::kHistory},
     {alert::kKeysDeleted, Gap::kHistory},
+    {alert::kLeasesExpired, Gap::kHistory},
     {alert::kPrefixGrowth, Gap::kTrends},
     {"BackupAge", Gap::kBackups},
     {alert::kBackupFailing, Gap::kBackups},

@@ -143,6 +143,11 @@ KeyCounter::Cluster* KeyCounter::find(std::string_view name) const {
   return found == clusters_.end() ? nullptr : found->second.get();
 }
 
+bool KeyCounter::is_counting(std::string_view cluster) const {
+  const auto* const found = find(cluster);
+  return found != nullptr && found->connections;
+}
+
 std::optional<WallTime> KeyCounter::next_at(const Cluster& cluster) const {
   return cluster.schedule.next_at(SystemClock{}.now(), parts_.settings.interval);
 }

@@ -59,6 +59,8 @@ class KeyCounter final : public KeyUsageSource {
   Task<> stop();
   void add(const model::ClusterView& view);
 
+  /// Whether the keys of this cluster are being read.
+  bool is_counting(std::string_view cluster) const;
   KeyUsage key_usage(std::string_view cluster) const override;
   Result<void> request_count(std::string_view cluster) override;
 

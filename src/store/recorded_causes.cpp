@@ -1,6 +1,7 @@
 #include "store/recorded_causes.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <optional>
 #include <string_view>
@@ -20,6 +21,8 @@ using model::RecordedCause;
 using nlohmann::json;
 
 constexpr std::string_view kOpenCausesFolder = "open_causes/";
+// In the order of RisenLoad.
+constexpr auto kRisenLoads = std::to_array<std::string_view>({"writes", "reads", "sent_bytes"});
 
 json time_or_null(const std::optional<WallTime>& at) {
   return at ? json(to_rfc3339(*at)) : json();
@@ -40,16 +43,18 @@ json cause_to_json(const RecordedCause& cause) {
                         {"member", each.member},
                         {"at", time_or_null(each.at)}});
   }
-  return {{"kind", name_of(diagnosis.kind)},
-          {"text", diagnosis.text},
-          {"certainty", name_of(diagnosis.certainty)},
-          {"member", diagnosis.member},
-          {"evidence", std::move(evidence)},
-          {"since", to_rfc3339(cause.since)},
-          {"until", time_or_null(cause.until)},
-          {"end_known", cause.is_end_known},
-          {"alert_ids", cause.alerts},
-          {"severity", name_of(cause.severity)}};
+  json out{{"kind", name_of(diagnosis.kind)},
+           {"text", diagnosis.text},
+           {"certainty", name_of(diagnosis.certainty)},
+           {"member", diagnosis.member},
+           {"evidence", std::move(evidence)},
+           {"since", to_rfc3339(cause.since)},
+           {"until", time_or_null(cause.until)},
+           {"end_known", cause.is_end_known},
+           {"alert_ids", cause.alerts},
+           {"severity", name_of(cause.severity)}};
+  if (cause.is_rise_of_reads()) out["load"] = kRisenLoads.at(static_cast<std::size_t>(cause.load));
+  return out;
 }
 
 // nullopt: it is damaged, or not a record.
@@ -67,6 +72,9 @@ std::optional<RecordedCause> cause_from_json(const json& object) {
         .is_end_known = object.value("end_known", true),
         .alerts = object.value("alert_ids", std::vector<std::string>()),
         .severity = parse_severity(object.value("severity", ""))};
+    const auto* const load = std::ranges::find(kRisenLoads, object.value("load", ""));
+    if (load != kRisenLoads.end())
+      cause.load = static_cast<model::RisenLoad>(load - kRisenLoads.begin());
     for (const auto& each : object.at("evidence")) {
       cause.diagnosis.evidence.push_back({.text = each.value("text", ""),
                                           .metric = each.value("metric", ""),
@@ -106,7 +114,8 @@ std::string to_event_detail(const RecordedCause& cause) {
 std::vector<std::string> cause_event_types() {
   using enum model::EventKind;
   std::vector<std::string> types;
-  for (const auto kind : {kCauseFound, kCauseEnded, kWritesRose, kWritesFell})
+  for (const auto kind :
+       {kCauseFound, kCauseEnded, kWritesRose, kWritesFell, kReadsRose, kReadsFell})
     types.emplace_back(name_of(kind));
   return types;
 }
@@ -123,6 +132,7 @@ std::vector<RecordedCause> causes_in(std::span<const EventLogEntry> events,
       // changes with their rate.
       return std::chrono::abs(other.since - cause.since) < SharedEvents::kApart &&
              other.diagnosis.kind == cause.diagnosis.kind &&
+             other.is_rise_of_reads() == cause.is_rise_of_reads() &&
              (!cause.is_cause() || other.diagnosis.statement() == cause.diagnosis.statement());
     });
     if (!is_known) all.push_back(std::move(cause));

@@ -45,6 +45,14 @@ TEST(RecordedCauses, JoinStartAndEnd) {
               IsEmpty());
 }
 
+TEST(RecordedCauses, KeepRisesOfReadsAndOfWritesApart) {
+  const RecordedCause writes{
+      .diagnosis = {.text = "Writes rose."}, .since = kCauseBegan, .until = kCauseBegan + 1min};
+  auto reads = writes;
+  reads.load = model::RisenLoad::kSentBytes;
+  EXPECT_THAT(first_hour({logged(writes), logged(reads)}), ElementsAre(writes, reads));
+}
+
 TEST(RecordedCauses, AreNotCurrentOnlyBecauseTheirEndIsMissing) {
   const auto found = first_hour({logged(slow_disk())});
   ASSERT_EQ(found.size(), 1U);

@@ -81,11 +81,11 @@ set_tests_properties(RecordedCauses PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME KeyCount COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/key_count_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(KeyCount PROPERTIES LABELS e2e TIMEOUT 300)
 
-foreach(part Sampling HistoryNightly)
+foreach(part Sampling HistoryNightly ClientsNightly)
   add_test(NAME Writes.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/writes_test.py $<TARGET_FILE:etcd-monitor> ${part})
 endforeach()
 set_tests_properties(Writes.Sampling PROPERTIES LABELS e2e TIMEOUT 300)
-set_tests_properties(Writes.HistoryNightly PROPERTIES LABELS nightly TIMEOUT 900)
+set_tests_properties(Writes.HistoryNightly Writes.ClientsNightly PROPERTIES LABELS nightly TIMEOUT 900)
 
 add_test(NAME Top COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/top_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Top PROPERTIES LABELS e2e TIMEOUT 120 PROCESSORS 2)

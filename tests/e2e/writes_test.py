@@ -4,6 +4,8 @@
 import base64
 import http.client
 import json
+import os
+import signal
 import ssl
 import subprocess
 import sys
@@ -190,6 +192,71 @@ class HistoryNightly(WritesCase):
         time.sleep(60 - time.time() % 60)
         self.wait("the reads", lambda: self.repeat("kv/range", {"key": encoded("x")}, 5) and self.writes()["other_load"])
         self.assertRegex(self.printed("history", "writes"), r"(?s)Reads rose from 0 to .*\(read-only\):\n.*ss -")
+
+
+class ClientsNightly(WritesCase):
+    def register(self, service: str, count: int) -> List[str]:
+        leases = [self.post("lease/grant", {"TTL": 8})["ID"] for _ in range(count)]
+        for lease in leases:
+            self.post("kv/put", {"key": encoded(f"/services/{service}/{lease}"), "lease": lease})
+        return leases
+
+    def renew(self, leases: List[str], seconds: float) -> bool:
+        connection, end = self.connect(), time.monotonic() + seconds
+        while time.monotonic() < end:
+            for lease in leases:
+                self.post("lease/keepalive", {"ID": lease}, connection)
+            time.sleep(1)
+        return True
+
+    def firing(self) -> List[str]:
+        return [alert["summary"] for alert in self.api("alerts")["alerts"] if alert["state"] == "firing"]
+
+    def test_expired_registrations_are_counted_and_named(self) -> None:
+        self.start_cluster(3)
+        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        search, payments = self.register("search", 10), self.register("payments", 30)
+        self.renew(search + payments, 45)
+        said = "30 of 40 leases expired in prod, which deleted 30 keys under /services/payments/."
+        self.wait("the alert", lambda: self.renew(search, 1) and said in self.firing())
+        self.wait("the explanation", lambda: said in self.printed("explain").splitlines()[0])
+
+    def test_leases_that_a_stall_ends_are_part_of_its_impact(self) -> None:
+        self.start_cluster(1)
+        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.renew(self.register("patroni", 3), 45)
+        member, = self.cluster.pids()
+        os.kill(member, signal.SIGSTOP)
+        try:
+            self.wait("the incident", lambda: any(each["severity"] != "info" for each in self.api("incidents")["incidents"]))
+        finally:
+            os.kill(member, signal.SIGCONT)
+        self.wait("the impact", lambda: any(" 3 leases expired." in shown for shown in self.incidents()))
+
+    def test_a_stuck_lock_is_in_the_headline(self) -> None:
+        self.start_cluster(1)
+        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        holder, waiter = (self.post("lease/grant", {"TTL": 600})["ID"] for _ in range(2))
+        self.post("lock/lock", {"name": encoded("/locks/job"), "lease": holder})
+
+        def give_up() -> bool:
+            connection = self.connect()
+            connection.request("POST", "/v3/lock/lock", json.dumps({"name": encoded("/locks/job"), "lease": waiter}))
+            self.storm("/app/state", 10, 0.2, clients=1, pause=0.05)
+            connection.close()
+            return True
+        self.wait("the headline", lambda: give_up() and "Lock requests are failing." in self.printed("status"))
+        self.assertEqual(self.api("metrics/current")["failing_method"], "Lock")
+
+    def test_unpaged_lists_are_recorded_with_the_command_that_finds_their_client(self) -> None:
+        self.start_cluster(1)
+        for number in range(20):
+            self.post("kv/put", {"key": encoded(f"/catalog/{number}"), "value": encoded("x" * 50_000)})
+        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        time.sleep(45)
+        everything = {"key": encoded("/catalog/"), "range_end": encoded("/catalog0")}
+        self.wait("the rise", lambda: self.repeat("kv/range", everything, 5, clients=1, pause=0.1) and self.api("explain")["next"])
+        self.assertRegex(self.printed("explain"), r"(?s)data sent to clients rose from .*\(read-only\):\n.*ss -")
 
 
 if __name__ == "__main__":

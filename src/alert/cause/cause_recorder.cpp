@@ -51,6 +51,9 @@ model::Event event_about(const RecordedCause& record, const std::string& cluster
 
 model::Event start_event(const RecordedCause& record, const std::string& cluster) {
   const auto& cause = record.diagnosis;
+  if (record.is_rise_of_reads())
+    return event_about(record, cluster, EventKind::kReadsRose,
+                       cause.text + " `etcd-monitor explain` shows how to find the client.");
   if (!record.is_cause()) return event_about(record, cluster, EventKind::kWritesRose, cause.text);
   auto text = (cause.is_confident() ? "" : "Possible cause: ") + cause.text;
   if (!cause.evidence.empty()) text += ' ' + cause.evidence.front().text + '.';
@@ -58,6 +61,12 @@ model::Event start_event(const RecordedCause& record, const std::string& cluster
 }
 
 model::Event end_event(const RecordedCause& record, const std::string& cluster) {
+  if (record.is_rise_of_reads()) {
+    return event_about(
+        record, cluster, EventKind::kReadsFell,
+        fmt::format("This rise is {}: {}", record.is_end_known ? "over" : "no longer followed",
+                    record.diagnosis.text));
+  }
   // The history of writes has whole minutes, so a duration would be too exact.
   if (!record.is_cause()) {
     return event_about(
@@ -87,20 +96,23 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
       found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), now);
   }
   if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
+  if (view.circumstances) found_reads(view.circumstances->risen_reads, now);
   for (auto entry = entries_.begin(); entry != entries_.end();)
     entry = advance(*entry, view, events) ? entry + 1 : entries_.erase(entry);
   publish();
 }
 
-CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, Now now) {
-  auto entry = std::ranges::find_if(entries_, [&diagnosis](const Entry& each) {
+CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, Now now,
+                                           model::RisenLoad load) {
+  const RecordedCause fresh{.diagnosis = diagnosis, .since = now.wall, .load = load};
+  auto entry = std::ranges::find_if(entries_, [&](const Entry& each) {
     const auto& known = each.record.diagnosis;
     return each.may_continue && known.kind == diagnosis.kind &&
+           each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
            (!known.is_known() || known.statement() == diagnosis.statement());
   });
   if (entry == entries_.end()) {
-    entry = entries_.insert(
-        entry, {.record = {.diagnosis = diagnosis, .since = now.wall}, .first_found = now.steady});
+    entry = entries_.insert(entry, {.record = fresh, .first_found = now.steady});
     note_change(*entry);
   }
   if (std::exchange(entry->record.until, std::nullopt)) note_change(*entry);
@@ -150,6 +162,17 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   entry.peak_writes = writes.per_second;
   entry.record.diagnosis.text = writes.sentence;
   note_change(entry);
+}
+
+void CauseRecorder::found_reads(const RisenReads& reads, Now now) {
+  if (reads.sentence.empty()) return;
+  const model::Diagnosis rise{.text = reads.sentence, .member = reads.member};
+  auto& entry = found(rise, now, reads.load);
+  entry.is_urgent = true;
+  if (!entry.is_recorded) entry.record.since = std::min(reads.since, now.wall);
+  entry.record.is_end_known = !reads.has_become_usual;
+  entry.record.load = reads.load;
+  if (std::exchange(entry.record.diagnosis, rise) != rise) note_change(entry);
 }
 
 bool CauseRecorder::advance(Entry& entry, const model::ClusterView& view,

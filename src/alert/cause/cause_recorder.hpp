@@ -14,6 +14,7 @@
 namespace etcdmon::alert {
 
 struct LeadingWrites;
+struct RisenReads;
 
 /// The diagnoses of one cluster: the one of its status, and those of its alerts.
 ///
@@ -54,9 +55,10 @@ class CauseRecorder {
     bool may_continue = true;  ///< false: what is found now is a new one
   };
 
-  Entry& found(const model::Diagnosis& diagnosis, Now now);
+  Entry& found(const model::Diagnosis& diagnosis, Now now, model::RisenLoad load = {});
   void found_cause(model::Diagnosis diagnosis, const model::Alert* alert, Now now);
   void found_writes(const LeadingWrites& writes, Now now);
+  void found_reads(const RisenReads& reads, Now now);
   /// False: the entry is over.
   bool advance(Entry& entry, const model::ClusterView& view, std::vector<model::Event>& events);
   void note_change(const Entry& entry);

@@ -146,6 +146,17 @@ TEST_F(CauseRecorderTest, RecordsARiseOfWritesOnceThatIsAlreadyOver) {
                                          "-5 writes_fell: This rise is over: Writes rose to 500."));
 }
 
+TEST_F(CauseRecorderTest, RecordsARiseOfReadsBesideOneOfWrites) {
+  set_writes(200);
+  auto both = *view_.circumstances;
+  both.risen_reads = {.sentence = "Reads rose to 900.", .member = "infra2", .since = at(-15s).wall};
+  view_.circumstances = std::make_shared<const Circumstances>(both);
+  EXPECT_THAT(run(0s, 30s), ElementsAre("-20 writes_rose: Writes rose to 200.",
+                                        testing::StartsWith("-15 reads_rose: Reads rose to 900.")));
+  set_writes(200);
+  EXPECT_THAT(run(31s, 100s), ElementsAre("30 reads_fell: This rise is over: Reads rose to 900."));
+}
+
 TEST_F(CauseRecorderTest, ContinuesAfterARestart) {
   run(0s, 60s, disk());
   restart(60s, 100s);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/cause/leading_writes.hpp"
+#include "alert/cause/risen_reads.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::alert {
@@ -31,6 +32,8 @@ struct Circumstances {
   /// By bytes, since the last compaction: set_leading_writes(). The causes of a full database and
   /// their next steps quote it.
   LeadingWrites retained_writes{};
+  /// Recorded for `explain` and incidents, as a rise of writes is: set_risen_reads().
+  RisenReads risen_reads{};
   /// The live keys that fill the database: set_filling().
   ReportedKeys filling{};
   /// The findings of PrefixGrowth: set_findings().

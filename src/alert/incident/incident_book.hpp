@@ -52,6 +52,8 @@ class IncidentBook {
   /// A time without quorum, which may be too short for an alert. It counts for the incident that
   /// QuorumLost would join, even if that one opens only later.
   void note_outage(const std::string& cluster, model::Outage outage);
+  /// They count for the last incident that slowed or stopped requests until shortly before `since`.
+  void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since);
   /// Ids of alerts that belong to another incident since the last call: those of which the cause
   /// has ended, and that the alert of the last put() explains.
   std::vector<std::string> take_moved() { return std::exchange(moved_, {}); }

@@ -90,6 +90,9 @@ class NotificationRouter {
   void set_analysis(std::string_view incident, model::IncidentAnalysis analysis) {
     incidents_.set_analysis(incident, std::move(analysis));
   }
+  void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since) {
+    incidents_.add_expired_leases(cluster, leases, since);
+  }
   /// nullptr: no such alert fires. Valid until the next change.
   const model::Alert* find_firing(std::string_view alert_id) const;
   const IncidentBook& incidents() const { return incidents_; }

@@ -1,10 +1,37 @@
 // Rules on clients that have gone.
 #include "alert/rules/declare.hpp"
+#include "alert/rules/reported.hpp"
 #include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
 using namespace std::chrono_literals;
+
+namespace {
+
+// An expiry is a moment, so its alert lasts for a fixed time.
+const Finding* recent_expiry(const RuleInput& input) {
+  if (input.reported == nullptr) return nullptr;
+  const auto found = input.reported->find(kLeasesExpired);
+  if (found == input.reported->end() || found->second.empty()) return nullptr;
+  const auto& expiry = found->second.front();
+  return expiry.since && input.seen.at.steady - *expiry.since > 3min ? nullptr : &expiry;
+}
+
+void expired_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
+  const auto* const expiry = recent_expiry(input);
+  readings.push_back({.value = expiry == nullptr ? 0 : expiry->value.value_or(0)});
+}
+
+void say_expired_share(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
+                       Finding& out) {
+  const auto* const expiry = recent_expiry(input);
+  if (expiry == nullptr) return;
+  out.summary = expiry->summary;
+  out.detail = expiry->detail;
+}
+
+}  // namespace
 
 std::vector<Rule> client_rules() {
   return {
@@ -23,7 +50,27 @@ std::vector<Rule> client_rules() {
                  "Clients are watching {cluster} again. There were no watches for {duration}."},
        .next = {&find_stopped_clients},
        .chart = only(model::Metric::kWatchers),
-       .relations = {.cause = CauseKind::kLoad}}};
+       .relations = {.cause = CauseKind::kLoad}},
+      {.name = kLeasesExpired,
+       .help = "A large share of the leases that clients were renewing has expired.",
+       .tuning = beyond({kOff, 30.0, kOff}, 0s),
+       .measure = &expired_share,
+       .say = &say_expired_share,
+       .unit = Unit::kPercent,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Many leases have expired.",
+                   .impact = "Their clients have lost their locks and registrations.",
+                   .past = {"Many leases expired.",
+                            "Their clients lost their locks and registrations."}},
+       .ended = {Condition::kNone,
+                 "The expiry of leases in {cluster} is no longer reported. This does not mean that "
+                 "their clients are back."},
+       .next =
+           on_monitor("Check that the applications that owned these leases are running and have "
+                      "registered again. See what else happened at that time.",
+                      "etcd-monitor explain"),
+       .chart = only(model::Metric::kLeases),
+       .relations = {.cause = kNoCause}}};  // an event reports the same
 }
 
 }  // namespace etcdmon::alert

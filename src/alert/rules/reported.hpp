@@ -18,6 +18,8 @@ inline constexpr std::string_view kDataLost = "DataLost";
 inline constexpr std::string_view kErrorBudget = "ErrorBudget";
 /// At most one finding, whose value the rule compares with its limits.
 inline constexpr std::string_view kKeysDeleted = "KeysDeleted";
+/// At most one finding: the last expiry, whose value the rule compares with its limits.
+inline constexpr std::string_view kLeasesExpired = "LeasesExpired";
 /// Its subject is the prefix: "/registry/pods/".
 inline constexpr std::string_view kPrefixGrowth = "PrefixGrowth";
 /// The subject of these is the cluster.

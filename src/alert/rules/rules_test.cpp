@@ -237,6 +237,16 @@ const std::vector<Case> kHealth = {
        s.reported["KeysDeleted"] = {{.summary = "50 keys were deleted from prod.", .value = 50}};
      },
      kWarn, 1s},
+    {"MostLeasesExpire", "LeasesExpired",
+     [](Scene& s) {
+       s.reported["LeasesExpired"] = {{.summary = "30 of 40 leases expired in prod.", .value = 75}};
+     },
+     kWarn, 1s},
+    {"SomeLeasesExpire", "LeasesExpired",
+     [](Scene& s) {
+       s.reported["LeasesExpired"] = {{.summary = "10 of 40 leases expired in prod.", .value = 25}};
+     },
+     kSilent},
     {"ClusterStartedEmpty", "DataLost", [](Scene& s) { roll_back(s, kCrit); }, kCrit, 1s},
     {"ARestoreIsNoLoss", "DataLost", [](Scene& s) { roll_back(s, kWarn); }, kSilent},
     {"ClusterWasRestored", "DataRolledBack", [](Scene& s) { roll_back(s, kWarn); }, kWarn, 1s},

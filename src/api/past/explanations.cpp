@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/advice/clients.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
@@ -55,12 +56,36 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   json.member("explained_by",
               occurrence.explained_by == 0 ? std::nullopt : std::optional(occurrence.explained_by));
   json.member_or_null("certainty", occurrence.certainty ? name_of(*occurrence.certainty) : "");
-  const bool is_record = occurrence.certainty || occurrence.event_type == "writes_rose";
+  const bool is_record = occurrence.certainty || occurrence.event_type == "writes_rose" ||
+                         occurrence.event_type == "reads_rose";
   rest::write_time(json, "ended_at", is_record ? occurrence.until : std::nullopt);
   json.member("link", link_to(cluster, occurrence)).end_object();
 }
 
-std::string explanation_page(const std::string& cluster, const insight::RecordedPast& past,
+// How to find the client of the last rise of reads; nullopt: there was none.
+std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
+                                         const model::ClusterViewPtr& view) {
+  const model::RecordedCause* rise = nullptr;
+  for (const auto& record : past.causes) {
+    if (record.is_rise_of_reads() && record.overlaps(past.at - insight::kSearched, past.at))
+      rise = &record;
+  }
+  if (rise == nullptr || !view) return std::nullopt;
+  const auto facts = alert::advice_facts(view->observation, view->assessment);
+  const auto member =
+      std::ranges::find(facts.members, rise->diagnosis.member, &alert::AdvisedMember::name);
+  auto step = alert::find_busiest_client(facts,
+                                         rise->load == model::RisenLoad::kSentBytes
+                                             ? alert::ClientLoad::kLargeReads
+                                             : alert::ClientLoad::kRequests,
+                                         member == facts.members.end() ? nullptr : &*member);
+  if (rise->until)
+    step.text += " The rise of reads is over, so its client shows only if it happens again.";
+  return step;
+}
+
+std::string explanation_page(const std::string& cluster, const model::ClusterViewPtr& view,
+                             const insight::RecordedPast& past,
                              const insight::Explanation& explanation, std::string_view missing) {
   JsonWriter json;
   json.begin_object().member("cluster", cluster);
@@ -73,7 +98,14 @@ std::string explanation_page(const std::string& cluster, const insight::Recorded
   json.key("findings").begin_array();
   for (const auto& occurrence : explanation.occurrences)
     write_occurrence(json, cluster, occurrence);
-  return json.end_array().end_object().take();
+  json.end_array().key("next");
+  if (const auto step = find_reader(past, view)) {
+    rest::write_advice(json.begin_object(), *step);
+    json.member_or_null("runbook", "").end_object();
+  } else {
+    json.null();
+  }
+  return json.end_object().take();
 }
 
 }  // namespace
@@ -109,7 +141,8 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   if (!explanation) co_return refusal(request, explanation.error());
   const std::string_view missing =
       past_.keeps_metrics() ? std::string_view() : store::kNoHistoryReason;
-  co_return json_response(200, explanation_page(cluster, *past, *explanation, missing));
+  co_return json_response(
+      200, explanation_page(cluster, views_.view(cluster), *past, *explanation, missing));
 }
 
 }  // namespace etcdmon::api

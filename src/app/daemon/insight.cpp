@@ -1,15 +1,19 @@
 #include "app/daemon/insight.hpp"
 
+#include <cmath>
+
 #include "alert/rules/prefix_growth.hpp"
 #include "api/api_server.hpp"
 #include "app/daemon/anomalies.hpp"
 #include "app/daemon/cluster_access.hpp"
+#include "app/daemon/event_publisher.hpp"
 #include "app/daemon/forecasts.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/objectives.hpp"
 #include "app/daemon/reports.hpp"
 #include "app/state_database.hpp"
 #include "app/state_directory.hpp"
+#include "prefixes/clients/expired_keys.hpp"
 #include "prefixes/growth_findings.hpp"
 #include "prefixes/key_counter.hpp"
 #include "prefixes/writes/write_history.hpp"
@@ -44,6 +48,7 @@ std::unique_ptr<prefixes::KeyCounter> make_key_counter(const Insight::Parts& par
 }
 
 std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts& parts,
+                                                           const prefixes::KeyCounter& counter,
                                                            prefixes::GrowthFindings& growth) {
   auto& clusters = parts.clusters;
   return std::make_unique<prefixes::WriteSampler>(prefixes::SamplerParts{
@@ -77,6 +82,23 @@ std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts&
               monitor->set_findings(alert::kPrefixGrowth,
                                     growth.set_rapid(cluster, std::move(finding)));
           },
+      .counts_keys =
+          [&counter](const std::string& cluster) { return counter.is_counting(cluster); },
+      .on_risen_reads =
+          [&clusters](const std::string& cluster, const alert::RisenReads& reads) {
+            if (auto* const monitor = clusters.find(cluster)) monitor->set_risen_reads(reads);
+          },
+      .on_lease_expiry =
+          [&clusters, &events = parts.events](const std::string& cluster,
+                                              const prefixes::LeaseExpiry& expiry,
+                                              alert::Finding finding) {
+            events.publish(prefixes::event_of(expiry, finding, cluster));
+            auto* const monitor = clusters.find(cluster);
+            if (monitor == nullptr) return;
+            if (expiry.stall)
+              monitor->add_expired_leases(std::llround(expiry.expired), expiry.from.wall);
+            monitor->set_findings(alert::kLeasesExpired, {std::move(finding)});
+          },
       .logger = parts.logger});
 }
 
@@ -90,7 +112,7 @@ Insight::Insight(const Parts& parts)
       key_counter_(make_key_counter(parts, *growth_)),
       key_usage_(
           std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, parts.clusters, clock_)),
-      write_sampler_(make_write_sampler(parts, *growth_)),
+      write_sampler_(make_write_sampler(parts, *key_counter_, *growth_)),
       write_history_(
           std::make_unique<prefixes::WriteHistory>(*write_sampler_, parts.clusters, clock_)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}

@@ -39,6 +39,7 @@ constexpr auto kEvents = std::to_array<EventRow>({
     {"keys_deleted", CauseKind::kData},
     {"leader_changed", CauseKind::kLeader},
     {"leader_lost", CauseKind::kLeader},
+    {"leases_expired", CauseKind::kData},
     {"maintenance_started", CauseKind::kChange},
     {"member_added", CauseKind::kChange},
     {"member_down", CauseKind::kMember},
@@ -53,6 +54,7 @@ constexpr auto kEvents = std::to_array<EventRow>({
 std::string repetition_key(const EventLogEntry& event) {
   // Elections are one finding for the cluster, other events one for each member or rule.
   if (event.type == "leader_changed") return {};
+  if (event.type == "leases_expired") return to_rfc3339(event.at);
   return event.type == "configuration_changed" ? event.text : event.subject;
 }
 
@@ -188,7 +190,7 @@ std::string as_phrase(std::string text) {
   if (text.ends_with('.')) text.pop_back();
   // Other first words may be names.
   for (const std::string_view word : {"The ", "Reads ", "Writes ", "Written ", "Network ",
-                                      "Clients ", "A ", "Either ", "Old ", "Live "}) {
+                                      "Clients ", "A ", "Either ", "Old ", "Live ", "Data "}) {
     if (text.starts_with(word)) text.front() = static_cast<char>(text.front() - 'A' + 'a');
   }
   return text;

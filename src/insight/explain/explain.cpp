@@ -127,7 +127,9 @@ Occurrence occurrence_of(const Listed& listed) {
           .cause = record.is_cause() ? cause.kind : model::CauseKind::kLoad,
           .member = cause.member,
           .text = std::move(text),
-          .event_type = record.is_cause() ? "cause_found" : "writes_rose",
+          .event_type = record.is_cause()           ? "cause_found"
+                        : record.is_rise_of_reads() ? "reads_rose"
+                                                    : "writes_rose",
           .certainty = record.is_cause() ? std::optional(cause.certainty) : std::nullopt,
           .until = record.until,
           .alerts = record.alerts};
@@ -180,14 +182,29 @@ void link_alerts(std::vector<Occurrence>& ranked) {
   }
 }
 
-std::string summary_of_changes(const std::vector<Occurrence>& ranked) {
+// Its sentence says more than the values that changed with it. nullptr: there is none.
+const Occurrence* nearest_change_of_clients(const std::vector<Occurrence>& ranked, WallTime at) {
+  const auto distance = [at](const Occurrence& each) {
+    const auto end = each.until.value_or(each.event_type == "leases_expired" ? each.at : at);
+    return std::chrono::abs(at - std::clamp(at, each.at, std::max(each.at, end)));
+  };
+  const Occurrence* nearest = nullptr;
+  for (const auto& each : ranked) {
+    const auto& type = each.event_type;
+    if ((type == "writes_rose" || type == "reads_rose" || type == "leases_expired") &&
+        (nearest == nullptr || distance(each) < distance(*nearest)))
+      nearest = &each;
+  }
+  return nearest;
+}
+
+std::string summary_of_changes(const std::vector<Occurrence>& ranked, WallTime at) {
+  if (const auto* const change = nearest_change_of_clients(ranked, at))
+    return fmt::format("No cause was diagnosed. What changed most: {}.", change->text);
   std::vector<std::string_view> changes;
   const Occurrence* last_event = nullptr;
   for (const auto& each : ranked) {
     if (each.certainty) continue;
-    // That sentence says more than the values that rose with the writes.
-    if (each.event_type == "writes_rose")
-      return fmt::format("No cause was diagnosed. What changed most: {}.", each.text);
     if (!each.deviation)
       last_event = &each;
     else if (changes.size() < kMostChangesInSummary)
@@ -289,7 +306,7 @@ Explanation explain(const RecordedPast& past) {
   if (main != nullptr)
     out.summary = summary_of_cause(*main, past.at);
   else
-    out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all);
+    out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all, past.at);
   std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
 }

@@ -116,6 +116,21 @@ TEST(Explain, ListsWhatChangedMostWithoutCallingItACause) {
   EXPECT_TRUE(largest_changes(quiet.past(), kAsked - minutes(2)).empty());
 }
 
+TEST(Explain, LeadsWithTheNearestChangeOfTheClients) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kUnknown, "Writes rose to 600.", seconds(600), seconds(400));
+  quiet.add(seconds(120), "leases_expired", "prod", "30 of 40 leases expired in prod. It worked.",
+            {});
+  EXPECT_EQ(explain(quiet.past()).summary,
+            "No cause was diagnosed. What changed most: 30 of 40 leases expired in prod.");
+  quiet.record(CauseKind::kUnknown, "Data sent to clients rose to 75 MB.", seconds(60)).load =
+      model::RisenLoad::kSentBytes;
+  const auto found = explain(quiet.past());
+  EXPECT_EQ(found.summary,
+            "No cause was diagnosed. What changed most: data sent to clients rose to 75 MB.");
+  EXPECT_EQ(first_ranked(found).event_type, "reads_rose");
+}
+
 TEST(Explain, ListsLeaksAndRisesOfRequests) {
   const struct {
     Metric metric;

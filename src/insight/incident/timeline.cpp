@@ -36,7 +36,8 @@ constexpr auto kEventTypes = std::to_array<std::string_view>({
     "member_added",     "member_down",      "member_promoted",   "member_removed",
     "member_restarted", "member_up",        "repair_ended",      "repair_step",
     "version_changed",  "cause_found",      "cause_ended",       "writes_rose",
-    "writes_fell",      "keys_deleted",
+    "writes_fell",      "keys_deleted",     "reads_rose",        "reads_fell",
+    "leases_expired",
 });
 
 std::string_view recovery_text(model::Impact level) {

@@ -346,4 +346,10 @@ void AlertNotifier::set_analysis(std::string_view incident, model::IncidentAnaly
   route();
 }
 
+void AlertNotifier::add_expired_leases(std::string_view cluster, std::int64_t leases,
+                                       WallTime since) {
+  router_.add_expired_leases(cluster, leases, since);
+  route();
+}
+
 }  // namespace etcdmon::notify

@@ -85,6 +85,8 @@ class AlertNotifier {
   Result<void> acknowledge(alert::Acknowledgement acknowledgement);
   Result<void> add_note(std::string_view incident, model::IncidentNote note);
   void set_analysis(std::string_view incident, model::IncidentAnalysis analysis);
+  /// See alert::IncidentBook::add_expired_leases().
+  void add_expired_leases(std::string_view cluster, std::int64_t leases, WallTime since);
 
   const alert::NotificationRouter& router() const { return router_; }
 

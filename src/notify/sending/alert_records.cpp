@@ -404,6 +404,7 @@ store::Record record_of(const alert::IncidentRecord& record) {
             {"opened_by", record.opened_by}};
   if (incident.began_at) json["began_at"] = count_of(*incident.began_at);
   if (incident.outages) json["outages"] = encode(*incident.outages);
+  if (incident.expired_leases > 0) json["expired_leases"] = incident.expired_leases;
   if (!incident.notes.empty()) {
     auto& notes = json["notes"] = Json::array();
     for (const auto& note : incident.notes) notes.push_back(encode(note));
@@ -490,6 +491,7 @@ Result<alert::IncidentRecord> parse_incident(const store::Record& record) {
     const auto outages = json.find("outages");
     incident.outages =
         outages == json.end() ? outages_by_effect(incident) : decode_outages(*outages);
+    incident.expired_leases = json.value("expired_leases", std::int64_t{0});
     for (const auto& note : json.value("notes", Json::array()))
       incident.notes.push_back(decode_note(note));
     if (const auto found = json.find("analysis"); found != json.end())

@@ -89,6 +89,7 @@ std::string ClusterSampler::problem() const {
 void ClusterSampler::add(const model::ClusterView& view) {
   const auto now = view.observation.at;
   if (now.steady - maintained_at_ >= kMaintainEvery) maintain(view);
+  follow_leases(view);
   if (!parts_.settings.samples_writes()) return;
   evidence_.add(view);
   const auto [member, obstacle] = choose_sampled_member(view, source_.member);
@@ -100,6 +101,41 @@ void ClusterSampler::add(const model::ClusterView& view) {
   if (!follow(*member->status, now)) return;
   follow_page(*member, now);
   sample_if_due(view, *member);
+}
+
+void ClusterSampler::follow_leases(const model::ClusterView& view) {
+  auto& leases = clients_.leases;
+  auto& keys = clients_.expired_keys;
+  leases.add(view.observation, view.assessment);
+  if (is_busy_) return;
+  if (const auto expiry = leases.take_ended())
+    parts_.on_lease_expiry(cluster_, *expiry,
+                           describe_expiry(*expiry, std::exchange(keys, {}), cluster_));
+  const auto revisions = leases.take_revisions();
+  if (!revisions || !parts_.settings.samples_writes()) return;
+  const auto* const member = choose_sampled_member(view, source_.member).facts;
+  auto permit = member != nullptr && is_cheap_to_read(*revisions)
+                    ? budget_.try_start(view.observation.at.steady)
+                    : nullptr;
+  if (!permit) {
+    keys.add_gap();
+    return;
+  }
+  is_busy_ = true;
+  scope_.spawn("keys of expired leases", read_expired_keys(*revisions, member->entry.id,
+                                                           member->endpoint, std::move(permit)));
+}
+
+Task<> ClusterSampler::read_expired_keys(ExpiryRevisions revisions, MemberId member,
+                                         std::string endpoint, ReadBudget::Permit permit) {
+  ReadPlan plan{.first = revisions.first, .last = revisions.last};
+  const auto events = co_await reader_.read_events(std::move(plan), member, std::move(endpoint));
+  permit.reset();
+  is_busy_ = false;
+  if (events)
+    clients_.expired_keys.add(revisions, *events);
+  else
+    clients_.expired_keys.add_gap();
 }
 
 bool ClusterSampler::follow(const model::StatusSample& status, Now now) {
@@ -189,6 +225,9 @@ void ClusterSampler::maintain(const model::ClusterView& view) {
     saved_at_ = now.steady;
     log_.save(now.wall);
   }
+  clients_.reads.add(view,
+                     !parts_.work_in_progress(cluster_).empty() || parts_.counts_keys(cluster_));
+  parts_.on_risen_reads(cluster_, clients_.reads.found());
   if (!parts_.settings.samples_writes()) return;
   if (const auto requests =
           elapsed < kLongestUnsampled ? other_requests_of(view, elapsed.count()) : std::nullopt)

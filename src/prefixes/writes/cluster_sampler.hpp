@@ -1,4 +1,5 @@
-// prefixes/writes/cluster_sampler.hpp: samples the writes of one cluster.
+// prefixes/writes/cluster_sampler.hpp: samples the writes of one cluster, and follows its reads and
+// its expired leases.
 #pragma once
 
 #include <string>
@@ -6,6 +7,8 @@
 
 #include "async/task_scope.hpp"
 #include "model/cluster_view.hpp"
+#include "prefixes/clients/expired_keys.hpp"
+#include "prefixes/clients/read_rise.hpp"
 #include "prefixes/writes/byte_check.hpp"
 #include "prefixes/writes/read_budget.hpp"
 #include "prefixes/writes/sample_reader.hpp"
@@ -44,7 +47,18 @@ class ClusterSampler {
     std::string_view obstacle = "the cluster has not been checked yet";
   };
 
+  /// What etcd's metrics show of the clients, also while sampling is disabled.
+  struct Clients {
+    ReadRise reads{};
+    LeaseExpiries leases{};
+    ExpiredKeys expired_keys{};  ///< of the present expiry
+  };
+
   Task<> restore();
+  /// Takes its turn with the connection before the next sample.
+  void follow_leases(const model::ClusterView& view);
+  Task<> read_expired_keys(ExpiryRevisions revisions, MemberId member, std::string endpoint,
+                           ReadBudget::Permit permit);
   /// False: `status` is not new.
   bool follow(const model::StatusSample& status, Now now);
   void follow_page(const model::MemberFacts& member, Now now);
@@ -64,6 +78,7 @@ class ClusterSampler {
   SampleSchedule schedule_{};
   ByteCheck check_{};
   Source source_{};
+  Clients clients_{};
   bool is_busy_ = false;  ///< `reader_` is reading or closing
   SteadyTime maintained_at_{};
   SteadyTime saved_at_;

@@ -47,19 +47,27 @@ Result<void> SampleReader::connect(MemberId member, const std::string& endpoint)
 
 Task<std::optional<WriteEstimate>> SampleReader::read(ReadPlan plan, MemberId member,
                                                       std::string endpoint) {
+  const auto events = co_await read_events(plan, member, std::move(endpoint));
+  if (!events) co_return std::nullopt;
+  co_return estimate_writes(plan, *events, writers_);
+}
+
+Task<std::shared_ptr<const wire::WatchResponse>> SampleReader::read_events(ReadPlan plan,
+                                                                           MemberId member,
+                                                                           std::string endpoint) {
   used_at_ = steady_clock::now();
   if (member != member_ || endpoint != endpoint_) {
     co_await close();
     if (const auto connected = connect(member, endpoint); !connected) {
       on_failure(connected.error());
-      co_return std::nullopt;
+      co_return nullptr;
     }
   }
   const auto read =
       co_await read_revisions(*connection_, plan, observer_.get(), used_at_ + kSampleTimeout);
   if (!read) {
     on_failure(read.error());
-    co_return std::nullopt;
+    co_return nullptr;
   }
   if (read->took >= kSlowSample) {
     pause(kPauseAfterSlowSample,
@@ -67,7 +75,7 @@ Task<std::optional<WriteEstimate>> SampleReader::read(ReadPlan plan, MemberId me
   } else if (!std::exchange(problem_, {}).empty()) {
     parts_.logger.info("writes are being sampled again", {{"cluster", cluster_}});
   }
-  co_return estimate_writes(plan, *read->events, writers_);
+  co_return read->events;
 }
 
 void SampleReader::on_failure(const Error& error) {

@@ -20,6 +20,9 @@ class SampleReader {
 
   /// nullopt: the revisions could not be read, and are a gap.
   Task<std::optional<WriteEstimate>> read(ReadPlan plan, MemberId member, std::string endpoint);
+  /// All events of the revisions, also during a pause. Null: they could not be read.
+  Task<std::shared_ptr<const wire::WatchResponse>> read_events(ReadPlan plan, MemberId member,
+                                                               std::string endpoint);
   Task<> close();
   /// Ends a pause, and connects again for the next read: the monitor may have another user now.
   void reload();

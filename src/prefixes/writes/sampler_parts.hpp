@@ -7,11 +7,13 @@
 #include <string>
 
 #include "alert/cause/leading_writes.hpp"
+#include "alert/cause/risen_reads.hpp"
 #include "alert/rule_input.hpp"
 #include "api/cluster/key_reader.hpp"
 #include "api/view_source.hpp"
 #include "etcd/watch_observer.hpp"
 #include "net/resolver.hpp"
+#include "prefixes/clients/lease_expiry.hpp"
 #include "prefixes/settings.hpp"
 #include "store/state_writer.hpp"
 
@@ -39,6 +41,13 @@ struct SamplerParts {
       on_leading_writes;
   /// Receives the finding of PrefixGrowth about rapid growth; nullopt: it has ended.
   std::function<void(const std::string& cluster, std::optional<alert::Finding>)> on_rapid_growth;
+  /// Whether the monitor is reading all keys of a cluster.
+  std::function<bool(const std::string& cluster)> counts_keys{};
+  /// See alert::Circumstances.
+  std::function<void(const std::string& cluster, const alert::RisenReads&)> on_risen_reads{};
+  /// Receives each expiry once, with its finding for the rule LeasesExpired.
+  std::function<void(const std::string& cluster, const LeaseExpiry&, alert::Finding)>
+      on_lease_expiry{};
   Logger logger;
 };
 

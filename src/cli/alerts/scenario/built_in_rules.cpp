@@ -9,6 +9,7 @@
 #include "alert/engine.hpp"
 #include "alert/rules/reported.hpp"
 #include "cli/alerts/scenario/simulated_cluster.hpp"
+#include "prefixes/clients/expired_keys.hpp"
 #include "promql/series_notation.hpp"
 #include "recovery/notices/recovery.hpp"
 
@@ -112,12 +113,17 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   const alert::Thresholds thresholds;
   recovery::KeyCounts counts;
   recovery::DeletionLog log;
+  prefixes::LeaseExpiries leases;
+  alert::FindingsByRule reported;
   auto next = cases.begin();
   for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
     auto& seen = **cluster;
     seen.look(at);
-    const alert::FindingsByRule reported{
-        {std::string(alert::kKeysDeleted), find_deletion(seen, counts, log)}};
+    reported[std::string(alert::kKeysDeleted)] = find_deletion(seen, counts, log);
+    leases.add(seen.seen(), seen.judged());
+    if (const auto expiry = leases.take_ended())
+      reported[std::string(alert::kLeasesExpired)] = {
+          describe_expiry(*expiry, {}, seen.seen().cluster)};
     for (auto& [name, engine] : engines)
       (void)engine.step(seen.seen().at, {.seen = seen.seen(),
                                          .assessment = seen.judged(),

@@ -1,0 +1,42 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/headline/headline.hpp"
+#include "alert/incident/incident_book.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(ExpiredLeases, CountForTheStallBeforeThem) {
+  const struct {
+    const char* rule;
+    const char* cluster;
+    std::chrono::seconds after_end;
+    const char* impact;
+  } table[] = {
+      {"QuorumLost", "prod", 20s, "Applications could not write for 40 s. 30 leases expired."},
+      {"QuorumLost", "prod", 300s, "Applications could not write for 40 s."},
+      {"QuorumLost", "test", 20s, "Applications could not write for 40 s."},
+      {"BenchmarkRegression", "prod", 20s, "Applications worked."},
+  };
+  for (const auto& row : table) {
+    const Now began{SteadyTime(1h), WallTime(1'760'000'000s)};
+    const Now ended{began.steady + 40s, began.wall + 40s};
+    model::Alert alert;
+    alert.id = "0a";
+    alert.cluster = "prod";
+    alert.rule = row.rule;
+    alert.state = model::AlertState::kFiring;
+    alert.pending_since = began.wall;
+    IncidentBook book;
+    book.put(alert, began);
+    book.resolve(alert, ended);
+    book.add_expired_leases(row.cluster, 30, ended.wall + row.after_end);
+    EXPECT_EQ(headline_of(*book.all().at(0), {}, nullptr, {}).impact, row.impact) << row.rule;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::alert

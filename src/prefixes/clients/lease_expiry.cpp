@@ -1,0 +1,181 @@
+#include "prefixes/clients/lease_expiry.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <utility>
+
+namespace etcdmon::prefixes {
+
+namespace {
+
+using namespace std::chrono_literals;
+using Seconds = std::chrono::duration<double>;
+
+constexpr auto kUsualExpiriesCover = 10min;
+constexpr auto kLatestRenewalsCover = 15s;
+// Before that, the usual rate is unknown.
+constexpr auto kLeastCovered = 30s;
+// A rate that lasts this long is the usual one.
+constexpr auto kLongestExpiry = 90s;
+// An election takes less, and extends all leases.
+constexpr auto kShortestStall = 3s;
+// A client that has lost its session stops renewing, and its lease expires one TTL later.
+constexpr auto kFollowsStallFor = 90s;
+constexpr double kFewestLeases = 10;
+constexpr double kLeastPercent = 10;
+// Fewer renewals a second are what is left of an average after the last one.
+constexpr double kLeastRenewals = 0.01;
+// A broken page may claim any number.
+constexpr double kLargestCount = 1e15;
+
+bool is_count(const std::optional<double>& value) {
+  return value >= 0.0 && value < kLargestCount;
+}
+
+// A counter begins at 0 when its member restarts.
+double increase_of(double before, double now) {
+  return now < before ? now : now - before;
+}
+
+}  // namespace
+
+double LeaseExpiry::percent() const {
+  return leases_before && expired > 0 ? 100 * expired / std::max(expired, *leases_before) : 0;
+}
+
+void LeaseExpiries::add(const model::Observation& seen, const model::Assessment& assessment) {
+  follow_service(assessment);
+  const auto& members = seen.members;
+  const model::MetricsFacts* of_leader = nullptr;
+  for (const auto& member : members) {
+    if (count(member) && member.metrics && member.metrics->is_leader == true)
+      of_leader = &*member.metrics;
+  }
+  if (of_leader == nullptr) return;
+  std::erase_if(pages_, [&members](const Page& page) {
+    return std::ranges::none_of(members,
+                                [&page](const auto& each) { return each.entry.id == page.member; });
+  });
+  auto interval = std::exchange(counting_, {});
+  interval.until = seen.at;
+  interval.leases = of_leader->leases;
+  if (is_count(of_leader->revision))
+    interval.revision = static_cast<std::int64_t>(of_leader->revision.value_or(0));
+  const auto before = std::exchange(last_, interval);
+  if (before && interval.until.steady > before->until.steady) end_interval(*before, interval);
+}
+
+void LeaseExpiries::follow_service(const model::Assessment& assessment) {
+  using enum model::Impact;
+  const auto& service = assessment.service;
+  // Until the first scrape, the monitor is starting.
+  if (!last_ || (service.reads == true && service.impact != kSlow && service.impact != kSomeFail))
+    return;
+  const auto now = assessment.at.steady;
+  if (!stall_ || now - stall_->until > kFollowsStallFor) stall_ = Stall{.since = now};
+  stall_->until = now;
+}
+
+bool LeaseExpiries::count(const model::MemberFacts& member) {
+  const auto& metrics = member.metrics;
+  if (!metrics || member.entry.id.none()) return false;
+  const auto known = std::ranges::find(pages_, member.entry.id, &Page::member);
+  if ((known != pages_.end() && known->at == metrics->at) || !is_count(metrics->leases_expired) ||
+      !is_count(metrics->leases_renewed))
+    return false;
+  const Page page{.member = member.entry.id,
+                  .at = metrics->at,
+                  .expired = metrics->leases_expired.value_or(0),
+                  .renewed = metrics->leases_renewed.value_or(0),
+                  .put_bytes = metrics->put_bytes};
+  if (known == pages_.end()) {
+    pages_.push_back(page);
+    return true;
+  }
+  counting_.expired += increase_of(known->expired, page.expired);
+  counting_.renewed += increase_of(known->renewed, page.renewed);
+  if (metrics->is_leader == true && known->put_bytes && page.put_bytes)
+    counting_.put_bytes = increase_of(*known->put_bytes, *page.put_bytes);
+  *known = page;
+  return true;
+}
+
+void LeaseExpiries::end_interval(const Interval& before, const Interval& last) {
+  const auto length = last.until.steady - before.until.steady;
+  const double seconds = Seconds(length).count();
+  const auto move = [&](double& average, double count, Duration covers) {
+    const auto known = std::min(covers, usual_.covered + length);
+    average = std::lerp(average, count / seconds, std::min(1.0, seconds / Seconds(known).count()));
+  };
+  move(usual_.latest_renewals, last.renewed, kLatestRenewalsCover);
+  if (usual_.covered >= kLeastCovered && last.expired > 2 * usual_.expiries * seconds) {
+    extend(before, last);
+    return;
+  }
+  end_expiry();
+  move(usual_.expiries, last.expired, kUsualExpiriesCover);
+  move(usual_.renewals, last.renewed, kUsualExpiriesCover);
+  usual_.covered += length;
+}
+
+void LeaseExpiries::extend(const Interval& before, const Interval& last) {
+  if (!present_) {
+    present_ = LeaseExpiry{.from = before.until, .leases_before = before.leases};
+    fewest_renewals_ = usual_.latest_renewals;
+    revisions_.reset();
+  }
+  auto& expiry = *present_;
+  expiry.until = last.until;
+  expiry.expired += last.expired;
+  fewest_renewals_ = std::min(fewest_renewals_, usual_.latest_renewals);
+  if (stall_ && stall_->until - stall_->since >= kShortestStall &&
+      expiry.from.steady - stall_->until <= kFollowsStallFor)
+    expiry.stall = stall_->until - stall_->since;
+  if (before.revision > 0) {
+    if (!revisions_) revisions_ = ExpiryRevisions{.first = before.revision + 1};
+    auto& bytes = revisions_->put_bytes;
+    bytes = bytes && last.put_bytes ? std::optional(*bytes + *last.put_bytes) : std::nullopt;
+    revisions_->last = last.revision;
+  }
+  if (expiry.until.steady - expiry.from.steady >= kLongestExpiry) end_expiry();
+}
+
+void LeaseExpiries::end_expiry() {
+  auto expiry = std::exchange(present_, std::nullopt);
+  revisions_.reset();
+  if (!expiry) return;
+  const bool is_reported = is_worth_reporting(*expiry);
+  const Seconds lasted = expiry->until.steady - expiry->from.steady;
+  // A mass expiry must not hide the next one.
+  if (lasted >= kLongestExpiry && !expiry->stall)
+    usual_.expiries = expiry->expired / lasted.count();
+  else if (!is_reported)
+    usual_.expiries +=
+        expiry->expired / Seconds(std::min<Duration>(usual_.covered, kUsualExpiriesCover)).count();
+  if (!is_reported) return;
+  // After a stall, clients renew new leases at once. Otherwise their renewals are missing, but
+  // those of other leases may be more frequent.
+  const bool renewals_fell = fewest_renewals_ <= usual_.renewals * (1 - expiry->percent() / 400);
+  expiry->were_renewed = usual_.renewals >= kLeastRenewals && (expiry->stall || renewals_fell);
+  ended_ = expiry;
+}
+
+// After a stall, a single lease matters: it may be that of an application's leader.
+bool LeaseExpiries::is_worth_reporting(const LeaseExpiry& expiry) const {
+  const Seconds lasted = std::max<Duration>(expiry.until.steady - expiry.from.steady, 1min);
+  const double unusual = expiry.expired - std::round(2 * usual_.expiries * lasted.count());
+  if (expiry.stall) return unusual >= 1;
+  return unusual >= kFewestLeases && (!expiry.leases_before || expiry.percent() >= kLeastPercent);
+}
+
+std::optional<ExpiryRevisions> LeaseExpiries::take_revisions() {
+  if (!present_ || !is_worth_reporting(*present_)) return std::nullopt;
+  return std::exchange(revisions_, std::nullopt);
+}
+
+std::optional<LeaseExpiry> LeaseExpiries::take_ended() {
+  return std::exchange(ended_, std::nullopt);
+}
+
+}  // namespace etcdmon::prefixes

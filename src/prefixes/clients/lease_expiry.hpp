@@ -1,0 +1,100 @@
+// prefixes/clients/lease_expiry.hpp: notices when many more leases expire than usual. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "model/observation.hpp"
+#include "model/verdict.hpp"
+
+namespace etcdmon::prefixes {
+
+/// Leases that expired together.
+struct LeaseExpiry {
+  Now from{};   ///< the last scrape before
+  Now until{};  ///< the last scrape that counted any
+  double expired = 0;
+  std::optional<double> leases_before{};  ///< nullopt: the monitor may not list them
+  /// How long the cluster was slow or unavailable just before; nullopt: it worked.
+  std::optional<Duration> stall{};
+  /// Clients were keeping them alive. False: they may have been meant to expire.
+  bool were_renewed = false;
+
+  /// Of `leases_before`; 0 if that is unknown.
+  double percent() const;
+};
+
+/// The revisions in which leases expired.
+struct ExpiryRevisions {
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+  std::optional<double> put_bytes = 0;  ///< of all writes in them; nullopt: unknown
+};
+
+/// Many applications let leases expire all day, as Kubernetes does with those of Events. So each
+/// scrape of the leader is compared with the usual rate of the cluster. Consecutive scrapes with
+/// more than twice that rate are one expiry, which is reported when it ends, if it is large or
+/// follows a stall.
+///
+/// Threads: one owner.
+class LeaseExpiries {
+ public:
+  /// Takes each view of the cluster.
+  void add(const model::Observation& seen, const model::Assessment& assessment);
+
+  /// Those since the last call, once the present expiry is large enough to be reported.
+  std::optional<ExpiryRevisions> take_revisions();
+  std::optional<LeaseExpiry> take_ended();
+
+ private:
+  /// The last page of a member. Only a leader counts, so all members together have counted all.
+  struct Page {
+    MemberId member{};
+    SteadyTime at{};
+    double expired = 0;
+    double renewed = 0;
+    std::optional<double> put_bytes{};
+  };
+  /// What has happened between two scrapes of the leader.
+  struct Interval {
+    Now until{};
+    double expired = 0;
+    double renewed = 0;
+    std::optional<double> put_bytes{};
+    std::optional<double> leases{};  ///< at `until`
+    std::int64_t revision = 0;       ///< at `until`; 0: unknown
+  };
+  /// Averages per second.
+  struct Rates {
+    Duration covered{0};
+    double expiries = 0;
+    double renewals = 0;
+    double latest_renewals = 0;
+  };
+  struct Stall {
+    SteadyTime since{};
+    SteadyTime until{};
+  };
+
+  void follow_service(const model::Assessment& assessment);
+  /// False: the member has no new page.
+  bool count(const model::MemberFacts& member);
+  void end_interval(const Interval& before, const Interval& last);
+  void extend(const Interval& before, const Interval& last);
+  void end_expiry();
+  bool is_worth_reporting(const LeaseExpiry& expiry) const;
+
+  std::vector<Page> pages_;
+  Interval counting_{};
+  std::optional<Interval> last_{};
+  Rates usual_{};
+  std::optional<Stall> stall_{};  ///< the last one
+  std::optional<LeaseExpiry> present_{};
+  double fewest_renewals_ = 0;  ///< per second, during `present_`
+  std::optional<ExpiryRevisions> revisions_{};
+  std::optional<LeaseExpiry> ended_{};
+};
+
+}  // namespace etcdmon::prefixes
