@@ -82,6 +82,10 @@ model::Advice AlertAdvice::of(const model::Alert& alert) const {
   return advice;
 }
 
+Basis AlertAdvice::basis_of(const model::Alert& alert, const RuleInput& input) const {
+  return alert::basis_of(alert, facts_, input.circumstances);
+}
+
 model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& input) const {
   const auto facts = diagnosed_facts(input, filling_);
   return advise({.facts = facts,

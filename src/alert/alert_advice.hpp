@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "alert/advice/facts.hpp"
+#include "alert/basis.hpp"
 #include "alert/rule_input.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
@@ -30,6 +31,8 @@ class AlertAdvice {
   bool update(const RuleInput& input, bool is_urgent);
   /// As of the last update.
   model::Advice of(const model::Alert& alert) const;
+  /// Of the next step that of() has given the alert.
+  Basis basis_of(const model::Alert& alert, const RuleInput& input) const;
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
   /// For a known cause whose problem no alert reports. Needs no update.

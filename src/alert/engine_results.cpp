@@ -26,10 +26,11 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
         const bool is_back =
             slot.active.rule->absence && alert.evidence == model::Evidence::kEnding;
         if (record->has_own_next || ((!changed || is_back) && !alert.next->text.empty())) continue;
-        auto next = advice_.of(alert);
-        if (next == *alert.next) continue;
-        alert.next = std::move(next);
-        touch(*record);
+        if (auto next = advice_.of(alert); next != *alert.next) {
+          alert.next = std::move(next);
+          touch(*record);
+        }
+        record->basis = advice_.basis_of(alert, input);
       }
     }
   }

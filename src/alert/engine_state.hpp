@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "alert/basis.hpp"
 #include "alert/rule.hpp"
 #include "model/alert.hpp"
 
@@ -30,6 +31,7 @@ struct AlertRecord {
   /// How long its findings have had each of kSilentStates. Even a dead member seems to work for a
   /// few seconds: until its peers notice, and between its start and the monitor's next attempt.
   std::array<Duration, kSilentStates.size()> time_by_state{};
+  Basis basis{};              ///< of the next step of `alert`
   bool remembered = false;    ///< restored after a restart and not found since
   bool has_own_next = false;  ///< the last Finding had a next step
   model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since

@@ -5,9 +5,13 @@
 #include <string_view>
 
 #include "alert/advice/facts.hpp"
+#include "alert/basis.hpp"
 #include "model/advice.hpp"
+#include "model/alert.hpp"
 
 namespace etcdmon::alert {
+
+struct Circumstances;
 
 /// What a next step is for, and what it may depend on.
 struct AdviceCase {
@@ -23,5 +27,9 @@ struct AdviceCase {
 ///
 /// No command restarts a running member, and none works without a majority if it needs one.
 model::Advice advise(const AdviceCase& about);
+
+/// Of the next step of `alert`, which was made from `facts`. `circumstances` may be nullptr.
+Basis basis_of(const model::Alert& alert, const AdviceFacts& facts,
+               const Circumstances* circumstances);
 
 }  // namespace etcdmon::alert

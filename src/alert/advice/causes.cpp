@@ -124,7 +124,8 @@ const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
 }
 
 Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
-  if (!cause.is_known()) return look_in_log(about, "The cause is not known." + about.facts.changes);
+  if (!cause.is_known())
+    return look_in_log(about, std::string(kCauseIsUnknown) + about.facts.changes);
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
     return look_in_log(about, cause.text);
   const auto* member = member_named(about.facts, cause.member);

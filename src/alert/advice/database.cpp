@@ -54,9 +54,6 @@ std::vector<std::string> commands_for_space(const AdviceCase& about) {
   return lines;
 }
 
-constexpr std::string_view kSpaceTouches =
-    "old revisions; each member in turn is unavailable while it is defragmented";
-
 std::string file_of(const std::string& name) {
   auto file = name + ".db";
   std::ranges::replace(file, '/', '_');

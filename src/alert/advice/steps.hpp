@@ -18,6 +18,10 @@ inline constexpr std::string_view kDiskCommand = "vmstat 1 5; ps -eo stat,pid,ar
 inline constexpr std::string_view kConnectionsCommand =
     "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' | sed 's/:[0-9]*$//' "
     "| sort | uniq -c | sort -n | tail";
+inline constexpr std::string_view kCauseIsUnknown = "The cause is not known.";
+/// Of a step that compacts and defragments.
+inline constexpr std::string_view kSpaceTouches =
+    "old revisions; each member in turn is unavailable while it is defragmented";
 
 /// The member that a case concerns; nullptr: none, or it has left the cluster.
 const AdvisedMember* member_in(const AdviceCase& about);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/basis.hpp"
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "base/units.hpp"
@@ -90,10 +91,10 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
                          std::vector<model::Event>& events) {
   const auto now = view.assessment.at;
   RuleDiagnoses diagnoses(symptoms_of(view));
-  found_cause(of_status, nullptr, now);
+  found_cause(of_status, nullptr, view);
   for (const auto& alert : *view.alerts) {
     if (!alert->cleared_at)
-      found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), now);
+      found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), view);
   }
   if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
   if (view.circumstances) found_reads(view.circumstances->risen_reads, now);
@@ -102,19 +103,24 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
   publish();
 }
 
-CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, Now now,
+CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis,
+                                           const std::string& group, Now now,
                                            model::RisenLoad load) {
   const RecordedCause fresh{.diagnosis = diagnosis, .since = now.wall, .load = load};
-  auto entry = std::ranges::find_if(entries_, [&](const Entry& each) {
+  // Searches from the end, where the latest culprit is.
+  const auto last = std::find_if(entries_.rbegin(), entries_.rend(), [&](const Entry& each) {
     const auto& known = each.record.diagnosis;
     return each.may_continue && known.kind == diagnosis.kind &&
            each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
+           Basis{group}.agrees_with(each.group) &&
            (!known.is_known() || known.statement() == diagnosis.statement());
   });
-  if (entry == entries_.end()) {
-    entry = entries_.insert(entry, {.record = fresh, .first_found = now.steady});
+  auto* entry = last == entries_.rend() ? nullptr : &*last;
+  if (entry == nullptr) {
+    entry = &entries_.emplace_back(Entry{.record = fresh, .first_found = now.steady});
     note_change(*entry);
   }
+  if (!group.empty()) entry->group = group;
   if (std::exchange(entry->record.until, std::nullopt)) note_change(*entry);
   entry->record.is_end_known = true;
   entry->is_found = true;
@@ -123,11 +129,18 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
   return *entry;
 }
 
-void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* alert, Now now) {
+void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* alert,
+                                const model::ClusterView& view) {
   if (!diagnosis.is_known()) return;
-  auto& entry = found(diagnosis, now);
+  const auto culprit =
+      view.circumstances ? view.circumstances->culprit_in(diagnosis.text) : std::string();
+  auto& entry = found(diagnosis, culprit, view.assessment.at);
   auto& record = entry.record;
-  if (says_more(diagnosis, record.diagnosis)) {
+  // The figures of a database that was half full do not describe the full one.
+  const bool is_critical_now = alert != nullptr && alert->severity == model::Severity::kCritical &&
+                               record.severity < alert->severity &&
+                               !says_more(record.diagnosis, diagnosis);
+  if (is_critical_now || says_more(diagnosis, record.diagnosis)) {
     record.diagnosis = std::move(diagnosis);
     note_change(entry);
   }
@@ -150,10 +163,10 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   // A rise is still reported for some minutes after its end.
   if (writes.until && std::exchange(ended_rise_, writes.since) == writes.since) return;
   for (auto& other : entries_) {
-    if (!other.group.empty() && other.group != writes.group) other.may_continue = false;
+    if (!other.record.is_cause() && !other.group.empty() && other.group != writes.group)
+      other.may_continue = false;
   }
-  auto& entry = found({.text = writes.sentence}, now);
-  entry.group = writes.group;
+  auto& entry = found({.text = writes.sentence}, writes.group, now);
   // The history of writes has weighed them already, and knows when they rose and fell.
   entry.is_urgent = true;
   if (!entry.is_recorded) entry.record.since = std::min(writes.since, now.wall);
@@ -167,7 +180,7 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
 void CauseRecorder::found_reads(const RisenReads& reads, Now now) {
   if (reads.sentence.empty()) return;
   const model::Diagnosis rise{.text = reads.sentence, .member = reads.member};
-  auto& entry = found(rise, now, reads.load);
+  auto& entry = found(rise, {}, now, reads.load);
   entry.is_urgent = true;
   if (!entry.is_recorded) entry.record.since = std::min(reads.since, now.wall);
   entry.record.is_end_known = !reads.has_become_usual;

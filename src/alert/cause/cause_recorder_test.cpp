@@ -157,6 +157,20 @@ TEST_F(CauseRecorderTest, RecordsARiseOfReadsBesideOneOfWrites) {
   EXPECT_THAT(run(31s, 100s), ElementsAre("30 reads_fell: This rise is over: Reads rose to 900."));
 }
 
+TEST_F(CauseRecorderTest, RecordsTheSameCauseAgainIfItHasAnotherCulprit) {
+  const auto fill = [this](Duration from, const std::string& prefix) {
+    const auto sentence = prefix + " has most of the data.";
+    view_.circumstances =
+        std::make_shared<const Circumstances>(Circumstances{.filling = {prefix, sentence}});
+    return run(from, from + 19s,
+               {.kind = CauseKind::kDatabase, .text = "Live keys fill it. " + sentence});
+  };
+  EXPECT_THAT(fill(0s, "/events/"), ElementsAre(testing::HasSubstr("/events/ has")));
+  EXPECT_THAT(fill(20s, "/events/batch/"), IsEmpty());
+  EXPECT_THAT(fill(40s, "/reports/"), ElementsAre(testing::HasSubstr("/reports/ has")));
+  EXPECT_EQ(only_record().until, at(39s).wall);
+}
+
 TEST_F(CauseRecorderTest, ContinuesAfterARestart) {
   run(0s, 60s, disk());
   restart(60s, 100s);

@@ -80,6 +80,15 @@ void name_clients(const Patient& patient, Indicator work, Candidate& found) {
 
 }  // namespace
 
+std::string Circumstances::culprit_in(std::string_view text) const {
+  const auto quotes = [text](const std::string& sentence) {
+    return !sentence.empty() && text.find(sentence) != std::string_view::npos;
+  };
+  if (quotes(filling.sentence)) return filling.prefix;
+  if (quotes(retained_writes.sentence)) return retained_writes.group;
+  return quotes(recent_writes.sentence) ? recent_writes.group : std::string();
+}
+
 void add_sources_of_work(const Patient& patient, Candidates& candidates) {
   const auto& known = patient.circumstances();
   for (auto& found : candidates) {

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/basis.hpp"
 #include "alert/cause/candidates.hpp"
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
@@ -67,11 +68,16 @@ bool add_counted_content(const Patient& patient, Candidates& candidates) {
   return true;
 }
 
+// As LeadingWrites::group.
+std::string group_named(std::string_view prefix) {
+  if (auto resource = kubernetes_resource(prefix); !resource.empty()) return resource;
+  return prefix.empty() ? "keys without a slash" : std::string(prefix);
+}
+
 Candidate& add_filling_writes(std::string_view prefix, Candidates& candidates) {
-  auto keys = kubernetes_resource(prefix);
-  if (keys.empty()) keys = prefix.empty() ? "keys without a slash" : std::string(prefix);
-  return add_candidate(candidates, model::CauseKind::kDatabase, {},
-                       fmt::format("Writes to {} are filling the database.", printable_line(keys)));
+  return add_candidate(
+      candidates, model::CauseKind::kDatabase, {},
+      fmt::format("Writes to {} are filling the database.", printable_line(group_named(prefix))));
 }
 
 std::string as_evidence(std::string sentence) {
@@ -110,7 +116,9 @@ void add_database_growth(const Patient& patient, std::optional<std::string_view>
                               : known.growing.begin();
   if (growing != known.growing.end()) {
     auto& found = add_filling_writes(growing->prefix, candidates);
-    found.add_detail(writes.sentence);
+    // The writes of a longer time may still be led by an earlier storm.
+    if (Basis{group_named(growing->prefix)}.agrees_with(writes.group))
+      found.add_detail(writes.sentence);
     found.weigh(kLikely, as_evidence(growing->sentence));
   } else if (!prefix && !writes.group.empty()) {
     // Keys that are written most need not be those that stay.

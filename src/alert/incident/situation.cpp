@@ -155,7 +155,22 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
   const double news_from = by_same_rule > 0 ? kSlowdownAsNews * by_same_rule
                                             : std::max(kVerySlow, kSlowdownAsNews * worst.slowness);
   if (fact.slowness >= news_from && worst.impact <= Impact::kSlow) return Reason::kMuchSlower;
-  return std::nullopt;
+  return revises(fact, known) ? std::optional(Reason::kAnswerChanged) : std::nullopt;
+}
+
+bool revises(const Fact& fact, const Situation& known) {
+  if (fact.basis == nullptr || fact.basis->text.empty() || fact.basis->is_tentative) return false;
+  const auto agrees = [&fact](const std::string& sent) { return fact.basis->agrees_with(sent); };
+  // A diagnosis that keeps alternating between answers is sent twice for each.
+  const auto has_it = [&agrees](const Fact& told) {
+    const auto& sent = told.sent_bases;
+    return (!sent.empty() && agrees(sent.back())) || std::ranges::count_if(sent, agrees) > 1;
+  };
+  // The next step of a worse problem comes first.
+  const auto has_another = [&fact](const Fact& told) {
+    return !told.sent_bases.empty() && implies(told, fact) && told.impact <= fact.impact;
+  };
+  return std::ranges::any_of(known, has_another) && std::ranges::none_of(known, has_it);
 }
 
 bool accounts_for(const Fact& cause, const Fact& effect) {

@@ -5,9 +5,12 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "alert/basis.hpp"
 #include "alert/rule_topic.hpp"
 #include "base/clock.hpp"
 #include "model/alert.hpp"
@@ -30,6 +33,8 @@ struct Fact {
   WallTime since{};
   std::optional<WallTime> sent_at{};  ///< of the last notification that showed it
   bool is_current = true;             ///< its rule still finds it
+  const Basis* basis = nullptr;       ///< of its present next step; nullptr: none that has lasted
+  std::span<const std::string> sent_bases{};  ///< Basis::text of the steps that were sent
 };
 
 Fact fact_of(const model::NotifiedAlert& alert);
@@ -51,10 +56,13 @@ enum class Reason : std::uint8_t {
   kImpactRises,
   kSeverityRises,
   kMuchSlower,
+  kAnswerChanged,  ///< another cause, culprit or remedy
 };
 
 /// nullopt: somebody who knows `known` would learn nothing from the fact.
 std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known);
+/// Whether the fact has another cause, culprit or remedy than the reader was sent for it.
+bool revises(const Fact& fact, const Situation& known);
 /// Whether the end of a fact is news while `present` holds: its problem is gone, or applications
 /// can do more again.
 bool is_over(const Fact& ended, const Situation& present);

@@ -23,6 +23,8 @@ constexpr std::chrono::minutes kEmergencyIsOver{1};
 constexpr std::chrono::seconds kEndTogether{30};
 // How soon it is known whether a problem that has just ended returns.
 constexpr std::chrono::seconds kRecheckEnd{10};
+// How long a new answer must last to be news. A diagnosis wavers while its problem begins or ends.
+constexpr std::chrono::seconds kAnswerHolds{30};
 
 bool needs_answer(const GroupEntry& entry) {
   const auto* const rule = find_rule(entry.alert.rule);
@@ -152,25 +154,34 @@ class NewsFinder {
 
   void find_bad_news(GroupEntry& entry) {
     auto fact = fact_of(entry.alert);
+    const auto& context = context_of(entry);
+    const auto& basis = context.basis;
+    if (!basis.text.empty() && !delay(context.basis_since + kAnswerHolds - view_.now.steady))
+      fact.basis = &basis;
     const auto reason = reason_for(entry, fact);
-    if (!reason || waits_for_dedup_window(entry)) return;
+    if (!reason || waits_for_dedup_window(entry, fact)) return;
+    const bool is_revision = reason == Reason::kAnswerChanged;
+    news_.is_revision = is_revision && (news_.worse.empty() || news_.is_revision);
     news_.worse.push_back(&entry);
     fact.sent_at = view_.now.wall;
+    if (!basis.text.empty()) fact.sent_bases = {&basis.text, 1};
     if (!stands_alone(entry)) known_of(entry.alert.cluster).push_back(fact);
     thread_of(entry).pages.insert(page_of(entry));
     const bool continues = thread_of(entry).is_open;
     news_.got_worse = news_.got_worse || continues;
     const bool is_worst =
         fact.impact > worst_known_.impact || fact.severity > worst_known_.severity;
-    news_.is_urgent =
-        news_.is_urgent || (continues && reason != Reason::kNewProblem) || (is_worst && knows_any_);
+    const bool has_worsened = continues && reason != Reason::kNewProblem && !is_revision;
+    news_.is_urgent = news_.is_urgent || has_worsened || (is_worst && knows_any_);
   }
 
-  // The same problem again, soon after its end, is news only if it lasts or makes requests fail.
-  bool waits_for_dedup_window(const GroupEntry& entry) {
+  // The same problem again, soon after its end, is news only if it lasts, makes requests fail, or
+  // has another cause.
+  bool waits_for_dedup_window(const GroupEntry& entry, const Fact& fact) {
     const auto* const sent = sent_about(entry);
     if (sent == nullptr || sent->is_firing() || sent->is_implied || needs_answer(entry) ||
-        entry.alert.impact > Impact::kSlow || entry.alert.severity > sent->severity)
+        entry.alert.impact > Impact::kSlow || entry.alert.severity > sent->severity ||
+        revises(fact, {known_fact(entry, *sent)}))
       return false;
     return delay(sent->at.steady + view_.dedup_window - view_.now.steady);
   }

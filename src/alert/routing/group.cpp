@@ -28,6 +28,7 @@ namespace {
 // Mute times and silences end without an event.
 constexpr std::chrono::seconds kRecheckMuted{15};
 constexpr std::chrono::seconds kBetweenMessages{1};
+constexpr std::size_t kMostBases = 8;
 
 using Entries = ChannelNews::Entries;
 
@@ -37,6 +38,17 @@ void make_earlier(std::optional<SteadyTime>& time, SteadyTime candidate) {
 
 bool has_channel(const std::vector<std::string>& channels, const std::string& channel) {
   return std::ranges::find(channels, channel) != channels.end();
+}
+
+std::vector<std::string> with_basis(std::vector<std::string> sent, const Basis& basis) {
+  if (basis.text.empty()) return sent;
+  // A more specific answer replaces the general one, which would agree with any other culprit too.
+  if (sent.empty() || !basis.agrees_with(sent.back()))
+    sent.push_back(basis.text);
+  else if (sent.back().size() < basis.text.size())
+    sent.back() = basis.text;
+  if (sent.size() > kMostBases) sent.erase(sent.begin());
+  return sent;
 }
 
 void add(std::vector<std::string>& channels, const std::string& channel) {
@@ -236,6 +248,7 @@ std::string GroupStepper::reason_of(const ChannelNews& news) const {
     if (context.acknowledged_by && context.is_worse_than_acknowledged)
       return *context.acknowledged_by + " is working on it";
   }
+  if (news.is_revision) return "the diagnosis has changed since the last notification";
   std::set<std::string> users;
   for (const auto* entry : news.acknowledged) {
     if (const auto& by = context_of(*entry).acknowledged_by) users.insert(*by);
@@ -375,6 +388,7 @@ void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
   const bool continues = !is_new && sent.state != SentAlert::State::kResolved;
   const bool ended_recently =
       !is_new && !sent.is_implied && now_.steady - sent.at.steady < options_.dedup_window;
+  if (!continues) sent.bases.clear();
   sent = {.severity = fact.severity,
           .highest = continues ? std::max(fact.severity, sent.highest) : fact.severity,
           .impact = fact.impact,
@@ -382,7 +396,8 @@ void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
           .at = now_,
           .is_implied = is_implied,
           .returned = continues ? sent.returned : ended_recently,
-          .acknowledgement_shown = context_of(entry).acknowledged_by.has_value()};
+          .acknowledgement_shown = context_of(entry).acknowledged_by.has_value(),
+          .bases = with_basis(std::move(sent.bases), context_of(entry).basis)};
 }
 
 // People need no end of a consequence that was only listed beside its cause.
@@ -533,6 +548,7 @@ Fact known_fact(const GroupEntry& entry, const SentAlert& sent) {
   fact.severity = sent.severity;
   fact.slowness = sent.slowness;
   fact.sent_at = sent.at.wall;
+  fact.sent_bases = sent.bases;
   return fact;
 }
 

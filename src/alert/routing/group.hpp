@@ -43,6 +43,8 @@ struct SentAlert {
   bool returned = false;
   bool end_shown = false;  ///< resolved, which an update has shown; the incident is still open
   bool acknowledgement_shown = false;  ///< not saved
+  /// Basis::text of each next step that was sent since the alert fired, the oldest first.
+  std::vector<std::string> bases{};
 
   bool is_firing() const { return state == State::kFiring; }
   /// The readers of the channel believe that it fires.
@@ -99,6 +101,8 @@ struct AlertContext {
   bool is_worse_than_acknowledged = false;         ///< it is more severe, or fired later
   std::optional<WallTime> acknowledgement_ends{};  ///< the first of several
   bool is_cause = false;                           ///< of its incident
+  Basis basis{};                                   ///< of its next step
+  SteadyTime basis_since{};
 };
 using Contexts = std::map<std::string, AlertContext>;  ///< by alert id
 /// What a channel knows about a cluster from other groups.

@@ -208,6 +208,15 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   }
 }
 
+void NotificationRouter::set_basis(const model::Alert& alert, const Basis& basis, Now now) {
+  const auto found = firing_.find(alert.id);
+  if (found == firing_.end() || found->second.basis == basis) return;
+  auto& firing = found->second;
+  firing.basis = basis;
+  firing.basis_since = now.steady;
+  for (const auto& key : firing.groups) schedule(key, now.steady);
+}
+
 void NotificationRouter::join_groups(FiringAlert& firing, Now now) {
   const auto& incident = incidents_.put(firing.alert, now);
   for (const auto* route : routes_for(options_.root, *firing.alert.labels))
@@ -425,10 +434,12 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
     // It may fire again in another group.
     context.is_end_refuted = alert.resolved && entry.end_refuted_at &&
                              now.steady - *entry.end_refuted_at < kJudgementCounts;
-    if (const auto* const firing = find_firing(id); firing == nullptr) {
+    if (const auto firing = firing_.find(id); firing == firing_.end()) {
       context.is_end_in_doubt = pending_.contains(id);
     } else {
-      context.evidence = firing->evidence;
+      context.evidence = firing->second.alert.evidence;
+      context.basis = firing->second.basis;
+      context.basis_since = firing->second.basis_since;
       if (fact_of(alert).topic == Topic::kOwn) continue;
       const auto [others, is_new] = clusters.try_emplace(alert.cluster);
       if (is_new) others->second = alerts_of(alert.cluster);

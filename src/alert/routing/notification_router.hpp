@@ -54,6 +54,8 @@ class NotificationRouter {
   void note_removed_member(const std::string& cluster, MemberId member);
   /// New values and texts of an alert that fires, for later messages.
   void update(const model::Alert& alert, Now now);
+  /// Of the next step that the last handle() or update() of this alert had.
+  void set_basis(const model::Alert& alert, const Basis& basis, Now now);
 
   /// After restore() and handle() of everything that fires: alerts that are not in `active` were
   /// resolved while the monitor did not run.
@@ -142,6 +144,8 @@ class NotificationRouter {
   struct FiringAlert {
     model::Alert alert;            ///< with its highest severity
     std::set<std::string> groups;  ///< keys
+    Basis basis{};
+    SteadyTime basis_since{};
   };
 
   void join_groups(FiringAlert& firing, Now now);

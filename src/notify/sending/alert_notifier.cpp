@@ -240,7 +240,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
     }
     // Messages show the present values, and what remains when a problem ends.
     for (const auto& [id, record] : state) {
-      if (is_kept_current(record.alert, state)) update_values(record.alert, now, change);
+      if (is_kept_current(record.alert, state)) update_values(record, now, change);
     }
     history_.record(events, change);
     route(std::move(change), now);
@@ -248,7 +248,7 @@ alert::IncidentIds AlertNotifier::handle_step(const std::string& cluster,
     store::Change change;
     auto next = state.lower_bound(saved.next_value);
     for (std::size_t i = 0; next != state.end() && i < kMostValuesAtOnce; ++i, ++next)
-      update_values(next->second.alert, now, change);
+      update_values(next->second, now, change);
     if (!change.empty()) save_(std::move(change));
     saved.next_value = next == state.end() ? std::string() : next->first;
     if (next == state.end()) saved.values_updated_at = now.steady;
@@ -266,7 +266,9 @@ bool AlertNotifier::has_turned(const alert::EngineState& state) const {
   });
 }
 
-void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Change& change) {
+void AlertNotifier::update_values(const alert::AlertRecord& record, Now now,
+                                  store::Change& change) {
+  const auto& alert = record.alert;
   // These change without an event, but the text of the end needs them after a restart too.
   const auto course_of = [](const model::Alert& one) {
     return std::tie(one.paused, one.cleared_at, one.member_state);
@@ -274,6 +276,7 @@ void AlertNotifier::update_values(const model::Alert& alert, Now now, store::Cha
   const auto* const known = router_.find_firing(alert.id);
   if (known != nullptr && course_of(*known) != course_of(alert)) add_record(alert, change);
   router_.update(alert, now);
+  router_.set_basis(alert, record.basis, now);
 }
 
 void AlertNotifier::route(store::Change change, Now now) {

@@ -105,7 +105,7 @@ class AlertNotifier {
              std::vector<alert::NotificationGroup>& groups, store::Change& change) const;
   /// Whether the problem of an alert has gone or returned since the router last received it.
   bool has_turned(const alert::EngineState& state) const;
-  void update_values(const model::Alert& alert, Now now, store::Change& change);
+  void update_values(const alert::AlertRecord& record, Now now, store::Change& change);
   /// Adds the notifications that are due to `change`, and saves it.
   void route(store::Change change, Now now);
 

@@ -122,6 +122,7 @@ Json encode(const GroupEntry& entry) {
     if (state.is_implied) sent[channel]["joined"] = sent[channel]["implied"] = true;
     sent[channel]["slowness"] = state.slowness;
     if (state.returned) sent[channel]["returned"] = true;
+    if (!state.bases.empty()) sent[channel]["bases"] = state.bases;
   }
   Json json{{"alert", encode(entry.alert)},
             {"acknowledged_news", entry.newly_acknowledged},
@@ -170,7 +171,8 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
                                             .at = moment_of(state.at("at"), now),
                                             .is_implied = state.value("implied", false),
                                             .returned = state.value("returned", false),
-                                            .end_shown = state.value("end_shown", false)});
+                                            .end_shown = state.value("end_shown", false),
+                                            .bases = state.value("bases", Names())});
     }
   } else if (const auto shared = json.find(kSharedState); shared != json.end()) {
     decode_0_1_0(*shared, channels, now, options, entry);

@@ -38,7 +38,8 @@ alert::NotificationGroup group() {
                          .slowness = 12.5,
                          .at = kThen,
                          .is_implied = true,
-                         .returned = true};
+                         .returned = true,
+                         .bases = {"keys /jobs/"}};
   entry.sent["pagerduty"] = {
       .state = SentState::kClosed, .highest = Severity::kCritical, .at = kThen};
   return group;
@@ -48,6 +49,7 @@ TEST(GroupRecord, IsReadAsItWasWritten) {
   const auto written = record_of(group());
   const auto read = parse_group(written, kLater, {});
   ASSERT_TRUE(read) << read.error().message;
+  EXPECT_EQ(read->entries.at("0a").sent.at("slack").bases, std::vector<std::string>{"keys /jobs/"});
   EXPECT_EQ(record_of(*read), written);
   const auto& entry = read->entries.at("0a");
   EXPECT_EQ(entry.alert, group().entries.at("0a").alert);

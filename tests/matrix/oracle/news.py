@@ -81,6 +81,9 @@ def steps_of(message, at, record, truth):
     """To reach one of these is a fact of its own."""
     if message["severity"] == "critical":
         yield "critical"
+    # Rule 6 checks that the new cause is right.
+    if message.get("reason", "").startswith("the diagnosis has changed"):
+        yield re.sub(r"[\d.]+ ", "", message["alerts"][0]["next"]["text"])
     if last(TOO_LATE, at + 1) & truth.very_slow:
         # Slowness that has tripled reaches the next power of three.
         ratios = [alert["value"] / alert["threshold"] for alert in firing(message) if is_very_slow(alert)]
