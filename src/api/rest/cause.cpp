@@ -1,10 +1,10 @@
-#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/leading_cause.hpp"
 #include "api/rest/pages.hpp"
 
 namespace etcdmon::api::rest {
 
 std::string cause_json(const model::ClusterView& view) {
-  const auto cause = alert::diagnose(alert::symptoms_of(view));
+  const auto cause = alert::cause_of_status(view);
   JsonWriter json;
   if (!cause.is_known()) return json.null().take();
   json.begin_object().member("kind", name_of(cause.kind));

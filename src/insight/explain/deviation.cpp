@@ -53,27 +53,40 @@ std::optional<UsualRange> usual_range(std::span<const double> before, const Sign
   return usual;
 }
 
+std::optional<Departure> departure_from(const UsualRange& usual, std::span<const double> values,
+                                        std::size_t searched, const Signal& signal) {
+  auto first = searched;
+  while (first < values.size() && !usual.is_left(values[first], signal)) ++first;
+  if (first == values.size()) return std::nullopt;
+  Departure found{.began = first, .usual = usual.median, .value = values[first]};
+  for (auto i = first; i < values.size(); ++i) {
+    if (usual.distance(values[i], signal) > usual.distance(found.value, signal))
+      found.value = values[i];
+  }
+  found.surprise = usual.distance(found.value, signal) / usual.variation;
+  // Averages over minutes leave the usual range gradually.
+  const double near = std::max(usual.peaks, 2 * usual.variation);
+  while (found.began > searched && usual.distance(values[found.began - 1], signal) > near)
+    --found.began;
+  return found;
+}
+
 }  // namespace
 
 std::optional<Departure> find_departure(std::span<const double> values, std::size_t searched,
                                         const Signal& signal) {
   searched = std::min(searched, values.size());
   const auto usual = usual_range(values.first(searched), signal);
+  return usual ? departure_from(*usual, values, searched, signal) : std::nullopt;
+}
+
+std::optional<Departure> find_new_departure(std::span<const double> values, std::size_t searched,
+                                            std::size_t from, const Signal& signal) {
+  const auto usual = usual_range(values.first(std::min(searched, values.size())), signal);
   if (!usual) return std::nullopt;
-  auto first = searched;
-  while (first < values.size() && !usual->is_left(values[first], signal)) ++first;
-  if (first == values.size()) return std::nullopt;
-  Departure found{.began = first, .usual = usual->median, .value = values[first]};
-  for (auto i = first; i < values.size(); ++i) {
-    if (usual->distance(values[i], signal) > usual->distance(found.value, signal))
-      found.value = values[i];
-  }
-  found.surprise = usual->distance(found.value, signal) / usual->variation;
-  // Averages over minutes leave the usual range gradually.
-  const double near = std::max(usual->peaks, 2 * usual->variation);
-  while (found.began > searched && usual->distance(values[found.began - 1], signal) > near)
-    --found.began;
-  return found;
+  while (from < values.size() && (std::isnan(values[from]) || usual->is_left(values[from], signal)))
+    ++from;
+  return from < values.size() ? departure_from(*usual, values, from, signal) : std::nullopt;
 }
 
 std::optional<Departure> find_climb(std::span<const double> values, std::size_t searched,

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
@@ -200,6 +201,17 @@ std::vector<std::string> needed_events() {
   std::vector<std::string> types{"alert_firing", "alert_pending"};
   for (const auto& row : kEvents) types.emplace_back(row.type);
   return types;
+}
+
+std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTime after) {
+  const EventLogEntry* last = nullptr;
+  for (const auto& event : past.events) {
+    if (event.type == "alert_pending" && event.at > (last == nullptr ? after : last->at) &&
+        event.at <= past.at && alert::impact_of(event.subject, {}) > model::Impact::kSlow)
+      last = &event;
+  }
+  if (last == nullptr) return std::nullopt;
+  return Occurrence{.at = last->at, .text = as_phrase(first_sentence(last->text))};
 }
 
 std::vector<Occurrence> find_events(const RecordedPast& past) {

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/cause/leading_cause.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "insight/explain/signals.hpp"
@@ -30,11 +31,14 @@ constexpr std::size_t kMostChangesInSummary = 3;
 constexpr std::size_t kMostChangesOfIncident = 4;
 // Diagnoses and alerts read the values of a minute, so they begin and end up to this far apart.
 constexpr std::chrono::seconds kValuesLag{75};
+// The last requests that a cause has harmed are in the metrics by then.
+constexpr std::chrono::seconds kEffectsShow{30};
 
 // A cause that comes and goes is listed once, from its first start to its last end.
 struct Listed {
   RecordedCause record;
   int times = 1;
+  bool was_corrected = false;
 };
 
 std::vector<RecordedCause> records_around(const RecordedPast& past) {
@@ -45,46 +49,48 @@ std::vector<RecordedCause> records_around(const RecordedPast& past) {
   return records;
 }
 
-// When the last alert, election or outage before the time in question began.
-WallTime last_problem(const RecordedPast& past, const std::vector<Occurrence>& events) {
-  auto last = past.from;
-  for (const auto& event : events) {
-    const bool is_problem = event.event_type == "alert_firing" ||
-                            event.cause == model::CauseKind::kLeader ||
-                            event.event_type == "member_down";
-    for (const auto at : {event.at, event.until.value_or(event.at)}) {
-      if (is_problem && at <= past.at) last = std::max(last, at);
-    }
+// When the last cause before the time in question ended; nullopt: none did.
+std::optional<WallTime> last_end_of(const std::vector<RecordedCause>& records, WallTime at) {
+  std::optional<WallTime> last;
+  for (const auto& record : records) {
+    if (record.is_cause() && record.until && *record.until < at)
+      last = std::max(last, record.until);
   }
   return last;
 }
 
+// Whether an alert, election or outage began between `after` and the time in question.
+bool has_problem_after(const std::vector<Occurrence>& events, WallTime after, WallTime at) {
+  return std::ranges::any_of(events, [&](const Occurrence& event) {
+    const bool is_problem = event.event_type == "alert_firing" ||
+                            event.cause == model::CauseKind::kLeader ||
+                            event.event_type == "member_down";
+    const auto is_between = [&](WallTime time) { return time > after && time <= at; };
+    return is_problem && (is_between(event.at) || is_between(event.until.value_or(event.at)));
+  });
+}
+
+// What an explanation begins with.
+struct Lead {
+  const RecordedCause* cause = nullptr;
+  /// Without a cause: how requests have suffered since the last one ended.
+  std::optional<Occurrence> problem{};
+};
+
 // The cause at the time in question; else one that was found just after it; else the one that ended
-// last, unless another problem has begun since. nullptr: there is none.
-const RecordedCause* main_cause(const RecordedPast& past, const std::vector<RecordedCause>& records,
-                                WallTime last_problem_at) {
-  const auto best_in = [&](WallTime from, WallTime to) {
-    const auto weight = [&past](const RecordedCause& record) {
-      return std::tuple(record.since >= past.at - kSearched, record.severity,
-                        !model::is_symptom(record.diagnosis.kind), record.diagnosis.is_confident());
-    };
-    const RecordedCause* best = nullptr;
-    for (const auto& record : records) {
-      if (record.is_cause() && record.overlaps(from, to) &&
-          (best == nullptr || weight(record) > weight(*best)))
-        best = &record;
-    }
-    return best;
-  };
-  if (const auto* const found = best_in(past.at, past.at)) return found;
-  if (const auto* const found = best_in(past.at, past.at + kValuesLag)) return found;
-  auto last_end = past.from;
-  for (const auto& record : records) {
-    if (record.is_cause() && record.until && *record.until < past.at)
-      last_end = std::max(last_end, *record.until);
+// last, unless another problem has begun since.
+Lead find_lead(const RecordedPast& past, const std::vector<RecordedCause>& records,
+               const std::vector<Occurrence>& events, WallTime searched_from) {
+  for (const auto to : {past.at, WallTime(past.at + kValuesLag)}) {
+    if (const auto* const found = alert::leading_cause(records, {.from = past.at, .to = to}))
+      return {found};
   }
-  if (last_problem_at > last_end + kValuesLag) return nullptr;
-  return best_in(last_end - kValuesLag, last_end);
+  const auto last_end = last_end_of(records, past.at);
+  if (!last_end || has_problem_after(events, *last_end + kValuesLag, past.at)) return {};
+  auto problem = find_new_deviation(past, searched_from, *last_end);
+  if (!problem) problem = find_pending_problem(past, *last_end + kEffectsShow);
+  if (problem) return {.problem = std::move(problem)};
+  return {alert::leading_cause(records, {.from = *last_end - kValuesLag, .to = *last_end})};
 }
 
 std::string rough_duration(Duration duration) {
@@ -110,11 +116,13 @@ std::string summary_of_cause(const RecordedCause& record, WallTime at) {
 }
 
 Occurrence occurrence_of(const Listed& listed) {
-  const auto& [record, times] = listed;
+  const auto& [record, times, was_corrected] = listed;
   const auto& cause = record.diagnosis;
   auto text = as_phrase(cause.text);
   if (record.is_cause()) text.insert(0, cause.is_confident() ? "diagnosed: " : "possible cause: ");
-  if (times > 1)
+  if (was_corrected)
+    text += " (a first guess that was corrected later)";
+  else if (times > 1)
     text += fmt::format(" ({} times{})", times, record.until ? ", now ended" : "");
   else if (record.until && record.is_end_known && !record.is_cause())
     text += fmt::format(" (ended within {})",
@@ -143,12 +151,16 @@ std::vector<Occurrence> list_records(const std::vector<RecordedCause>& records,
     const auto same =
         std::ranges::find(listed, record.diagnosis.statement(),
                           [](const Listed& one) { return one.record.diagnosis.statement(); });
+    const bool was_corrected = alert::correction_of(record, records) != nullptr;
     if (same == listed.end() || !record.is_cause()) {
-      listed.push_back({record});
+      listed.push_back({.record = record, .was_corrected = was_corrected});
       continue;
     }
     ++same->times;
+    same->was_corrected = same->was_corrected && was_corrected;
     auto& joined = same->record;
+    // The same cause may have had another culprit before.
+    if (&record == main) joined.diagnosis.text = record.diagnosis.text;
     joined.until = record.until;
     joined.diagnosis.certainty = std::max(joined.diagnosis.certainty, record.diagnosis.certainty);
     joined.alerts.insert(joined.alerts.end(), record.alerts.begin(), record.alerts.end());
@@ -294,7 +306,8 @@ Explanation explain(const RecordedPast& past) {
   }
   const auto records = records_around(past);
   auto events = find_events(past);
-  const auto* const main = main_cause(past, records, last_problem(past, events));
+  const auto lead = find_lead(past, records, events, out.searched_from);
+  const auto* const main = lead.cause;
   auto& all = out.occurrences = list_records(records, main, past.at);
   std::ranges::move(find_deviations(past, out.searched_from), std::back_inserter(all));
   // Of too many events, the last ones are listed.
@@ -305,6 +318,9 @@ Explanation explain(const RecordedPast& past) {
   link_alerts(all);
   if (main != nullptr)
     out.summary = summary_of_cause(*main, past.at);
+  else if (lead.problem)
+    out.summary =
+        fmt::format("No cause was diagnosed for the latest problem: {}.", lead.problem->text);
   else
     out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all, past.at);
   std::ranges::stable_sort(all, {}, &Occurrence::at);

@@ -319,12 +319,53 @@ TEST(Explain, NeverShowsACauseThatHasEndedAsCurrent) {
   EXPECT_EQ(explain(quiet.past()).summary, "Most likely root cause: m2 has stopped.");
 }
 
-TEST(Explain, PrefersTheCauseOfTheWorstRecentProblem) {
+TEST(Explain, DoesNotOfferAnEndedCauseForNewFailures) {
+  const auto after_restart = [] {
+    QuietPast quiet;
+    quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(6), minutes(5));
+    return quiet;
+  };
+  auto quiet = after_restart();
+  quiet.set(Metric::kErrorRatio, "", minutes(6), 0.1);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped")) << "its own failures";
+  quiet.set(Metric::kErrorRatio, "", minutes(4), 0).set(Metric::kErrorRatio, "", minutes(-1), 0.9);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped")) << "later failures";
+  quiet.set(Metric::kErrorRatio, "", minutes(1), 0.22);
+  EXPECT_THAT(explain(quiet.past()).summary,
+              testing::AllOf(testing::StartsWith("No cause was diagnosed for the latest problem: "
+                                                 "failed requests rose"),
+                             testing::EndsWith("to 22 %.")));
+
+  quiet = after_restart();
+  const std::string rule = "etcdHighNumberOfFailedGRPCRequests";
+  quiet.add(seconds(290), "alert_pending", rule, "2 % of the requests to m1 are failing.");
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
+  quiet.add(seconds(30), "alert_pending", rule, "9 % of the requests to m3 are failing.");
+  EXPECT_EQ(
+      explain(quiet.past()).summary,
+      "No cause was diagnosed for the latest problem: 9 % of the requests to m3 are failing.");
+}
+
+TEST(Explain, DoesNotBeginWithAFirstGuessThatWasCorrected) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kCpu, "m1 lacks CPU.", seconds(20), seconds(-20)).diagnosis.certainty =
+      model::Certainty::kPossible;
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(-21));
+  const auto found = explain(quiet.past());
+  EXPECT_EQ(found.summary, "Most likely root cause: the disk of m1 is slow.");
+  EXPECT_EQ(found.occurrences.at(0).text,
+            "possible cause: m1 lacks CPU (a first guess that was corrected later)");
+}
+
+TEST(Explain, PrefersTheCauseOfTheWorstProblem) {
   QuietPast quiet;
   quiet.record(CauseKind::kDatabase, "Live keys fill it.", std::chrono::hours(50)).severity =
-      model::Severity::kCritical;
+      model::Severity::kWarning;
   quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(9));
   EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
+  quiet.past().causes.front().severity = model::Severity::kCritical;
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("live keys fill it"));
+  quiet.past().causes.front().severity = model::Severity::kWarning;
   quiet.record(CauseKind::kMemberDown, "m3 stopped too.", minutes(5)).severity =
       model::Severity::kCritical;
   EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m3 stopped too"));

@@ -79,6 +79,12 @@ TEST(IncidentCause, IsTheRecordOfItsProblem) {
        {record_of(kDisk, kLikely, -1min, {}, "0a"), record_of(kMemberDown, kCertain, 0s)},
        "member_down"},
       {"the first", {record_of(kDisk, kLikely, 0s, 1min), record_of(kCpu, kLikely, 2min)}, "disk"},
+      {"not a first guess",
+       {record_of(kDisk, kLikely, 0s, 20s), record_of(kCpu, kLikely, 21s, 5min)},
+       "cpu"},
+      {"not a last guess",
+       {record_of(kDisk, kLikely, 0s, 40s), record_of(kCpu, kLikely, 41s, 55s)},
+       "disk"},
       {"more evidence", {record_of(kCpu, kPossible, 0s), record_of(kDisk, kLikely, 1min)}, "disk"},
       {"why it stopped",
        {record_of(kMemberDown, kCertain, 0s), record_of(kMemory, kLikely, 1min)},
@@ -101,8 +107,17 @@ TEST(IncidentCause, IsTheRecordOfItsProblem) {
 TEST(IncidentCause, StaysIfTheEventLogHasLostIt) {
   auto incident = diagnosed_outage();
   incident.analysis.emplace().cause = record_of(CauseKind::kDisk, Certainty::kLikely, 0s).diagnosis;
-  const std::vector later{record_of(CauseKind::kCpu, Certainty::kLikely, 1min)};
+  const std::vector later{record_of(CauseKind::kCpu, Certainty::kLikely, 1min, 2min)};
   EXPECT_EQ(recorded_cause_of(incident, later).value().diagnosis.text, "disk");
+}
+
+TEST(IncidentCause, FollowsTheEvidenceWhileTheProblemLasts) {
+  auto incident = diagnosed_outage();
+  const std::vector records{record_of(CauseKind::kDisk, Certainty::kLikely, 0s, 5min),
+                            record_of(CauseKind::kCpu, Certainty::kLikely, 5min)};
+  EXPECT_EQ(recorded_cause_of(incident, records).value().diagnosis.text, "cpu");
+  incident.effect.until = kOutageBegan + 10min;
+  EXPECT_EQ(recorded_cause_of(incident, records).value().diagnosis.text, "disk");
 }
 
 TEST(IncidentCause, IsCurrentOnlyWhileItIsFound) {

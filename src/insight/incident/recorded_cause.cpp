@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <tuple>
 #include <vector>
 
+#include "alert/cause/leading_cause.hpp"
 #include "alert/engine_state.hpp"
 
 namespace etcdmon::insight {
@@ -17,15 +17,6 @@ using model::RecordedCause;
 // Alerts read the values of a minute or more, so a short cause may end before they begin.
 constexpr std::chrono::seconds kAlertsFollowWithin{75};
 
-int precedence_of(const model::Diagnosis& cause) {
-  // Each step of a repair changes what the database contains, so the first diagnosis stays.
-  if (cause.kind == CauseKind::kDatabase) return 3;
-  if (model::is_symptom(cause.kind)) return 0;
-  if (!cause.is_confident()) return 1;
-  // These say that a member was lost or is returning, but not why.
-  return cause.kind == CauseKind::kMemberDown || cause.kind == CauseKind::kSnapshot ? 2 : 3;
-}
-
 std::optional<RecordedCause> stored_record(const model::Incident& incident,
                                            const std::string& problem) {
   const auto& analysis = incident.analysis;
@@ -34,7 +25,8 @@ std::optional<RecordedCause> stored_record(const model::Incident& incident,
   return RecordedCause{.diagnosis = analysis->cause,
                        .since = analysis->cause_since.value_or(incident.effect.since),
                        .until = analysis->cause_until,
-                       .alerts = {problem}};
+                       .alerts = {problem},
+                       .severity = incident.severity};
 }
 
 }  // namespace
@@ -43,10 +35,17 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
                                                std::span<const RecordedCause> records) {
   const auto& effect = incident.effect;
   const auto problem = alert::fingerprint(incident.cluster, effect.rule, effect.subject);
-  const auto end = effect.until.value_or(incident.ended_at.value_or(WallTime::max()));
+  auto alerts = incident.alerts;
+  alerts.push_back(problem);
+  const alert::CauseQuestion question{
+      .from = effect.since - kAlertsFollowWithin,
+      .to = effect.until.value_or(incident.ended_at.value_or(WallTime::max())),
+      .alerts = alerts,
+      .problem = problem,
+      .is_open = !effect.until && !incident.ended_at};
   std::vector<RecordedCause> related;
   for (const auto& record : records) {
-    if (record.overlaps(effect.since - kAlertsFollowWithin, end) &&
+    if (record.overlaps(question.from, question.to) &&
         std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end())
       related.push_back(record);
   }
@@ -55,14 +54,13 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
       return other.diagnosis.statement() == statement;
     };
   };
-  if (auto stored = stored_record(incident, problem);
-      stored && std::ranges::none_of(related, same_as(*stored)))
-    related.push_back(*std::move(stored));
-  if (related.empty()) return std::nullopt;
-  auto best = std::ranges::min(related, {}, [&problem](const RecordedCause& record) {
-    return std::tuple(std::ranges::count(record.alerts, problem) == 0,
-                      -precedence_of(record.diagnosis), record.since);
-  });
+  auto stored = stored_record(incident, problem);
+  const bool is_lost = stored && std::ranges::none_of(related, same_as(*stored));
+  // `records` has all causes that are found now.
+  if (is_lost) related.emplace_back(*stored).until = stored->until.value_or(stored->since);
+  const auto* const leading = alert::leading_cause(related, question);
+  if (leading == nullptr || (is_lost && leading == &related.back())) return stored;
+  auto best = *leading;
   // A cause that has returned has not ended.
   for (const auto& record : related) {
     if (same_as(best)(record) && best.until && (!record.until || record.until > best.until))

@@ -9,9 +9,8 @@
 
 namespace etcdmon::insight {
 
-/// Of the records that explain its alerts: the first one of its problem, unless a later one is more
-/// certain or more specific. The cause that is stored with the incident counts as a record, since
-/// the event log may no longer have it. nullopt: nothing was diagnosed. Pure.
+/// The alert::leading_cause() of its alerts. The cause that is stored with the incident counts as a
+/// record, since the event log may no longer have it. nullopt: nothing was diagnosed. Pure.
 std::optional<model::RecordedCause> recorded_cause_of(
     const model::Incident& incident, std::span<const model::RecordedCause> records);
 

@@ -1,0 +1,37 @@
+// alert/cause/leading_cause.hpp: the one place that chooses among recorded causes. Pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "model/cluster_view.hpp"
+#include "model/recorded_cause.hpp"
+
+namespace etcdmon::alert {
+
+/// What an output wants to explain: a moment of a cluster, or the period of some alerts.
+struct CauseQuestion {
+  WallTime from{};
+  WallTime to{};
+  std::span<const std::string> alerts{};  ///< ids; a cause must explain one of them. Empty: any
+  std::string_view problem{};             ///< id of the alert that matters most; empty: none does
+  bool is_open = false;                   ///< the problem continues
+};
+
+/// Of the causes in that period, each replaced by its correction. In this order, it prefers one
+/// that explains the `problem`, is still found while the problem is open, has a more severe alert,
+/// explains more, and began earlier. nullptr: there is none.
+const model::RecordedCause* leading_cause(std::span<const model::RecordedCause> records,
+                                          const CauseQuestion& question);
+
+/// The better diagnosis of the same problem that directly followed a first guess. nullptr: `guess`
+/// was not corrected.
+const model::RecordedCause* correction_of(const model::RecordedCause& guess,
+                                          std::span<const model::RecordedCause> records);
+
+/// The cause in the status of a cluster: the leading one of this moment. Unknown unless diagnose()
+/// finds one, since the headline and the next step already state the causes of other problems.
+model::Diagnosis cause_of_status(const model::ClusterView& view);
+
+}  // namespace etcdmon::alert
