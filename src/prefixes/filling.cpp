@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,6 +23,15 @@ constexpr std::uint64_t kInUsePercent = 80;
 // than the rest.
 constexpr double kDataPercent = 60;
 constexpr std::chrono::seconds kMaxReading{10};
+// Which keys fill a database changes slowly, unless its size or its number of keys shows otherwise.
+constexpr std::chrono::minutes kOldResult{10};
+// A compaction may be all that is missing until the keys can be named.
+constexpr std::chrono::seconds kOldDoubt{30};
+constexpr std::chrono::seconds kBetweenReadings{5};
+
+bool differs_by_a_tenth(double one, double other) {
+  return 10 * std::abs(one - other) > std::max(one, other);
+}
 
 bool is_full(const model::ClusterView& view) {
   return std::ranges::count(view.assessment.verdicts, model::Check::kAlarmNospace,
@@ -53,6 +63,24 @@ bool may_be_filled_by_keys(const model::ClusterView& view) {
 
 bool needs_filling(const model::ClusterView& view) {
   return is_full(view) || may_be_filled_by_keys(view);
+}
+
+FillingEvidence::FillingEvidence(const model::ClusterView& view)
+    : at_(view.observation.at.steady),
+      keys_(view.metrics.totals.get(model::Metric::kKeys).value_or(0)),
+      in_use_(static_cast<double>(view.metrics.db_size_in_use.value_or(0))),
+      revision_(alert::common_revision(view.observation)),
+      is_full_(is_full(view)) {}
+
+bool FillingEvidence::is_outdated(const model::ClusterView& view, bool has_result) const {
+  const FillingEvidence now(view);
+  const auto age = now.at_ - at_;
+  if (now.is_full_ != is_full_) return true;
+  if (differs_by_a_tenth(now.keys_, keys_) || differs_by_a_tenth(now.in_use_, in_use_))
+    return age >= kBetweenReadings;
+  // A full database accepts only deletions, and a few keys may have had most of the data.
+  const bool is_in_doubt = !has_result || (is_full_ && now.revision_ != revision_);
+  return age >= (is_in_doubt ? Duration(kOldDoubt) : kOldResult);
 }
 
 std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use) {

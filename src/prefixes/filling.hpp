@@ -22,6 +22,23 @@ bool may_be_filled_by_keys(const model::ClusterView& view);
 /// The same, or the database is full.
 bool needs_filling(const model::ClusterView& view);
 
+/// The database at the time when its keys were read. The result is valid while that has not
+/// changed.
+class FillingEvidence {
+ public:
+  explicit FillingEvidence(const model::ClusterView& view);
+
+  /// Whether the keys should be read again. `has_result`: keys that fill it were found.
+  bool is_outdated(const model::ClusterView& view, bool has_result) const;
+
+ private:
+  SteadyTime at_;
+  double keys_;
+  double in_use_;
+  std::int64_t revision_;
+  bool is_full_;
+};
+
 /// nullopt: a compaction would free space, since the keys are much smaller than the `in_use` bytes.
 std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::uint64_t in_use);
 

@@ -5,6 +5,8 @@
 namespace etcdmon::prefixes {
 namespace {
 
+using namespace std::chrono_literals;
+
 constexpr std::int64_t kMB = 1'000'000;
 
 TEST(Filling, NamesThePrefixIfKeysFillTheDatabase) {
@@ -52,6 +54,52 @@ TEST(Filling, IsLookedForIfADefragmentationWouldFreeLittle) {
     view.metrics.db_quota = 100;
     if (has_alarm) view.assessment.verdicts.emplace_back().check = model::Check::kAlarmNospace;
     EXPECT_EQ(may_be_filled_by_keys(view), expected);
+  }
+}
+
+TEST(Filling, IsMeasuredAgainWhenItsEvidenceHasChanged) {
+  struct Database {
+    Duration age{0};
+    double keys = 1'000;
+    std::uint64_t in_use = 90;
+    std::int64_t revision = 50;
+    bool is_full = true;
+  };
+  const auto view_of = [](const Database& database) {
+    model::ClusterView view;
+    view.observation.at.steady += database.age;
+    auto& member = view.observation.members.emplace_back();
+    member.entry.id = MemberId{1};
+    member.status.emplace().revision = database.revision;
+    member.status->received = view.observation.at.steady;
+    view.metrics.totals.set(model::Metric::kKeys, database.keys);
+    view.metrics.db_size_in_use = database.in_use;
+    if (database.is_full)
+      view.assessment.verdicts.emplace_back().check = model::Check::kAlarmNospace;
+    return view;
+  };
+  const struct {
+    const char* name;
+    Database now;
+    bool is_outdated;
+    Database then{};
+    bool has_result = true;
+  } table[] = {{"nothing has changed", {.age = 9min, .keys = 990}, false},
+               {"it is old", {.age = 10min}, true},
+               {"the keys were deleted", {.age = 5s, .keys = 100}, true},
+               {"they are being deleted", {.age = 1s, .keys = 100}, false},
+               {"a few large keys were deleted", {.age = 30s, .keys = 990, .revision = 51}, true},
+               {"it was compacted", {.age = 5s, .in_use = 70}, true},
+               {"it has become full", {.age = 1s}, true, {.is_full = false}},
+               {"ordinary writes",
+                {.age = 5min, .revision = 900, .is_full = false},
+                false,
+                {.is_full = false}},
+               {"no keys were found", {.age = 30s}, true, {}, false}};
+  for (const auto& row : table) {
+    EXPECT_EQ(FillingEvidence(view_of(row.then)).is_outdated(view_of(row.now), row.has_result),
+              row.is_outdated)
+        << row.name;
   }
 }
 

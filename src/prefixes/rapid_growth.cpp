@@ -4,6 +4,10 @@
 #include <chrono>
 #include <optional>
 #include <ranges>
+#include <utility>
+
+#include "alert/basis.hpp"
+#include "prefixes/writes/leading.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -18,6 +22,26 @@ constexpr auto kBetweenSizes = 10s;
 constexpr auto kEndedAfter = 3min;
 constexpr double kSmallPart = 0.15;
 constexpr double kQuietPart = 0.01;
+// The minutes that overlap with this time show who is writing now.
+constexpr auto kLatestWrites = 20s;
+// Of the latest writes. More than half, so that two similar writers do not take turns.
+constexpr double kTakesOver = 2.0 / 3;
+
+WritePeriod written_since(std::span<const WritePeriod> minutes, WallTime since) {
+  const auto first = std::ranges::find_if(
+      minutes, [since](const WritePeriod& minute) { return minute.end() > since; });
+  return sum_of({first, minutes.end()});
+}
+
+// Samples do not always show the part of a prefix, the namespace or the writer.
+bool is_same_culprit(const alert::RapidGrowth& one, const alert::RapidGrowth& other) {
+  const auto agree = [](const std::string& a, const std::string& b) {
+    return a.empty() || b.empty() || a == b;
+  };
+  return one.prefix.empty() == other.prefix.empty() &&
+         alert::Basis{one.prefix}.agrees_with(other.prefix) &&
+         agree(one.name_space, other.name_space) && agree(one.writer, other.writer);
+}
 
 }  // namespace
 
@@ -59,6 +83,42 @@ DatabaseSizes::Growth DatabaseSizes::growth() const {
                  (last_.bytes - size.bytes) / std::chrono::duration<double>(within).count());
   }
   return growth;
+}
+
+bool is_rapid(double bytes, double quota) {
+  return quota > 0 && 100 * bytes > alert::kRapidGrowthLimit * quota;
+}
+
+void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
+                           std::span<const WritePeriod> minutes, double quota, WallTime now) {
+  // After a compaction, what is left of the growth may be that of other keys.
+  if (found_ && (!is_rapid(2 * growth.bytes, quota) || 2 * growth.bytes < found_->bytes))
+    *this = {};
+  if (!found_ && !is_rapid(growth.bytes, quota)) return;
+  const WallTime began = now - growth.within;
+  if (!found_) found_ = find_growing_group(written_since(minutes, began), growth.bytes);
+  if (!found_) return;
+  const auto latest = written_since(minutes, now - kLatestWrites);
+  if (auto leader = find_growing_group(latest, 0);
+      leader && !is_same_culprit(*leader, *found_) && leader->share >= kTakesOver &&
+      is_rapid(std::min(leader->share * latest.tally.total.bytes,
+                        growth.bytes_per_second * latest.seconds),
+               quota)) {
+    found_ = std::move(leader);
+    took_over_at_ = latest.start;
+  }
+  const auto written = written_since(minutes, std::max(began, took_over_at_));
+  const auto bytes =
+      took_over_at_ > began ? std::min(growth.bytes, written.tally.total.bytes) : growth.bytes;
+  // The figures stay at their peak while the growth leaves the window.
+  if (bytes > found_->bytes) {
+    found_->bytes = bytes;
+    found_->within = now - std::max(began, took_over_at_);
+    const auto leader = find_growing_group(written, 0);
+    if (leader && is_same_culprit(*leader, *found_)) found_->share = leader->share;
+  }
+  found_->bytes_per_second = growth.bytes_per_second;
+  found_->quota = quota;
 }
 
 }  // namespace etcdmon::prefixes

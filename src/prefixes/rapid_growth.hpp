@@ -2,8 +2,12 @@
 #pragma once
 
 #include <deque>
+#include <optional>
+#include <span>
 
+#include "alert/rules/prefix_growth.hpp"
 #include "base/clock.hpp"
+#include "prefixes/writes/period.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -29,6 +33,23 @@ class DatabaseSizes {
   };
   std::deque<Size> sizes_{};
   Size last_{};
+};
+
+/// Whether `bytes` within ten minutes are worth an alert.
+bool is_rapid(double bytes, double quota);
+
+/// The keys that a rapid growth is blamed on. Other keys take over when they alone grow rapidly.
+class GrowthCulprit {
+ public:
+  /// `minutes`: the sampled writes, oldest first.
+  void update(const DatabaseSizes::Growth& growth, std::span<const WritePeriod> minutes,
+              double quota, WallTime now);
+  /// Without `in_use`. nullopt: the database is not growing rapidly, or no keys account for it.
+  const std::optional<alert::RapidGrowth>& found() const { return found_; }
+
+ private:
+  std::optional<alert::RapidGrowth> found_{};
+  WallTime took_over_at_{};  ///< earlier growth was that of other keys
 };
 
 }  // namespace etcdmon::prefixes

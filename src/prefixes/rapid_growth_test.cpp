@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "prefixes/testing/write_minutes.hpp"
+
 namespace etcdmon::prefixes {
 namespace {
 
@@ -48,6 +50,57 @@ TEST(DatabaseSizes, AQuietTimeDoesNotDiluteTheRate) {
     sizes.add(kStart + at, 500 + 3 * static_cast<double>(std::max(at - 8min, 0s).count()));
   EXPECT_EQ(sizes.growth().within, 1min);
   EXPECT_NEAR(sizes.growth().bytes_per_second, 3, 0.01);
+}
+
+// Nothing is compacted. The quota is 100 MB.
+alert::RapidGrowth culprit_after(const test::WriteMinutes& minutes) {
+  DatabaseSizes sizes;
+  GrowthCulprit culprit;
+  double size = 0;
+  sizes.add(kStart, size);
+  for (std::size_t count = 1; count <= minutes.all.size(); ++count) {
+    const auto& last = minutes.all[count - 1];
+    sizes.add(kStart + (last.end() - test::kThree), size += last.tally.total.bytes);
+    culprit.update(sizes.growth(), std::span(minutes.all).first(count), 100e6, last.end());
+  }
+  return culprit.found().value_or(alert::RapidGrowth{.prefix = "none"});
+}
+
+TEST(GrowthCulprit, IsTheWriterOfTheLatestStorm) {
+  constexpr std::size_t kLarge = 100'000;  // 6 MB a minute for each write a second
+  const auto events = [] {
+    return test::WriteMinutes(4).write(0, 1, 4, "/registry/events/shop/a", "cart", kLarge);
+  };
+  const struct {
+    const char* name;
+    test::WriteMinutes minutes;
+    const char* prefix;
+    const char* writer;
+    double megabytes;
+  } table[] = {
+      {"one storm", events().write(1, 4, 1, "/registry/events/shop/a", "cart", kLarge),
+       "/registry/events/", "cart", 42},
+      {"a second, smaller one", events().write(2, 4, 1, "/registry/pods/shop/a", "scan", kLarge),
+       "/registry/pods/", "scan", 12},
+      {"which has ended", events().write(2, 3, 2, "/registry/pods/shop/a", "scan", kLarge),
+       "/registry/pods/", "scan", 12},
+      {"another writer of the same keys",
+       events().write(2, 4, 2, "/registry/events/batch/a", "scan", kLarge), "/registry/events/",
+       "scan", 24},
+      {"ordinary writes after it",
+       events().write(1, 3, 1, "/registry/events/shop/a", "cart", kLarge).write(3, 4, 5, "/a/b"),
+       "/registry/events/", "cart", 36},
+      {"two at once",
+       events()
+           .write(1, 4, 1, "/registry/events/shop/a", "cart", kLarge)
+           .write(3, 4, 1.5, "/registry/pods/shop/a", "scan", kLarge),
+       "/registry/events/", "cart", 51}};
+  for (const auto& row : table) {
+    const auto found = culprit_after(row.minutes);
+    EXPECT_EQ(found.prefix, row.prefix) << row.name;
+    EXPECT_EQ(found.writer, row.writer) << row.name;
+    EXPECT_NEAR(found.bytes / 1e6, row.megabytes, 1) << row.name;
+  }
 }
 
 }  // namespace

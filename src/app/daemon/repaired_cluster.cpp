@@ -22,10 +22,6 @@ namespace {
 // Longer than a step may take.
 constexpr std::chrono::minutes kMaxSilence{45};
 constexpr std::string_view kMonitorName = "etcd-monitor";
-// Which keys fill a database changes slowly.
-constexpr std::chrono::minutes kFillingAge{10};
-// A compaction may be all that is missing until the keys can be named.
-constexpr std::chrono::seconds kNoFillingAge{30};
 
 }  // namespace
 
@@ -148,15 +144,14 @@ Task<> Repairs::Cluster::watch_filling() {
 
 Task<> Repairs::Cluster::update_filling() {
   const auto seen = view();
-  const auto now = clock_.now().steady;
-  const Duration max_age = filling_.prefix.empty() ? Duration(kNoFillingAge) : kFillingAge;
-  const bool is_known = filling_at_ != SteadyTime{} && now - filling_at_ < max_age;
-  if (!seen || is_known || filling_connections_) co_return;
+  if (!seen || filling_connections_) co_return;
   std::optional<alert::Filling> found;
   // Checked first, because connection_options() loads the TLS files, which takes milliseconds.
   if (prefixes::needs_filling(*seen)) {
+    if (filling_evidence_ && !filling_evidence_->is_outdated(*seen, !filling_.prefix.empty()))
+      co_return;
+    filling_evidence_.emplace(*seen);
     if (auto connection = parts_.access.connection_options(name_)) {
-      filling_at_ = now;
       filling_connections_ = std::make_unique<etcd::ClusterConnections>(
           parts_.executor, parts_.clusters.resolver(),
           etcd::ClusterConnections::Options{.connection = *std::move(connection)}, parts_.logger);
@@ -164,6 +159,8 @@ Task<> Repairs::Cluster::update_filling() {
       co_await filling_connections_->close();
       filling_connections_.reset();
     }
+  } else {
+    filling_evidence_.reset();
   }
   auto repair = std::move(filling_.repair);
   filling_ = found.value_or(alert::Filling());

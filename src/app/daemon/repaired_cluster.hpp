@@ -3,12 +3,14 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "alert/advice/facts.hpp"
 #include "app/daemon/repairs.hpp"
+#include "prefixes/filling.hpp"
 #include "repair/repair_loop.hpp"
 #include "repair/repaired_cluster.hpp"
 
@@ -87,7 +89,7 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   std::unique_ptr<etcd::ClusterConnections> connections_{};
   std::unique_ptr<RedisRepairLock> lock_;  ///< null: this monitor shares no queue with others
   alert::Filling filling_{};
-  SteadyTime filling_at_{};
+  std::optional<prefixes::FillingEvidence> filling_evidence_{};
   std::unique_ptr<etcd::ClusterConnections> filling_connections_{};  ///< while it is looked for
   repair::RepairLoop loop_;
   async::Event looks_;

@@ -19,9 +19,8 @@ constexpr double kTellingSeconds = 10;
 // The first report of a rise becomes an event. After this time, a whole slice shows the rate.
 constexpr auto kMeasuringTime = 2 * WriteSlice::kLength + 1s;
 
-bool is_rapid(double bytes, const model::ClusterView& view) {
-  const auto quota = static_cast<double>(view.metrics.db_quota.value_or(0));
-  return quota > 0 && 100 * bytes > alert::kRapidGrowthLimit * quota;
+double quota_of(const model::ClusterView& view) {
+  return static_cast<double>(view.metrics.db_quota.value_or(0));
 }
 
 // Higher revisions than the present one are from before a restore.
@@ -79,13 +78,14 @@ void WriteEvidence::update(const model::ClusterView& view, Now now) {
 void WriteEvidence::review(const model::ClusterView& view, Now now, bool has_slowed) {
   if (has_slowed && recent_.has_risen) has_rise_ended_ = true;
   const bool is_outdated = !recent_.group.empty() && now.steady - updated_at_ > 90s;
-  if (is_outdated || recent_.has_risen || rise_found_at_ || growth_ || !retained_.group.empty() ||
-      is_nearly_full(view) || is_rapid(sizes_.growth().bytes, view))
+  if (is_outdated || recent_.has_risen || rise_found_at_ || growth_.found() ||
+      !retained_.group.empty() || is_nearly_full(view) ||
+      is_rapid(sizes_.growth().bytes, quota_of(view)))
     update(view, now);
 }
 
 void WriteEvidence::clear() {
-  if (std::exchange(growth_, std::nullopt)) parts_.on_rapid_growth(cluster_, std::nullopt);
+  if (std::exchange(growth_, {}).found()) parts_.on_rapid_growth(cluster_, std::nullopt);
   rise_found_at_.reset();
   report({}, {});
 }
@@ -129,10 +129,11 @@ alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view
     scope_.spawn("older writes of " + cluster_, load_older(compacted, revision, until));
   auto sum = has_older ? older_.sum : WritePeriod();
   for (const auto& minute : minutes) add_retained(sum, minute, compacted, revision);
-  auto found =
-      find_retained_writes(sum, static_cast<double>(view.metrics.db_size.value_or(0)), now);
-  // The file keeps its size after a compaction, and so does the alert.
-  return found.group.empty() ? retained_ : found;
+  const auto size = static_cast<double>(view.metrics.db_size.value_or(0));
+  auto found = find_retained_writes(sum, size, now);
+  // The file keeps its size after a compaction, and so does the alert. The last answer holds until
+  // other writes account for half of that size.
+  return found.group.empty() && 2 * sum.tally.total.bytes < size ? retained_ : found;
 }
 
 Task<> WriteEvidence::load_older(std::int64_t compacted, std::int64_t revision, WallMinute until) {
@@ -146,27 +147,18 @@ Task<> WriteEvidence::load_older(std::int64_t compacted, std::int64_t revision, 
 
 void WriteEvidence::follow_growth(const model::ClusterView& view, WallTime now) {
   const auto growth = sizes_.growth();
-  // After a compaction, what is left of the growth may be that of other keys.
-  if (growth_ && (!is_rapid(2 * growth.bytes, view) || 2 * growth.bytes < growth_->bytes)) {
-    growth_.reset();
+  const bool was_found = growth_.found().has_value();
+  // A benchmark or a restored backup explains the growth.
+  if (!was_found &&
+      (!is_rapid(growth.bytes, quota_of(view)) || !parts_.work_in_progress(cluster_).empty()))
+    return;
+  growth_.update(growth, log_.recent(), quota_of(view), now);
+  if (auto found = growth_.found()) {
+    found->in_use = static_cast<double>(view.metrics.db_size_in_use.value_or(0));
+    parts_.on_rapid_growth(cluster_, alert::describe_growth(*found, cluster_));
+  } else if (was_found) {
     parts_.on_rapid_growth(cluster_, std::nullopt);
   }
-  if (!growth_) {
-    // A benchmark or a restored backup explains the growth.
-    if (!is_rapid(growth.bytes, view) || !parts_.work_in_progress(cluster_).empty()) return;
-    const auto minutes = log_.recent();
-    const auto first = std::ranges::find_if(
-        minutes,
-        [since = now - growth.within](const WritePeriod& minute) { return minute.end() > since; });
-    growth_ = find_growing_group(sum_of({first, minutes.end()}), growth.bytes);
-    if (!growth_) return;
-    growth_->bytes = growth.bytes;
-    growth_->within = growth.within;
-  }
-  growth_->bytes_per_second = growth.bytes_per_second;
-  growth_->in_use = static_cast<double>(view.metrics.db_size_in_use.value_or(0));
-  growth_->quota = static_cast<double>(view.metrics.db_quota.value_or(0));
-  parts_.on_rapid_growth(cluster_, alert::describe_growth(*growth_, cluster_));
 }
 
 }  // namespace etcdmon::prefixes

@@ -56,8 +56,8 @@ class WriteEvidence {
   const WriteLog& log_;
   async::TaskScope& scope_;
   DatabaseSizes sizes_{};
-  std::optional<Now> rise_found_at_{};          ///< of a rise that is not reported yet
-  std::optional<alert::RapidGrowth> growth_{};  ///< while it lasts
+  std::optional<Now> rise_found_at_{};  ///< of a rise that is not reported yet
+  GrowthCulprit growth_{};
   OlderWrites older_{};
   alert::LeadingWrites recent_{};
   alert::LeadingWrites retained_{};
