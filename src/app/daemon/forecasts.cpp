@@ -33,6 +33,8 @@ Task<> Forecasts::stop() {
 void Forecasts::add(const model::ClusterView& view) {
   auto& cluster = clusters_[view.cluster];
   const auto& at = view.assessment.at;
+  cluster.recent.add(view);
+  publish(view.cluster, cluster);
   if (at.steady < cluster.next_at || view.members.empty()) return;
   if (cluster.first_at == WallTime{}) cluster.first_at = at.wall;
   cluster.next_at = at.steady + kUpdateInterval;
@@ -67,8 +69,13 @@ Task<> Forecasts::update(std::string name) {
     forecasts = insight::first_of(std::move(forecasts), cluster.past.forecast(member));
     co_await async::yield();
   }
+  cluster.from_past = std::move(forecasts);
+  publish(name, cluster);
+}
+
+void Forecasts::publish(const std::string& name, const Cluster& cluster) const {
   if (auto* const context = parts_.clusters.find(name))
-    context->set_forecasts(std::move(forecasts));
+    context->set_forecasts(cluster.recent.correct(cluster.from_past));
 }
 
 Task<Result<insight::StoredPast>> Forecasts::load(std::string name, WallTime to) {

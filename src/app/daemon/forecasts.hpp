@@ -11,7 +11,7 @@
 namespace etcdmon::app {
 
 /// Updates the forecasts of all clusters every minute, from the stored history of four weeks and
-/// the published views.
+/// the published views. Each view may correct them.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.
@@ -26,6 +26,8 @@ class Forecasts {
  private:
   struct Cluster {
     insight::ClusterPast past;
+    insight::RecentGrowth recent;
+    model::Forecasts from_past;
     WallTime first_at{};       ///< of the first view
     SteadyTime next_at{};      ///< when another view is used
     bool has_history = false;  ///< the stored values were added
@@ -33,6 +35,7 @@ class Forecasts {
 
   Task<> run();
   Task<> update(std::string name);
+  void publish(const std::string& name, const Cluster& cluster) const;
   Task<Result<insight::StoredPast>> load(std::string name, WallTime to);
 
   Insight::Parts parts_;

@@ -19,6 +19,9 @@ using series::forecast::TimeToLimit;
 using Extreme = double store::MetricsPoint::*;
 
 constexpr Duration kOldestLast = std::chrono::minutes(10);
+constexpr Duration kRecentSizes = std::chrono::seconds(30);
+// A file grows in steps, so a shorter time does not show a rate.
+constexpr Duration kShortestGrowth = std::chrono::seconds(5);
 
 // A member's points: those of a metric, and the first of each process.
 const store::MetricsSeries* series_of(const store::MetricsResult& stored, MemberId id) {
@@ -148,6 +151,37 @@ model::Forecasts ClusterPast::forecast(MemberId id) const {
   if (const auto most = member.latest.get(Metric::kMaxFds); most && *most > 0)
     out.fd_limit = predict(member.open_fds, *most, Drops::kMayBeUsual);
   return out;
+}
+
+void RecentGrowth::add(const model::ClusterView& view) {
+  const auto at = view.assessment.at.wall;
+  // The second condition: the clock was set back.
+  std::erase_if(sizes_,
+                [at](const Point& size) { return at - size.at > kRecentSizes || size.at > at; });
+  const auto& metrics = view.metrics;
+  if (!metrics.db_size || (!sizes_.empty() && at - sizes_.back().at < std::chrono::seconds(1)))
+    return;
+  sizes_.push_back({at, static_cast<double>(*metrics.db_size)});
+  quota_ = static_cast<double>(metrics.db_quota.value_or(0));
+}
+
+model::Forecasts RecentGrowth::correct(model::Forecasts forecasts) const {
+  auto& full = forecasts.db_full;
+  if (!full || sizes_.empty() || quota_ <= 0) return forecasts;
+  const auto& last = sizes_.back();
+  for (const auto& size : sizes_) {
+    const Duration within = last.at - size.at;
+    if (within < kShortestGrowth || size.value >= last.value) continue;
+    const auto left = within * (std::max(0.0, quota_ - last.value) / (last.value - size.value));
+    if (left >= series::forecast::kShortestPast) continue;
+    const WallTime at = last.at + std::chrono::duration_cast<Duration>(left);
+    if (full->earliest && *full->earliest <= at) continue;
+    full->earliest = full->expected = at;
+    // With more time left, the storm may end first.
+    if (left < std::chrono::minutes(1)) full->latest = at;
+    full->based_on = within;
+  }
+  return forecasts;
 }
 
 model::Forecasts first_of(model::Forecasts a, model::Forecasts b) {

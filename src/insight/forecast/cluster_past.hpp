@@ -50,6 +50,21 @@ class ClusterPast {
   WallTime at_{};  ///< of the last view
 };
 
+/// The size of a cluster's largest database during the last half minute. A forecast is made once a
+/// minute from ten minutes or more, so a storm can fill the database before it shows there.
+class RecentGrowth {
+ public:
+  /// Each view.
+  void add(const model::ClusterView& view);
+  /// `forecasts`, unless the present growth fills the database within minutes, and sooner than they
+  /// allow.
+  model::Forecasts correct(model::Forecasts forecasts) const;
+
+ private:
+  std::vector<series::forecast::Point> sizes_;
+  double quota_ = 0;
+};
+
 /// For each limit, the forecast of the member that reaches it first.
 model::Forecasts first_of(model::Forecasts a, model::Forecasts b);
 

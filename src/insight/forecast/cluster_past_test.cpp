@@ -121,5 +121,29 @@ TEST(ClusterPast, ForgetsRemovedMembers) {
   EXPECT_EQ(past.members().size(), 1U);
 }
 
+TEST(RecentGrowth, CorrectsAForecastThatAStormHasOvertaken) {
+  const struct {
+    std::uint64_t per_second;
+    const char* text;
+  } table[] = {{0, "full in 16 minutes to 2 hours"},
+               {10, "full in 16 minutes to 2 hours"},
+               {100, "full in 3 minutes to 2 hours"},
+               {1'500, "full within a minute"}};
+  for (const auto& [per_second, text] : table) {
+    RecentGrowth recent;
+    // After a quiet minute, it has grown for ten seconds.
+    for (std::uint64_t second = 0; second <= 70; ++second) {
+      auto view = view_at(kNow - 70s + std::chrono::seconds(second), {});
+      view.metrics.db_quota = 100'000;
+      view.metrics.db_size = 80'000 - per_second * std::min<std::uint64_t>(10, 70 - second);
+      recent.add(view);
+    }
+    const model::LimitForecast from_past{
+        .earliest = kNow + 16min, .expected = kNow + 1h, .latest = kNow + 2h};
+    EXPECT_EQ(describe(recent.correct({.db_full = from_past}).db_full.value(), kNow, "full"), text);
+    EXPECT_FALSE(recent.correct({}).db_full);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::insight
