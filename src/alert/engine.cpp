@@ -20,6 +20,10 @@ namespace {
 // Reading::recent covers this time, so it exceeds the limit for as long after a problem.
 constexpr std::chrono::minutes kRecent{1};
 
+// A problem that was absent for longer is a new one when it returns, and has to wait again. This is
+// longer than the pauses of a disk that stalls every few minutes.
+constexpr std::chrono::minutes kLongestPause{4};
+
 // Between steps that have too many events for one. Requests and pulses need the loop meanwhile.
 constexpr std::chrono::milliseconds kBetweenParts{25};
 
@@ -57,6 +61,13 @@ bool is_worse(const Rule& rule, double value, std::optional<double> than) {
   return !than || (rule.beyond == Rule::Beyond::kAbove ? value > *than : value < *than);
 }
 
+// An alert starts only if both the last minute and the newest sample show its problem.
+std::optional<double> milder_short_value(const Rule& rule, const Reading& reading) {
+  const bool is_milder =
+      reading.latest && (!reading.recent || is_worse(rule, *reading.recent, reading.latest));
+  return is_milder ? reading.latest : reading.recent;
+}
+
 std::string_view subject_in(const AlertRecord* record) {
   return record->alert.subject;
 }
@@ -73,6 +84,15 @@ bool is_busy(const RuleInput& input, const Reading& reading) {
   return input.assessment.has_verdict(model::Check::kDefragmenting, id) ||
          input.assessment.has_verdict(model::Check::kBackendBusy, id) ||
          input.members[reading.member].values.get(model::Metric::kDefragInflight) == 1;
+}
+
+// Whether only the window of a value that is within its limit now still has the problem. `known`:
+// its alert; nullptr: none.
+bool has_ended(const ActiveRule& active, const AlertRecord* known, const Reading& reading,
+               Now now) {
+  if (known == nullptr) return reading.recent && !severity_of(active, {.value = *reading.recent});
+  const bool fires = known->alert.state == AlertState::kFiring;
+  return now.steady - known->last_true >= (fires ? active.rule->values.pause : kLongestPause);
 }
 
 // The problem is back. The time without it is subtracted from the duration of an outage; a milder
@@ -346,7 +366,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     const bool is_dead = reading.member < input.assessment.members.size() &&
                          input.assessment.members[reading.member].state.is_silent();
     const bool is_new = known == nullptr || known->alert.state == AlertState::kPending;
-    const auto current = is_new && reading.latest ? reading.latest : reading.recent;
+    const auto current = is_new ? milder_short_value(rule, reading) : reading.recent;
     const auto present = current ? severity_of(slot.active, {.value = *current}) : severity;
     if (is_dead && is_new) continue;
     if (is_dead && rule.topic == Topic::kSymptom) {
@@ -354,9 +374,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
       continue;
     }
     if (known == nullptr && rule.values.not_while_busy && is_busy(input, reading)) continue;
-    if (known != nullptr && known->alert.state == AlertState::kFiring && !present &&
-        now.steady - known->last_true >= rule.values.pause)
-      continue;
+    if (!present && has_ended(slot.active, known, reading, now)) continue;
     // The text about a member depends on the value only, so it is rewritten only with a new value.
     // But a doubt may have replaced it, and a forecast ends when the database is full, even if its
     // size has not changed.
@@ -570,18 +588,6 @@ void Engine::resolve_unknown_rules(Now now, Events& events) {
       resolve(entry->second, retired_text(alert), now, events);
     entry = state_.erase(entry);
   }
-}
-
-std::vector<AlertEvent> Engine::end_all(Now now) {
-  Events events;
-  for (auto& [id, record] : state_) {
-    if (record.alert.state == AlertState::kFiring)
-      resolve(record, unwatched_text(record.alert), now, events);
-  }
-  state_.clear();
-  reorder();
-  set_rules({});
-  return events;
 }
 
 }  // namespace etcdmon::alert

@@ -223,4 +223,16 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
   }
 }
 
+std::vector<AlertEvent> Engine::end_all(Now now) {
+  Events events;
+  for (auto& [id, record] : state_) {
+    if (record.alert.state == AlertState::kFiring)
+      resolve(record, unwatched_text(record.alert), now, events);
+  }
+  state_.clear();
+  reorder();
+  set_rules({});
+  return events;
+}
+
 }  // namespace etcdmon::alert

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "alert/rule.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::alert {
 
@@ -23,6 +24,11 @@ void value_of(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Readin
 std::optional<double> last_minute(const model::MemberView& view, model::Timed timed,
                                   double share = 0.99);
 
+/// For Reading::latest.
+inline std::optional<double> last_interval(const model::MemberView& view, model::Metric metric) {
+  return value_in(model::Period::kLastInterval, view, metric);
+}
+
 /// "0.24 s (limit 0.1 s)", with more digits if both would look the same.
 std::string seconds_above(double value, double limit);
 
@@ -31,7 +37,10 @@ template <model::Metric M, std::optional<double> model::RecentRates::* Recent>
 void rate_of(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     if (const auto value = input.members[i].values.get(M))
-      readings.push_back({.member = i, .value = *value, .recent = input.members[i].recent.*Recent});
+      readings.push_back({.member = i,
+                          .value = *value,
+                          .recent = input.members[i].recent.*Recent,
+                          .latest = last_interval(input.members[i], M)});
   }
 }
 
@@ -40,8 +49,10 @@ template <model::Metric M, model::Timed T>
 void slowest_of(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     if (const auto value = input.members[i].values.get(M))
-      readings.push_back(
-          {.member = i, .value = *value, .recent = last_minute(input.members[i], T)});
+      readings.push_back({.member = i,
+                          .value = *value,
+                          .recent = last_minute(input.members[i], T),
+                          .latest = last_interval(input.members[i], M)});
   }
 }
 

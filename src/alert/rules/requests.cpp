@@ -30,6 +30,15 @@ double without_distance(const RuleInput& input, std::size_t member, double secon
   return std::max(0.0, seconds - Seconds(input.assessment.members[member].distance).count());
 }
 
+// Seconds of the slower one of the last read and the last pulse.
+std::optional<double> last_probe(const RuleInput& input, std::size_t member) {
+  const auto& facts = input.seen.members[member];
+  if (!facts.linearizable_read) return std::nullopt;
+  auto slower = facts.linearizable_read->rtt();
+  if (facts.pulse) slower = std::max(slower, facts.pulse->rtt());
+  return without_distance(input, member, Seconds(slower).count());
+}
+
 // Duration of the slowest requests: from the server's histograms if this version has them, else
 // from the monitor's probes (their 95th percentile while there are few).
 void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
@@ -41,7 +50,11 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
     if (server) {
       const auto recent =
           larger(last_minute(view, Timed::kServerRead), last_minute(view, Timed::kServerWrite));
-      readings.push_back({.member = i, .value = *server, .recent = recent});
+      readings.push_back({.member = i,
+                          .value = *server,
+                          .recent = recent,
+                          .latest = larger(last_interval(view, Metric::kServerReadP99),
+                                           last_interval(view, Metric::kServerWriteP99))});
       continue;
     }
     auto read = view.values.get(Metric::kProbeReadP99);
@@ -54,6 +67,7 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
       readings.push_back({.member = i,
                           .value = without_distance(input, i, *slowest),
                           .recent = recent,
+                          .latest = last_probe(input, i),
                           .at_most = model::Severity::kWarning});
     }
   }

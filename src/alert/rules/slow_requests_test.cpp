@@ -134,5 +134,42 @@ TEST(SlowReads, AreNotReportedAfterTheyHaveEnded) {
   EXPECT_EQ(engine.active()->at(0)->evidence, model::Evidence::kFound) << "one read is no recovery";
 }
 
+// The value covers ten minutes, so two short incidents keep it above the limit for the whole wait.
+TEST(SlowRequests, AreNotReportedForTwoShortIncidentsOrAfterARecovery) {
+  const struct {
+    const char* name;
+    std::vector<std::pair<Duration, Duration>> slow;
+    bool fires;
+  } table[] = {
+      {"all the time", {{0s, 11min}}, true},
+      {"every three minutes", {{0s, 1min}, {3min, 4min}, {6min, 7min}, {9min, 11min}}, true},
+      {"twice", {{0s, 1min}, {9min, 11min}}, false},
+      {"until just before the end of the wait", {{0s, 592s}}, false}};
+  const auto* const rule = find_rule("etcdGRPCRequestsSlow");
+  for (const auto& row : table) {
+    auto scene = Scene::of(1);
+    scene.set(Metric::kProbeReadP99, 1);
+    Engine engine("prod", {{rule, rule->tuning}});
+    bool has_fired = false;
+    for (Duration time = 0s; time < 15min; time += 4s) {
+      const auto was_slow_within = [&](Duration window) {
+        return std::ranges::any_of(row.slow, [&](const auto& period) {
+          return time >= period.first && time < period.second + window;
+        });
+      };
+      scene.advance(4s);
+      const float p99 = was_slow_within(1min) ? 2 : 0.002F;
+      scene.members[0].durations = std::make_shared<const model::Durations>(model::Durations{
+          {model::Timed::kProbeRead, p99 / 2, 0}, {model::Timed::kProbeRead, p99, 100}});
+      const auto now = scene.now.steady;
+      scene.seen.members[0].linearizable_read =
+          model::ProbeOutcome{now - (was_slow_within(0s) ? 1000ms : 2ms), now, {}};
+      for (const auto& event : engine.step(scene.now, scene.input()))
+        has_fired = has_fired || event.what == model::AlertEvent::What::kFiring;
+    }
+    EXPECT_EQ(has_fired, row.fires) << row.name;
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert
