@@ -1,0 +1,152 @@
+// Plays two stories on one monitor, with a short pause between them. The second must get the same
+// diagnosis and the same news as when it runs alone.
+//
+// The stories were recorded on different clusters, so each has its own judge and its own windows of
+// values. Alerts, recorded causes, incidents and what the channel knows carry over.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <gtest/gtest.h>
+
+#include "alert/cause/cause_recorder.hpp"
+#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/leading_cause.hpp"
+#include "alert/engine.hpp"
+#include "insight/explain/explain.hpp"
+#include "insight/incident/recorded_cause.hpp"
+#include "notify/sending/alert_notifier.hpp"
+#include "replay/moved_story.hpp"
+#include "replay/stories.hpp"
+
+namespace etcdmon::replay {
+namespace {
+
+using namespace std::chrono_literals;
+
+// After the first fault. Each story then begins with about 20 s in which everything works.
+constexpr auto kPause = 40s;
+// For the messages about the second fault.
+constexpr auto kAfterSecond = 30s;
+
+/// What an operator learns about a story.
+struct Account {
+  std::set<std::string> news;  ///< the bad news
+  // The causes at the end of its fault.
+  std::string status;
+  std::string incident;
+  std::string explained;
+};
+
+class PairedMonitor final : private Clock {
+ public:
+  PairedMonitor()
+      : notifier_([this](const store::Change& change) { receive(change); }, *this, routes()) {}
+
+  Account play(const MovedStory& story) {
+    account_ = {};
+    for (const auto& view : story.views) {
+      step(view);
+      if (now_.wall == story.fault_ends) ask();
+    }
+    return account_;
+  }
+
+ private:
+  static alert::RoutingOptions routes() {
+    alert::RoutingOptions options;
+    options.root.channels = {"slack"};
+    return options;
+  }
+  Now now() const override { return now_; }
+
+  // As app::ClusterMonitor::step().
+  void step(const model::ClusterView& judged) {
+    view_ = judged;
+    now_ = view_.assessment.at;
+    const auto alerts =
+        engine_.step(now_, {view_.observation, view_.assessment, view_.members, thresholds_});
+    notifier_.handle_judgement(view_.cluster, view_.assessment, {});
+    engine_.set_incidents(notifier_.handle_step(view_.cluster, alerts, engine_.state()));
+    notifier_.route();
+    view_.alerts = engine_.active();
+    std::vector<model::Event> events;
+    recorder_.note(view_, alert::diagnose(alert::symptoms_of(view_)), events);
+    view_.causes = recorder_.current();
+    for (const auto& event : events) {
+      if (event.cause->until) ended_.push_back(*event.cause);
+    }
+  }
+
+  // A message about slow requests may begin with any of the members.
+  void receive(const store::Change& change) {
+    for (const auto& message : change.notifications) {
+      const auto& first = message.alerts.front();
+      if (first.resolved || first.severity == model::Severity::kInfo) continue;
+      const auto& basis = engine_.state().at(first.id).basis;
+      const bool names_cause = !basis.text.empty() && !basis.is_tentative;
+      account_.news.insert(names_cause ? basis.text : first.rule + ' ' + first.subject);
+    }
+  }
+
+  void ask() {
+    auto records = ended_;
+    if (view_.causes) records.insert(records.end(), view_.causes->begin(), view_.causes->end());
+    std::ranges::stable_sort(records, {}, &model::RecordedCause::since);
+    account_.status = alert::cause_of_status(view_).statement();
+    const auto summary =
+        insight::explain({.at = now_.wall, .from = now_.wall - 1h, .causes = records}).summary;
+    account_.explained = summary.substr(0, summary.find(". "));
+    const auto worst = std::ranges::find_if(*view_.alerts, [](const model::AlertPtr& alert) {
+      return !alert->incident.empty() && alert->evidence == model::Evidence::kFound;
+    });
+    if (worst == view_.alerts->end()) return;
+    const auto& incident = *notifier_.router().incidents().find((*worst)->incident);
+    const auto cause = insight::recorded_cause_of(incident, records);
+    account_.incident = cause ? cause->diagnosis.statement() : "unknown";
+  }
+
+  Now now_;
+  alert::Thresholds thresholds_;
+  alert::Engine engine_{"prod"};
+  alert::CauseRecorder recorder_;
+  std::vector<model::RecordedCause> ended_;
+  model::ClusterView view_;
+  Account account_;
+  notify::AlertNotifier notifier_;
+};
+
+// One story for each kind of cause.
+const std::vector<std::string> kPairedStories{"slow-disk",    "large-reads",   "little-cpu",
+                                              "stalled-disk", "follower-dies", "link-cut",
+                                              "quorum-lost",  "database-full"};
+
+const MovedStory& as_first(const std::string& story) {
+  static std::map<std::string, MovedStory> known;
+  if (!known.contains(story)) known.emplace(story, story_before_seam(story, kPause));
+  return known.at(story);
+}
+
+using SecondStory = ::testing::TestWithParam<std::string>;
+
+TEST_P(SecondStory, GetsTheSameDiagnosisAndNewsAsAlone) {
+  const auto second = story_after_seam(GetParam(), kAfterSecond);
+  const auto alone = PairedMonitor().play(second);
+  ASSERT_FALSE(alone.news.empty());
+  for (const auto& first : kPairedStories) {
+    if (first == GetParam()) continue;
+    SCOPED_TRACE("after " + first);
+    PairedMonitor monitor;
+    monitor.play(as_first(first));
+    const auto paired = monitor.play(second);
+    EXPECT_EQ(paired.status, alone.status);
+    EXPECT_EQ(paired.incident, alone.incident);
+    EXPECT_EQ(paired.explained, alone.explained);
+    EXPECT_EQ(paired.news, alone.news);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Pairs, SecondStory, ::testing::ValuesIn(kPairedStories), case_name);
+
+}  // namespace
+}  // namespace etcdmon::replay
