@@ -55,6 +55,7 @@ void UsageHistory::add(const Measurement& measurement) {
   merge(measurement.merged);
   merged_ = measurement.merged;
   database_ = measurement.database;
+  parts_ = measurement.parts;
   // Users can request any number of counts.
   if (times_.size() > 1 && measurement.at - times_[times_.size() - 2] < 10min)
     erase(times_.size() - 1);
@@ -148,9 +149,15 @@ std::string UsageHistory::to_json() const {
     times.push_back(std::chrono::floor<std::chrono::seconds>(time).time_since_epoch().count());
   auto prefixes = json::object();
   for (const auto& [prefix, series] : prefixes_) prefixes[prefix] = to_array(series);
+  auto parts = json::object();
+  for (const auto& [prefix, all] : parts_) {
+    for (const auto& [name, usage] : all)
+      parts[prefix].push_back(json::array({name, usage.keys, usage.bytes}));
+  }
   const json document{{"format", kFormat},         {"times", std::move(times)},
                       {"merged", merged_},         {"database", encode_size(database_)},
-                      {"total", to_array(total_)}, {"prefixes", std::move(prefixes)}};
+                      {"total", to_array(total_)}, {"prefixes", std::move(prefixes)},
+                      {"parts", std::move(parts)}};
   return document.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
@@ -167,6 +174,14 @@ Result<UsageHistory> UsageHistory::parse(std::string_view text) {
       history.merged_.insert(prefix.get<std::string>());
     for (const auto& [prefix, series] : document.at("prefixes").items())
       history.prefixes_.emplace(prefix, to_series(series, size));
+    // Releases up to 0.6.0 did not save them.
+    const auto parts = document.value("parts", json::object());
+    for (const auto& [prefix, all] : parts.items()) {
+      for (const auto& part : all)
+        history.parts_[prefix].push_back(
+            {part.at(0).get<std::string>(),
+             {.keys = part.at(1).get<std::int64_t>(), .bytes = part.at(2).get<std::int64_t>()}});
+    }
     return history;
   } catch (const std::exception& error) {
     return Error{ErrorCode::kDataLoss, error.what()};

@@ -42,6 +42,8 @@ class UsageHistory {
   const PrefixSet& merged() const { return merged_; }
   /// At the newest measurement.
   const DatabaseSize& database() const { return database_; }
+  /// At the newest measurement.
+  const PrefixParts& parts() const { return parts_; }
   /// Position of the newest measurement that is not after `time`, or else of the oldest one.
   std::size_t at(WallTime time) const;
 
@@ -66,6 +68,7 @@ class UsageHistory {
   std::map<std::string, Series, std::less<>> prefixes_{};
   PrefixSet merged_{};
   DatabaseSize database_{};
+  PrefixParts parts_{};
 };
 
 }  // namespace etcdmon::prefixes

@@ -32,13 +32,23 @@ std::string decode_key(std::string_view text) {
   return *std::move(key);
 }
 
+json encode_groups(const UsageCounter::Groups& groups) {
+  auto encoded = json::object();
+  for (const auto& [prefix, usage] : groups) encoded[encode_base64(prefix)] = encode_usage(usage);
+  return encoded;
+}
+
+UsageCounter::Groups decode_groups(const json& encoded) {
+  UsageCounter::Groups groups;
+  for (const auto& [prefix, usage] : encoded.items())
+    groups.emplace(decode_key(prefix), decode_usage(usage));
+  return groups;
+}
+
 }  // namespace
 
 std::string KeyCount::to_json() const {
   const auto& counts = counter.counts();
-  auto groups = json::object();
-  for (const auto& [prefix, usage] : counts.groups)
-    groups[encode_base64(prefix)] = encode_usage(usage);
   auto merged = json::array();
   for (const auto& prefix : counts.merged) merged.push_back(encode_base64(prefix));
   return json{{"begun", std::chrono::floor<std::chrono::seconds>(begun).time_since_epoch().count()},
@@ -47,7 +57,8 @@ std::string KeyCount::to_json() const {
               {"next", encode_base64(next)},
               {"total", encode_usage(counts.total)},
               {"merged", std::move(merged)},
-              {"groups", std::move(groups)}}
+              {"groups", encode_groups(counts.groups)},
+              {"parts", encode_groups(counts.parts)}}
       .dump();
 }
 
@@ -57,8 +68,9 @@ Result<KeyCount> KeyCount::parse(std::string_view text) {
     UsageCounter::Counts counts{.total = decode_usage(document.at("total"))};
     for (const auto& prefix : document.at("merged"))
       counts.merged.insert(decode_key(prefix.get<std::string>()));
-    for (const auto& [prefix, usage] : document.at("groups").items())
-      counts.groups.emplace(decode_key(prefix), decode_usage(usage));
+    counts.groups = decode_groups(document.at("groups"));
+    // Releases up to 0.6.0 did not save them.
+    counts.parts = decode_groups(document.value("parts", json::object()));
     return KeyCount{
         .begun = WallTime(std::chrono::seconds(document.at("begun").get<std::int64_t>())),
         .expected = document.at("expected").get<std::int64_t>(),

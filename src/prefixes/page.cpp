@@ -65,6 +65,16 @@ Json progress_of(const std::optional<CountProgress>& progress) {
           {"expected_keys", progress->expected > 0 ? Json(progress->expected) : Json()}};
 }
 
+Json listed_parts(const Json& prefix, const UsageHistory& history) {
+  auto rows = Json::array();
+  const auto& all = history.parts();
+  const auto found = prefix.is_null() ? all.end() : all.find(prefix.get<std::string>());
+  if (found == all.end()) return rows;
+  for (const auto& [name, usage] : found->second)
+    rows.push_back({{"prefix", name}, {"keys", usage.keys}, {"bytes", usage.bytes}});
+  return rows;
+}
+
 Json row_of(const Json& prefix, const UsageHistory& history, const UsageHistory::Series& series,
             std::size_t from) {
   Json row{{"prefix", prefix},
@@ -73,6 +83,7 @@ Json row_of(const Json& prefix, const UsageHistory& history, const UsageHistory:
   add_usage(row, history, series, from);
   row["bytes_over_time"] = over_time(series, from, &Usage::bytes);
   row["keys_over_time"] = over_time(series, from, &Usage::keys);
+  row["parts"] = listed_parts(prefix, history);
   return row;
 }
 

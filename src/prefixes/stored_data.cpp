@@ -7,6 +7,7 @@
 
 #include "base/key_prefix.hpp"
 #include "etcd/kv.hpp"
+#include "prefixes/key_segments.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
@@ -31,6 +32,11 @@ std::string group_of(const std::string& key, const std::string& under) {
   const auto resource = under.empty() ? kubernetes_prefix(key) : std::string_view();
   const std::size_t depth = under.empty() ? 2 : 1;
   auto prefix = resource.empty() ? path_prefix(key, under, depth) : resource;
+  // Keys such as "session:4f2a" have no slash that would end a prefix.
+  if (prefix == under) {
+    if (const auto end = end_of_segment(key, under.size()); end != std::string_view::npos)
+      return key.substr(0, end);
+  }
   return std::string(prefix.empty() ? std::string_view(key) : prefix);
 }
 
@@ -94,8 +100,8 @@ Task<Result<LargestPrefix>> find_largest_prefix(etcd::ClusterConnection& connect
   auto chosen = *largest;
   const auto parts = co_await sample_below(kv, chosen.prefix, deadline);
   const auto* const part = parts ? largest_of(*parts) : nullptr;
-  const bool is_most = part != nullptr && part->prefix.ends_with('/') &&
-                       part->bytes * 100 >= chosen.bytes * kMostPercent;
+  const bool is_most =
+      part != nullptr && part->keys > 1 && part->bytes * 100 >= chosen.bytes * kMostPercent;
   if (is_most) chosen = *part;
   found.prefix = std::move(chosen.prefix);
   found.keys = chosen.keys;

@@ -34,6 +34,9 @@ struct PrefixUsage {
   bool operator==(const PrefixUsage&) const = default;
 };
 
+/// By prefix: the longer prefixes that have most of its data, the largest first.
+using PrefixParts = std::map<std::string, std::vector<PrefixUsage>, std::less<>>;
+
 /// The usage of all keys at one time.
 struct Measurement {
   WallTime at{};
@@ -41,12 +44,16 @@ struct Measurement {
   std::vector<PrefixUsage> prefixes{};  ///< the largest first, at most kMaxPrefixes
   PrefixSet merged{};                   ///< see UsageCounter
   DatabaseSize database{};              ///< when the count began
+  PrefixParts parts{};
 };
 
 /// Groups keys by Kubernetes resource, others by their first two path segments.
 ///
 /// A segment with many others below it is one prefix: "/users/" instead of "/users/1/", "/users/2/"
 /// and so on. It stays one prefix in later measurements, which would not be comparable otherwise.
+///
+/// Where that says little, as "by-dev/meta/" does, the parts of a prefix say more. They follow the
+/// data and may differ in each measurement, so they have no history.
 class UsageCounter {
  public:
   static constexpr std::size_t kMaxPrefixes = 100;
@@ -57,6 +64,7 @@ class UsageCounter {
     Groups groups{};  ///< by prefix
     PrefixSet merged{};
     Usage total{};
+    Groups parts{};  ///< by prefix; each includes those below it
   };
 
   /// `merged`: that of the previous measurement.
@@ -68,8 +76,10 @@ class UsageCounter {
   Measurement take(WallTime at);
 
  private:
-  Usage* group_of(std::string_view key);
+  std::string_view prefix_of(std::string_view key) const;
   Groups::iterator add_group(std::string_view prefix);
+  void add_to_parts(std::string_view key, const Usage& usage);
+  std::vector<PrefixUsage> parts_of(std::string_view prefix) const;
 
   Counts counts_;
 };

@@ -48,7 +48,9 @@ double amount_in(const WriteRows& rows, std::string_view name, WriteMeasure meas
 NamedKeys name_keys(const std::string& prefix, const WriteGroup& group, const WriteGroup& usual,
                     WriteMeasure measure, double least) {
   const double excess = group.load.*measure - usual.load.*measure;
-  for (const auto& [name, part] : group.parts) {
+  // A part follows those above it, so the last one that qualifies is the most specific.
+  for (auto each = group.parts.rbegin(); each != group.parts.rend(); ++each) {
+    const auto& [name, part] = *each;
     const double own = part.load.*measure - amount_in(usual.parts, name, measure);
     if (own < kMostOfGroup * excess || own <= least) continue;
     NamedKeys keys{

@@ -8,6 +8,7 @@
 #include "async/timeout.hpp"
 #include "etcd/watch.hpp"
 #include "etcd/watch_observer.hpp"
+#include "prefixes/key_segments.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -28,6 +29,9 @@ struct EventRun {
   int count = 0;
   double bytes = 0;
   bool is_bulk = false;  ///< it stands only for itself
+
+  /// Of the events that are counted.
+  int stride() const { return (count + kMaxCountedEvents - 1) / kMaxCountedEvents; }
 };
 
 void mark_bulk(std::vector<EventRun>& runs, const wire::WatchResponse& read) {
@@ -97,19 +101,30 @@ std::vector<EventRun> runs_by_revision(const wire::WatchResponse& read, std::int
   return runs;
 }
 
-void count_run(WriteEstimate& estimate, const wire::WatchResponse& read, const EventRun& run,
-               double weight, const std::vector<double>& by_minute, snapshot::WriterClock& clock,
-               WallTime now) {
-  const int stride = (run.count + kMaxCountedEvents - 1) / kMaxCountedEvents;
+KeySet counted_keys(const wire::WatchResponse& read, const std::vector<EventRun>& runs) {
+  std::vector<std::string_view> keys;
+  for (const auto& run : runs) {
+    for (int i = 0; i < run.count; i += run.stride())
+      keys.emplace_back(read.events(run.begin + i).kv().key());
+  }
+  return KeySet(std::move(keys));
+}
+
+void count_run(WriteEstimate& estimate, const wire::WatchResponse& read, const KeySet& keys,
+               const EventRun& run, double weight, const std::vector<double>& by_minute,
+               snapshot::WriterClock& clock, WallTime now) {
+  const int stride = run.stride();
   for (int i = 0; i < run.count; i += stride) {
     const auto& event = read.events(run.begin + i);
     const auto& kv = event.kv();
     const auto writer = clock.writer_of(kv.value(), now);
+    const auto shared = keys.shared_length(kv.key());
     const WriteTally::Write write{.key = kv.key(),
-                                  .group = write_group_of(kv.key()),
+                                  .group = write_group_of(kv.key(), shared),
                                   .value_size = kv.value().size(),
                                   .is_delete = event.type() == wire::Event::DELETE,
-                                  .writer = writer};
+                                  .writer = writer,
+                                  .shared = shared};
     const int events = std::min(stride, run.count - i);
     const double stands_for = weight * events;
     estimate.tally.count(write, stands_for);
@@ -188,14 +203,15 @@ WriteEstimate estimate_writes(const ReadPlan& plan, const wire::WatchResponse& r
   const double large_weight = std::max(1.0, (similar - bulk) / std::max(1.0, typical));
   const double rest = pending - bulk - large * large_weight;
   const double small_weight = std::max(1.0, rest / std::max(1.0, typical - large));
+  const auto keys = counted_keys(read, runs);
   WriteEstimate estimate;
   estimate.minutes.resize(unread.shares.size());
   for (const auto& run : runs) {
     const double usual_weight = run.bytes >= plan.large_from ? large_weight : small_weight;
     const double weight = run.is_bulk ? 1 : usual_weight;
     const auto revision = read.events(run.begin).kv().mod_revision();
-    count_run(estimate, read, run, weight, weights_by_minute(plan, unread, revision, weight), clock,
-              plan.to);
+    count_run(estimate, read, keys, run, weight, weights_by_minute(plan, unread, revision, weight),
+              clock, plan.to);
   }
   // Nothing that was read resembles these revisions.
   const double unknown = typical == large ? std::max(0.0, rest) : 0;

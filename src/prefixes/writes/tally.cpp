@@ -5,6 +5,7 @@
 
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
+#include "prefixes/key_segments.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -76,6 +77,29 @@ auto largest_rows(const Map& rows, std::size_t limit) {
   return all;
 }
 
+// A part includes those below it, so it competes only with the others at its depth.
+std::vector<Ranked<WriteRow>> largest_parts(const WriteRows& parts, std::size_t limit) {
+  std::vector<std::vector<Ranked<WriteRow>>> by_depth;
+  std::vector<std::string_view> above;
+  for (const auto& [name, row] : parts) {
+    while (!above.empty() && !name.starts_with(above.back())) above.pop_back();
+    if (by_depth.size() == above.size()) by_depth.emplace_back();
+    by_depth[above.size()].push_back({&row.load, name, &row});
+    above.emplace_back(name);
+  }
+  std::vector<Ranked<WriteRow>> kept;
+  for (auto& rows : by_depth) {
+    keep_largest(rows, limit);
+    kept.insert(kept.end(), rows.begin(), rows.end());
+  }
+  return kept;
+}
+
+std::vector<std::string_view> prefixes_of(const WriteTally::Write& write) {
+  if (kubernetes_prefix(write.key).empty()) return visible_prefixes(write.key, write.shared);
+  return {path_prefix(write.key, write.group, 1)};
+}
+
 void copy_row(WriteRow& to, const WriteRow& from, std::size_t max_writers) {
   to.load.add(from.load);
   std::vector<Ranked<WriteLoad>> writers;
@@ -104,9 +128,10 @@ std::string_view WriteRow::writer(WriteMeasure measure) const {
   return {};
 }
 
-std::string_view write_group_of(std::string_view key) {
-  const auto resource = kubernetes_prefix(key);
-  return resource.empty() ? path_prefix(key, "", 1) : resource;
+std::string_view write_group_of(std::string_view key, std::size_t shared) {
+  if (const auto resource = kubernetes_prefix(key); !resource.empty()) return resource;
+  const auto visible = visible_prefixes(key, shared);
+  return visible.empty() ? path_prefix(key, "", 1) : visible.front();
 }
 
 void WriteTally::count(const Write& write, double weight) {
@@ -122,8 +147,10 @@ void WriteTally::count(const Write& write, double weight) {
   auto& row = entry_named(group.keys, key);
   if (row.load.writes == 0) ++counted_keys;
   count_in(row, load, write.writer);
-  if (const auto slash = key.find('/'); slash != std::string_view::npos)
-    count_in(entry_named(group.parts, key.substr(0, slash + 1)), load, write.writer);
+  for (const auto prefix : prefixes_of(write)) {
+    if (prefix.size() > write.group.size())
+      count_in(entry_named(group.parts, prefix.substr(write.group.size())), load, write.writer);
+  }
 }
 
 void WriteTally::add(const WriteTally& other, double factor) {
@@ -155,7 +182,7 @@ WriteTally WriteTally::largest(const Limits& limits) const {
     if (each.load->writes < kShareWithParts * total.writes &&
         each.load->bytes < kShareWithParts * total.bytes)
       continue;
-    for (const auto& part : largest_rows(each.value->parts, limits.parts))
+    for (const auto& part : largest_parts(each.value->parts, limits.parts))
       copy_row(entry_named(group.parts, stored_name(part.name)), *part.value, limits.writers);
   }
   keep_largest(keys, limits.keys);

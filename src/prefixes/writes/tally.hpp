@@ -37,14 +37,17 @@ using WriteRows = std::map<std::string, WriteRow, std::less<>>;
 
 /// The names of parts and keys do not repeat the prefix of the group.
 struct WriteGroup : WriteRow {
-  WriteRows parts{};  ///< by the next path segment, which is the namespace of a resource: "shop/"
+  /// The namespaces of a resource ("shop/"), or the longer prefixes that anyone may see ("meta/",
+  /// "meta/session/"). A part includes the writes of the parts below it.
+  WriteRows parts{};
   WriteRows keys{};
 
   bool operator==(const WriteGroup&) const = default;
 };
 
-/// The prefix of a Kubernetes resource, or else the first path segment.
-std::string_view write_group_of(std::string_view key);
+/// The prefix of a Kubernetes resource, or else the first segment. `shared`: see
+/// visible_prefixes().
+std::string_view write_group_of(std::string_view key, std::size_t shared = 0);
 
 struct WriteTally {
   /// A put or a deletion.
@@ -54,12 +57,13 @@ struct WriteTally {
     std::size_t value_size = 0;
     bool is_delete = false;
     std::string_view writer{};  ///< empty: unknown
+    std::size_t shared = 0;     ///< see visible_prefixes()
   };
 
   /// Each limit applies to the largest by writes, and to the largest by bytes.
   struct Limits {
     std::size_t groups = 8;
-    std::size_t parts = 3;  ///< of each group with at least a twentieth of the load
+    std::size_t parts = 3;  ///< at each depth of a group with a twentieth of the load or more
     std::size_t keys = 3;   ///< of all groups together
     std::size_t writers = 2;
   };

@@ -14,6 +14,7 @@
 #include "api/http/json_writer.hpp"
 #include "base/key_prefix.hpp"
 #include "base/units.hpp"
+#include "prefixes/key_segments.hpp"
 #include "prefixes/writes/leading.hpp"
 #include "prefixes/writes/write_source.hpp"
 
@@ -57,6 +58,13 @@ template <class Rows>
 WriteLoad load_of_row(const Rows& rows, std::string_view name) {
   const auto found = rows.find(name);
   return found == rows.end() ? WriteLoad() : found->second.load;
+}
+
+std::vector<std::string_view> specific_parts(const WriteGroup& group) {
+  std::vector<MeasuredPrefix> all;
+  for (const auto& [name, part] : group.parts)
+    all.push_back({name, {part.load.writes, part.load.bytes}});
+  return most_specific(all);
 }
 
 model::Advice find_client_of(OtherRise::Kind kind, const model::ClusterViewPtr& view) {
@@ -197,9 +205,12 @@ class WritePageRenderer {
   void write_details(const std::string& prefix, const WriteGroup& group,
                      WriteRows WriteGroup::* const rows,
                      const std::function<std::string(const std::string&)>& name_of) {
+    const auto specific = specific_parts(group);
     const auto is_wanted = [&](const std::string& name) {
       const auto whole = prefix + name;
-      return whole.starts_with(under_) || (rows == &WriteGroup::parts && under_.starts_with(whole));
+      if (rows == &WriteGroup::keys) return whole.starts_with(under_);
+      return std::ranges::binary_search(specific, std::string_view(name)) &&
+             (whole.starts_with(under_) || under_.starts_with(whole));
     };
     for (const auto* row : shown_rows(group.*rows, group.load, kShownDetails, is_wanted)) {
       out_.begin_object().member("name", name_of(row->first));
@@ -238,7 +249,7 @@ class WritePageRenderer {
     const auto shown = shown_rows(
         sum_.tally.groups, sum_.tally.total, kShownGroups, [this](const std::string& prefix) {
           return prefix.starts_with(under_) ||
-                 (under_.find('/') != std::string::npos && write_group_of(under_) == prefix);
+                 (!prefix.empty() && write_group_of(under_, under_.size()) == prefix);
         });
     out_.key("groups").begin_array();
     for (const auto* group : shown) write_group(group->first, group->second);
