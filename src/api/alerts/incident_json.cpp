@@ -6,11 +6,10 @@
 #include <utility>
 
 #include "alert/headline/headline.hpp"
-#include "alert/headline/problem.hpp"
-#include "alert/rule.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
+#include "insight/incident/charts.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 
@@ -19,8 +18,6 @@ namespace etcdmon::api {
 namespace {
 
 using model::Incident;
-
-constexpr std::size_t kMostCharts = 4;
 
 void write_evidence(JsonWriter& out, const model::CauseEvidence& evidence) {
   out.begin_object().member("text", evidence.text);
@@ -191,35 +188,19 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
 }
 
 void write_charts(JsonWriter& out, const Incident& incident, WallTime now) {
-  std::vector<std::pair<std::string, std::string>> charts{
-      {std::string(name_of(model::Metric::kWriteRequestRate)), ""},
-      {std::string(name_of(model::Metric::kReadRequestRate)), ""}};
-  // Which members were up is shown above all charts.
-  const auto add = [&charts](std::string metric, std::string member) {
-    std::pair chart(std::move(metric), std::move(member));
-    if (chart.first.empty() || chart.first == name_of(model::Metric::kUp) ||
-        charts.size() == kMostCharts || std::ranges::find(charts, chart) != charts.end())
-      return;
-    charts.push_back(std::move(chart));
-  };
-  const auto& effect = incident.effect;
-  const auto subject = alert::member_in(effect.subject);
-  add(std::string(rest::metric_of(effect.rule)), subject == incident.cluster ? "" : subject);
-  if (incident.analysis) {
-    for (const auto& evidence : incident.analysis->cause.evidence)
-      add(evidence.metric, evidence.member);
-  }
-  const auto from = insight::times_of(incident, now).began - insight::kShownBefore;
+  const auto shown = insight::charts_of(incident, now);
   out.key("charts").begin_array();
-  for (const auto& [metric, member] : charts) {
-    out.begin_object().member("metric", metric).member_or_null("member", member);
-    rest::write_time(out, "from", from);
-    rest::write_time(out, "to",
-                     incident.ended_at ? std::optional(*incident.ended_at + insight::kShownAfter)
-                                       : std::nullopt);
+  for (const auto& chart : shown.charts) {
+    out.begin_object().member("metric", name_of(chart.metric));
+    out.member_or_null("member", chart.member).member("by_member", chart.by_member);
+    rest::write_time(out, "from", shown.from);
+    rest::write_time(out, "to", shown.to);
     out.end_object();
   }
-  out.end_array();
+  out.end_array().key("writes").begin_object();
+  rest::write_time(out, "from", shown.writes_from);
+  rest::write_time(out, "to", incident.ended_at);
+  out.member_or_null("measure", shown.is_about_space ? "bytes" : "").end_object();
 }
 
 void write_budget(JsonWriter& out, const std::optional<model::ErrorBudget>& budget) {

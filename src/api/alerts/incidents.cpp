@@ -260,7 +260,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   if (sources_.keeps_metrics && !alert::is_about_monitor(incident->effect.rule))
     write_charts(out, *incident, now);
   else
-    out.key("charts").begin_array().end_array();
+    out.key("charts").begin_array().end_array().key("writes").null();
   out.key("alerts").begin_array();
   std::set<std::string_view> written;
   for (const auto& transition : logs->transitions) {

@@ -159,7 +159,8 @@ TEST_F(IncidentsTest, TellWhatHappened) {
                             "event: s3 refuses connections.", "impact: One member is down.",
                             "notification: slack could not be notified: ", "acknowledgement: on it",
                             "note: 10 min"));
-  EXPECT_EQ(shown["charts"][2]["metric"], "disk_free_bytes");
+  EXPECT_EQ(shown["charts"][0]["metric"], "disk_free_bytes");
+  EXPECT_EQ(shown["writes"]["measure"], "bytes");
 }
 
 TEST_F(IncidentsTest, HaveTheSameTimesInTheListAndOnTheirPage) {
