@@ -496,6 +496,7 @@ function current(each) {
     db_growth_bytes_per_second: 290,
     ...forecasts(),
     error_ratio: 0,
+    failing_method: null,
     sources: { read_latency: "probe", write_latency: "probe" },
     probes: {
       read: { samples: 200, missing_for_p95: 0, missing_for_p99: 0, unavailable: null },
@@ -676,6 +677,7 @@ function prefixHistory(each) {
         writes_per_second: Math.abs(growth) / 1e6,
         bytes_over_time: [],
         keys_over_time: [],
+        parts: [],
       };
     }),
   };

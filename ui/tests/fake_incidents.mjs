@@ -138,10 +138,11 @@ export function storyOf(incident, alerts, next) {
     budget_period_seconds: 2_592_000,
     timeline,
     charts: [
-      { metric: "write_requests_per_second", member: null, ...range },
-      { metric: "read_requests_per_second", member: null, ...range },
-      { metric: "disk_free_bytes", member: "infra3", ...range },
+      { metric: "disk_free_bytes", member: "infra3", by_member: false, ...range },
+      { metric: "db_size_bytes", member: null, by_member: true, ...range },
+      { metric: "write_requests_per_second", member: null, by_member: false, ...range },
     ],
+    writes: { ...range, measure: "bytes" },
     alerts: isOpen ? alerts : alerts.map((alert) => ({ ...alert, state: "resolved" })),
     deliveries: [],
   };

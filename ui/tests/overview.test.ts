@@ -60,6 +60,26 @@ test.each([
   await page.getByRole("cell", { name: number, exact: true }).first().waitFor();
 });
 
+test("failed requests are shown with their method", async () => {
+  await open<CurrentMetrics>("edge-010", "metrics/current", (metrics) => {
+    Object.assign(metrics, { error_ratio: 0.219, failing_method: "Lock" });
+    metrics.totals.error_ratio = 0.219;
+  });
+  await page.locator(".facts > div", { hasText: "Failed requests22 %mostly Lock, last 30 s" }).waitFor();
+  await page.getByRole("button", { name: /^22 %.* failed mostly Lock/ }).waitFor();
+});
+
+test("on a phone, each chart has two numbers or more on both axes", async () => {
+  const usual = page.viewportSize();
+  await page.setViewportSize({ width: 320, height: 800 });
+  await open<CurrentMetrics>("prod-eu", "metrics/current", () => {});
+  await page.locator(".tick", { hasText: "GB" }).first().waitFor();
+  const axes = await page.locator(".strips > :is(.plots, .axis)").all();
+  expect(axes).toHaveLength(6);
+  for (const axis of axes) await expect.poll(() => axis.locator("g > text:visible").count()).toBeGreaterThan(1);
+  if (usual) await page.setViewportSize(usual);
+});
+
 test.each([
   [{ type: "memory" }, /lost when etcd-monitor stops.*storage\.directory/],
   [{ kept: false }, /history is disabled.*storage\.history\.enabled/],

@@ -94,9 +94,13 @@ test("the sizes on the Keys page have the rates of the history", async () => {
   await page.context().close();
 });
 
-test("an incident has the table for the time of its charts", async () => {
+test("an incident about space ranks its writes by bytes, until the user picks their number", async () => {
   const { page, errors } = await open(`/ui/incidents/${incidentId("ledger")}`);
   await row(page, "leases").getByText("kubelet").waitFor();
+  const isFirst = async (a: string, b: string) => (await names(page)).find((name) => [a, b].includes(name)) === a;
+  expect(await isFirst("configmaps", "leases")).toBe(true);
+  await page.getByRole("button", { name: "Writes", exact: true }).click();
+  await expect.poll(() => isFirst("leases", "configmaps"), POLL).toBe(true);
   expect(errors()).toEqual([]);
   await page.context().close();
 });
@@ -145,6 +149,22 @@ test("without the permission `keys`, there are no keys and no links to them", as
   expect(await names(page)).toContain("shop");
   expect(await names(page)).not.toContain("shop/cart");
   expect(await page.locator(".write-table a").count()).toBe(0);
+  await page.context().close();
+});
+
+test("without `api.keys`, the Keys page shows the prefixes, and does not request keys", async () => {
+  const requested: string[] = [];
+  const { page, errors } = await open(KEYS, async (page) => {
+    page.on("request", (request) => requested.push(new URL(request.url()).pathname));
+    await withAnswer(() => ({ shows_keys: false }))(page);
+  });
+  await page.getByText("To browse keys and values, set").waitFor();
+  await page.getByRole("heading", { name: /holds 49 %/ }).waitFor();
+  await row(page, "leases").getByRole("link").click();
+  await page.getByRole("link", { name: "All prefixes" }).waitFor();
+  expect(requested.filter((path) => /\/kv(\/prefixes)?$/.test(path))).toEqual([]);
+  expect(await page.getByRole("alert").count()).toBe(0);
+  expect(errors()).toEqual([]);
   await page.context().close();
 });
 

@@ -3,48 +3,68 @@ import { useEffect, useRef, useState } from "react";
 import type { Mark } from "../judge/events";
 import { clock, day, minute } from "../text/time";
 import { Marks } from "./plot";
-import { axisTimes, type Range, xOf } from "./scale";
+import { type Range, xOf } from "./scale";
+import { type TimeTick, timeTicks } from "./time_ticks";
 
 const DAY = 86_400_000;
-
-export const axisText = ({ from, to }: Range) =>
-  to - from <= 15 * 60_000 ? clock : to - from <= 2 * DAY ? minute : day;
-
-interface AxisProps {
-  range: Range;
-  cursor?: number | null;
-  text?: (time: number) => string;
-  /** Of the steps between labels; even, since a phone hides every second label. */
-  count?: number;
-}
-
-export function Axis({ range, cursor, text = axisText(range), count }: AxisProps) {
-  const times = axisTimes(range, count);
-  const isFree = (x: number) => cursor == null || Math.abs(xOf(cursor, range) - x) > 6;
-  return (
-    <svg className="axis" aria-hidden="true">
-      {times.map((time, index) => {
-        const x = xOf(time, range);
-        const anchor = index === 0 ? "start" : index === times.length - 1 ? "end" : "middle";
-        return isFree(x) ? (
-          <text key={x} className={index % 2 === 1 ? "odd" : undefined} x={`${x}%`} y="14" textAnchor={anchor}>
-            {text(time)}
-          </text>
-        ) : null;
-      })}
-      {cursor != null && (
-        <text className="ink" x={`${xOf(cursor, range)}%`} y="14" textAnchor="middle">
-          {text(cursor)}
-        </text>
-      )}
-    </svg>
-  );
-}
-
 // Pixels, at the size of the labels.
 const LETTER = 6.2;
 const BELOW_TEXT = 19;
 const USUAL_WIDTH = 800;
+
+/** The width of a chart in pixels, and the ref that measures it. */
+function useWidth() {
+  const chart = useRef<SVGSVGElement>(null);
+  const [width, setWidth] = useState(USUAL_WIDTH);
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => entry?.contentRect.width && setWidth(entry.contentRect.width));
+    if (chart.current) observer.observe(chart.current);
+    return () => observer.disconnect();
+  }, []);
+  return { chart, width };
+}
+
+function cursorText(time: number, { from, to }: Range): string {
+  if (to - from <= 15 * 60_000) return clock(time);
+  return to - from <= 2 * DAY ? minute(time) : day(time);
+}
+
+interface AxisProps {
+  range: Range;
+  cursor?: number | null;
+  /** Labels the time since the start of the range instead of the time of day. */
+  elapsed?: (milliseconds: number) => string;
+}
+
+export function Axis({ range, cursor, elapsed }: AxisProps) {
+  const { chart, width } = useWidth();
+  const pixelOf = (time: number) => (width * xOf(time, range)) / 100;
+  const pointed =
+    cursor == null ? null : { at: cursor, text: elapsed?.(cursor - range.from) ?? cursorText(cursor, range) };
+  const isFree = ({ at, text }: TimeTick) =>
+    !pointed || Math.abs(pixelOf(at) - pixelOf(pointed.at)) > LETTER * Math.max(text.length, pointed.text.length);
+  const label = ({ at, text }: TimeTick, className?: string) => {
+    const half = (LETTER * text.length) / 2;
+    // A label stays inside the chart.
+    const dx = Math.max(0, half - pixelOf(at)) - Math.max(0, pixelOf(at) + half - width);
+    return (
+      <text className={className} x={`${xOf(at, range)}%`} dx={dx} y="15" textAnchor="middle">
+        {text}
+      </text>
+    );
+  };
+  return (
+    <svg className="axis" aria-hidden="true" ref={chart}>
+      {timeTicks(range, width / LETTER, elapsed).map((tick) => (
+        <g key={tick.at}>
+          <line className="notch" x1={`${xOf(tick.at, range)}%`} x2={`${xOf(tick.at, range)}%`} y1="0" y2="4" />
+          {isFree(tick) && label(tick)}
+        </g>
+      ))}
+      {pointed && label(pointed, "ink")}
+    </svg>
+  );
+}
 
 interface Label extends Mark {
   x: number;
@@ -69,13 +89,7 @@ export function placed(marks: readonly Mark[], range: Range, pixels = USUAL_WIDT
 }
 
 export function MarkLabels({ marks, range }: { marks: readonly Mark[]; range: Range }) {
-  const chart = useRef<SVGSVGElement>(null);
-  const [width, setWidth] = useState(USUAL_WIDTH);
-  useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => entry && setWidth(entry.contentRect.width));
-    if (chart.current) observer.observe(chart.current);
-    return () => observer.disconnect();
-  }, []);
+  const { chart, width } = useWidth();
   return (
     <svg className="labels" aria-hidden="true" ref={chart}>
       <Marks marks={marks} range={range} top={BELOW_TEXT} />

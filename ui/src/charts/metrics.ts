@@ -14,6 +14,9 @@ export interface Chart {
   fallback?: Chart;
 }
 
+/** The class of the colour of a member, by its position among the members. */
+export const memberTone = (index: number) => (index < 5 ? `m${index + 1}` : "soft");
+
 const ms = { factor: 1000, text: (value: number) => digits(value, value < 10 ? 2 : 3) };
 const plain = { factor: 1, text: (value: number) => digits(value) };
 const short = (value: number) => String(Number(digits(value)));
@@ -66,7 +69,19 @@ const UNITS: [string, Pick<Chart, "unit" | "factor" | "text" | "tick">][] = [
   ["_ratio", { unit: "%", factor: 100, text: short }],
   ["", { unit: "", factor: 1, text: short }],
 ];
-const NAMES: Record<string, string> = { error_ratio: "Failed requests", up: "Members up" };
+const NAMES: Record<string, string> = {
+  client_receive_bytes_per_second: "Data from clients",
+  client_send_bytes_per_second: "Data to clients",
+  db_size_in_use_bytes: "Database in use",
+  disk_free_bytes: "Free disk space",
+  error_ratio: "Failed requests",
+  leader_changes_seen_total: "Leader changes",
+  peer_receive_bytes_per_second: "Data from peers",
+  peer_rtt_p99_seconds: "Peer round trip, p99",
+  probe_read_p50_seconds: "Read latency, median",
+  scrape_duration_seconds: "Response time of /metrics",
+  up: "Members up",
+};
 const WORDS: Record<string, string> = { db: "database", fds: "file descriptors", p50: "median", rtt: "round trip" };
 
 /** The chart of any metric of the API. */

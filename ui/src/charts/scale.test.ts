@@ -6,13 +6,22 @@ const range = { from: 0, to: 100 };
 test.each([
   [2300, [], [1000, 2000]],
   [11, [], [5, 10]],
-  [3.1, [10], [5]],
-  [0, [], [0.5]],
-  [640, [500], [250]],
+  [3.1, [10], [5, 10]],
+  [0, [], [1, 2]],
+  [640, [500], [250, 500]],
+  [4e6, [268e6], [1e8, 2e8]],
+  [0.032, [], [0.01, 0.02, 0.03]],
 ])("the scale up to %s with limits %s has the lines %s", (largest, limits, ticks) => {
   const scale = scaleOf(largest, limits);
   expect(scale.ticks).toEqual(ticks);
   expect(scale.top).toBeGreaterThan(largest);
+});
+
+test("every scale has two or three lines below its top", () => {
+  for (let largest = 1e-4; largest < 1e12; largest *= 1.03) {
+    const { top, ticks } = scaleOf(largest);
+    expect([2, 3]).toContain(ticks.filter((tick) => tick > 0 && tick < top).length);
+  }
 });
 
 test("a line has a gap where nothing was seen", () => {

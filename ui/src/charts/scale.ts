@@ -13,18 +13,19 @@ export interface Scale {
   ticks: number[];
 }
 
-const STEPS = [1, 2, 2.5, 5, 10];
+const STEPS = [5, 2.5, 2, 1];
+// Of a chart without values: it has the lines 1 and 2.
+const EMPTY_TOP = 2.3;
 
-/** A scale from 0 with at most three lines, that has room for the values and the limits. */
+/** A scale from 0 with two or three lines at round values, that has room for the values and the limits. */
 export function scaleOf(largest: number, limits: readonly number[] = []): Scale {
-  const top = Math.max(largest * 1.15, ...limits.map((limit) => limit * 1.15)) || 1;
-  const magnitude = 10 ** Math.floor(Math.log10(top / 3));
-  const step = (STEPS.find((each) => each * magnitude * 3 >= top * 0.999) ?? 10) * magnitude;
-  const ticks: number[] = [];
-  // The text of a limit names its value already.
-  const isLimit = (tick: number) => limits.some((limit) => Math.abs(limit - tick) < top * 0.05);
-  for (let tick = step; tick < top * 0.97; tick += step) if (!isLimit(tick)) ticks.push(Number(tick.toPrecision(6)));
-  return { top, ticks };
+  const top = 1.15 * Math.max(largest, ...limits) || EMPTY_TOP;
+  // A higher label would reach into the chart above.
+  const highest = 0.9 * top;
+  const magnitude = 10 ** Math.floor(Math.log10(highest / 2));
+  const step = (STEPS.find((each) => 2 * each * magnitude <= highest) ?? 1) * magnitude;
+  const counts = 3 * step <= highest ? [1, 2, 3] : [1, 2];
+  return { top, ticks: counts.map((count) => Number((count * step).toPrecision(6))) };
 }
 
 export function largestOf(lines: readonly (readonly Point[])[]): number {
@@ -98,9 +99,4 @@ export const spreadOf = (points: readonly Point[]) =>
 export function valueAt(points: readonly Point[], time: number, gap: number): number | null {
   const point = points.findLast(([at]) => at <= time);
   return point && time - point[0] <= gap ? point[1] : null;
-}
-
-/** Times of the axis below a chart: the ends and equal steps between them. */
-export function axisTimes({ from, to }: Range, count = 6): number[] {
-  return Array.from({ length: count + 1 }, (_, index) => from + ((to - from) * index) / count);
 }

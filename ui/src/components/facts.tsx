@@ -1,8 +1,9 @@
-// Seven facts of a healthy cluster, each with a second line.
+// Eight facts of a healthy cluster, each with a second line.
 import type { ReactNode } from "react";
 import { address } from "../address";
 import type { ClusterStatus, CurrentMetrics, Leader, Member } from "../data/types";
 import { restoreText } from "../judge/backup";
+import { failedShare, failingText } from "../judge/failed_requests";
 import { datesOf, nextLimit } from "../judge/forecast";
 import { type Latency, latencyOf } from "../judge/latency";
 import { parse, sameDay, secondsSince, since } from "../text/time";
@@ -70,6 +71,12 @@ function latencyFact({ metrics }: FactSources): Fact {
   };
 }
 
+function failuresFact({ metrics }: FactSources): Fact {
+  if (metrics?.error_ratio == null) return { value: UNKNOWN, more: "" };
+  const more = [failingText(metrics.failing_method), windowText("error_ratio", metrics.windows)];
+  return { value: failedShare(metrics.error_ratio), more: more.filter(Boolean).join(", ") };
+}
+
 function versionsFact({ status }: FactSources): Fact {
   const { version_min: least, version_max: most } = status;
   const same = least === most;
@@ -106,6 +113,7 @@ const FACTS: readonly [string, (sources: FactSources) => Fact][] = [
   ["Elections", electionsFact],
   ["Database", databaseFact],
   ["Read / write latency", latencyFact],
+  ["Failed requests", failuresFact],
   ["Versions", versionsFact],
   ["Backup", backupFact],
   ["Certificates", certificatesFact],

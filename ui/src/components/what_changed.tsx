@@ -2,21 +2,23 @@
 import { type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
-import { chartOf } from "../charts/metrics";
+import { useLimitedScale } from "../charts/limited_scale";
+import { chartOf, memberTone } from "../charts/metrics";
 import { Plot } from "../charts/plot";
 import { largestOf, type Point, type Range, scaleOf } from "../charts/scale";
 import { query } from "../data/client";
 import { useEvents, useMembers } from "../data/cluster";
-import { useHistory, type Window } from "../data/history";
+import { NO_SERIES, type Series, useHistory, WHOLE_CLUSTER, type Window } from "../data/history";
 import { useNow } from "../data/page";
 import type { IncidentChart } from "../data/types";
-import type { Times } from "../data/writes";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { minute, parse } from "../text/time";
 import { ChartName } from "./chart_name";
+import { ChartState } from "./chart_state";
+import { type Column, useColumns } from "./columns";
 import { HistoryNote } from "./history_note";
 import { Link } from "./link";
-import { ROLE_LEGEND, RoleStrip } from "./role_strip";
+import { ROLE_LEGEND, ROLE_METRICS, RoleStrip } from "./role_strip";
 
 // The axis of an open incident moves in steps, so that charts are not drawn every second.
 const STEP = 10_000;
@@ -25,36 +27,74 @@ const GROWS_BY = 10 * 60_000;
 
 const NONE: readonly Point[] = [];
 
+type Drawn = Pick<IncidentChart, "member" | "by_member">;
+
+/** `factor`: from the unit of the API. A member has the same colour as on the Metrics page. */
+export function linesOf({ member, by_member }: Drawn, series: Series, columns: readonly Column[], factor: number) {
+  const line = (name: string, tone: string, points = NONE) => ({
+    name,
+    tone,
+    points: points.map(([at, value]): Point => [at, value * factor]),
+  });
+  if (member !== null) return [line(member, "", [...series.members.values()][0])];
+  if (!by_member) return [line("Cluster", "", series.cluster)];
+  const removed = [...series.members.keys()].filter((id) => !columns.some((column) => column.id === id));
+  return [...columns, ...removed.map((id) => ({ id, name: id }))]
+    .map(({ id, name }, index) => line(name, memberTone(index), series.members.get(id)))
+    .filter(({ points }) => points.length > 0);
+}
+
+/** The monitor may have started within the range. */
+export function startOfData({ members }: Series, { from, to }: Range): number {
+  const first = Math.min(...[...members.values()].map((points) => points[0]?.[0] ?? Infinity));
+  return first > from && first < to ? first : from;
+}
+
 interface StripProps {
+  chart: IncidentChart;
   cluster: string;
+  columns: readonly Column[];
   window: Window;
   range: Range;
   marks: readonly Mark[];
 }
 
-function Strip({ chart, tone, cluster, window, range, marks }: StripProps & { chart: IncidentChart; tone: string }) {
-  const { name, unit, factor, text, tick } = chartOf(chart.metric);
-  const series = useHistory(cluster, chart.metric, window, chart.member ?? "cluster");
-  const lines = useMemo(() => {
-    const points = chart.member === null ? series.cluster : ([...series.members.values()][0] ?? NONE);
-    const scaled = points.map(([at, value]): Point => [at, value * factor]);
-    return [{ name: chart.member ?? "Cluster", tone, points: scaled }];
-  }, [series, chart.member, factor, tone]);
-  const scale = useMemo(() => scaleOf(largestOf(lines.map((line) => line.points))), [lines]);
+function Strip({ chart, cluster, columns, window, range, marks }: StripProps) {
+  const { metric, member, by_member } = chart;
+  const { name, unit, factor, text, tick } = chartOf(metric);
+  const series = useHistory(cluster, metric, window, by_member ? null : (member ?? WHOLE_CLUSTER));
+  const lines = useMemo(
+    () => linesOf({ member, by_member }, series, columns, factor),
+    [member, by_member, series, columns, factor],
+  );
+  const quotas = useHistory(metric === "db_size_bytes" ? cluster : null, "db_quota_bytes", window, WHOLE_CLUSTER);
+  const quota = quotas.cluster.at(-1)?.[1];
+  const limited = useLimitedScale(cluster, { metric, factor }, lines);
+  const limits = quota ? [{ at: quota, text: `quota ${text(quota)}` }] : limited.limits;
+  const scale = quota ? scaleOf(largestOf(lines.map(({ points }) => points)), [quota]) : limited.scale;
+  const isEmpty = series !== NO_SERIES && lines.every(({ points }) => points.length === 0);
   return (
     <>
       <div>
         <ChartName name={name} unit={unit} lines={lines} text={text}>
-          <b className={tone}>{name}</b>
-          <span className="muted">{[unit, chart.member].filter(Boolean).join(", ")}</span>
+          <b>{name}</b>
+          <span className="muted">{[unit, member, isEmpty && "no data"].filter(Boolean).join(", ")}</span>
+          {by_member && (
+            <span className="member-key">
+              {lines.map((line) => (
+                <span key={line.name}>
+                  <i className={`swatch ${line.tone}`} />
+                  {line.name}
+                </span>
+              ))}
+            </span>
+          )}
         </ChartName>
       </div>
-      <Plot {...{ range, marks, scale, lines }} gap={series.gap} tick={tick} />
+      <Plot {...{ range, marks, scale, lines, limits }} gap={series.gap} tick={tick} />
     </>
   );
 }
-
-const TONES = ["m2", "m1"];
 
 interface Props {
   cluster: string;
@@ -63,7 +103,7 @@ interface Props {
   /** Lines through all charts, beside those of events. */
   marks: readonly Mark[];
   /** More about the same time. */
-  children?: (times: Times, range: Range) => ReactNode;
+  children?: (range: Range) => ReactNode;
 }
 
 export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
@@ -74,8 +114,10 @@ export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
   const to = Math.min(end ?? now, now);
   const length = end === undefined ? Math.ceil((now - from) / GROWS_BY) * GROWS_BY : end - from;
   const window = useMemo((): Window => ({ length, end: end ?? null }), [length, end]);
-  const range = useMemo(() => ({ from, to }), [from, to]);
-  const members = useMembers(cluster).data?.members ?? [];
+  const up = useHistory(cluster, "up", window, null, ROLE_METRICS);
+  const start = startOfData(up, { from, to });
+  const range = useMemo(() => ({ from: start, to }), [start, to]);
+  const columns = useColumns(useMembers(cluster).data?.members);
   const shown = { from: new Date(from).toISOString(), to: end === undefined ? null : new Date(end).toISOString() };
   const events = useEvents({ cluster, ...shown, type: MARKED, limit: 50 }).data?.events;
   const marks = useMemo(() => [...own, ...marksOf(events ?? [])], [own, events]);
@@ -84,9 +126,9 @@ export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
     <section>
       <div className="head">
         <h2>
-          What changed <small>since {minute(from)}</small>
+          What changed <small>since {minute(start)}</small>
         </h2>
-        <span className="note">{ROLE_LEGEND}</span>
+        <ChartState of={up}>{ROLE_LEGEND}</ChartState>
         <Link className="push" href={query(address(cluster, "metrics"), shown)}>
           All metrics for this period
         </Link>
@@ -94,13 +136,13 @@ export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
       <div className="strips">
         <div className="who muted">Events</div>
         <MarkLabels range={range} marks={marks} />
-        {members.map((member) => (
-          <RoleStrip key={member.id_hex ?? member.name} id={member.id_hex ?? ""} label={member.name} {...common} />
+        {columns.map(({ id, name }) => (
+          <RoleStrip key={id || name} id={id} label={name} {...common} />
         ))}
       </div>
       <div className="strips tall">
-        {charts.map((chart, index) => (
-          <Strip key={`${chart.metric} ${chart.member}`} chart={chart} tone={TONES[index] ?? ""} {...common} />
+        {charts.map((chart) => (
+          <Strip key={`${chart.metric} ${chart.member}`} chart={chart} columns={columns} {...common} />
         ))}
       </div>
       <div className="strips">
@@ -108,7 +150,7 @@ export function WhatChanged({ cluster, charts, marks: own, children }: Props) {
         <Axis range={range} />
       </div>
       <HistoryNote />
-      {children?.(shown, range)}
+      {children?.(range)}
     </section>
   );
 }

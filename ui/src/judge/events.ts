@@ -20,6 +20,7 @@ export const NOTABLE = [
   "configuration_changed",
   "cluster_restored",
   "keys_deleted",
+  "leases_expired",
   "maintenance_started",
   "maintenance_ended",
   "alert_firing",

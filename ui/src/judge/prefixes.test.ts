@@ -19,6 +19,8 @@ test("prefixes are sorted by size or by growth, and unknown growth comes last", 
 
 test.each([
   [[rowOf("/app/", 600, null), rowOf("/b/", 400, null)], "/app/ holds 60 % of the data."],
+  [[{ ...rowOf("/a/", 900, null), parts: [rowOf("/a/b/", 700, null)] }], "/a/b/ holds 70 % of the data."],
+  [[{ ...rowOf("/a/", 900, null), parts: [rowOf("/a/b/", 300, null)] }], "/a/ holds 90 % of the data."],
   [[rowOf("/app/", 5, null)], "No single prefix stands out."],
   [
     [rowOf("/app/", 5, null), { ...rowOf("keys without a slash", 990, null), prefix: null }],

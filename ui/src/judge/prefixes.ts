@@ -12,6 +12,8 @@ export interface PrefixRow {
   bytes: number;
   /** Bytes a day; null: not known. */
   growth: number | null;
+  /** Longer prefixes that have much of its data. */
+  parts?: PrefixRow[];
 }
 
 export interface PrefixUse {
@@ -29,6 +31,7 @@ export function measured(answer: PrefixHistory): PrefixUse {
     keys: each.keys,
     bytes: each.bytes,
     growth: each.growth_bytes_per_day,
+    parts: each.parts.map((part) => ({ ...part, key: part.prefix, name: part.prefix, growth: null })),
   }));
   return { keys: answer.keys ?? 0, bytes: answer.bytes ?? 0, growth: answer.growth_bytes_per_day, rows };
 }
@@ -81,8 +84,9 @@ const NOTABLE_SHARE = 0.1;
 
 /** "/registry/events/ holds 49 % of the data." */
 export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">): string {
-  const [largest] = sorted(rows, "size");
-  if (!largest || largest.bytes < bytes * NOTABLE_SHARE) return "No single prefix stands out.";
+  const [row] = sorted(rows, "size");
+  if (!row || row.bytes < bytes * NOTABLE_SHARE) return "No single prefix stands out.";
+  const largest = row.parts?.find((part) => 2 * part.bytes > row.bytes) ?? row;
   const share = `${percent(largest.bytes, bytes)} of the data.`;
   return largest.prefix === null
     ? `The largest group is “${largest.name}”, with ${share}`

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { WriteGroup, WriteHistory, WriteRates } from "../data/types";
-import { inSteps, type Measure, rateAt, rowsIn, stripsOf, writesBelow } from "./writes";
+import { inSteps, type Measure, rateAt, risenMeasure, rowsIn, stripsOf, writesBelow } from "./writes";
 
 const ratesOf = (writes: number, bytes = 1): WriteRates => ({
   writes_per_second: writes,
@@ -73,6 +73,28 @@ test.each([
   expect(writesBelow(answerOf(LISTED), prefix)).toBe(rate);
   expect(writesBelow(answerOf([...LISTED, groupOf(null, 1)]), prefix)).toBe(withOthers);
   expect(writesBelow(answerOf([], { total: null }), prefix)).toBeNull();
+});
+
+test.each([
+  ["by-dev/meta/", 3, 3],
+  ["by-dev/meta/", 30, null],
+  ["by-dev/meta/session/", 30, 2],
+  ["cache:", 3, 7],
+  ["", 3, 7],
+])("%j in a group with %i writes a second has %s", (prefix, ofGroup, rate) => {
+  const deep = groupOf("by-dev/", ofGroup, 1, { parts: parts("by-dev/meta/binlog/", "by-dev/meta/session/") });
+  expect(writesBelow(answerOf([deep, groupOf("cache:", 7)]), prefix)).toBe(rate);
+});
+
+test.each([
+  [11, 90_000, 10, "bytes"],
+  [100, 10_000, 10, "writes"],
+  [1, 1000, 10, "writes"],
+  [11, 90_000, null, "writes"],
+])("%i writes with %i bytes after %s with 1000 are ranked by %s", (writes, bytes, before, measure) => {
+  const total = { ...ratesOf(writes), bytes_per_second: bytes };
+  const answer = answerOf([], { total: { ...total, writes_per_second_before: before, bytes_per_second_before: 1000 } });
+  expect(risenMeasure(answer)).toBe(measure);
 });
 
 test("a plain key is shown with its prefix", () => {

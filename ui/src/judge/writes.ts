@@ -61,6 +61,15 @@ function rowsOf({ groups, shows_keys }: WriteHistory, measure: Measure): WriteRo
   return [...rows(false).sort(byRate), ...rows(true)];
 }
 
+/** Bytes if the values have become much larger than before, as in the monitor's sentence about a rise. */
+export function risenMeasure(answer: WriteHistory | undefined): Measure {
+  const total = answer?.total;
+  if (!total?.writes_per_second_before || !total.bytes_per_second_before) return "writes";
+  const bytes = total.bytes_per_second / total.bytes_per_second_before;
+  const writes = total.writes_per_second / total.writes_per_second_before;
+  return bytes > 2 * Math.max(1, writes) ? "bytes" : "writes";
+}
+
 /** The rows of the selected period, then the other rows of the whole range, whose strips can still be selected in. */
 export function rowsIn(whole: WriteHistory, period: WriteHistory | undefined, measure: Measure): WriteRow[] {
   if (!period) return rowsOf(whole, measure);
@@ -74,22 +83,34 @@ export function rowsIn(whole: WriteHistory, period: WriteHistory | undefined, me
 // The monitor lists at most this many parts of a group.
 const LISTED_PARTS = 3;
 
+// With more of a group outside of its listed parts, their sum would understate a prefix.
+const MOST_UNLISTED = 0.1;
+
+const sumOf = (rows: readonly { rates: WriteRates }[]) =>
+  rows.reduce((sum, { rates }) => sum + rates.writes_per_second, 0);
+
+function writesInGroup(group: WriteGroup, prefix: string): number | null {
+  const rest = prefix.slice(group.prefix?.length);
+  const part = group.parts.find(({ name }) => (group.resource === null ? name === prefix : `${name}/` === rest));
+  if (part) return part.rates.writes_per_second;
+  const outermost = group.parts.filter((each) => !group.parts.some((p) => p !== each && each.name.startsWith(p.name)));
+  const below = outermost.filter(({ name }) => name.startsWith(prefix));
+  if (below.length > 0) return sumOf(outermost) >= (1 - MOST_UNLISTED) * sumOf([group]) ? sumOf(below) : null;
+  return /^[^/]*\/$/.test(rest) && group.parts.length < LISTED_PARTS ? 0 : null;
+}
+
 /** Writes per second below a prefix. Null: unknown, because the history does not list this prefix separately. */
 export function writesBelow(answer: WriteHistory | undefined, prefix: string): number | null {
   if (!answer?.total) return null;
   const { groups } = answer;
-  // Keys without a slash have the empty prefix.
+  // The empty prefix stands for the keys without a slash, some of which have groups such as "session:".
+  const inner = groups.filter((each) =>
+    prefix ? each.prefix?.startsWith(prefix) : each.prefix?.includes("/") === false,
+  );
   const outer = groups.find((each) => (each.prefix ? prefix.startsWith(each.prefix) : each.prefix === prefix));
-  if (outer?.prefix === prefix) return outer.rates.writes_per_second;
-  if (outer) {
-    const rest = prefix.slice(outer.prefix?.length);
-    const part = outer.parts.find(({ name }) => (outer.resource === null ? name === prefix : `${name}/` === rest));
-    const wouldBeListed = /^[^/]*\/$/.test(rest) && outer.parts.length < LISTED_PARTS;
-    return part?.rates.writes_per_second ?? (wouldBeListed ? 0 : null);
-  }
-  if (groups.some((each) => each.prefix === null)) return null;
-  const inner = groups.filter((each) => prefix !== "" && each.prefix?.startsWith(prefix));
-  return inner.reduce((sum, { rates }) => sum + rates.writes_per_second, 0);
+  if (outer?.prefix === prefix) return sumOf(prefix ? [outer] : inner);
+  if (outer) return writesInGroup(outer, prefix);
+  return groups.some((each) => each.prefix === null) ? null : sumOf(inner);
 }
 
 /** A row's rate in one step of time. */

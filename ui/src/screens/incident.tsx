@@ -1,6 +1,7 @@
 // One incident: while it is open, what to do; after its end, what happened.
 import { useMemo, useState } from "react";
 import { address } from "../address";
+import type { Range } from "../charts/scale";
 import { Block, Loading, TryAgain } from "../components/block";
 import { HeadlineSection } from "../components/headline";
 import { Link } from "../components/link";
@@ -17,7 +18,7 @@ import { matchersOf } from "../judge/silence";
 import { tasksOf, turningMarks } from "../judge/timeline";
 import { firstLine } from "../text/incident";
 import { sentence } from "../text/sentence";
-import { zone } from "../text/time";
+import { parse, zone } from "../text/time";
 import { SilenceForm } from "./alerts/silence_form";
 import { Cause } from "./incident/cause";
 import { Timeline } from "./incident/timeline";
@@ -70,6 +71,15 @@ function End({ story }: { story: IncidentStory }) {
   );
 }
 
+function IncidentWrites({ story: { cluster, writes }, charted }: { story: IncidentStory; charted: Range }) {
+  const from = Math.max(parse(writes?.from) ?? 0, charted.from);
+  const to = parse(writes?.to) ?? charted.to;
+  const range = useMemo(() => ({ from, to }), [from, to]);
+  if (!writes) return null;
+  const times = { from: writes.from, to: writes.to };
+  return <WritesSection {...{ cluster, times, range }} rankedBy={writes.measure ?? "rise"} />;
+}
+
 function Incident({ story }: { story: IncidentStory }) {
   const now = useNow(MINUTE);
   const hasEnded = story.ended_at !== null;
@@ -98,7 +108,7 @@ function Incident({ story }: { story: IncidentStory }) {
       <div className={story.charts.length > 0 ? "split section grow" : "section grow"}>
         {story.charts.length > 0 && (
           <WhatChanged cluster={story.cluster} charts={story.charts} marks={marks}>
-            {(times, range) => <WritesSection cluster={story.cluster} times={times} range={range} />}
+            {(range) => <IncidentWrites story={story} charted={range} />}
           </WhatChanged>
         )}
         <div>

@@ -1,10 +1,12 @@
 // Keys of a cluster, and how much each prefix takes.
 import { type FormEvent, useMemo, useState } from "react";
-import { setParameters, useView } from "../address";
+import { address, setParameters, useView } from "../address";
 import { Block } from "../components/block";
+import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Pick } from "../components/pick";
+import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
@@ -16,6 +18,7 @@ import { useRights } from "../data/rights";
 import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
 import { useWrites } from "../data/writes";
 import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
+import { printable } from "../text/names";
 import { sentence } from "../text/sentence";
 import { count, duration, size, UNKNOWN } from "../text/units";
 import { COUNT_PATH, Count } from "./keys/count";
@@ -109,12 +112,31 @@ const ORDERS = [
   { value: "growth", text: "Fastest growing" },
 ];
 
-/** What the monitor has measured; below a prefix, what etcd says now. */
-function usePrefixes(cluster: string, under: string, from: string, mayRead: boolean) {
-  const history = useResource<PrefixHistory>(under === "" ? query(COUNT_PATH, { cluster, from }) : null, {
-    every: 15_000,
-    topics: ["alert"],
-  });
+interface KeyAccess {
+  /** May see the monitor's counts of the keys. */
+  counts: boolean;
+  /** May read keys from etcd; undefined: not known yet. */
+  keys: boolean | undefined;
+  text: string;
+}
+
+/** The page requests only what the monitor would answer, since `api.keys` is off by default. */
+function useKeyAccess(cluster: string): KeyAccess {
+  const { may, why, known, authentication } = useRights();
+  const isPermitted = may("keys", cluster);
+  const { data, problem } = useWrites(cluster, "", { from: "1m", to: null });
+  const isOn = problem && !data ? true : data?.shows_keys;
+  const counts = isPermitted || (known && !authentication);
+  if (!isPermitted) return { counts, keys: known ? false : undefined, text: why("keys") };
+  const off = "This page shows prefixes only. To browse keys and values, set `api: {keys: true}` in the configuration.";
+  return { counts, keys: isOn, text: isOn ? "Values are read when a key is opened." : isOn === false ? off : "" };
+}
+
+/** What the monitor has measured; below a prefix, what etcd says now if keys may be read. */
+function usePrefixes(cluster: string, under: string, from: string, { counts, keys: mayRead }: KeyAccess) {
+  const isCounted = counts && (under === "" || mayRead === false);
+  const path = query(COUNT_PATH, { cluster, from, under: under || null });
+  const history = useResource<PrefixHistory>(isCounted ? path : null, { every: 15_000, topics: ["alert"] });
   const isMeasured = history.data !== undefined && history.data.measured_at !== null;
   // Reading all keys is expensive, so a lost connection does not cause it.
   const isMissing = under !== "" || history.problem instanceof Problem || (history.data && !isMeasured);
@@ -180,9 +202,9 @@ export function KeysScreen({ cluster }: { cluster: string }) {
   const prefix = parameters.get("prefix") ?? "";
   const from = RANGES.find((each) => each.value === parameters.get("from"))?.value ?? "7d";
   const order = parameters.get("sort") === "growth" ? "growth" : "size";
-  const rights = useRights();
-  const may = rights.may("keys", cluster);
-  const { use, now, history } = usePrefixes(cluster, prefix, from, may);
+  const access = useKeyAccess(cluster);
+  const may = access.keys === true;
+  const { use, now, history } = usePrefixes(cluster, prefix, from, access);
   const length = useWritesLength(cluster);
   const writes = useWrites(cluster, prefix, timesOf({ length, end: null })).data;
   const outdated = history?.outdated;
@@ -200,7 +222,14 @@ export function KeysScreen({ cluster }: { cluster: string }) {
             {outdated && <Sign tone="unknown" />}
             {title} <span>{rest}</span>
           </h1>
-          <p>{may ? "Values are read when a key is opened." : rights.why("keys")}</p>
+          <p>
+            <Prose text={access.text} />
+          </p>
+          {prefix && !may && (
+            <p>
+              Only <code>{printable(prefix)}</code> is shown. <Link href={address(cluster, "keys")}>All prefixes</Link>
+            </p>
+          )}
           {history && <Count history={history} />}
         </div>
         {may && (

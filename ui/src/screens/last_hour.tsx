@@ -1,10 +1,10 @@
-// The last hour of a cluster on one time axis: who led, who was down, and what load, latency and disks did.
+// The last hour of a cluster on one time axis: who led, who was down, and what load, failures, latency and disks did.
 import { memo, type ReactNode, useMemo } from "react";
 import { address } from "../address";
 import { Axis, MarkLabels } from "../charts/axis";
 import { useLimitedScale } from "../charts/limited_scale";
 import { type Limit, Plot } from "../charts/plot";
-import { largestOf, type Point, type Range, type Scale, scaleOf } from "../charts/scale";
+import { largestOf, type Point, type Range, scaleOf } from "../charts/scale";
 import { AboveLimit } from "../components/above_limit";
 import { ChartName } from "../components/chart_name";
 import { ChartState } from "../components/chart_state";
@@ -20,6 +20,7 @@ import { HOUR, type Series, timesOf, useFittedWindow, useHistory } from "../data
 import { MINUTE, useNow } from "../data/page";
 import type { CurrentMetrics, UnusualValue } from "../data/types";
 import { MARKED, type Mark, marksOf } from "../judge/events";
+import { failedShare, failingText } from "../judge/failed_requests";
 import { quantileOf } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
 import { valuesAt } from "../judge/past_state";
@@ -29,6 +30,7 @@ import { type Windows, windowText } from "../text/window";
 const OF_CLUSTER = [
   "read_requests_per_second",
   "write_requests_per_second",
+  "error_ratio",
   "probe_read_p50_seconds",
   "probe_read_p99_seconds",
   "wal_fsync_p99_seconds",
@@ -61,6 +63,24 @@ function Load({ range, marks, reads, writes, children }: StripProps & { reads: S
         </ChartName>
       </div>
       <Plot {...{ range, marks, scale, lines }} gap={reads.gap} />
+    </>
+  );
+}
+
+function Failures({ cluster, range, marks, series, children }: StripProps & { cluster: string; series: Series }) {
+  const lines = useMemo(
+    () => [{ name: "Cluster", tone: "", points: series.cluster.map(([at, ratio]): Point => [at, 100 * ratio]) }],
+    [series],
+  );
+  const { scale, limits } = useLimitedScale(cluster, { metric: "error_ratio", factor: 100 }, lines);
+  return (
+    <>
+      <div>
+        <ChartName name="Failed requests" unit="%" lines={lines} text={digits}>
+          {children}
+        </ChartName>
+      </div>
+      <Plot {...{ range, marks, scale, lines, limits }} gap={series.gap} />
     </>
   );
 }
@@ -103,13 +123,7 @@ const sizeTick = (bytes: number) => size(bytes, 2);
 function Database({ range, marks, series, quota, children }: StripProps & { series: Series; quota: number | null }) {
   const lines = useMemo(() => [{ name: "Largest member", tone: "", points: series.cluster }], [series]);
   const limits = useMemo(() => (quota === null ? NO_LIMITS : [{ at: quota, text: "quota" }]), [quota]);
-  const scale = useMemo((): Scale => {
-    const full = scaleOf(
-      largestOf([series.cluster]),
-      limits.map((limit) => limit.at),
-    );
-    return { ...full, ticks: full.ticks.slice(0, 1) };
-  }, [series, limits]);
+  const scale = useMemo(() => scaleOf(largestOf([series.cluster]), quota === null ? [] : [quota]), [series, quota]);
   return (
     <>
       <div>
@@ -163,6 +177,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   const up = useHistory(cluster, "up", window, null, ROLE_METRICS);
   const reads = useHistory(cluster, "read_requests_per_second", window, "cluster", OF_CLUSTER);
   const writes = useHistory(cluster, "write_requests_per_second", window, "cluster", OF_CLUSTER);
+  const failures = useHistory(cluster, "error_ratio", window, "cluster", OF_CLUSTER);
   const probe = useHistory(cluster, "probe_read_p99_seconds", window, "cluster", OF_CLUSTER);
   const median = useHistory(cluster, "probe_read_p50_seconds", window, "cluster", OF_CLUSTER);
   const fsync = useHistory(cluster, "wal_fsync_p99_seconds", window, "cluster", OF_CLUSTER);
@@ -170,6 +185,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   const totals = totalsOf(metrics, end, {
     read_requests_per_second: reads,
     write_requests_per_second: writes,
+    error_ratio: failures,
     probe_read_p50_seconds: median,
     probe_read_p99_seconds: probe,
     wal_fsync_p99_seconds: fsync,
@@ -216,6 +232,10 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
             <Caption text="started" metric="requests_per_second" windows={windows} />
           )}
         </Load>
+        <Failures {...common} cluster={cluster} series={failures}>
+          <b>{marked("error_ratio", failedShare(totals.error_ratio))} failed</b>
+          <Caption text={failingText(metrics?.failing_method)} metric="error_ratio" windows={windows} />
+        </Failures>
         <Latency
           {...common}
           cluster={cluster}

@@ -27,7 +27,7 @@ import {
 import { useNow } from "../data/page";
 import { MARKED, marksOf } from "../judge/events";
 import { moment } from "../text/time";
-import { age } from "../text/units";
+import { exact } from "../text/units";
 import { ChooseRanges } from "./metrics/choose";
 import { COMPARED, ComparedRow, comparedIn } from "./metrics/compared";
 import { Grid } from "./metrics/grid";
@@ -166,7 +166,7 @@ function Comparison({ compared, ...props }: ChartsProps & { compared: readonly C
   const offset = offsetOf(ranges, range);
   const other = useMemo(() => ({ from: range.from - offset, to: range.to - offset }), [range, offset]);
   const common = { cluster, a, b, range, offset, cursor, picked, group: metricsOf(compared) };
-  const sinceStart = (time: number) => age((time - range.from) / 1000);
+  const sinceStart = (time: number) => exact(time / 1000);
   const choose = (first: Range, second: Range) => show({ window: windowOf(first, now), other: { start: second.from } });
   return (
     <div className="charts compare">
@@ -184,7 +184,7 @@ function Comparison({ compared, ...props }: ChartsProps & { compared: readonly C
       </ChartArea>
       <div className="chart">
         <div />
-        <Axis range={range} cursor={cursor} text={sinceStart} />
+        <Axis range={range} cursor={cursor} elapsed={sinceStart} />
         <div />
       </div>
     </div>

@@ -6,7 +6,7 @@ import { HOUR, useHistory } from "../data/history";
 import { useNow } from "../data/page";
 import type { CurrentMetrics } from "../data/types";
 import { datesOf } from "../judge/forecast";
-import { day, parse } from "../text/time";
+import { parse } from "../text/time";
 import { age, percent, size } from "../text/units";
 
 const DAY = 24 * HOUR;
@@ -58,7 +58,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
           <span className="muted">{full?.member ?? "largest member"}</span>
         </div>
         <svg className="plots" aria-hidden="true">
-          {ticks.slice(0, 1).map((tick) => (
+          {ticks.map((tick) => (
             <g key={tick}>
               <line className="grid" x1="0" x2="100%" y1={`${yOf(tick, top)}%`} y2={`${yOf(tick, top)}%`} />
               <text className="tick" x="0" dx="-6" dy="4" y={`${yOf(tick, top)}%`} textAnchor="end">
@@ -90,7 +90,7 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
       </div>
       <div className="chart">
         <div />
-        <Axis range={range} text={day} />
+        <Axis range={range} />
         <div />
       </div>
     </>

@@ -46,10 +46,12 @@ export const utc = (time: number) => `${new Date(time).toISOString().slice(0, 19
 export const zone = (time: number) =>
   formats.zone.formatToParts(time).find((part) => part.type === "timeZoneName")?.value ?? "";
 
+/** Milliseconds that the clocks of the page's time zone are ahead of UTC. */
+export const zoneOffset = (time: number) => (isUtc ? 0 : -new Date(time).getTimezoneOffset() * 60_000);
+
 /** For a field of the type datetime-local, in the time zone of the page. */
 export function fieldText(time: number, withSeconds = false): string {
-  const offset = isUtc ? 0 : new Date(time).getTimezoneOffset() * 60_000;
-  return new Date(time - offset).toISOString().slice(0, withSeconds ? 19 : 16);
+  return new Date(time + zoneOffset(time)).toISOString().slice(0, withSeconds ? 19 : 16);
 }
 
 /** NaN if the field is empty. */

@@ -89,7 +89,7 @@ export function WriteTable({ cluster, whole, period, measure, range, cursor, pic
             <th>{hasWriters ? "Resource or prefix" : "Prefix"}</th>
             <th>
               <span className="hidden">Over time</span>
-              <Axis range={range} count={4} />
+              <Axis range={range} />
             </th>
             <th className="num">
               {measure === "bytes" ? "Data/s" : "Writes/s"}

@@ -7,7 +7,7 @@ import { Problem, query } from "../../data/client";
 import { MINUTE, useNow } from "../../data/page";
 import type { WriteHistory } from "../../data/types";
 import { isoTimes, type Times, usePickedWrites, useWrites } from "../../data/writes";
-import { inSteps, periodOf } from "../../judge/writes";
+import { inSteps, type Measure, periodOf, risenMeasure } from "../../judge/writes";
 import { printable } from "../../text/names";
 import { sentence } from "../../text/sentence";
 import { span } from "../../text/time";
@@ -76,16 +76,21 @@ interface Props {
   range: Range;
   /** Only this prefix. */
   under?: string;
+  /** The measure until the user picks one. "rise": the one that rose more. */
+  rankedBy?: Measure | "rise";
   /** More controls. */
   children?: ReactNode;
 }
 
 /** Inside a ChartArea, whose cursor and selection it shares. */
-export function Writes({ cluster, times, range, under = "", selection, children }: Props & { selection: Selection }) {
+export function Writes(props: Props & { selection: Selection }) {
+  const { cluster, times, range, under = "", rankedBy = "writes", selection, children } = props;
   const { cursor } = selection;
   const now = useNow(MINUTE);
-  const measure = useView().parameters.get("measure") === "bytes" ? "bytes" : "writes";
   const whole = useWrites(cluster, under, times);
+  const chosen = useView().parameters.get("measure");
+  const usual = rankedBy === "rise" ? risenMeasure(whole.data) : rankedBy;
+  const measure = chosen === "bytes" || chosen === "writes" ? chosen : usual;
   const picked = selection.picked && whole.data ? inSteps(selection.picked, whole.data) : null;
   const period = usePickedWrites(cluster, under, picked);
   const selected = period.data && periodOf(period.data);
@@ -115,7 +120,7 @@ export function Writes({ cluster, times, range, under = "", selection, children 
               label="Measure"
               choices={MEASURES}
               value={measure}
-              onPick={(value) => setParameters({ measure: value === "bytes" ? value : null }, true)}
+              onPick={(value) => setParameters({ measure: value === rankedBy ? null : value }, true)}
             />
           )}
         </div>

@@ -67,7 +67,7 @@ function Periods({ periods, now }: { periods: readonly Period[]; now: number }) 
   return (
     <div className="coverage">
       <HeatStrip cells={cells} range={range} />
-      <Axis range={range} count={4} />
+      <Axis range={range} />
       <ul className="lines">
         {shown.map(({ from, to, isGap, tone, text }) => (
           <li key={`${from} ${isGap}`}>

@@ -102,7 +102,7 @@ export function Seconds({ result }: { result: Result }) {
       </div>
       <div className="strips">
         <div />
-        <Axis range={range} text={second} />
+        <Axis range={range} elapsed={second} />
       </div>
     </section>
   );

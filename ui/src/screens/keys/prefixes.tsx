@@ -46,14 +46,14 @@ export function growthText(bytes: number | null | undefined): string {
   return `${bytes > 0 ? "+" : "−"}${size(Math.abs(bytes))}`;
 }
 
-type RowProps = Pick<Props, "use" | "canOpen" | "writes"> & { row: PrefixRow; largest: number };
+type RowProps = Pick<Props, "use" | "canOpen" | "writes"> & { row: PrefixRow; largest: number; isPart: boolean };
 
-function Row({ row, use, largest, canOpen, writes }: RowProps) {
+function Row({ row, use, largest, canOpen, writes, isPart }: RowProps) {
   // Such a row has only the keys that the longer prefixes leave.
   const isRemainder = use.rows.some((each) => each !== row && row.prefix && each.prefix?.startsWith(row.prefix));
   const written = (row.prefix === null && row.key !== "") || isRemainder ? null : writesBelow(writes, row.key);
   return (
-    <tr>
+    <tr className={isPart ? "part" : undefined}>
       <td className="wrap">
         {row.prefix !== null && canOpen ? (
           <Link href={`?prefix=${encodeURIComponent(row.prefix)}`} data-row>
@@ -111,9 +111,11 @@ export function PrefixTable({ use, canOpen, isOutdated, writes, children }: Prop
           </tr>
         </thead>
         <tbody>
-          {use.rows.map((row) => (
-            <Row key={row.key} {...{ row, use, largest, canOpen, writes }} />
-          ))}
+          {use.rows.flatMap((whole) =>
+            [whole, ...(whole.parts ?? [])].map((row) => (
+              <Row key={row.key} isPart={row !== whole} {...{ row, use, largest, canOpen, writes }} />
+            )),
+          )}
         </tbody>
       </table>
     </section>

@@ -74,7 +74,7 @@ function Changes({ work }: { work: Maintenance }) {
       { at: from, text: "maintenance starts", tone: "" },
       { at: to, text: "maintenance ends", tone: "" },
     ];
-    return [[{ metric: "write_requests_per_second", member: null, ...range }], lines];
+    return [[{ metric: "write_requests_per_second", member: null, by_member: false, ...range }], lines];
   }, [start, end]);
   return <WhatChanged {...{ cluster, charts, marks }} />;
 }

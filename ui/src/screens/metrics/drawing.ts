@@ -1,11 +1,10 @@
 // Which lines a chart has, given the history and what the user chose. Pure.
+import { memberTone } from "../../charts/metrics";
 import type { Line } from "../../charts/plot";
 import { type Point, type Spread, spreadOf } from "../../charts/scale";
 import type { Column } from "../../components/columns";
 import { type Histories, WHOLE_CLUSTER } from "../../data/history";
 import type { Panel, Part, Source } from "./panels";
-
-const TONES = ["m1", "m2", "m3", "m4", "m5"];
 
 export interface DrawnLine {
   /** The same for a member in all charts, so that it is hidden in all of them. */
@@ -111,7 +110,7 @@ export function drawingOf(panel: Panel, history: Histories, columns: readonly Co
       ...lineOf(history, part, id),
       key: id,
       name,
-      tone: TONES[index] ?? "soft",
+      tone: memberTone(index),
     }));
     return { ...common, lines, note };
   }

@@ -58,7 +58,7 @@ export function Health({ cluster, window, range, marks, columns, cursor }: Share
           <RoleStrip key={id} {...{ cluster, id, window, range, marks }} label={name} group={MEMBER_METRICS} />
         ))}
         <div />
-        <Axis range={range} cursor={cursor} count={4} />
+        <Axis range={range} cursor={cursor} />
       </div>
     </>
   );

@@ -215,7 +215,7 @@ export function PanelChart({ panel, size, labelled = false, shared }: Props) {
           unusual={strange}
           tick={part.tick}
         />
-        <Axis range={range} count={4} />
+        <Axis range={range} />
       </div>
       <Legend {...{ drawing, shared }} more={quota && limits.length === 0 ? `quota ${sizeText(quota)}` : ""} />
       <p className="note">
