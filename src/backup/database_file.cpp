@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "backup/changes/key_balance.hpp"
 #include "backup/distribution/distribution.hpp"
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
@@ -22,13 +23,16 @@ std::int64_t big_endian(std::string_view bytes) {
   return static_cast<std::int64_t>(number);
 }
 
-bool has_encrypted_values(std::string_view bytes) {
-  bool found = false;
+void read_facts_of_keys(std::string_view bytes, BackupRecord& record) {
   const auto log = snapshot::KeyLog::read(bytes);
+  if (!log) return;
+  record.transient_keys = record.keys - count_lasting_keys(*log).value_or(record.keys);
+  bool found = false;
   const auto look = [&found](const snapshot::KeyEntry& entry) {
     found = found || entry.value.starts_with("k8s:enc:");
   };
-  return log && log->visit(etcd::KeyRange::all(), look) && found;
+  record.has_encrypted_values =
+      record.has_kubernetes_keys && log->visit(etcd::KeyRange::all(), look) && found;
 }
 
 // A key of the alarms' bucket is an AlarmMember, whose last field is the type.
@@ -93,10 +97,7 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
     if (!resource.empty()) found.objects[resource] += count;
   }
   read_alarms_and_auth(file.bytes(), found);
-  if (const auto events = found.objects.find("events"); events != found.objects.end())
-    found.record.event_keys = events->second;
-  found.record.has_encrypted_values =
-      found.record.has_kubernetes_keys && has_encrypted_values(file.bytes());
+  read_facts_of_keys(file.bytes(), found.record);
   return found;
 }
 

@@ -157,8 +157,9 @@ BackupRecord record_of(const json& value) {
   if (value.contains("lacks_v2_data")) record.lacks_v2_data = value.at("lacks_v2_data").get<bool>();
   if (value.contains("auth_revision"))
     record.auth_revision = value.at("auth_revision").get<std::int64_t>();
-  record.event_keys = value.value("event_keys", std::int64_t{0});
+  record.transient_keys = value.value("transient_keys", std::int64_t{0});
   record.has_encrypted_values = value.value("encrypted_at_rest", false);
+  record.chain = parse_chain(value.value("chain", std::string()));
   if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
   if (value.contains("corrected_time")) record.corrected_time = time_of(value.at("corrected_time"));
   if (value.contains("uptime")) {
@@ -316,8 +317,9 @@ std::string to_json_text(const BackupRecord& record) {
   if (record.compact_revision > 0) value["compact_revision"] = record.compact_revision;
   if (record.lacks_v2_data) value["lacks_v2_data"] = *record.lacks_v2_data;
   if (record.auth_revision) value["auth_revision"] = *record.auth_revision;
-  if (record.event_keys > 0) value["event_keys"] = record.event_keys;
+  if (record.transient_keys > 0) value["transient_keys"] = record.transient_keys;
   if (record.has_encrypted_values) value["encrypted_at_rest"] = true;
+  if (record.chain) value["chain"] = to_string(*record.chain);
   if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
   if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
   if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/changes/segment_name.hpp"
 #include "backup/uptime.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
@@ -125,8 +126,10 @@ struct BackupRecord {
   std::optional<bool> lacks_v2_data{};
   /// etcd raises it with each change of a user or role. nullopt: unknown.
   std::optional<std::int64_t> auth_revision{};
-  std::int64_t event_keys = 0;        ///< Events of Kubernetes among `keys`
+  std::int64_t transient_keys = 0;    ///< among `keys`; see backup/mass_deletion.hpp
   bool has_encrypted_values = false;  ///< Kubernetes has encrypted them at rest
+  /// The last one that the monitor which took the backup had written for this ID; nullopt: unknown.
+  std::optional<Chain> chain{};
 
   /// What the name of the stored file has after `name`: "", ".gz", ".age" or ".gz.age".
   std::string file_suffix() const;

@@ -71,14 +71,10 @@ class Extractor {
     return faults.front().error;
   }
 
-  Result<snapshot::WrittenDatabase> add_base(const BackupRecord& base,
+  Result<snapshot::WrittenDatabase> add_base(const BackupRecord& base, const snapshot::KeyLog& log,
                                              const std::vector<SegmentPart>& parts,
                                              snapshot::DatabaseWriter& writer) {
-    const auto file = files_.open(base);
-    if (!file) return discard(base, file.error());
-    const auto log = snapshot::KeyLog::read(file->bytes);
-    if (!log) return discard(base, with_context(log.error(), base.name));
-    auto written = writer.finish(*log);
+    auto written = writer.finish(log);
     if (written) return written;
     const auto& error = written.error();
     const auto misfit = std::ranges::find_if(parts, [&writer](const SegmentPart& part) {
@@ -108,7 +104,11 @@ class Extractor {
     ETCDMON_TRY(const auto faults,
                 walk_segments(files_, parts, {.on_progress = output_.on_progress}, add));
     if (!faults.empty()) return discard(faults);
-    ETCDMON_TRY(result.database, add_base(base, parts, writer));
+    const auto file = files_.open(base);
+    if (!file) return discard(base, file.error());
+    const auto log = snapshot::KeyLog::read(file->bytes);
+    if (!log) return discard(base, with_context(log.error(), base.name));
+    ETCDMON_TRY(result.database, add_base(base, *log, parts, writer));
     if (result.database.has_alarm) {
       result.notes.emplace_back(
           "The backup has an alarm (NOSPACE or CORRUPT), so a restored etcd refuses writes until "
@@ -116,7 +116,8 @@ class Extractor {
     }
     result.keys = writer.replay().keys();
     result.changes = writer.replay().changes();
-    result.deletion = balance.largest_fall(base.keys - base.event_keys);
+    result.deletion = balance.estimate(base.keys - base.transient_keys);
+    if (result.deletion) result.deletion = balance.find(*log).value_or(result.deletion);
     return result;
   }
 

@@ -185,6 +185,19 @@ TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
   EXPECT_EQ(latest(), "r70");
 }
 
+TEST_F(PointInTimeTest, LatestReadsTheLeasesOfTheBackupBeforeItAsks) {
+  write_until(5);
+  for (int key = 0; key < 30; ++key) store.put(fmt::format("/locks/{}", key), "v", 7);
+  const auto name = back_up().name;
+  stored.backups[0].transient_keys = 30;
+  store.expire(7);
+  capture(35, 36);
+  EXPECT_EQ(latest(), "r36");
+  EXPECT_FALSE(extract_at({.revision = 36}).value().deletion);
+  damage(name);
+  EXPECT_THAT(latest(), HasSubstr("needs your choice"));
+}
+
 TEST_F(PointInTimeTest, ASurvivorThatLagsIsToldWhatTheLogHas) {
   make_usual_log();
   stored.backups[0].members = {{.id = MemberId{1}}};

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "backup/mass_deletion.hpp"
-#include "base/key_prefix.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -16,9 +18,89 @@ namespace {
 // A fall ends when the number of keys has not reached a new low for this long.
 constexpr std::chrono::seconds kFallPause{30};
 
-bool is_mass_deletion(const MassDeletion& fall) {
-  return deleted_percent(fall.keys, fall.keys_before) > kMassDeletionPercent;
+std::size_t hash_of_key(std::string_view key) {
+  return std::hash<std::string_view>{}(key);
 }
+
+// Follows the number of lasting keys, one revision at a time, and collects its mass deletions.
+class FallFinder {
+ public:
+  explicit FallFinder(std::int64_t keys) : keys_(keys) {}
+
+  void begin_revision(std::int64_t revision, WallTime time) {
+    if (revision == revision_) return;
+    end_revision();
+    revision_ = revision;
+    time_ = time;
+    while (!lows_.empty() && lows_.back().keys >= keys_) lows_.pop_back();
+    lows_.push_back({time, keys_});
+    while (time - lows_.front().until > kBaselineOver) lows_.pop_front();
+    if (keys_ < fall_.keys_before && time - lowest_at_ <= kFallPause) return;
+    end_fall();
+    fall_ = {.began = time, .intact_revision = revision - 1, .keys_before = keys_};
+    baseline_ = lows_.front().keys;
+    lowest_at_ = time;
+  }
+  void add_creation() { ++keys_; }
+  void add_deletion(std::string_view queue) {
+    --keys_;
+    ++deleted_[queue];
+  }
+
+  std::optional<MassDeletion> largest() && {
+    end_revision();
+    end_fall();
+    const auto found =
+        std::ranges::max_element(found_, {}, [](const auto& each) { return each.first.keys; });
+    if (found == found_.end()) return std::nullopt;
+    found->first.is_made_up = keys_ >= found->first.keys_before;
+    return found->first;
+  }
+
+ private:
+  struct Count {
+    WallTime until{};
+    std::int64_t keys = 0;
+  };
+
+  void end_revision() {
+    if (fall_.keys_before - keys_ <= fall_.keys) return;
+    fall_.keys = fall_.keys_before - keys_;
+    lowest_at_ = time_;
+  }
+
+  void end_fall() {
+    const auto deleted = std::exchange(deleted_, {});
+    const FallCounts counts{.lasting = fall_.keys_before,
+                            .deleted = fall_.keys,
+                            .baseline = baseline_,
+                            .left = fall_.keys_before - fall_.keys};
+    if (deleted_percent(counts) <= kMassDeletionPercent) return;
+    const auto most =
+        std::ranges::max_element(deleted, {}, [](const auto& each) { return each.second; });
+    const Drain drain{lowest_at_, counts.left, std::string(most->first)};
+    if (is_regular(drain, drains_)) {
+      // The monitor may know the drains before the backup. Here only hindsight can replace them.
+      std::erase_if(found_, [&drain](const auto& each) {
+        return repeats(drain, each.second) && repeats(each.second, drain);
+      });
+    } else {
+      found_.emplace_back(fall_, drain);
+    }
+    drains_.push_back(drain);
+  }
+
+  std::int64_t keys_;
+  std::int64_t revision_ = 0;
+  WallTime time_{};
+  std::deque<Count> lows_;  // the recent counts that no later one undercuts, the lowest first
+  MassDeletion fall_;
+  std::int64_t baseline_ = 0;
+  WallTime lowest_at_{};
+  std::map<std::string_view, std::int64_t> deleted_;  // in this fall, by queue
+  std::vector<Drain> drains_;
+  std::vector<std::pair<MassDeletion, Drain>> found_;
+};
 
 }  // namespace
 
@@ -30,45 +112,57 @@ std::string describe(const MassDeletion& deletion,
                      format_time(deletion.began));
 }
 
+Result<std::int64_t> count_lasting_keys(
+    const snapshot::KeyLog& log, const std::function<void(std::string_view key)>& on_leased) {
+  ETCDMON_TRY(const auto positions, log.keys_at(etcd::KeyRange::all(), log.revision()));
+  std::int64_t lasting = 0;
+  for (const auto position : positions) {
+    const auto entry = log.at(position);
+    if (is_transient_object(entry.key)) continue;
+    if (entry.lease == 0) ++lasting;
+    if (entry.lease != 0 && on_leased) on_leased(entry.key);
+  }
+  return lasting;
+}
+
 void KeyBalance::add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last) {
-  Second* second = nullptr;
   for (auto revision = first; revision <= last; ++revision) {
     const auto& stored = *segment.find(revision);
     const auto time = std::chrono::floor<std::chrono::seconds>(stored.stamp.time);
-    if (second == nullptr || second->time != time)
-      second = &(seconds_[revision] = {.time = time, .peak_revision = revision - 1});
-    stored.visit([second](const snapshot::KeyEntry& change) {
-      const bool changes_count = change.is_deletion || change.version == 1;
-      if (!changes_count || kubernetes_resource(kubernetes_prefix(change.key)) == "events") return;
-      second->growth += change.is_deletion ? -1 : 1;
+    stored.visit([&](const snapshot::KeyEntry& change) {
+      const bool is_update = !change.is_deletion && change.version > 1;
+      if ((is_update && change.lease == 0) || is_transient_object(change.key)) return;
+      const auto key = hash_of_key(change.key);
+      if (change.lease != 0) {
+        leased_.insert(key);
+        return;
+      }
+      const auto* const queue =
+          change.is_deletion ? &*queues_.emplace(queue_of(change.key)).first : nullptr;
+      steps_.push_back({revision, time, key, queue});
     });
-    second->low = std::min(second->low, second->growth);
-    if (second->growth < second->peak) continue;
-    second->peak = second->low = second->growth;
-    second->peak_revision = revision;
   }
 }
 
-std::optional<MassDeletion> KeyBalance::largest_fall(std::int64_t keys) const {
-  std::optional<MassDeletion> largest;
-  MassDeletion fall;
-  WallTime last_low;
-  for (const auto& [revision, second] : seconds_) {
-    if (keys + second.peak >= fall.keys_before || second.time - last_low > kFallPause) {
-      fall = {.began = second.time,
-              .intact_revision = second.peak_revision,
-              .keys_before = keys + second.peak};
-      last_low = second.time;
+std::optional<MassDeletion> KeyBalance::estimate(std::int64_t lasting_keys) {
+  std::ranges::sort(steps_, {}, &Step::revision);
+  FallFinder finder(lasting_keys);
+  for (const auto& step : steps_) {
+    if (leased_.contains(step.key)) continue;
+    finder.begin_revision(step.revision, step.time);
+    if (step.queue == nullptr) {
+      finder.add_creation();
+    } else {
+      finder.add_deletion(*step.queue);
     }
-    const auto missing = fall.keys_before - (keys + second.low);
-    keys += second.growth;
-    if (missing <= fall.keys) continue;
-    fall.keys = missing;
-    last_low = second.time;
-    if (is_mass_deletion(fall) && (!largest || fall.keys > largest->keys)) largest = fall;
   }
-  if (largest) largest->is_made_up = keys >= largest->keys_before;
-  return largest;
+  return std::move(finder).largest();
+}
+
+Result<std::optional<MassDeletion>> KeyBalance::find(const snapshot::KeyLog& backup) {
+  const auto add_leased = [this](std::string_view key) { leased_.insert(hash_of_key(key)); };
+  ETCDMON_TRY(const auto lasting, count_lasting_keys(backup, add_leased));
+  return estimate(lasting);
 }
 
 }  // namespace etcdmon::backup

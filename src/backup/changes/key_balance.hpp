@@ -1,18 +1,23 @@
 // backup/changes/key_balance.hpp: finds mass deletions in the change log, so that a restore does
-// not repeat one unnoticed. Pure.
+// not repeat one unnoticed. backup/mass_deletion.hpp has the rule. Pure.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
+#include <unordered_set>
 
 #include "base/clock.hpp"
 #include "snapshot/segment.hpp"
 
 namespace etcdmon::backup {
 
+/// Its numbers are those of lasting keys.
 struct MassDeletion {
   WallTime began{};
   std::int64_t intact_revision = 0;  ///< the last one before it
@@ -24,26 +29,35 @@ struct MassDeletion {
 std::string describe(const MassDeletion& deletion,
                      const std::function<std::string(WallTime)>& format_time);
 
-/// How the number of keys changed in each second. Events of Kubernetes do not count, since they
-/// are meant to disappear.
+/// Of the keys at the last revision of `log`. `on_leased` gets those that only a lease leaves out.
+Result<std::int64_t> count_lasting_keys(
+    const snapshot::KeyLog& log, const std::function<void(std::string_view key)>& on_leased = {});
+
+/// How the number of lasting keys changed after a backup. A stored deletion does not say whether
+/// its key had a lease, so a key counts as leased if any of its changes, or the backup, shows one.
+///
+/// Takes 32 bytes for each creation and deletion.
 class KeyBalance {
  public:
   /// Each revision once, in any order.
   void add(const snapshot::Segment& segment, std::int64_t first, std::int64_t last);
-  /// The largest fall that is a mass deletion, if the cluster had `keys` before all revisions.
-  std::optional<MassDeletion> largest_fall(std::int64_t keys) const;
+  /// The largest mass deletion, if the backup has that many lasting keys. It may include leased
+  /// keys of the backup, so only nullopt is certain.
+  std::optional<MassDeletion> estimate(std::int64_t lasting_keys);
+  /// The same with the keys of the backup. Errors: kDataLoss.
+  Result<std::optional<MassDeletion>> find(const snapshot::KeyLog& backup);
 
  private:
-  struct Second {
+  struct Step {
+    std::int64_t revision = 0;
     WallTime time{};
-    std::int64_t growth = 0;
-    /// The highest growth within the second, and the last revision with it.
-    std::int64_t peak = 0;
-    std::int64_t peak_revision = 0;
-    std::int64_t low = 0;  ///< the lowest growth after the peak
+    std::size_t key = 0;                 ///< its hash
+    const std::string* queue = nullptr;  ///< of a deleted key; null: the key was created
   };
 
-  std::map<std::int64_t, Second> seconds_;  ///< by first revision
+  std::deque<Step> steps_;
+  std::unordered_set<std::size_t> leased_;
+  std::set<std::string, std::less<>> queues_;
 };
 
 }  // namespace etcdmon::backup

@@ -73,7 +73,12 @@ LaterState read_later_state(const Coverage& coverage, const Stretch& stretch, Hi
     later = intact;
     later.trouble = faults->front().error;
   }
-  later.deletion = balance.largest_fall(from.keys - from.event_keys);
+  later.deletion = balance.estimate(from.keys - from.transient_keys);
+  if (!later.deletion || !begins_or_continues(stretch, from.name)) return later;
+  // Without the backup, the user is rather asked once too often.
+  const auto file = files.open(from);
+  const auto log = file ? snapshot::KeyLog::read(file->bytes) : file.error();
+  if (log) later.deletion = balance.find(*log).value_or(later.deletion);
   return later;
 }
 

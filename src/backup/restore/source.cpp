@@ -81,7 +81,7 @@ Result<DatabaseFile> merge_with_record(DatabaseFile found, const BackupRecord& k
   record.has_kubernetes_keys = found.record.has_kubernetes_keys;
   record.distribution = found.record.distribution;
   record.has_namespaces = found.record.has_namespaces;
-  record.event_keys = found.record.event_keys;
+  record.transient_keys = found.record.transient_keys;
   record.has_encrypted_values = found.record.has_encrypted_values;
   record.newest_entry = found.record.newest_entry;
   found.record = std::move(record);

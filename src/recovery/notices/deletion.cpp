@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "base/key_prefix.hpp"
+#include "backup/mass_deletion.hpp"
 
 namespace etcdmon::recovery {
 
@@ -16,8 +16,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t kNamedPrefixes = 3;
-// Covers two earlier runs of a weekly job.
-constexpr std::chrono::days kDrainsKeptFor{15};
 
 // Deleting keys does not end their leases.
 bool leases_explain(const Fall& fall) {
@@ -33,22 +31,6 @@ void continue_deletion(NoticedDeletion& first, const NoticedDeletion& rest) {
   first.has_other_prefixes |= rest.has_other_prefixes || rest.prefixes.empty();
   for (const auto& prefix : rest.prefixes)
     first.has_other_prefixes |= std::ranges::count(first.prefixes, prefix) == 0;
-}
-
-// Only the first segment, since a queue may use another one below it for each batch.
-std::string top_of(const NoticedDeletion& deletion) {
-  if (deletion.prefixes.empty()) return {};
-  const auto& largest = deletion.prefixes.front();
-  return kubernetes_resource(largest).empty() ? std::string(path_prefix(largest, "", 1)) : largest;
-}
-
-// The same accident may happen twice, so only the third time is regular.
-bool is_regular(const std::vector<DeletionLog::Drain>& drains, const NoticedDeletion& deletion) {
-  const auto left = deletion.lasting_before() - deletion.keys;
-  return std::ranges::count_if(drains, [&](const auto& drain) {
-           return deletion.until - drain.at < kDrainsKeptFor && drain.prefix == top_of(deletion) &&
-                  drain.keys_left - left < std::max(kFewestKeys, drain.keys_left / 10);
-         }) >= 2;
 }
 
 std::int64_t to_millis(WallTime time) {
@@ -96,9 +78,10 @@ NoticedDeletion deletion_of(const Fall& fall, const std::optional<Losses>& losse
 bool DeletionLog::add(NoticedDeletion deletion) {
   const bool is_mass = deletion.is_mass();
   if (is_mass) {
-    const Drain drain{deletion.until, deletion.lasting_before() - deletion.keys, top_of(deletion)};
+    backup::Drain drain{deletion.until, deletion.lasting_before() - deletion.keys};
+    if (!deletion.prefixes.empty()) drain.prefix = backup::queue_of(deletion.prefixes.front());
     if (!drains.empty() && drains.back().at == deletion.from) drains.pop_back();
-    const bool repeats = is_regular(drains, deletion);
+    const bool is_expected = is_regular(drain, drains);
     drains.push_back(drain);
     if (drains.size() > kMaxDeletions) drains.erase(drains.begin());
     for (auto& known : deletions) {
@@ -106,7 +89,7 @@ bool DeletionLog::add(NoticedDeletion deletion) {
       continue_deletion(known, deletion);
       return false;
     }
-    if (repeats) return false;
+    if (is_expected) return false;
   } else if (std::ranges::any_of(deletions, [&](const NoticedDeletion& known) {
                return known.target == deletion.target && known.revision == deletion.revision;
              })) {

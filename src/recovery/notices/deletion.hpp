@@ -62,16 +62,10 @@ struct DeletionLog {
     bool is_mass = false;
     bool operator==(const Attempt&) const = default;
   };
-  struct Drain {
-    WallTime at{};
-    std::int64_t keys_left = 0;
-    std::string prefix{};  ///< empty: unknown
-    bool operator==(const Drain&) const = default;
-  };
 
   std::vector<NoticedDeletion> deletions{};  ///< oldest first
   std::vector<Attempt> attempts{};           ///< to take a backup
-  std::vector<Drain> drains{};               ///< recent mass deletions, including the regular ones
+  std::vector<backup::Drain> drains{};       ///< recent mass deletions, including the regular ones
 
   /// False: it is known, continues the last one, or is a queue that drains regularly.
   bool add(NoticedDeletion deletion);

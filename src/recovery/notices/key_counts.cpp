@@ -11,7 +11,6 @@ namespace etcdmon::recovery {
 namespace {
 
 constexpr std::chrono::minutes kSudden{2};
-constexpr std::chrono::minutes kBaselineOver{5};
 // Within this time, small falls do not make the monitor read the keys again.
 constexpr std::chrono::hours kLastingKeysKnownFor{1};
 
@@ -51,8 +50,10 @@ std::optional<double> leases_of(const model::MemberView& member) {
 }  // namespace
 
 double Fall::percent(std::int64_t deleted) const {
-  const auto missing = std::min(deleted, baseline - to.keys);
-  return backup::deleted_percent(missing, std::min(lasting.value_or(baseline), baseline));
+  return backup::deleted_percent({.lasting = lasting.value_or(baseline),
+                                  .deleted = deleted,
+                                  .baseline = baseline,
+                                  .left = to.keys});
 }
 
 bool Fall::may_exceed(double limit) const {
@@ -91,7 +92,8 @@ bool KeyCounts::add(const model::Observation& seen, const std::vector<model::Mem
       .revision = std::max(compact_revision_, counts_.empty() ? revision_ : earlier),
       .leases = leases_of(members[*index])};
   has_fallen_ = count.keys < keys();
-  while (counts_.size() > 1 && count.at.steady - counts_[0].at.steady > kSudden + kBaselineOver)
+  while (counts_.size() > 1 &&
+         count.at.steady - counts_[0].at.steady > kSudden + backup::kBaselineOver)
     counts_.erase(counts_.begin());
   if (!counts_.empty() && counts_.back().keys == count.keys) counts_.pop_back();
   counts_.push_back(count);
@@ -106,7 +108,7 @@ std::optional<Fall> KeyCounts::fall() const {
     if (newest.at.steady - each->at.steady <= kSudden && each->keys > peak->keys) peak = each;
   Fall found{.from = *peak, .to = newest, .baseline = peak->keys};
   for (auto each = peak; each != counts_.rend(); ++each)
-    if (peak->at.steady - each->at.steady <= kBaselineOver)
+    if (peak->at.steady - each->at.steady <= backup::kBaselineOver)
       found.baseline = std::min(found.baseline, each->keys);
   if (newest.at.steady - accepted_at_ < kLastingKeysKnownFor) found.lasting = lasting_;
   return found.may_exceed(0) ? std::optional(found) : std::nullopt;

@@ -24,8 +24,7 @@ struct KeyCount {
 struct Fall {
   KeyCount from{};
   KeyCount to{};
-  /// The lowest count of the five minutes before. A queue that fills and drains returns to it.
-  std::int64_t baseline = 0;
+  std::int64_t baseline = 0;  ///< see backup::FallCounts
   /// The keys before the fall that are not meant to disappear; nullopt: unknown.
   std::optional<std::int64_t> lasting{};
 

@@ -1,12 +1,12 @@
 #include "recovery/notices/losses.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "backup/mass_deletion.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/kv.hpp"
 #include "recovery/notices/kubernetes_root.hpp"
@@ -21,9 +21,6 @@ constexpr int kMaxSiblings = 8;
 constexpr std::int64_t kComparedKeys = 500;
 constexpr std::int64_t kSampledKeys = 16;
 constexpr std::size_t kMaxPrefixBytes = 200;
-// Kubernetes deletes these by itself, all day.
-constexpr auto kTransientResources = std::to_array<std::string_view>(
-    {"events/", "pods/", "jobs/", "leases/", "masterleases/", "cilium.io/ciliumendpoints/"});
 
 class LossReader {
  public:
@@ -87,7 +84,7 @@ class LossReader {
 
   Task<Result<void>> count_transient_objects() {
     for (const auto& root : roots_) {
-      for (const auto resource : kTransientResources) {
+      for (const auto resource : backup::kTransientResources) {
         etcd::GetOptions options{.range = etcd::KeyRange::prefix(root + std::string(resource)),
                                  .revision = before_,
                                  .count_only = true};
@@ -123,7 +120,7 @@ class LossReader {
   bool is_transient_resource(std::string_view prefix) const {
     return std::ranges::any_of(roots_, [prefix](const std::string& root) {
       return prefix.starts_with(root) &&
-             std::ranges::count(kTransientResources, prefix.substr(root.size())) > 0;
+             std::ranges::count(backup::kTransientResources, prefix.substr(root.size())) > 0;
     });
   }
 
