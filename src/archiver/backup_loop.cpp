@@ -382,9 +382,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   read_storage_facts(*output, cluster.page);
   take_inventory(name, cluster);
   log_room(name, cluster);
-  cluster.schedule.newest.reset();
-  if (const auto* const newest = newest_scheduled(cluster.page.backups))
-    cluster.schedule.newest = newest->taken_at;
+  update_schedule(cluster);
   // Also after `etcd-monitor backup now`.
   if (cluster.schedule.newest > cluster.schedule.last_failure &&
       !backup::is_from_future(*cluster.schedule.newest, SystemClock{}.now().wall))
@@ -394,6 +392,16 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   log_wrong_clock(name, cluster);
   report_new_backup(name, cluster);
   co_return Result<void>{};
+}
+
+void BackupLoop::update_schedule(Cluster& cluster) const {
+  cluster.schedule.newest.reset();
+  const auto* const newest = newest_scheduled(cluster.page.backups);
+  if (newest == nullptr) return;
+  // Only once for a new key, or two monitors with different keys would take turns forever.
+  const auto& encryption = host_.settings().encryption;
+  if (!lacks_recipient(*newest, encryption)) cluster.recipients = encryption.recipients;
+  if (cluster.recipients == encryption.recipients) cluster.schedule.newest = newest->taken_at;
 }
 
 void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {

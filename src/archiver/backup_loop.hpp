@@ -85,8 +85,9 @@ class BackupLoop : public api::BackupService {
     std::set<std::string> verified{};  ///< pending backups whose verification was tried
     std::set<std::string> repeated{};  ///< older ones whose verification was repeated
     std::optional<SteadyTime> next_repeat{};
-    std::string notice{};                 ///< the last one of clock_notice()
-    std::vector<std::string> warnings{};  ///< of the last backup; they are not logged again
+    std::vector<std::string> recipients{};  ///< the configured ones, once a backup has had them
+    std::string notice{};                   ///< the last one of clock_notice()
+    std::vector<std::string> warnings{};    ///< of the last backup; they are not logged again
     /// When the newest backup was made that needs no event any more; nullopt: not read yet.
     std::optional<WallTime> reported{};
     std::shared_ptr<async::Subprocess> child{};  ///< null: none runs
@@ -104,6 +105,7 @@ class BackupLoop : public api::BackupService {
   /// Returns when the next backup or verification may be due.
   Task<WallTime> step(std::string name);
   Task<Result<void>> read_backups(std::string name);
+  void update_schedule(Cluster& cluster) const;
   void take_inventory(const std::string& name, Cluster& cluster);
   Task<> make_backup(std::string name, backup::Reason reason = backup::Reason::kNone);
   /// The newest scheduled backup, and all others that have a reason.

@@ -53,13 +53,17 @@ Task<> CaptureProcess::stop() {
   co_await readers_.close();
 }
 
+bool CaptureProcess::is_outdated() const {
+  return child_ && parts_.host.configuration_of(parts_.cluster).value_or("") != configuration_;
+}
+
 void CaptureProcess::refresh() {
   if (child_ && has_reported_) (void)child_->signal(os::kSigWake);
 }
 
 Task<> CaptureProcess::wait_for_start() {
   const auto deadline = steady_clock::now() + kLongestStart;
-  while (is_on() && tracker_.status({}).state == CaptureState::kStarting) {
+  while (is_on() && (is_outdated() || tracker_.status({}).state == CaptureState::kStarting)) {
     reported_.reset();
     const bool has_news = co_await reported_.wait_until(deadline);
     if (!has_news) break;
@@ -90,7 +94,10 @@ Task<> CaptureProcess::supervise() {
     const auto began = steady_clock::now();
     auto configuration = parts_.host.configuration_of(parts_.cluster);
     auto why = configuration ? std::string() : configuration.error().message;
-    if (configuration) why = co_await run(*std::move(configuration));
+    if (configuration) {
+      configuration_ = *std::move(configuration);
+      why = co_await run();
+    }
     if (why.empty()) continue;
     const auto before = tracker_.status({});
     tracker_.fail(why);
@@ -114,7 +121,7 @@ std::vector<std::string> CaptureProcess::arguments() const {
   return words;
 }
 
-Task<std::string> CaptureProcess::run(std::string configuration) {
+Task<std::string> CaptureProcess::run() {
   auto started = start_backup_command(parts_.executor, arguments());
   if (!started) co_return "its process cannot be started: " + started.error().message;
   const auto child = child_ = *std::move(started);
@@ -124,7 +131,7 @@ Task<std::string> CaptureProcess::run(std::string configuration) {
   readers_.spawn("reports", read_reports(child));
   readers_.spawn("messages", read_messages(child));
   // If the child does not read its input, its exit code and its messages say why.
-  (void)co_await child->write(configuration);
+  (void)co_await child->write(configuration_);
   child->close_input();
   std::string why;
   while (!has_ended_ && why.empty()) {
@@ -138,8 +145,7 @@ Task<std::string> CaptureProcess::run(std::string configuration) {
       why = fmt::format("{} does not send the latest changes", tracker_.report().log.member);
     } else if (now - heard_at_ >= CaptureTracker::kLongestSilence) {
       why = "its process hangs";
-    } else if (is_woken && !has_ended_ &&
-               parts_.host.configuration_of(parts_.cluster).value_or("") != configuration) {
+    } else if (is_woken && !has_ended_ && is_outdated()) {
       break;
     }
   }
@@ -150,6 +156,7 @@ Task<std::string> CaptureProcess::run(std::string configuration) {
   co_await child->stop_reading(steady_clock::now() + 100ms);
   while (readers_.size() > 0) co_await async::sleep_for(10ms);
   child_.reset();
+  reported_.set();
   if (was_stopped) co_return why;
   co_return fmt::format("its process has ended ({}){}{}", to_string(status),
                         last_message_.empty() ? "" : ": ", last_message_);

@@ -43,7 +43,7 @@ class CaptureProcess {
   /// Has it close the open segment, and read the list of backups again.
   void refresh();
   /// Returns when the watch is open or has failed, and after some seconds at the latest. A backup
-  /// that begins earlier cannot be continued.
+  /// that begins earlier cannot be continued, or is followed by changes with the previous key.
   Task<> wait_for_start();
   /// Returns when the revision is stored, and after some seconds at the latest.
   Task<> wait_until_stored(std::int64_t revision);
@@ -57,10 +57,12 @@ class CaptureProcess {
  private:
   Task<> supervise();
   /// Returns why the process has ended; empty: the settings have changed.
-  Task<std::string> run(std::string configuration);
+  Task<std::string> run();
   Task<> read_reports(std::shared_ptr<async::Subprocess> child);
   Task<> read_messages(std::shared_ptr<async::Subprocess> child);
   std::vector<std::string> arguments() const;
+  /// The process has the settings from before a reload.
+  bool is_outdated() const;
   void accept(backup::CaptureReport report);
   void log_changes(const backup::ChangeLogStatus& before);
   void publish();
@@ -70,6 +72,7 @@ class CaptureProcess {
   std::shared_ptr<async::Subprocess> child_;  ///< null: none runs
   bool has_reported_ = false;                 ///< so it is ready for signals
   bool has_ended_ = false;
+  std::string configuration_;  ///< of the process
   bool has_finding_ = false;
   std::optional<bool> is_new_;  ///< nullopt: not listed yet
   SteadyTime heard_at_{};

@@ -23,6 +23,13 @@ WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now
   return std::max(due, now);
 }
 
+bool lacks_recipient(const BackupRecord& backup, const EncryptionSettings& encryption) {
+  return encryption.enabled && backup.encryption &&
+         std::ranges::any_of(encryption.recipients, [&backup](const std::string& recipient) {
+           return std::ranges::count(backup.encryption->recipients, recipient) == 0;
+         });
+}
+
 std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,
                                     std::optional<WallTime> needed, WallTime now) {
   std::optional<DueBackup> scheduled;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "backup/record.hpp"
+#include "backup/settings.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::backup {
@@ -30,6 +31,10 @@ Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupR
 /// The wall time is used, so that a restart of the monitor neither adds nor skips a backup. After a
 /// failure the next attempt follows in 5 minutes, then in 10, up to an hour.
 WallTime next_backup(const ScheduleState& state, Duration interval, WallTime now);
+
+/// Whether a key of `encryption` cannot decrypt `backup`. The changes after that backup are then of
+/// no use to someone who has only that key.
+bool lacks_recipient(const BackupRecord& backup, const EncryptionSettings& encryption);
 
 struct DueBackup {
   WallTime at{};

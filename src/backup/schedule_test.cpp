@@ -123,5 +123,13 @@ TEST(DueBackup, IsTheEarlierOfTheScheduledOneAndThatForTheLog) {
     EXPECT_EQ(due_backup(row.state, row.interval, row.needed, kAt), row.due) << &row - table;
 }
 
+TEST(Schedule, OnlyAKeyThatCannotDecryptTheBackupIsNew) {
+  const BackupRecord encrypted{.encryption = Encryption{.recipients = {"old", "spare"}}};
+  EXPECT_FALSE(lacks_recipient(encrypted, {.enabled = true, .recipients = {"spare"}}));
+  EXPECT_TRUE(lacks_recipient(encrypted, {.enabled = true, .recipients = {"spare", "new"}}));
+  EXPECT_FALSE(lacks_recipient(encrypted, {}));
+  EXPECT_FALSE(lacks_recipient({}, {.enabled = true, .recipients = {"new"}}));
+}
+
 }  // namespace
 }  // namespace etcdmon::backup
