@@ -41,6 +41,7 @@ class Archive {
   std::optional<std::uint64_t> free_bytes() const;
   /// Deletes the LocalCopies, which may hold Secrets.
   static void remove_copies(const Job& job);
+  void limit_copies(const CopyLimits& limits) { files_->limit_copies(limits); }
   bool keeps_deleted() const { return files_->state().keeps_deleted; }
 
   /// Of every cluster in the folder, in the order of sort_by_age(). A backup whose file has changed
@@ -96,6 +97,7 @@ class Archive {
 
  private:
   Catalogue catalogue_of(StoredFiles files, const std::string& backup);
+  void warn_about_writer(const Catalogue& catalogue) const;
   void explain_timeout(Error& error) const;
   /// Of the record files among `files`, in their order.
   Result<std::vector<Result<BackupRecord>>> read_records(std::span<const std::string> files);

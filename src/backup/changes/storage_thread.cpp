@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "backup/archive.hpp"
+#include "backup/changes/room.hpp"
 #include "backup/encryption.hpp"
 #include "base/units.hpp"
 
@@ -15,6 +16,20 @@ namespace etcdmon::backup {
 namespace {
 
 constexpr std::chrono::minutes kBucketProbeInterval{10};
+
+// The proof reads the changes between two backups. An extra backup keeps them near a quarter of the
+// room.
+CopyLimits copies_for_proof(const BackupSettings& settings,
+                            const std::vector<BackupRecord>& backups) {
+  CopyLimits limits;
+  if (settings.verify.enabled)
+    limits.bytes = std::max(limits.bytes, room_for_changes(settings.changes, backups) / 3);
+  // A verification has the backup, the previous one and the restored data on the same disk.
+  if (!backups.empty()) limits.reserved_bytes += 4 * backups.front().bytes;
+  if (settings.interval.count() > 0)
+    limits.age = std::min<Duration>(limits.age, settings.interval + std::chrono::hours(1));
+  return limits;
+}
 
 }  // namespace
 
@@ -31,12 +46,23 @@ struct StorageThread::Stores {
   Archive archive;
   std::string listed;  // the fingerprint of the last list()
   SteadyTime next_probe{};
+  std::filesystem::file_time_type known_change{};  // see last_change()
+
+  // Of the folder with the segments. A bucket has no such time.
+  std::filesystem::file_time_type last_change() const {
+    if (!archive.is_local()) return {};
+    std::error_code missing;
+    return std::filesystem::last_write_time(
+        std::filesystem::path(archive.location()) / kChangesFolder, missing);
+  }
 
   Result<StoredFiles> list() {
     StoredFiles listing;
+    known_change = last_change();
     ETCDMON_TRY(listing.segments, archive.list_segments());
     ETCDMON_TRY(listing.backups, archive.list_backups());
     listed = fingerprint_of(listing.backups);
+    archive.limit_copies(copies_for_proof(job.settings(), listing.backups));
     next_probe = std::chrono::steady_clock::now() + kBucketProbeInterval;
     return listing;
   }
@@ -54,10 +80,13 @@ struct StorageThread::Stores {
     if (!archive.is_local()) return probe_bucket();
     const std::filesystem::path folder = archive.location();
     return {.free_bytes = archive.free_bytes(),
-            .lacks_files = std::ranges::any_of(files, [&folder](const auto& file) {
-              std::error_code unknown;
-              return !std::filesystem::exists(folder / file, unknown) && !unknown;
-            })};
+            .lacks_files = std::ranges::any_of(
+                files,
+                [&folder](const auto& file) {
+                  std::error_code unknown;
+                  return !std::filesystem::exists(folder / file, unknown) && !unknown;
+                }),
+            .has_other_writer = last_change() != known_change};
   }
 
   Result<std::uint64_t> add(FinishedSegment segment) {
@@ -73,7 +102,9 @@ struct StorageThread::Stores {
                                                         std::move(segment.bytes))));
     }
     const std::uint64_t size = segment.bytes.size();
+    const bool is_known = last_change() == known_change;
     auto added = archive.add(segment.name, std::move(segment.bytes));
+    if (is_known) known_change = last_change();
     if (added) return size;
     return Error{ErrorCode::kUnavailable, added.error().message};
   }

@@ -21,6 +21,7 @@ std::string fingerprint_of(const std::vector<BackupRecord>& backups);
 struct StorageProbe {
   std::optional<std::uint64_t> free_bytes{};  ///< see Archive::free_bytes()
   bool lacks_files = false;                   ///< the listing is outdated
+  bool has_other_writer = false;  ///< another process has changed the segments in a directory
 };
 
 /// Threads:  the loop only.

@@ -28,6 +28,7 @@ class BucketFiles final : public FileStore {
 
   std::string location() const override;
   ServiceState state() const override { return {client_.trouble(), keeps_deleted_}; }
+  void limit_copies(const CopyLimits& limits) override { copies_.set_limits(limits); }
   Task<Result<std::vector<StoredFile>>> list(std::string prefix) override;
   Task<Result<std::string>> get(std::string name) override;
   Task<Result<void>> put(std::string name, std::string bytes) override;

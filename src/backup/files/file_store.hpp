@@ -1,6 +1,7 @@
 // backup/files/file_store.hpp: the folder of one cluster, in a directory or a bucket.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -31,6 +32,13 @@ struct ServiceState {
   bool keeps_deleted = false;  ///< it has kept a version of a deleted file
 };
 
+/// How much LocalCopies keeps.
+struct CopyLimits {
+  std::uint64_t bytes = 64'000'000;
+  std::uint64_t reserved_bytes = 512'000'000;  ///< must stay free on their disk
+  Duration age = std::chrono::hours(25);       ///< since the last use
+};
+
 /// Named files, without any knowledge of their content. A file appears only when it is complete and
 /// durable. file_store_test.cpp is the contract.
 ///
@@ -44,6 +52,7 @@ class FileStore {
   /// For people: "/var/backups/etcd/prod", "s3://backups/prod".
   virtual std::string location() const = 0;
   virtual ServiceState state() const { return {}; }
+  virtual void limit_copies(const CopyLimits& /*limits*/) {}
 
   /// The files whose names begin with `prefix`, ordered by name, without those in deeper folders.
   /// A folder that does not exist is empty.

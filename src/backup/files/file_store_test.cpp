@@ -148,6 +148,29 @@ TEST_P(FileStoreContract, NeverReturnsAnOutdatedCopy) {
   EXPECT_EQ(run_on(loop, files->get("a")).value(), "new");
 }
 
+TEST_P(FileStoreContract, KeepsTheNewestCopiesWithinTheirLimits) {
+  if (GetParam() == "Bucket") {
+    auto options = bucket.options("prod");
+    options.use = {.copies_directory = (root / "local/copies").string(), .adds_copies = true};
+    files = std::make_unique<BucketFiles>(loop.get_executor(), options);
+  }
+  const std::vector<std::string> names{"a", "b", "c", "d", "e", "f"};
+  const auto downloads = [&](const CopyLimits& limits) {
+    std::filesystem::remove_all(root / "local/copies");
+    files->limit_copies(limits);
+    for (const auto& name : names) put(name, std::string(1'000, 'x'));
+    list("");
+    files->limit_copies({.bytes = 0});
+    const auto before = bucket.requests;
+    for (const auto& name : names) EXPECT_EQ(run_on(loop, files->get(name)).value().size(), 1'000U);
+    return bucket.requests - before;
+  };
+  const auto in_bucket = [](std::size_t count) { return GetParam() == "Bucket" ? count : 0; };
+  EXPECT_EQ(downloads({.bytes = 7'000, .reserved_bytes = 0}), 0U);
+  EXPECT_EQ(downloads({.bytes = 4'500, .reserved_bytes = 0}), in_bucket(2));
+  EXPECT_EQ(downloads({.reserved_bytes = UINT64_MAX}), in_bucket(6));
+}
+
 INSTANTIATE_TEST_SUITE_P(, FileStoreContract, testing::Values("Directory", "Bucket"),
                          [](const auto& row) { return row.param; });
 

@@ -47,7 +47,7 @@ std::set<std::string> LocalCopies::names() const {
 std::optional<std::string> LocalCopies::read(const std::string& name) const {
   const auto file = os::File::open(directory_ / name);
   if (!file) return std::nullopt;
-  const auto content = file->read_to_end(kMaxBytes);
+  const auto content = file->read_to_end(kChecksumBytes + kMaxSmallFile);
   if (!content || content->size() < kChecksumBytes) return std::nullopt;
   auto bytes = content->substr(kChecksumBytes);
   if (!content->starts_with(sha256(bytes))) return std::nullopt;
@@ -62,7 +62,7 @@ void LocalCopies::note_use(const std::string& name) const {
 
 void LocalCopies::add(const std::string& name, std::string_view bytes) const {
   namespace fs = std::filesystem;
-  if (directory_.empty() || bytes.size() > kMaxBytes / 4 ||
+  if (directory_.empty() || bytes.size() > limits_.bytes / 4 ||
       !make_private_directory(directory_.parent_path()) || !make_private_directory(directory_))
     return;
   std::error_code ignored;
@@ -70,16 +70,16 @@ void LocalCopies::add(const std::string& name, std::string_view bytes) const {
   for (const auto& entry : entries_in(directory_))
     copies.emplace_back(entry.last_write_time(ignored), entry.file_size(ignored), entry.path());
   std::ranges::sort(copies, std::greater{});
-  const auto oldest = fs::file_time_type::clock::now() - std::chrono::hours(24);
-  // The next backup needs the same disk.
-  const auto space = fs::space(directory_, ignored);
-  const bool lacks_space = space.available < 8 * kMaxBytes;
+  const auto oldest = fs::file_time_type::clock::now() - limits_.age;
+  std::uint64_t space = fs::space(directory_, ignored).available;
+  for (const auto& [used, size, path] : copies) space += size;
+  const auto limit = std::min(limits_.bytes, space - std::min(space, limits_.reserved_bytes));
   std::uint64_t total = bytes.size();
   for (const auto& [used, size, path] : copies) {
     total += size;
-    if (lacks_space || total > kMaxBytes || used < oldest) fs::remove(path, ignored);
+    if (total > limit || used < oldest) fs::remove(path, ignored);
   }
-  if (lacks_space) return;
+  if (bytes.size() > limit) return;
   if (const auto file = os::File::create_private(directory_ / name, os::File::IfExists::kTruncate))
     std::ignore = file->write(sha256(bytes).append(bytes));
 }

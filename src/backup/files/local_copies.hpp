@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "backup/files/file_store.hpp"
+
 namespace etcdmon::backup {
 
 /// Each request to a bucket is billed, and the monitor would read every record many times a day and
@@ -16,20 +18,20 @@ namespace etcdmon::backup {
 /// never outdated, and may be deleted at any time. Failures only cost a request.
 class LocalCopies {
  public:
-  static constexpr std::uint64_t kMaxBytes = 64'000'000;
-
   /// `directory` empty: there are none.
   explicit LocalCopies(std::filesystem::path directory) : directory_(std::move(directory)) {}
 
+  void set_limits(const CopyLimits& limits) { limits_ = limits; }
   static std::string name_of(std::string_view key, std::string_view etag, std::uint64_t bytes);
   std::set<std::string> names() const;
   std::optional<std::string> read(const std::string& name) const;
-  /// Deletes those that were not used for a day, and the least recently used beyond kMaxBytes.
+  /// Deletes the least recently used ones that exceed a limit.
   void add(const std::string& name, std::string_view bytes) const;
   void note_use(const std::string& name) const;
 
  private:
   std::filesystem::path directory_;
+  CopyLimits limits_;
 };
 
 }  // namespace etcdmon::backup
