@@ -28,7 +28,7 @@ std::vector<alert::Finding> find_other_cluster(const backup::BackupsPage& page, 
     alert::Finding finding;
     finding.summary = printable_line(fmt::format("Two clusters named {} store their backups in {}.",
                                                  page.cluster, page.location));
-    finding.detail = fmt::format("The cluster with the ID {} last wrote there at {}.", other.id,
+    finding.detail = fmt::format("One of them, with the ID {}, last wrote there at {}.", other.id,
                                  to_rfc3339(other.until));
     return {finding};
   }

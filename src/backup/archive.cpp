@@ -257,7 +257,9 @@ Result<Catalogue> Archive::read_catalogue_for(const PointInTime& point, const st
   const bool is_beyond = newest != nullptr && !point.is_latest &&
                          (point.time ? *point.time > newest->until : point.revision > newest->last);
   if (is_beyond && CaptureDirectory::ask_to_store(*job_)) catalogue = read_catalogue(backup);
-  if (catalogue) warn_about_unreadable_records();
+  if (!catalogue) return catalogue;
+  warn_about_unreadable_records();
+  warn_about_writer(*catalogue);
   return catalogue;
 }
 
@@ -267,17 +269,22 @@ Result<std::vector<BackupRecord>> Archive::list_own_backups(const std::string& b
   warn_about_unreadable_records();
   const auto& all = files.backups;
   const auto is_first = [&all](const auto& each) { return each.cluster_id == all[0].cluster_id; };
-  if (std::ranges::all_of(all, is_first)) return all;
+  if (all.empty() || (!backup.empty() && std::ranges::all_of(all, is_first))) return all;
   // They only help to tell the clusters apart.
   files.segments = list_segments().value_or(files.segments);
   const auto catalogue = catalogue_of(std::move(files), backup);
   if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
+  warn_about_writer(catalogue);
   return catalogue.files().backups;
+}
+
+void Archive::warn_about_writer(const Catalogue& catalogue) const {
+  if (const auto& doubt = catalogue.doubt_about_writer(); !doubt.empty()) job_->warn(doubt);
 }
 
 Catalogue Archive::catalogue_of(StoredFiles files, const std::string& backup) {
   const auto named = std::ranges::find(files.backups, backup, &BackupRecord::name);
-  if (named != files.backups.end() && named->cluster_id) job_->identify(*named->cluster_id);
+  if (named != files.backups.end()) job_->identify(*named);
   return Catalogue(std::move(files), job_->options().identity);
 }
 

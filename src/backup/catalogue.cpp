@@ -9,7 +9,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/data_loss.hpp"
 #include "backup/histories.hpp"
+#include "backup/rivals.hpp"
 #include "base/time_text.hpp"
 
 namespace etcdmon::backup {
@@ -36,6 +38,25 @@ template <class File, class Matches>
 void move_files_if(std::vector<File>& from, std::vector<File>& to, const Matches& matches) {
   std::ranges::copy_if(from, std::back_inserter(to), matches);
   std::erase_if(from, matches);
+}
+
+std::string doubt_about_last_writer(const Coverage& coverage, const ClusterIdentity& cluster) {
+  const Chain* own = nullptr;
+  const Chain* other = nullptr;
+  for (const auto& stretch : coverage.stretches) {
+    if (std::ranges::count(cluster.chains, stretch.chain) > 0) {
+      own = &stretch.chain;
+      other = nullptr;
+    } else if (own != nullptr && other == nullptr && denies(stretch.chain, *own)) {
+      other = &stretch.chain;
+    }
+  }
+  if (other == nullptr || !cluster.backup.empty()) return {};
+  return fmt::format(
+      "the files since {} were written by another monitor, for a cluster with the same ID but "
+      "other "
+      "data. Unless this cluster was restored then, specify an earlier backup",
+      to_rfc3339(other->began));
 }
 
 }  // namespace
@@ -75,7 +96,25 @@ Catalogue::Catalogue(StoredFiles files, const ClusterIdentity& cluster) : files_
   move_files_if(files_.segments, foreign_.segments, [&foreign](const StoredSegment& segment) {
     return std::ranges::count(foreign, segment.name.chain.cluster) > 0;
   });
+  separate_same_id(cluster);
+  forget_losses_to(foreign_.backups, files_.backups);
   update_coverage();
+  doubt_about_writer_ = doubt_about_last_writer(coverage_, cluster);
+}
+
+void Catalogue::separate_same_id(const ClusterIdentity& cluster) {
+  const auto rivals = separate_rivals(files_, foreign_, cluster);
+  if (rivals.is_ambiguous) {
+    is_ambiguous_ = true;
+    // Such a history mixes the two clusters.
+    std::erase_if(histories_, [&rivals](const History& history) {
+      return std::ranges::any_of(rivals.histories, [&history](const History& rival) {
+        return rival.ids.back() == history.ids.back();
+      });
+    });
+  }
+  histories_.insert(histories_.end(), rivals.histories.begin(), rivals.histories.end());
+  std::ranges::stable_sort(histories_, {}, &History::from);
 }
 
 void Catalogue::update_coverage() {

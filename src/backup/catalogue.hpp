@@ -21,6 +21,9 @@ struct StoredFiles {
 struct ClusterIdentity {
   ClusterId id{};                        ///< none(): unknown
   std::vector<std::string> endpoints{};  ///< the configured ones
+  /// These two tell it from a cluster with the same ID: see backup/rivals.hpp.
+  std::vector<Chain> chains{};  ///< that the monitor on this machine has written
+  std::string backup{};         ///< that the user has named
 };
 
 /// One cluster, through all its restores. A restore gives it a new ID. The new ID continues the
@@ -87,6 +90,10 @@ class Catalogue {
   /// meant. files() then has both.
   Result<void> require_one_cluster() const;
 
+  /// A clause if the newest files may be another cluster's although nothing proves it: another
+  /// monitor wrote them, for a cluster with the same ID and another history. Otherwise empty.
+  const std::string& doubt_about_writer() const { return doubt_about_writer_; }
+
   Verdict judge(const PointInTime& point) const;
   /// For a time whose revision a TimeSearch has found in `stretch`.
   Verdict judge(const Stretch& stretch, const ResolvedTime& time) const;
@@ -104,6 +111,7 @@ class Catalogue {
   const std::vector<std::string>& faults() const { return faults_; }
 
  private:
+  void separate_same_id(const ClusterIdentity& cluster);
   void update_coverage();
   Verdict judge_uncovered(const PointInTime& point, const Error& error) const;
   /// `base`: the revision of the backup from which the state is made.
@@ -112,6 +120,7 @@ class Catalogue {
   std::vector<History> histories_;
   std::vector<ClusterId> present_;  ///< the IDs of the history that runs now
   bool is_ambiguous_ = false;
+  std::string doubt_about_writer_;
   StoredFiles files_;
   StoredFiles foreign_;
   std::string start_;

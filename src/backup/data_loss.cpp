@@ -50,6 +50,17 @@ std::vector<DataLoss> find_losses(std::vector<BackupRecord> backups) {
   return losses;
 }
 
+void forget_losses_to(const std::vector<BackupRecord>& foreign,
+                      std::vector<BackupRecord>& backups) {
+  for (auto& backup : backups) {
+    const auto explains = [&backup](const BackupRecord& other) {
+      return other.taken_at > backup.taken_at && break_between(backup, other) == backup.loss_after;
+    };
+    if (!backup.loss_after.empty() && std::ranges::any_of(foreign, explains))
+      backup.loss_after.clear();
+  }
+}
+
 bool lacks_data_of(const BackupRecord& later, const BackupRecord& earlier) {
   return later.revision < earlier.revision || has_lost_keys(earlier.keys, later.keys);
 }

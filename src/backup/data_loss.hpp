@@ -19,6 +19,10 @@ struct DataLoss {
 /// The newest first. Ignores damaged backups, and those that follow a deletion.
 std::vector<DataLoss> find_losses(std::vector<BackupRecord> backups);
 
+/// Another cluster's first backup looks like a loss until the files show that both clusters run.
+/// Clears each BackupRecord::loss_after that one of the `foreign` backups explains.
+void forget_losses_to(const std::vector<BackupRecord>& foreign, std::vector<BackupRecord>& backups);
+
 /// Whether `later` has a lower revision than `earlier`, or less than half of its keys.
 bool lacks_data_of(const BackupRecord& later, const BackupRecord& earlier);
 

@@ -44,8 +44,13 @@ class Job {
   Loop& loop() { return loop_; }
   void warn(const std::string& text) const { options_.warn(text); }
   void end_progress() const { options_.progress(0, 0); }
-  /// The cluster has answered, or the user has named one of its backups.
+  /// The cluster has answered.
   void identify(ClusterId id) { options_.identity.id = id; }
+  /// The user has named one of its backups.
+  void identify(const BackupRecord& backup) {
+    options_.identity.id = backup.cluster_id.value_or(options_.identity.id);
+    options_.identity.backup = backup.name;
+  }
 
   const std::atomic<bool>& stop() const { return *options_.stop; }
   Deadline deadline() const { return deadline_; }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "backup/changes/volume.hpp"
+#include "backup/rivals.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -78,6 +79,7 @@ Task<bool> Capture::finish(Deadline deadline) {
   if (spool_.is_drained()) directory_.forget_waiting();
   storage_.remove_copies();
   report();
+  directory_.write_stall({});
   co_return spool_.is_drained() || saved.has_value();
 }
 
@@ -154,6 +156,8 @@ Task<> Capture::probe_storage() {
     stored_.capacity.reset();
     co_return;
   }
+  if (probe->has_other_writer && !writers_.has_warned)
+    stored_.next_listing = std::min(stored_.next_listing, steady_time());
   if (!probe->free_bytes) co_return;
   auto capacity = *probe->free_bytes;
   for (const auto& segment : stored_.listing.segments) capacity += segment.bytes;
@@ -180,14 +184,17 @@ Task<Duration> Capture::read_storage() {
   }
   stored_.fingerprint = fingerprint_of(listing->backups);
   stored_.listed_for = cluster_id();
-  const Catalogue catalogue(*std::move(listing),
-                            {stored_.listed_for, options_.job.identity.endpoints});
-  if (watch_) notice_other_writer(catalogue.files().segments, now.wall);
+  auto& identity = options_.job.identity;
+  identity.id = stored_.listed_for;
+  const Catalogue catalogue(*std::move(listing), identity);
+  if (watch_) notice_other_writer(catalogue.files().segments);
+  stored_.is_ambiguous = !catalogue.require_one_cluster();
   stored_.listing = catalogue.files();
   stored_.others = other_clusters_in(catalogue);
   stored_.listed_at = now.wall;
   stored_.expired.clear();
   if (!watch_) start_watch();
+  notice_rival(now.wall);
   co_await probe_storage();
   plan(0);
   co_return Duration(0);
@@ -198,30 +205,59 @@ ClusterId Capture::cluster_id() const {
 }
 
 // Segments that two monitors store are compared when they are read, so they only take room.
-void Capture::notice_other_writer(const std::vector<StoredSegment>& listed, WallTime now) {
-  const auto recent = now - 2 * options_.job.settings.changes.interval - kLongestSilence;
+void Capture::notice_other_writer(const std::vector<StoredSegment>& listed) {
   auto known = stored_.listing.segments;
   for (const auto& unsaved : spool_.finish_all()) known.push_back({unsaved.name});
+  known.insert(known.end(), stored_.expired.begin(), stored_.expired.end());
   std::ranges::sort(known);
+  const auto recent =
+      *stored_.listed_at - 2 * options_.job.settings.changes.interval - kLongestSilence;
   std::vector<StoredSegment> theirs;
   for (const auto& each : listed) {
     if (each.name.chain.cluster == cluster_id() && each.name.until > recent &&
-        each.name.until > *stored_.listed_at &&
         !std::ranges::binary_search(known, each.name, {}, &StoredSegment::name))
       theirs.push_back(each);
   }
+  writers_.segments += theirs.size();
   // One last segment is usual after a failover.
-  if (theirs.size() < 2) return;
-  if (!std::exchange(stored_.has_warned_of_writer, true)) {
+  if (theirs.empty() || writers_.segments < 2) return;
+  if (!std::exchange(writers_.has_warned, true)) {
     options_.job.warn(
-        "another monitor stores the changes of this cluster in the same place, so they take twice "
-        "the room");
+        "another monitor stores changes with this cluster's ID in the same place. If it watches "
+        "the same cluster, they take twice the room");
   }
   // Only once, since two clusters with the same ID would never agree on a chain.
   const auto last = *last_segment(theirs);
-  if (recorder_->chain() < last.chain && last.last <= recorder_->position() &&
-      !std::exchange(stored_.has_joined, true))
+  const auto& own = recorder_->chain();
+  if (own && *own < last.chain && !denies(last.chain, *own) && last.last <= recorder_->position() &&
+      !std::exchange(writers_.has_joined, true))
     recorder_->join(last);
+}
+
+void Capture::notice_rival(WallTime now) {
+  const auto& own = recorder_->chain();
+  const auto last = last_segment(stored_.listing.segments);
+  const bool has_rival = own && last && last->chain.cluster == own->cluster && *own < last->chain &&
+                         (denies(last->chain, *own) || last->last > recorder_->position());
+  if (has_rival && std::exchange(writers_.rival, last->chain) != last->chain)
+    writers_.backup_after = now + kShortestRivalry + 1s;
+  const auto is_proof = [&](const BackupRecord& backup) {
+    return backup.taken_at >= writers_.backup_after && (!backup.chain || backup.chain == own);
+  };
+  if (!has_rival || std::ranges::any_of(stored_.listing.backups, is_proof))
+    writers_.backup_after.reset();
+}
+
+void Capture::remember_chain() {
+  const auto& chain = recorder_->chain();
+  auto& chains = options_.job.identity.chains;
+  // The chain that a capture tries to resume may be that of another cluster.
+  if (!chain || recorder_->end() || !recorder_->is_verified() ||
+      (!chains.empty() && chains.back() == *chain))
+    return;
+  std::erase(chains, *chain);
+  chains.push_back(*chain);
+  directory_.write_chains(chains);
 }
 
 void Capture::start_watch() {
@@ -308,7 +344,7 @@ void Capture::plan(std::uint64_t next_bytes) {
   }
   auto expired = std::exchange(stored_.plan.expired, {});
   // Some of them may be those of another cluster.
-  if (stored_.listed_for != cluster_id()) expired.clear();
+  if (stored_.listed_for != cluster_id() || stored_.is_ambiguous) expired.clear();
   if (stored_.is_volume_small && !expired.empty()) {
     options_.job.warn(fmt::format(
         "the changes until {} are being deleted: the volume has only {} for them beside the space "
@@ -376,6 +412,7 @@ void Capture::set_state(CaptureReport& report) const {
 }
 
 void Capture::report() {
+  if (recorder_) remember_chain();
   if (spool_.is_drained() && stored_.last && stored_.last->chain == recorder_->chain())
     stored_.basis = recorder_->backlog().basis();
   CaptureReport now{.log = stored_.status,
@@ -389,9 +426,11 @@ void Capture::report() {
     now.log.revision = recorder_->position();
     now.base_revision = stored_.plan.base_revision;
     const bool is_watching = !now.log.member.empty() && recorder_->is_verified();
+    const bool needs_proof =
+        writers_.backup_after && *writers_.backup_after < SystemClock{}.now().wall;
     if ((is_watching || stored_.plan.is_full) && backs_up_for_changes(options_.job.settings) &&
         stored_.fits_extra_backup)
-      now.need = stored_.plan.need;
+      now.need = needs_proof ? BackupNeed::kBase : stored_.plan.need;
   }
   set_state(now);
   const auto silence = steady_time() - reported_at_;
@@ -402,6 +441,10 @@ void Capture::report() {
     known.basis = now.basis;
   }
   if (now == known && silence < kLongestSilence) return;
+  // The storage may fail before the watch begins, which otherwise claims the directory.
+  const bool is_stalled = now.log.state == CaptureState::kStalled;
+  if (is_stalled) directory_.claim();
+  directory_.write_stall(is_stalled ? now.log.why : "");
   options_.on_report(now);
   reported_ = std::move(now);
   reported_at_ = steady_time();

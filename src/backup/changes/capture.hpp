@@ -55,9 +55,8 @@ class Capture {
     ClusterId listed_for{};
     std::string fingerprint{};  ///< of all backups
     std::vector<OtherCluster> others{};
-    bool has_adopted = false;  ///< segments of the CaptureDirectory are still in the spool
-    bool has_warned_of_writer = false;
-    bool has_joined = false;
+    bool has_adopted = false;   ///< segments of the CaptureDirectory are still in the spool
+    bool is_ambiguous = false;  ///< `listing` has the files of two clusters
     std::optional<WallTime> listed_at{};  ///< nullopt: not yet
     SteadyTime next_listing{};
     std::optional<SegmentName> last{};    ///< that has left the spool, or was found at the start
@@ -75,6 +74,17 @@ class Capture {
     bool is_probed = false;  ///< since the last write or wait
   };
 
+  /// What is known about other monitors that write to the same folder, for the same cluster ID.
+  struct OtherWriters {
+    std::size_t segments = 0;  ///< that they have stored while this capture ran
+    bool has_warned = false;
+    bool has_joined = false;
+    /// Their newest chain cannot be of the watched cluster, but the files do not show that yet.
+    std::optional<Chain> rival{};
+    /// A backup from then on shows it, even if this cluster is idle; nullopt: none is needed.
+    std::optional<WallTime> backup_after{};
+  };
+
   Task<> close_segments();
   /// Returns at once while the storage fails.
   Task<> wait_until_stored(Deadline deadline);
@@ -85,7 +95,9 @@ class Capture {
   void start_watch();
   ClusterId cluster_id() const;
   /// Before `listed` replaces the known segments.
-  void notice_other_writer(const std::vector<StoredSegment>& listed, WallTime now);
+  void notice_other_writer(const std::vector<StoredSegment>& listed);
+  void notice_rival(WallTime now);
+  void remember_chain();
   Task<> probe_storage();
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_some();
@@ -104,6 +116,7 @@ class Capture {
   std::optional<Recorder> recorder_;  ///< after the first listing
   std::optional<ChangeWatch> watch_;
   Stored stored_;
+  OtherWriters writers_;
   async::Event flush_;
   async::Event storage_work_;
   CaptureReport reported_;

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <sstream>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "backup/encryption.hpp"
 #include "backup/files/file_store.hpp"
+#include "os/permissions.hpp"
 #include "snapshot/files/database.hpp"
 
 namespace etcdmon::backup {
@@ -14,6 +17,20 @@ namespace etcdmon::backup {
 namespace {
 
 constexpr std::string_view kRequestFile = "store-now";
+constexpr std::string_view kChainsFile = "chains";
+constexpr std::string_view kStallFile = "stalled";
+constexpr std::size_t kMaxKeptChains = 1'000;
+constexpr std::size_t kMaxNoteBytes = 100'000;
+
+// Empty: it cannot be read.
+std::string read_note(const std::filesystem::path& path) {
+  // Another user may have created that directory in /tmp.
+  if (os::is_planted(path.parent_path())) return {};
+  const auto file = os::File::open(path);
+  if (!file) return {};
+  auto text = file->read_to_end(kMaxNoteBytes);
+  return text ? *std::move(text) : std::string();
+}
 
 std::vector<std::pair<SegmentName, std::filesystem::path>> waiting_in(
     const std::filesystem::path& directory) {
@@ -77,6 +94,45 @@ void CaptureDirectory::forget_waiting() const {
   std::error_code ignored;
   if (!lock_) return;
   for (const auto& file : waiting_in(path_)) std::filesystem::remove(file.second, ignored);
+}
+
+std::vector<Chain> CaptureDirectory::read_chains() const {
+  std::vector<Chain> chains;
+  std::istringstream lines(read_note(path_ / kChainsFile));
+  for (std::string line; std::getline(lines, line);)
+    if (const auto chain = parse_chain(line)) chains.push_back(*chain);
+  return chains;
+}
+
+void CaptureDirectory::write_chains(std::span<const Chain> chains) const {
+  if (!lock_) return;
+  std::string text;
+  for (const auto& chain : chains.last(std::min(chains.size(), kMaxKeptChains)))
+    text += to_string(chain) + "\n";
+  // Without the file, commands ask which cluster is meant.
+  std::ignore = write_atomically(path_ / kChainsFile, text, path_);
+}
+
+std::string CaptureDirectory::read_stall() const {
+  const auto path = path_ / kStallFile;
+  std::error_code missing;
+  const auto written = std::filesystem::last_write_time(path, missing);
+  const auto now = std::filesystem::file_time_type::clock::now();
+  if (missing || now - written > std::chrono::minutes(1)) return {};
+  auto why = read_note(path);
+  // A full disk takes only an empty file.
+  return why.empty() ? "the monitor's log has the reason" : why;
+}
+
+void CaptureDirectory::write_stall(const std::string& why) const {
+  if (!lock_) return;
+  const auto path = path_ / kStallFile;
+  if (why.empty()) {
+    std::error_code ignored;
+    std::filesystem::remove(path, ignored);
+  } else if (const auto file = os::File::create_private(path, os::File::IfExists::kTruncate)) {
+    std::ignore = file->write(why);
+  }
 }
 
 bool CaptureDirectory::is_asked_to_store() const {

@@ -4,6 +4,8 @@
 #include <deque>
 #include <filesystem>
 #include <optional>
+#include <span>
+#include <string>
 #include <vector>
 
 #include "backup/changes/spool.hpp"
@@ -12,9 +14,10 @@
 
 namespace etcdmon::backup {
 
-/// Has the segments that a capture could not store before it ended, for the next one. Commands also
-/// leave their request to store the open segment here. One capture uses it at a time; others, and
-/// one that cannot write there, do without it.
+/// Has the segments that a capture could not store before it ended, for the next one. It is also
+/// how the capture and the commands on its machine talk: they ask it to store the open segment, and
+/// it tells them which chains it has written and why it has stalled. One capture uses the directory
+/// at a time; others, and one that cannot write there, do without it.
 class CaptureDirectory {
  public:
   explicit CaptureDirectory(const Job::Options& job);
@@ -29,6 +32,15 @@ class CaptureDirectory {
   Task<Result<void>> save_waiting(std::deque<FinishedSegment> segments);
   /// They are all stored now.
   void forget_waiting() const;
+
+  /// For ClusterIdentity::chains, the last one last. Needs no claim.
+  std::vector<Chain> read_chains() const;
+  void write_chains(std::span<const Chain> chains) const;
+
+  /// Why a running capture has stalled; empty: it has not, or that is unknown. Needs no claim.
+  std::string read_stall() const;
+  /// It must be repeated within a minute, so that a killed capture does not seem to be stalled.
+  void write_stall(const std::string& why) const;
 
   bool is_asked_to_store() const;
   void answer() const;

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/units.hpp"
 
@@ -427,11 +428,15 @@ std::string to_text(const ChangeLogStatus& status) {
   std::string text;
   for (const auto& other : status.other_clusters) {
     text += fmt::format(
-        "WARNING: this folder is shared by two clusters. The one with the ID {} {}.\n", other.id,
+        "WARNING: this folder is shared by two clusters. One of them, with the ID {}, {}.\n",
+        other.id,
         other.newest_backup.empty() ? "has no backup yet" : "last stored " + other.newest_backup);
   }
-  if (!status.why.empty() && status.state != CaptureState::kOff)
+  if (status.state == CaptureState::kStalled) {
+    text += fmt::format("WARNING: the change log has stalled: {}.\n", printable_line(status.why));
+  } else if (!status.why.empty() && status.state != CaptureState::kOff) {
     return text + fmt::format("Change log: {}\n", status.why);
+  }
   if (status.segments == 0) return text;
   text += fmt::format(
       "Change log{}: {} file{}, {} of at most {}; spans {} of at most {}\n",

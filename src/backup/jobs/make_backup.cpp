@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/changes/capture_directory.hpp"
 #include "backup/compression.hpp"
 #include "backup/encryption.hpp"
 #include "backup/jobs/verify.hpp"
@@ -163,6 +164,8 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
   make_space(archive, sources.front().db_size);
   ETCDMON_TRY(auto record, take_from_any(job, order, sources, work.snapshot()));
   record.reason = order.reason;
+  for (const auto& chain : CaptureDirectory(job.options()).read_chains())
+    if (chain.cluster == record.cluster_id) record.chain = chain;
   ETCDMON_TRY(const auto file, pack_backup(archive, order, work, target ? *target : work, record));
   if (const auto earlier = archive.list_backups()) correct_time(record, *earlier);
   if (const auto added = archive.add(record, file); !added) return added.error();

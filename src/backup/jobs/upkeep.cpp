@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "backup/changes/capture_directory.hpp"
 #include "backup/changes/volume.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/expiry.hpp"
@@ -29,11 +30,16 @@ void remove_interrupted(const Archive& archive) {
   }
 }
 
-Result<void> record_losses(Archive& archive, std::vector<BackupRecord>& backups) {
+// `stored`: the records as they were read. The catalogue may have withdrawn a loss.
+Result<void> record_losses(Archive& archive, const std::vector<BackupRecord>& stored,
+                           std::vector<BackupRecord>& backups) {
   for (const auto& loss : find_losses(backups)) {
-    auto& backup = *std::ranges::find(backups, loss.backup, &BackupRecord::name);
-    if (!loss.is_lasting || !backup.loss_after.empty()) continue;
-    backup.loss_after = loss.what;
+    if (loss.is_lasting)
+      std::ranges::find(backups, loss.backup, &BackupRecord::name)->loss_after = loss.what;
+  }
+  for (const auto& backup : backups) {
+    const auto before = std::ranges::find(stored, backup.name, &BackupRecord::name);
+    if (before->loss_after == backup.loss_after) continue;
     if (auto saved = archive.update(backup); !saved) return saved;
   }
   return {};
@@ -42,14 +48,16 @@ Result<void> record_losses(Archive& archive, std::vector<BackupRecord>& backups)
 // The backups and, as far as they can be listed, the segments of the job's cluster.
 struct Listing {
   Catalogue catalogue;
+  std::vector<BackupRecord> stored{};  // of all clusters
   std::optional<Error> segment_error{};
 };
 
 Result<Listing> list_own(Archive& archive) {
   ETCDMON_TRY(auto backups, archive.list_backups());
   const auto segments = archive.list_segments();
-  return Listing{Catalogue({std::move(backups), segments.value_or(std::vector<StoredSegment>())},
-                           archive.job().options().identity),
+  Catalogue catalogue({backups, segments.value_or(std::vector<StoredSegment>())},
+                      archive.job().options().identity);
+  return Listing{std::move(catalogue), std::move(backups),
                  segments ? std::nullopt : std::optional(segments.error())};
 }
 
@@ -68,6 +76,10 @@ Result<BackupsPage> read_page(Archive& archive) {
     log.max_bytes = std::min(
         log.max_bytes, space_for_changes(*free_bytes + log.bytes, backups.front().bytes, settings));
   }
+  if (auto why = CaptureDirectory(archive.job().options()).read_stall(); !why.empty()) {
+    log.state = CaptureState::kStalled;
+    log.why = std::move(why);
+  }
   if (!settings.logs_changes()) set_off(log, settings);
   if (listing.segment_error) log.why = "cannot be read: " + listing.segment_error->message;
   return BackupsPage{.cluster = archive.job().cluster(),
@@ -80,10 +92,12 @@ Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& up
   const auto& settings = archive.job().settings();
   ETCDMON_TRY(const auto listing, list_own(archive));
   if (!listing.catalogue.require_one_cluster())
-    return Deletion{.warning = "nothing expires, because the folder has two other clusters"};
+    return Deletion{
+        .warning =
+            "nothing expires: two clusters share the folder, and it is unknown which one is meant"};
   auto files = listing.catalogue.files();
   // First, since the backup that shows a loss may be deleted now.
-  if (const auto recorded = record_losses(archive, files.backups); !recorded)
+  if (const auto recorded = record_losses(archive, listing.stored, files.backups); !recorded)
     return recorded.error();
   using Segments = Result<std::vector<StoredSegment>>;
   auto expired = backups_to_delete(

@@ -31,7 +31,7 @@ ChangeProof prove_change_log(Archive& archive, const BackupRecord& record,
   const auto file = snapshot::MappedFile::open(path);
   if (!file) return {};
   if (record.cluster_id) archive.job().identify(*record.cluster_id);
-  const auto catalogue = archive.read_catalogue();
+  const auto catalogue = archive.read_catalogue(record.name);
   if (!catalogue) {
     archive.job().warn("the change log was not checked: " + catalogue.error().message);
     return {};

@@ -192,6 +192,8 @@ Result<void> HistoryReader::list_stored() {
   stored_.log = std::make_unique<ChangeLogReader>(
       monitor_, **std::move(files), times_,
       ChangeLogReader::Reports{options_.note, problem, doubt, options_.on_progress});
+  if (const auto& why = stored_.log->catalogue().doubt_about_writer(); !why.empty())
+    doubt(why + ".");
   return {};
 }
 

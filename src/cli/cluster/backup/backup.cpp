@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/state_directory.hpp"
+#include "backup/changes/capture_directory.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/connection_hint.hpp"
@@ -42,6 +43,7 @@ backup::Job::Options job_options(const app::Settings& settings, const app::Clust
       .state_directory = state.empty() ? app::default_state_directory() : state,
       .stop = stop,
       .warn = [name = cluster.name](const auto& text) { print_warning("{}: {}", name, text); }};
+  options.identity.chains = backup::CaptureDirectory(options).read_chains();
   if (!os::is_terminal(os::kStderr)) return options;
   options.announce = [](const std::string& text) { fmt::print(stderr, "{}\n", text); };
   options.progress = [line = std::make_shared<ctl::TransferProgress>()](auto done, auto total) {
