@@ -26,12 +26,14 @@ NODES, PODS = 100, 3000
 MINUTES_BETWEEN_BACKUPS = 360
 ACCIDENT_MINUTES_AGO = 50
 # No search for that accident goes further back.
-RECENT_SEGMENTS = 2 * MINUTES_BETWEEN_BACKUPS
+RECENT_SEGMENTS = 180
 SETTINGS = "/registry/configmaps/shop/settings-0"
 PEAK = """import os, sys
 _, status, usage = os.wait4(os.spawnv(os.P_NOWAIT, sys.argv[1], sys.argv[1:]), 0)
 print(usage.ru_maxrss, file=sys.stderr)
 sys.exit(status != 0)"""
+# A week has 60 million numbers, and most of them are small.
+SMALL = [varint(number) for number in range(1 << 16)]
 Change = Tuple[bytes, Optional[bytes]]  # None deletes the key
 
 
@@ -113,19 +115,21 @@ class Archive:
 
     def add_minute(self, changes: Sequence[Change]) -> None:
         parts = [b"etcd-monitor changes\n\x01", record(b"H", varint(self.cluster_id) + self.chain.encode())]
-        first, step = self.revision + 1, 59_000_000 // len(changes)
-        for number, (key, value) in enumerate(changes, 1):
+        first, times = self.revision + 1, [varint((self.time + second) * 1_000_000 + 1) for second in range(60)]
+        for number, (key, value) in enumerate(changes):
             self.revision += 1
             revision = varint(self.revision)
-            parts.append(record(b"R", revision + varint(self.time * 1_000_000 + number * step) + b"\0"))
+            stamp = revision + times[number * 60 // len(changes)] + b"\0"
+            parts += (b"R", SMALL[len(stamp)], stamp)
             if value is None:
                 del self.keys[key]
-                parts.append(record(b"D", key))
+                parts += (b"D", SMALL[len(key)], key)
                 continue
             created, version = self.keys.get(key, (revision, 0))
             self.keys[key] = (created, version + 1)
             lease = b"\1" if key.startswith(b"/registry/events/") else b"\0"
-            parts.append(record(b"P", created + varint(version + 1) + lease + varint(len(key)) + key + value))
+            head = created + (SMALL[version + 1] if version + 1 < len(SMALL) else varint(version + 1)) + lease + SMALL[len(key)] + key
+            parts += (b"P", SMALL[len(head) + len(value)], head, value)
         parts.append(record(b"L", varint(1) + varint(3600)))
         self.time += 60
         content = b"".join(parts)
