@@ -128,11 +128,16 @@ void LatencyProbes::claim_budget() {
   if (!context_.options.monitoring.latency_probe) return;
   const auto members = watches_.list().size();
   budget_.resize(std::exchange(additional_.claimed_members, members), members);
-  if (additional_.running_loops > 0 || budget_.rate() == 0) return;
-  for (const auto kind : {ProbeKind::kLinearizableRead, ProbeKind::kWrite}) {
-    ++additional_.running_loops;
-    context_.scope.spawn("additional probes", send_additional(kind));
-  }
+  if (budget_.rate() > 0) start_additional(ProbeKind::kLinearizableRead);
+}
+
+bool& LatencyProbes::is_sending(ProbeKind kind) {
+  return kind == ProbeKind::kWrite ? additional_.is_writing : additional_.is_reading;
+}
+
+void LatencyProbes::start_additional(ProbeKind kind) {
+  if (std::exchange(is_sending(kind), true)) return;
+  context_.scope.spawn("additional probes", send_additional(kind));
 }
 
 void LatencyProbes::release_budget() {
@@ -142,13 +147,13 @@ void LatencyProbes::release_budget() {
 // A probe does not wait for earlier ones. Otherwise a stall would be a single sample, however long
 // it lasts.
 Task<> LatencyProbes::send_additional(ProbeKind kind) {
+  const bool is_write = kind == ProbeKind::kWrite;
   std::size_t turn = 0;
-  while (true) {
+  while (!is_write || additional_.writes.is_open()) {
     const double rate = budget_.rate() * static_cast<double>(additional_.claimed_members);
     if (rate == 0) break;
     const auto gap = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(1 / rate));
     co_await async::sleep_for(gap / 2 + random_below(gap));
-    const bool is_write = kind == ProbeKind::kWrite;
     const auto& watches = watches_.list();
     if (watches.empty() || (is_write && !additional_.writes.take_turn(rate))) continue;
     const auto& watch = watches[turn++ % watches.size()];
@@ -156,12 +161,14 @@ Task<> LatencyProbes::send_additional(ProbeKind kind) {
     context_.scope.spawn("additional probe",
                          is_write ? additional_write(watch) : additional_read(watch));
   }
-  --additional_.running_loops;
+  is_sending(kind) = false;
 }
 
 Task<> LatencyProbes::additional_read(WatchPtr watch) {
   const auto revision = co_await watch->sample_read();
-  if (revision) additional_.writes.on_read(*revision, steady_clock::now());
+  if (!revision) co_return;
+  additional_.writes.on_read(*revision, steady_clock::now());
+  if (additional_.writes.is_open()) start_additional(ProbeKind::kWrite);
 }
 
 Task<> LatencyProbes::additional_write(WatchPtr watch) {

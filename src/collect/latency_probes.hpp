@@ -58,13 +58,16 @@ class LatencyProbes {
  private:
   struct AdditionalProbes {
     std::size_t claimed_members = 0;
-    int running_loops = 0;
+    bool is_reading = false;  ///< send_additional() runs for reads
+    bool is_writing = false;  ///< and for writes, only while `writes` is open
     WriteAllowance writes;
   };
 
   Duration random_below(Duration limit);
   Task<> write(WatchPtr watch, WriteProbe kind);
   void note_write(const MemberWatch& watch, WriteProbe kind, const model::ProbeOutcome& outcome);
+  bool& is_sending(ProbeKind kind);
+  void start_additional(ProbeKind kind);
   Task<> send_additional(ProbeKind kind);
   Task<> additional_read(WatchPtr watch);
   Task<> additional_write(WatchPtr watch);

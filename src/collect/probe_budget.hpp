@@ -31,6 +31,9 @@ class WriteAllowance {
   /// lasts through it.
   void on_read(std::int64_t revision, SteadyTime at);
 
+  /// Whether the clients write enough for any additional write.
+  bool is_open() const { return allowed_rate_ > 0; }
+
   /// Called `turns_per_second` times a second: whether a write may be sent this time.
   bool take_turn(double turns_per_second);
 

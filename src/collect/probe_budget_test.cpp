@@ -61,8 +61,10 @@ TEST(WriteAllowance, ARestoredClusterIsIdle) {
   WriteAllowance allowance;
   for (int second = 0; second < 5; ++second)
     allowance.on_read(std::int64_t{100} * second, SteadyTime(second * 1s));
+  ASSERT_TRUE(allowance.is_open());
   ASSERT_TRUE(allowance.take_turn(6));
   allowance.on_read(1, SteadyTime(5s));
+  EXPECT_FALSE(allowance.is_open());
   EXPECT_FALSE(allowance.take_turn(6));
 }
 

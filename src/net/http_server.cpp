@@ -152,7 +152,8 @@ class HttpServer::Listener {
   tcp::endpoint local_;
   std::string address_;
   std::uint32_t failures_in_a_row_ = 0;
-  std::string tls_error_;  ///< the last logged one
+  std::string tls_error_;   ///< the last logged one
+  async::Event connected_;  ///< wakes check_timeouts(), which sleeps without connections
   async::TaskScope scope_;
 };
 
@@ -243,11 +244,16 @@ std::unique_ptr<Stream> HttpServer::Listener::open(Socket socket, const tcp::end
 Task<> HttpServer::Listener::serve(std::unique_ptr<Stream> stream, bool loopback,
                                    detail::Admission admission) {
   detail::HttpServerConnection connection(state_, std::move(stream), loopback, admission);
+  connected_.set();
   co_await connection.run();
 }
 
 Task<> HttpServer::Listener::check_timeouts() {
   for (;;) {
+    if (state_.connections.empty()) {
+      connected_.reset();
+      co_await connected_.wait();
+    }
     co_await async::sleep_for(state_.options.sweep_interval);
     const auto now = std::chrono::steady_clock::now();
     for (auto* connection : state_.connections) connection->check_timeout(now);

@@ -12,7 +12,7 @@ namespace etcdmon::api {
 /// How late the loop runs a task that is due `after` this time: it was busy with others.
 Task<Duration> next_loop_delay(std::chrono::milliseconds after);
 
-/// Measures it all the time, until it is cancelled.
+/// Samples it about twice a second, until it is cancelled.
 Task<> measure_loop_delay(metrics::Registry& registry);
 
 }  // namespace etcdmon::api

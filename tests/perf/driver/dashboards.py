@@ -204,7 +204,7 @@ def measure(quick: bool) -> Section:
             wait_for(dashboards.are_open, 30, "all dashboards")
             time.sleep(5)
             delays, cpu, began = loop_delays(monitor), monitor.cpu(), time.monotonic()
-            latencies = probe(monitor.port, 5 if quick else 30)
+            latencies = probe(monitor.port, 5 if quick else 150)
             cpu = (monitor.cpu() - cpu) / (time.monotonic() - began) * 100
             counts = {limit: count - delays[limit] for limit, count in loop_delays(monitor).items()}
             memory = monitor.memory()["VmRSS"] - before
