@@ -1,22 +1,31 @@
-"""The CPU and memory for a thousand members, beside an earlier release that watches the same members."""
+"""The CPU and memory for a thousand members and for one idle cluster, beside an earlier release that watches the same members."""
 
+import contextlib
 import os
+import time
 from pathlib import Path
 
+from . import etcds
 from .fleet import ALL, CLUSTERS, MEMBERS, await_fleet
 from .machine import Missing, Spread, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
+from .scraping import Prometheus
 from .sims import Sims
 
 # The history in memory is full after about 8 minutes, and the first alerts about slow disks fire after 10.
 MINUTES, LATE = 13, 9
 
 
-def measure(quick: bool) -> Section:
+def released_program() -> str:
     earlier = os.environ.get("ETCDMON_RELEASED_PROGRAM")
     if not earlier:
         raise Missing("ETCDMON_RELEASED_PROGRAM does not name the program of the previous release")
+    return earlier
+
+
+def measure(quick: bool) -> Section:
+    earlier = released_program()
     section = Section(
         "previous", "A thousand members, against the previous release",
         f"Both programs watch the same {CLUSTERS} clusters of {MEMBERS} simulated members at the same time, with default settings. "
@@ -36,4 +45,30 @@ def measure(quick: bool) -> Section:
         section.row(f"CPU for {ALL} members ÷ the previous release, {what}", "≤ 1.1",
                     f"{ratio:.2f} (by minute {each_minute.text(3)})", ratio <= 1.1)
     section.row("additional RSS at the end", "≤ about 32 MB, the size of the history", f"{more:.0f} MB", more <= 32 * 1.05)
+    return section
+
+
+def measure_idle(quick: bool) -> Section:
+    programs = {"previous": released_program(), "this": ""}
+    version = etcds.versions()[-1]
+    minutes = 1 if quick else 4
+    section = Section(
+        "idle", "One idle cluster, against the previous release",
+        f"Both programs watch the same three members of etcd {version.name} at the same time, with default settings and a state directory. "
+        f"The CPU is that of {minutes} minutes, which begin a minute after the start. Prometheus only scrapes the members, every 10 s.", quick=quick)
+    with scratch() as top, etcds.Cluster(version, Path(top)) as cluster, contextlib.ExitStack() as running:
+        folder = Path(top)
+        pids = []
+        for name, program in programs.items():
+            config = config_file(folder / f"{name}.yaml", [{"name": "idle", "endpoints": cluster.urls.split(",")}], {"storage": {"directory": str(folder / name)}})
+            monitor = running.enter_context(Monitor([f"--config={config}"], folder, read_stdout=False, name=name, program=program))
+            monitor.await_whole(3)
+            pids.append(monitor.pid)
+        pids.append(running.enter_context(Prometheus(folder, [f"127.0.0.1:{port}" for port in cluster.ports.values()], 10)).pid)
+        time.sleep(10 if quick else 60)
+        seen = [window(pids, 60) for _ in range(minutes)]
+    old, new, prometheus = (100 * sum(each.cpu[index] for each in seen) / sum(each.seconds for each in seen) for index in range(3))
+    each_minute = Spread([each.cpu[1] / each.cpu[0] for each in seen])
+    section.row("CPU ÷ the previous release", "≤ 0.7", f"{new / old:.2f} (by minute {each_minute.text(2)})", new / old <= 0.7)
+    section.table("Share of a core", ["this release", "the previous release", "Prometheus"], [[f"{share:.2f} %" for share in (new, old, prometheus)]])
     return section

@@ -1,13 +1,14 @@
-"""The sizing table of docs/install.md: memory, CPU and disk for 3, 50 and 1,000 members."""
+"""The sizing table of docs/install.md: memory, CPU and disk for 3 to 10,000 members."""
 
 import contextlib
+import re
 import sqlite3
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Dict, List, Optional, Sequence
+from typing import Dict, List, Optional, Sequence, Tuple
 
-from . import etcds
+from . import certificates, etcds, largest
 from .machine import Missing, Program, round_to, scratch, tool, wait_for, window
 from .monitor import Monitor, config_file
 from .report import Section, Table
@@ -103,49 +104,72 @@ def health_of(monitor: Monitor) -> str:
     return f"{sum(row['healthy'] for row in rows)} of {len(rows)} clusters are healthy at the end, and {sum(row['alerts_firing'] for row in rows)} alerts are firing."
 
 
+@dataclass
+class Load:
+    """What one monitor watches: a row of the table."""
+
+    label: str
+    members: int
+    clusters: Sequence[Dict]
+
+
+def costs(section: Section, folder: Path, loads: Sequence[Load], counted: Sims, minutes: int) -> List[Tuple[float, float]]:
+    """The megabytes and the percent of a core of a monitor for each load. They run at the same time."""
+    with contextlib.ExitStack() as running:
+        monitors = []
+        for load in loads:
+            monitors.append(running.enter_context(start(folder, "monitor-" + re.sub(r"\W", "", load.label), load.clusters)))
+            await_members(monitors[-1], load.members)
+        time.sleep(30)
+        calls = counted.counters()["calls"]
+        seen = window([monitor.pid for monitor in monitors], 60 * minutes)
+        call_rate = (counted.counters()["calls"] - calls) / (counted.clusters * counted.members) / seen.seconds
+        found = [(monitor.memory()["VmHWM"], 100 * cpu / seen.seconds) for monitor, cpu in zip(monitors, seen.cpu)]
+        section.notes += [f"{load.label}: {health_of(monitor)}" for load, monitor in zip(loads, monitors)]
+    # A monitor that lacks CPU skips pulses, which are due every second, and then seems cheap.
+    section.valid &= call_rate >= 1
+    section.notes.append(f"Each simulated member got {call_rate:.2f} calls a second."
+                         + ("" if call_rate >= 1 else " The machine is too busy: the figures are not valid."))
+    section.notes.append(f"Other processes, the members included, used {seen.others:.2f} cores.")
+    return found
+
+
 def measure(quick: bool) -> Section:
     minutes = 2 if quick else MINUTES
     version = etcds.versions()[-1]
+    most = largest.CLUSTERS * largest.MEMBERS
     section = Section(
         "sizing", "Sizing",
-        "This is the method of the [sizing table](../install.md#sizing). One monitor for each row runs with default settings and a state directory, all at the same time.\n\n"
+        "This is the method of the [sizing table](../install.md#sizing). One monitor for each row runs with default settings and a state directory.\n\n"
         f"- The 3 members are etcd {version.name} under {RATE} operations a second. The others are simulated, in clusters of five, and serve the `/metrics` page of a real member under load.\n"
+        f"- The last row is scaled from {most:,} members, which fit into the machine's limit of 20,000 open files. It is measured alone, and the other rows at the same time.\n"
         f"- CPU is the average of {minutes} minutes that begin 30 s after all members were found. Memory is the peak RSS until their end.\n"
         "- Disk is extrapolated from the real members. Their recorded values are repeated to fill a day, which the monitor then compresses and aggregates. "
         "The bytes in `history.db` are scaled to the default retention and the number of members. An hourly aggregate is assumed to take as much as that of a minute.", quick=quick)
-    with scratch() as top, contextlib.ExitStack() as running:
+    with scratch() as top:
         folder = Path(top)
-        few, many = running.enter_context(Sims(folder, 10, first=201)), running.enter_context(Sims(folder, 200))
-        cluster = running.enter_context(etcds.Cluster(version, folder))
-        real = [{"name": "real", "endpoints": cluster.urls.split(",")}]
-        load = running.enter_context(Program([tool("etcd-monitor"), "bench", "mixed", f"--endpoints={cluster.urls}", f"--rate={RATE}", "--clients=20",
-                                              "--duration=1h", "--force", "--progress=none"], folder / "load.log"))
-        recorder = running.enter_context(start(folder, "recorder", real, clock_at_full_hour()))
-        sizes = {3: real, 50: few.configured(), 1000: many.configured()}
-        monitors = []
-        for members, clusters in sizes.items():
-            monitors.append(running.enter_context(start(folder, f"monitor-{members}", clusters)))
-            await_members(monitors[-1], members)
-        time.sleep(30)
-        calls = many.counters()["calls"]
-        seen = window([monitor.pid for monitor in monitors], 60 * minutes)
-        call_rate = (many.counters()["calls"] - calls) / 1000 / seen.seconds
-        memory = [monitor.memory()["VmHWM"] for monitor in monitors]
-        section.notes = [f"{members} members: {health_of(monitor)}" for members, monitor in zip(sizes, monitors)]
-        if not load.alive():
-            raise OSError("the load has ended early: " + (folder / "load.log").read_text())
-        recorder.stop()
-        running.close()
+        tls = certificates.make(folder)
+        with (Sims(folder, 10, first=201) as few, Sims(folder, 200) as many, Sims(folder, 200, tls=tls, first=211) as secure,
+              etcds.Cluster(version, folder) as cluster):
+            real = [{"name": "real", "endpoints": cluster.urls.split(",")}]
+            loads = [Load("3", 3, real), Load("50", 50, few.configured()), Load("1,000", 1000, many.configured()),
+                     Load("1,000, with mutual TLS", 1000, secure.configured(tls))]
+            with (Program([tool("etcd-monitor"), "bench", "mixed", f"--endpoints={cluster.urls}", f"--rate={RATE}", "--clients=20",
+                           "--duration=1h", "--force", "--progress=none"], folder / "load.log") as bench,
+                  start(folder, "recorder", real, clock_at_full_hour())):
+                found = costs(section, folder, loads, many, minutes)
+                if not bench.alive():
+                    raise OSError("the load has ended early: " + (folder / "load.log").read_text())
         disk = disk_of(folder, "recorder", real)
+        half = largest.CLUSTERS // 2
+        with Sims(folder, half) as one, Sims(folder, largest.CLUSTERS - half, first=half + 1) as other:
+            [(megabytes, percent)] = costs(section, folder, [Load(f"{most:,}", most, one.configured() + other.configured())], one, minutes)
+        loads.append(Load("10,000", 10_000, []))
+        found.append((megabytes * 10_000 / most, percent * 10_000 / most))
     section.sizing = Table("Sizing", COLUMNS, [
-        [f"{members:,}", f"{megabytes:.0f} MB", f"{round_to(100 * cpu / seen.seconds, 2)} %", size(members * disk.after(30)), size(members * disk.after(HOUR_DAYS))]
-        for members, megabytes, cpu in zip(sizes, memory, seen.cpu)])
+        [load.label, f"{megabytes:,.0f} MB", f"{round_to(percent, 2)} %", size(load.members * disk.after(30)), size(load.members * disk.after(HOUR_DAYS))]
+        for load, (megabytes, percent) in zip(loads, found)])
     section.table("Disk for one member", ["data", "bytes"], [
         ["the current hour, not compressed", round_to(disk.open_hour, 2)], ["an hour of raw values", round_to(disk.raw_hour, 2)],
         ["the aggregates of a minute", round_to(disk.aggregate, 2)]])
-    # A monitor that lacks CPU skips pulses, which are due every second, and then seems cheap.
-    section.valid = call_rate >= 1
-    section.notes.append(f"Each of 1,000 members got {call_rate:.2f} calls a second."
-                         + ("" if section.valid else " The machine is too busy: the figures are not valid."))
-    section.notes.append(f"Other processes, the members included, used {seen.others:.2f} cores.")
     return section
