@@ -13,9 +13,9 @@
 #include "alert/routing/known_alerts.hpp"
 #include "alert/rule_file.hpp"
 #include "alert/runbooks.hpp"
+#include "app/distribution_defaults.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/named_files.hpp"
-#include "distribution/distribution.hpp"
 
 namespace etcdmon::app {
 
@@ -90,18 +90,6 @@ void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& load
   loaded.issues.push_back(config::Issue{{asked_by, 0}, {}, text.error().message});
 }
 
-// On a control-plane node, etcd accepts only clients with the certificates of its distribution.
-void use_node_certificates(const config::ReadFile& read_file, ClusterSettings& cluster) {
-  for (const auto* const each : distribution::all()) {
-    const auto& client = each->client;
-    if (client.ca_file.empty() || !read_file(std::string(client.ca_file))) continue;
-    cluster.tls.ca_file = client.ca_file;
-    cluster.tls.cert_file = client.cert_file;
-    cluster.tls.key_file = client.key_file;
-    return;
-  }
-}
-
 // A cluster that no file mentions is the one on this machine, unless flags say where it is.
 void complete_clusters(const LoadRequest& request, Loaded& loaded, const config::Loader& loader) {
   auto& settings = loaded.settings;
@@ -114,7 +102,7 @@ void complete_clusters(const LoadRequest& request, Loaded& loaded, const config:
   loaded.has_default_endpoint = only.endpoints.empty() && only.discovery_srv.empty();
   if (!loaded.has_default_endpoint) return;
   only.endpoints.emplace_back(kDefaultEndpoint);
-  if (!wants_tls(only.tls)) use_node_certificates(request.read_file, only);
+  use_local_member(request.read_file, loader, settings);
 }
 
 void read_rule_files(const LoadRequest& request, Loaded& loaded) {
@@ -217,6 +205,7 @@ Loaded load_settings(const LoadRequest& request) {
   loader.apply_environment(environment);
   loader.apply_flags(flags);
   complete_clusters(request, loaded, loader);
+  use_presets(loader, loaded.settings);
   loader.check();
 
   append(loaded.issues, loader.issues());

@@ -226,7 +226,8 @@ const Schema& ClusterSettings::schema() {
              "metrics."),
        field("distribution", &T::distribution,
              "How etcd is run, for the commands in next steps: " + distribution::names() +
-                 ". Empty: detected if possible.")
+                 ". Empty: detected if possible. If set, it also selects the defaults of "
+                 "`metrics_url`, `monitoring.election_timeout` and `monitoring.max_body`.")
            .rule(distribution_fault)
            .flag_named("distribution")
            .applies_live(),

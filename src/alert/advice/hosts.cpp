@@ -7,6 +7,7 @@
 #include "alert/rule.hpp"
 #include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
+#include "distribution/presets.hpp"
 
 namespace etcdmon::alert {
 
@@ -63,12 +64,14 @@ Advice read_metrics_page(const AdviceCase& about) {
       "Allow this monitor to read the metrics of {}, or set their location with `--metrics-url`.",
       member->name);
   if (const auto expose = about.facts.run_by->expose_metrics; !expose.empty()) {
-    constexpr std::string_view kPattern = "http://{host}:2381/metrics";
-    url = fmt::format("http://{}:2381/metrics", in_brackets_if_ipv6(address_of(member->url).host));
-    text = fmt::format("{} Allow this monitor to reach port 2381 of {}", expose, member->name);
-    text += about.access.metrics_url == kPattern
+    const auto pattern = distribution::find_preset(about.facts.run_by->name)->metrics_url;
+    const auto host = in_brackets_if_ipv6(address_of(member->url).host);
+    url = fmt::format(fmt::runtime(pattern), fmt::arg("host", host));
+    text = fmt::format("{} Allow this monitor to reach port {} of {}", expose, address_of(url).port,
+                       member->name);
+    text += about.access.metrics_url == pattern
                 ? "."
-                : fmt::format(", and set `--metrics-url='{}'`.", kPattern);
+                : fmt::format(", and set `--metrics-url='{}'`.", pattern);
   }
   auto access = about.access;
   access.client = nullptr;  // it is the monitor's path that fails

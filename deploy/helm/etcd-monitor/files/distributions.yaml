@@ -1,14 +1,12 @@
-# What differs between the distributions of Kubernetes. `etcd` and `monitoring` are parts of etcd-monitor's configuration.
-# kubeadm is the default, and its etcd may run outside of Kubernetes, so the monitor finds out itself.
+# Generated from src/distribution/presets.cpp. Do not edit.
 kubeadm:
-  etcdPods: {component: etcd}          # labels; in kube-system
+  etcdPods: {component: etcd}
   endpoints: {host: ["https://127.0.0.1:2379"]}
   certificates: {path: /etc/kubernetes/pki/etcd, ca: ca.crt, cert: healthcheck-client.crt, key: healthcheck-client.key}
 k3s:
   endpoints: {host: ["https://127.0.0.1:2379"]}
   certificates: {path: /var/lib/rancher/k3s/server/tls/etcd, ca: server-ca.crt, cert: client.crt, key: client.key}
   etcd: {distribution: k3s, metrics_url: "http://{host}:2381/metrics"}
-  # The page on port 2381 is that of the whole k3s process.
   monitoring: {election_timeout: 5s, max_body: 64MiB}
 rke2:
   endpoints: {host: ["https://127.0.0.1:2379"]}
@@ -20,7 +18,6 @@ talos:
 openshift:
   endpoints: {secret: ["https://etcd.openshift-etcd.svc:2379"]}
   etcd: {distribution: openshift, metrics_url: "https://{host}:9978/metrics"}
-  # The security context constraints choose the user.
   assignsUser: true
 kops:
   etcd: {distribution: kops}
