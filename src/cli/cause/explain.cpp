@@ -43,11 +43,11 @@ void print_explanation(const openapi::Explanation& page) {
     fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ', date_and_time(finding.at),
                finding.text);
   }
-  if (const auto& next = page.next) {
-    fmt::print("\n{}\n", next->text);
-    if (!next->command.empty())
-      fmt::print("Run{} (read-only):\n{}\n", next->host.empty() ? "" : " on " + next->host,
-                 next->command);
+  if (const auto& next = page.next; !next.text.empty()) {
+    fmt::print("\n{}\n", next.text);
+    if (!next.command.empty())
+      fmt::print("Run{} (read-only):\n{}\n", next.host.empty() ? "" : " on " + next.host,
+                 next.command);
   }
   if (page.history_since)
     fmt::print("\nThe history begins at {}.\n", date_and_time(page.history_since));
