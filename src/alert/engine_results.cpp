@@ -5,6 +5,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/cause_problem.hpp"
+#include "alert/headline/failed_requests.hpp"
 
 namespace etcdmon::alert {
 
@@ -48,14 +49,16 @@ std::optional<model::NextStep> Engine::next_step(const RuleInput& input,
     return !outranks(cause, name_of(verdict.check), verdict.severity);
   });
   const auto severity = worst == verdicts.end() ? Severity::kInfo : worst->severity;
-  (void)active();  // sorts the records
+  const auto& alerts = active();  // also sorts the records
   for (const auto* const record : published_.order) {
     const auto& alert = record->alert;
     if (alert.severity <= severity) break;
     // An alert fires for some time after its condition has ended.
     const bool holds =
         record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
-    if (holds && alert.state == AlertState::kFiring && !alert.next->text.empty() &&
+    const bool is_shown = alert.state == AlertState::kFiring ||
+                          requests_fail_now(alert, input.seen, input.members, alerts);
+    if (holds && is_shown && !alert.next->text.empty() &&
         !outranks(cause, alert.rule, alert.severity))
       return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
   }

@@ -11,8 +11,8 @@ namespace etcdmon::alert {
 namespace {
 
 // Its headline says more, also in the minute after its problem, while the rates still show it.
-bool has_explaining_alert(const model::ClusterView& cluster) {
-  return std::ranges::any_of(*cluster.alerts, [](const model::AlertPtr& other) {
+bool has_explaining_alert(const model::AlertList& alerts) {
+  return std::ranges::any_of(*alerts, [](const model::AlertPtr& other) {
     return other->state == model::AlertState::kFiring && other->severity > model::Severity::kInfo &&
            other->rule != kFailedRequests && explains(other->rule, kFailedRequests);
   });
@@ -20,15 +20,16 @@ bool has_explaining_alert(const model::ClusterView& cluster) {
 
 }  // namespace
 
-bool requests_fail_now(const model::Alert& alert, const model::ClusterView& cluster) {
+bool requests_fail_now(const model::Alert& alert, const model::Observation& seen,
+                       const std::vector<model::MemberView>& members,
+                       const model::AlertList& alerts) {
   using model::Period;
-  if (alert.rule != kFailedRequests || !alert.threshold || has_explaining_alert(cluster))
+  if (alert.rule != kFailedRequests || !alert.threshold || has_explaining_alert(alerts))
     return false;
-  const auto& members = cluster.observation.members;
-  const auto found = std::ranges::find(members, alert.subject, &subject_of);
-  const auto index = static_cast<std::size_t>(found - members.begin());
-  if (index >= cluster.members.size()) return false;
-  const auto& member = cluster.members[index];
+  const auto found = std::ranges::find(seen.members, alert.subject, &subject_of);
+  const auto index = static_cast<std::size_t>(found - seen.members.begin());
+  if (index >= members.size()) return false;
+  const auto& member = members[index];
   const auto ratio_in = [&member](Period period) {
     return value_in(period, member, model::Metric::kErrorRatio);
   };

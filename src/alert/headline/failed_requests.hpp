@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string_view>
+#include <vector>
 
 #include "model/cluster_view.hpp"
 
@@ -13,6 +14,8 @@ inline constexpr std::string_view kFailedRequests = "etcdHighNumberOfFailedGRPCR
 /// The rule waits for minutes before it notifies, but a cluster is not healthy while the chart of
 /// its failed requests is above the rule's limit. True: `alert` is of that rule, and its member is
 /// above the limit now. False also while another alert may explain the failures.
-bool requests_fail_now(const model::Alert& alert, const model::ClusterView& cluster);
+bool requests_fail_now(const model::Alert& alert, const model::Observation& seen,
+                       const std::vector<model::MemberView>& members,
+                       const model::AlertList& alerts);
 
 }  // namespace etcdmon::alert

@@ -55,7 +55,9 @@ TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
   EXPECT_EQ(headline.tone, model::Tone::kCritical);
   EXPECT_EQ(headline.level, model::Impact::kSomeFail);
   EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kPending);
+  EXPECT_EQ(engine_.next_step(scene_.input(), {}).value().rule, kFailedRequests);
   EXPECT_EQ(after(10s, 0.06, 0).text, "Healthy.");
+  EXPECT_FALSE(engine_.next_step(scene_.input(), {}));
 }
 
 TEST_F(FailedRequests, AreInThePastOnceTheyHaveEnded) {

@@ -396,7 +396,9 @@ bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_v
 void add_alerts(const ClusterView& cluster, std::vector<bool>& reported, Problems& problems) {
   const model::Alert* last_of_user = nullptr;
   for (const auto& alert : *cluster.alerts) {
-    const bool counts = alert->state == AlertState::kFiring || requests_fail_now(*alert, cluster);
+    const bool counts =
+        alert->state == AlertState::kFiring ||
+        requests_fail_now(*alert, cluster.observation, cluster.members, cluster.alerts);
     if (!counts || alert->severity == Severity::kInfo) continue;
     // Thousands of them may fire, and the first one says enough.
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
