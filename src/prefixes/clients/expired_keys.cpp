@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 
 #include "base/units.hpp"
 #include "model/texts.hpp"
+#include "prefixes/key_segments.hpp"
 #include "wire/watch.pb.h"
 
 namespace etcdmon::prefixes {
@@ -39,9 +41,19 @@ CountedPrefixes leading_prefixes(CountedPrefixes prefixes, double all_keys) {
   return {};
 }
 
+CountedPrefixes most_specific_of(const std::map<std::string, double>& keys_by_prefix) {
+  std::vector<MeasuredPrefix> all;
+  all.reserve(keys_by_prefix.size());
+  for (const auto& [prefix, keys] : keys_by_prefix) all.push_back({prefix, {keys, keys}});
+  CountedPrefixes chosen;
+  for (const auto prefix : most_specific(all))
+    chosen.emplace_back(keys_by_prefix.at(std::string(prefix)), prefix);
+  return chosen;
+}
+
 std::string reason_of(const LeaseExpiry& expiry) {
   if (expiry.stall)
-    return fmt::format("Just before, the cluster was slow or unavailable during {}.",
+    return fmt::format("Just before, the cluster was slow or unavailable for {}.",
                        human_duration(*expiry.stall));
   return expiry.were_renewed
              ? "The cluster was working, so their clients have stopped or cannot reach it."
@@ -63,33 +75,40 @@ void ExpiredKeys::add(const ExpiryRevisions& revisions, const wire::WatchRespons
   for (const auto& event : read.events()) {
     if (event.type() != wire::Event::DELETE) with_puts.insert(event.kv().mod_revision());
   }
+  std::vector<std::string_view> keys;
   std::int64_t counted = 0;
   for (const auto& event : read.events()) {
     const auto& kv = event.kv();
     if (kv.mod_revision() > revisions.last) break;
-    if (deleted_.total.writes >= kMostExpiredKeys) {
+    if (deleted_.total.writes + static_cast<double>(keys.size()) >= kMostExpiredKeys) {
       has_gap_ = true;
       break;
     }
     if (event.type() != wire::Event::DELETE && kv.version() == 1) created.insert(kv.key());
     if (with_puts.contains(kv.mod_revision()) || created.contains(kv.key())) continue;
-    deleted_.count({.key = kv.key(), .group = write_group_of(kv.key()), .is_delete = true});
+    keys.emplace_back(kv.key());
     if (std::exchange(counted, kv.mod_revision()) != kv.mod_revision()) ++revisions_;
+  }
+  const KeySet all(keys);
+  for (const auto key : keys) {
+    const auto shared = all.shared_length(key);
+    deleted_.count(
+        {.key = key, .group = write_group_of(key, shared), .is_delete = true, .shared = shared});
   }
 }
 
 std::string ExpiredKeys::describe(double expired_leases) const {
   if (revisions_ == 0 || revisions_ > 2 * expired_leases) return {};
   CountedPrefixes groups;
-  CountedPrefixes parts;
+  std::map<std::string, double> all;
   const auto largest = deleted_.largest({.keys = 0, .writers = 0});
   for (const auto& [prefix, group] : largest.groups) {
     if (prefix.size() < 2) continue;
     groups.emplace_back(group.load.writes, prefix);
-    for (const auto& [name, part] : group.parts)
-      parts.emplace_back(part.load.writes, prefix + name);
+    all[prefix] = group.load.writes;
+    for (const auto& [name, part] : group.parts) all[prefix + name] = part.load.writes;
   }
-  auto named = leading_prefixes(std::move(parts), deleted_.total.writes);
+  auto named = leading_prefixes(most_specific_of(all), deleted_.total.writes);
   if (named.empty()) named = leading_prefixes(std::move(groups), deleted_.total.writes);
   if (named.empty()) return {};
   double keys = 0;

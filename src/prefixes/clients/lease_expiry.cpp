@@ -73,7 +73,10 @@ void LeaseExpiries::follow_service(const model::Assessment& assessment) {
   if (!last_ || (service.reads == true && service.impact != kSlow && service.impact != kSomeFail))
     return;
   const auto now = assessment.at.steady;
-  if (!stall_ || now - stall_->until > kFollowsStallFor) stall_ = Stall{.since = now};
+  if (!stall_ || now - stall_->until > kFollowsStallFor)
+    stall_ = Stall{.since = now};
+  else if (now - stall_->until > kShortestStall)
+    stall_->since += now - stall_->until;  // the cluster worked in between
   stall_->until = now;
 }
 

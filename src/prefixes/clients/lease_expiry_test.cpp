@@ -187,6 +187,7 @@ TEST(ExpiredKeys, AreNamedByTheirPrefixes) {
        "30 keys under /services/a/ and /services/b/"},
       {{{"/s/a/", 6, 1}, {"/s/b/", 6, 1}, {"/s/c/", 6, 1}, {"/s/d/", 6, 1}, {"/s/e/", 6, 1}},
        "30 keys under /s/"},
+      {{{"by-dev/meta/session/", 30, 1}}, "30 keys under by-dev/meta/session/"},
       {{{"/tokens/", 30, 1}}, "30 keys under /tokens/"},
       {{{"secret", 30, 1}}, ""},
       {{{"/services/a/", 30, 1}, {"/locks/x/", 200, 1, true}}, "30 keys under /services/a/"},
