@@ -199,7 +199,7 @@ void write_charts(JsonWriter& out, const Incident& incident, WallTime now) {
   }
   out.end_array().key("writes").begin_object();
   rest::write_time(out, "from", shown.writes_from);
-  rest::write_time(out, "to", incident.ended_at);
+  rest::write_time(out, "to", shown.writes_to);
   out.member_or_null("measure", shown.is_about_space ? "bytes" : "").end_object();
 }
 

@@ -72,6 +72,7 @@ void add_effect_charts(std::vector<IncidentChart>& charts, const model::Incident
   if (effect.level == model::Impact::kSlow) add_chart(charts, Metric::kProbeReadP50);
   if (effect.level == model::Impact::kSomeFail || effect.level == model::Impact::kWritesFail)
     add_chart(charts, Metric::kErrorRatio);
+  if (incident.expired_leases > 0) add_chart(charts, Metric::kLeases);
 }
 
 minutes margin_for(Duration length) {
@@ -152,7 +153,10 @@ IncidentCharts charts_of(const model::Incident& incident, WallTime now) {
   shown.writes_from =
       std::chrono::floor<minutes>(start) - (shown.is_about_space ? kFillingTime : kNoticingTime);
   shown.from = std::min<WallTime>(std::chrono::floor<minutes>(start) - margin, shown.writes_from);
-  if (incident.ended_at) shown.to = *incident.ended_at + margin / 2;
+  if (incident.ended_at) {
+    shown.to = *incident.ended_at + margin / 2;
+    shown.writes_to = std::max(start, incident.effect.until.value_or(*incident.ended_at));
+  }
   return shown;
 }
 

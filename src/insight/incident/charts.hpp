@@ -31,9 +31,10 @@ struct IncidentCharts {
   /// The incident, with a margin that shows the usual values.
   WallTime from{};
   std::optional<WallTime> to{};  ///< nullopt: it is open
-  /// The writes that may have caused it begin here, and end with the incident.
+  /// The writes that may have caused it. They end with its impact, since alerts resolve later.
   WallTime writes_from{};
-  bool is_about_space = false;  ///< the size of the writes matters, and not their number
+  std::optional<WallTime> writes_to{};  ///< nullopt: it is open
+  bool is_about_space = false;          ///< the size of the writes matters, and not their number
 };
 
 /// Pure.

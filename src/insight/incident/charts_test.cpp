@@ -82,6 +82,12 @@ TEST(IncidentCharts, ShowWhatChangedMostIfTheCauseIsUnknown) {
       testing::ElementsAre("watchers m2", "write_requests_per_second", "read_requests_per_second"));
 }
 
+TEST(IncidentCharts, ShowTheLeasesIfSomeExpired) {
+  auto incident = charted_incident(model::CauseKind::kDisk, "HighLatency", model::Impact::kSlow);
+  incident.expired_leases = 30;
+  EXPECT_THAT(chart_names(incident), testing::Contains("leases *"));
+}
+
 TEST(IncidentCharts, HaveAMarginThatFitsTheIncident) {
   struct Case {
     Duration length;
@@ -99,6 +105,9 @@ TEST(IncidentCharts, HaveAMarginThatFitsTheIncident) {
     EXPECT_EQ(ended.from, open.from);
     EXPECT_EQ(ended.to, *incident.ended_at + each.after);
     EXPECT_EQ(ended.writes_from, kChartedStart - 1min);
+    EXPECT_EQ(ended.writes_to, incident.ended_at);
+    incident.effect.until = kChartedStart + 5s;
+    EXPECT_EQ(charts_of(incident, kChartedStart + 100h).writes_to, kChartedStart + 5s);
   }
 }
 
