@@ -73,7 +73,7 @@ function latencyFact({ metrics }: FactSources): Fact {
 
 function failuresFact({ metrics }: FactSources): Fact {
   if (metrics?.error_ratio == null) return { value: UNKNOWN, more: "" };
-  const more = [failingText(metrics.failing_method), windowText("error_ratio", metrics.windows)];
+  const more = [failingText(metrics), windowText("error_ratio", metrics.windows)];
   return { value: failedShare(metrics.error_ratio), more: more.filter(Boolean).join(", ") };
 }
 

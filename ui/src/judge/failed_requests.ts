@@ -8,5 +8,11 @@ export function failedShare(ratio: number | null | undefined): string {
   return share > 0 && share < 0.1 ? "< 0.1 %" : `${Number(digits(share, 2))} %`;
 }
 
-/** `method`: the one with most of the failures. */
-export const failingText = (method: string | null | undefined) => (method ? `mostly ${method}` : "all methods");
+interface Failures {
+  error_ratio: number | null;
+  /** The one with most of the failures. The active monitor of a fleet may be a release without it. */
+  failing_method?: string | null;
+}
+
+export const failingText = (failures: Failures | undefined) =>
+  failures?.error_ratio && failures.failing_method ? `mostly ${failures.failing_method}` : "all methods";

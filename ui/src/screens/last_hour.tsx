@@ -234,7 +234,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
         </Load>
         <Failures {...common} cluster={cluster} series={failures}>
           <b>{marked("error_ratio", failedShare(totals.error_ratio))} failed</b>
-          <Caption text={failingText(metrics?.failing_method)} metric="error_ratio" windows={windows} />
+          <Caption text={failingText(metrics)} metric="error_ratio" windows={windows} />
         </Failures>
         <Latency
           {...common}
