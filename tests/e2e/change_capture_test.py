@@ -13,6 +13,7 @@ import tempfile
 import threading
 import time
 import unittest
+import urllib.request
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Tuple
 
@@ -104,6 +105,9 @@ class CaptureCase(unittest.TestCase):
     def value_at(self, revision: int, key: str, **environment: str) -> str:
         file = self.folder / f"r{revision}.db"
         self.backup("extract", f"--rev={revision}", f"--file={file}", **environment)
+        return self.value_in(file, key)
+
+    def value_in(self, file: Path, key: str) -> str:
         return subprocess.run([MONITOR, "ctl", "get", key, f"--file={file}", "--print-value-only"], capture_output=True, text=True, check=True).stdout.strip()
 
     def segments(self) -> List[Path]:
@@ -136,6 +140,7 @@ class Restarts(CaptureCase):
         with Program([MONITOR, "backup", "capture", f"--config={self.config}"], self.folder / "second.log", read_stdout=True) as second:
             self.assertTrue(second.wait_line(lambda line: '"capturing"' in line, 0, PATIENCE))
             both = self.put("both")
+            self.wait("the warning", lambda: self.put("both") and "another monitor stores changes" in self.monitor_log())
         self.await_covered(both)
         self.monitor.stop()
         rotated = self.put("secret", b"rotated")
@@ -245,6 +250,101 @@ class Secured(CaptureCase):
             if "/changes/" in name:
                 self.assertTrue(name.endswith(".log.gz.age") and service.objects[name].startswith(b"age-encryption.org/"), name)
         self.assertEqual(self.value_at(before_stop, "password", AGE_KEY_FILE=str(key)), "open-sesame")
+
+        new_key = self.folder / "new.key"
+        subprocess.run(["age-keygen", "-o", new_key], check=True, stderr=subprocess.DEVNULL)
+        [recipient] = re.findall(r"age1\w+", new_key.read_text())
+        self.config.write_text(re.sub(r"age1\w+", recipient, self.config.read_text()))
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("a backup for the new key", lambda: self.api("backups")["backups"][0]["encryption"]["recipients"] == [recipient])
+        self.assertEqual(self.value_at(self.put("password", b"newest"), "password", AGE_KEY_FILE=str(new_key)), "newest")
+        self.assertEqual(len(self.api("backups")["backups"]), 2)
+
+
+class Survivor(CaptureCase):
+    def test_latest_takes_a_survivor_only_if_it_is_ahead_of_the_log(self) -> None:
+        self.start_cluster(members=2, flags=[])
+        self.configure()
+        self.put("order", b"in the backup")
+        self.start_monitor()
+        self.await_covered(2)
+        self.await_covered(self.put("order", b"in the log"))
+        shutil.copytree(self.folder / "backups", self.folder / "stalled")
+        self.await_covered(self.put("order", b"newest"))
+        self.monitor.stop()
+        self.cluster.kill("m2")
+        for folder, is_survivor in (("backups", False), ("stalled", True)):
+            self.configure(directory=str(self.folder / folder))
+            scripts = self.folder / f"from-{folder}"
+            plan = json.loads(self.backup("restore-plan", "--at=latest", f"--scripts={scripts}", "--distribution=systemd", "-o", "json"))
+            self.assertEqual([each["name"] == "m1" for each in plan["candidates"] if each["chosen"]], [is_survivor], plan["candidates"])
+            self.assertEqual(self.value_in(next(scripts.glob("*.db")), "order"), "newest")
+
+
+class SameIdNightly(CaptureCase):
+    def test_two_clusters_in_one_folder_keep_their_own_data(self) -> None:
+        self.start_cluster()
+        peer = json.loads(self.ctl("member", "list", "-w=json"))["members"][0]["peerURLs"][0]
+        twin = CaptureCase()
+        twin.setUp()
+        self.addCleanup(twin.doCleanups)
+        twin.start_cluster(flags=[*FAST_START, f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=m1={peer}"])
+        self.assertEqual(*(json.loads(each.ctl("member", "list", "-w=json"))["header"]["cluster_id"] for each in (self, twin)))
+        self.put("first")
+        for each, name in ((self, "production"), (twin, "staging")):
+            each.configure(directory=str(self.folder / "backups"))
+            revision = each.put("who", name.encode())
+            each.start_monitor()
+            each.wait("its log and backup", lambda: each.log()["state"] == "capturing" and each.log()["covered"][-1]["last_revision"] == revision)
+        command = [MONITOR, "backup", "extract", "--at=latest", f"--file={self.folder}/early.db"]
+        self.assertIn("written by another monitor", subprocess.run([*command, f"--config={self.config}"], capture_output=True, text=True).stderr)
+
+        self.wait("the alert, although both clusters are idle", lambda: ("BackupsShared", "firing") in self.alerts())
+        for each, name in ((self, "production"), (twin, "staging")):
+            each.await_covered(each.put("later"))
+            self.assertNotRegex(each.backup("list"), "exempt from retention|replaced")
+            each.monitor.stop()
+            each.cluster.kill("m1")
+            each.backup("extract", "--at=latest", f"--file={each.folder}/latest.db")
+            self.assertEqual([self.value_in(each.folder / "latest.db", key) for key in ("who", "later")], [name, "v"])
+
+        shutil.rmtree(self.folder / "state")
+        refusal = subprocess.run([MONITOR, "backup", "restore-plan", f"--config={self.config}"], capture_output=True, text=True)
+        self.assertEqual(refusal.returncode, 1, refusal.stdout)
+        found = set()
+        for name in re.findall(r"(prod-\S+\.db) \(cluster ID", refusal.stderr):
+            self.backup("extract", name, "--at=latest", f"--file={self.folder}/{name}")
+            found.add(tuple(self.value_in(self.folder / name, key) for key in ("who", "later")))
+        self.assertEqual(found, {("production", "v"), ("staging", "v")}, refusal.stderr)
+
+
+class RequestsNightly(CaptureCase):
+    def test_the_proof_of_a_busy_cluster_downloads_no_segments(self) -> None:
+        self.start_cluster()
+        service = self.start_bucket(verify={"etcd_dir": [str(Path(self.version.etcd).parent)]}, changes={"interval": "1s", "max_size": "2GB"})
+        # A list then has as many pages as with a week of segments.
+        service.page_size = 100
+        service.objects.update({f"prod/changes/other-{number}": b"" for number in range(7 * 144)})
+        self.put("first")
+        self.start_monitor()
+
+        def proofs() -> List[Any]:
+            page = self.api("backups")
+            return [each["verification"].get("changes") for each in page["backups"] if each["verification"]["state"] == "restored" and not page["activity"]]
+        self.wait("the first backup", proofs)
+        for _ in range(10):
+            bulk.overwrite(self.cluster.ports["m1"], b"large", os.urandom(1_000_000), 10)
+            revision = self.put("small")
+            self.await_covered(revision)
+            self.ctl("compaction", "--physical", str(revision))
+        self.assertGreater(self.log()["bytes"], 100_000_000)
+        service.requests.clear()
+        urllib.request.urlopen(f"http://127.0.0.1:{self.port}/api/v1/backups", b"", timeout=30).close()
+        self.wait("the second backup", lambda: len(proofs()) == 2)
+        self.assertEqual(proofs()[0]["state"], "proven")
+        self.assertEqual([each for each in service.requests if each.startswith("GET /backups/prod/changes/")], [])
+        # Four backups a day may take what 1,440 segments, a repeated verification and the regular lists leave of 3,000.
+        self.assertLessEqual(len(service.requests), 180, service.requests)
 
 
 class Room(CaptureCase):
@@ -363,6 +463,7 @@ class StorageNightly(CaptureCase):
         self.ctl("compaction", "--physical", str(last))
         self.ctl("defrag")
         self.backup("now")
+        self.assertRegex(self.backup("list"), r"WARNING: the change log has stalled: .*The bucket is full(?s:.*)covered")
         self.wait("the pending alert", lambda: ("ChangeLogStalled", "pending") in self.alerts())
         wait_for(lambda: ("ChangeLogStalled", "firing") in self.alerts(), 180, "the alert", pause=1)
         answers.set()
@@ -398,6 +499,7 @@ class Unwritable(CaptureCase):
         self.assertGreater(self.log()["lag_seconds"], 1)
         service.refuse = lambda method, key: None
         self.await_covered(4)
+        self.assertNotIn("stalled", self.backup("list"))
 
     def test_waiting_changes_survive_a_reload_with_new_credentials(self) -> None:
         self.start_cluster()

@@ -396,6 +396,12 @@ class Undelete(CtlCase):
             listed = self.type_commands("  etcd-monitor ctl --config=tls.yaml deletions")[0]
             self.assertIn("Restored 1 key", self.type_commands(listed)[0])
 
+            for line in (f"put {NAMESPACE} first", f"put {SECRET} login", f"put {NAMESPACE} second", "role grant-permission app read /registry/ --prefix"):
+                ctl(line)
+            versions = ctl("history namespace/shop", "ann:secret", says="The changes of its objects need the root role")
+            self.assertRegex(versions, r"(?s)created.*first.*updated.*second")
+            self.assertNotIn("login", versions)
+
 
 class Deletions(CtlCase):
     def listed(self, *words: str) -> List[Dict[str, Any]]:

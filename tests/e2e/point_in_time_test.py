@@ -14,7 +14,7 @@ import time
 import unittest
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any, Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
 from driver import etcds  # noqa: E402
@@ -72,12 +72,13 @@ class ChangeLogCase(unittest.TestCase):
         self.changes = self.folder / "backups/prod/changes"
         self.config = self.folder / "config.yaml"
 
-    def start(self, members: int = 1, **backup: Any) -> None:
+    def start(self, members: int = 1, keys: Sequence[str] = (), **backup: Any) -> None:
         self.cluster = etcds.Cluster(self.version, self.folder, members, flags=FAST_START if members == 1 else [])
         self.addCleanup(self.cluster.__exit__)
         self.cluster.__enter__()
         self.etcd = Gateway(self.cluster.ports["m1"])
-        self.etcd.put("first")
+        for key in ("first", *keys):
+            self.etcd.put(key)
         self.config.write_text(json.dumps({
             "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(",")}],
             "backup": {"directory": str(self.folder / "backups"), "changes": {"interval": "1s"},
@@ -234,8 +235,10 @@ class Commands(ChangeLogCase):
         return revision
 
     def test_a_time_before_an_accident_and_a_damaged_log(self) -> None:
-        self.start(compression="gzip")
-        intact = self.write_segment(*(f"/orders/{number}" for number in range(50)))
+        # Keys that are deleted right after they were written would count as a queue.
+        orders = [f"/orders/{number}" for number in range(50)]
+        self.start(keys=orders, compression="gzip")
+        intact = self.write_segment(*orders)
         before, at = self.etcd.state(), datetime.now(timezone.utc).isoformat()
         time.sleep(0.05)
         self.etcd.call("kv/deleterange", **prefix_range(b"/orders/"))
