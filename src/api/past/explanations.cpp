@@ -22,6 +22,8 @@ namespace {
 
 // Links show the evidence with some time before and after it.
 constexpr std::chrono::minutes kShownAround{30};
+// After a rise of reads.
+constexpr std::chrono::minutes kReaderShownFor{2};
 
 // The address of this API that shows the values or the event.
 std::string link_to(const std::string& cluster, const insight::Occurrence& occurrence) {
@@ -67,7 +69,7 @@ std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
                                          const model::ClusterViewPtr& view) {
   const model::RecordedCause* rise = nullptr;
   for (const auto& record : past.causes) {
-    if (record.is_rise_of_reads() && record.overlaps(past.at - insight::kSearched, past.at))
+    if (record.is_rise_of_reads() && record.overlaps(past.at - kReaderShownFor, past.at))
       rise = &record;
   }
   if (rise == nullptr || !view) return std::nullopt;

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/cause/leading_cause.hpp"
+#include "alert/headline/headline.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "insight/explain/signals.hpp"
@@ -194,24 +195,49 @@ void link_alerts(std::vector<Occurrence>& ranked) {
   }
 }
 
-// Its sentence says more than the values that changed with it. nullptr: there is none.
-const Occurrence* nearest_change_of_clients(const std::vector<Occurrence>& ranked, WallTime at) {
-  const auto distance = [at](const Occurrence& each) {
-    const auto end = each.until.value_or(each.event_type == "leases_expired" ? each.at : at);
-    return std::chrono::abs(at - std::clamp(at, each.at, std::max(each.at, end)));
-  };
+bool fails_requests_at_the_time(const RecordedPast& past) {
+  constexpr double kLeastFailedShare = 0.01;
+  return std::ranges::any_of(past.series, [&past](const RecordedSeries& series) {
+    if (series.metric != model::Metric::kErrorRatio) return false;
+    // The newest point may be missing yet.
+    const auto point = static_cast<std::size_t>((past.at - past.from) / series.step) - 2;
+    return point < series.values.size() && series.values[point] > kLeastFailedShare;
+  });
+}
+
+bool has_harmed_requests_after(const RecordedPast& past, WallTime after) {
+  return after < past.at &&
+         (fails_requests_at_the_time(past) ||
+          std::ranges::any_of(
+              past.events,
+              [&](const store::EventLogEntry& event) {
+                return event.type == "alert_firing" && event.at > after && event.at <= past.at &&
+                       alert::impact_of(event.subject, {}) > model::Impact::kNone;
+              }));
+}
+
+// Its sentence says more than the values that changed with it, but nothing about a later problem.
+// nullptr: there is none.
+const Occurrence* nearest_change_of_clients(const std::vector<Occurrence>& ranked,
+                                            const RecordedPast& past) {
   const Occurrence* nearest = nullptr;
+  auto least_distance = WallTime::duration::max();
   for (const auto& each : ranked) {
-    const auto& type = each.event_type;
-    if ((type == "writes_rose" || type == "reads_rose" || type == "leases_expired") &&
-        (nearest == nullptr || distance(each) < distance(*nearest)))
-      nearest = &each;
+    const bool is_rise = each.event_type == "writes_rose" || each.event_type == "reads_rose";
+    if (!is_rise && each.event_type != "leases_expired") continue;
+    const auto end = std::max(each.at, each.until.value_or(is_rise ? past.at : each.at));
+    const auto distance = std::chrono::abs(past.at - std::clamp(past.at, each.at, end));
+    if (distance >= least_distance ||
+        has_harmed_requests_after(past, is_rise ? end + kValuesLag : end))
+      continue;
+    nearest = &each;
+    least_distance = distance;
   }
   return nearest;
 }
 
-std::string summary_of_changes(const std::vector<Occurrence>& ranked, WallTime at) {
-  if (const auto* const change = nearest_change_of_clients(ranked, at))
+std::string summary_of_changes(const std::vector<Occurrence>& ranked, const RecordedPast& past) {
+  if (const auto* const change = nearest_change_of_clients(ranked, past))
     return fmt::format("No cause was diagnosed. What changed most: {}.", change->text);
   std::vector<std::string_view> changes;
   const Occurrence* last_event = nullptr;
@@ -322,7 +348,7 @@ Explanation explain(const RecordedPast& past) {
     out.summary =
         fmt::format("No cause was diagnosed for the latest problem: {}.", lead.problem->text);
   else
-    out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all, past.at);
+    out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all, past);
   std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
 }

@@ -131,6 +131,15 @@ TEST(Explain, LeadsWithTheNearestChangeOfTheClients) {
   EXPECT_EQ(first_ranked(found).event_type, "reads_rose");
 }
 
+TEST(Explain, DoesNotLeadWithAnEndedRiseWhileRequestsFail) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kUnknown, "Reads rose to 900.", seconds(300), seconds(200)).load =
+      model::RisenLoad::kReads;
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("reads rose to 900"));
+  quiet.set(Metric::kErrorRatio, "", minutes(5), 0.22);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("What changed most: failed requests rose"));
+}
+
 TEST(Explain, ListsLeaksAndRisesOfRequests) {
   const struct {
     Metric metric;

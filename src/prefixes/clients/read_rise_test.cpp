@@ -66,7 +66,7 @@ TEST(ReadRise, IsFoundIfClientsReadMuchMore) {
       {"many small reads", [](Cluster& c) { c.run(30s, {880, 90e3}, {}); },
        "Reads rose from 40 to 900 a second, most of all on m1."},
       {"both", [](Cluster& c) { c.run(30s, {880, 9e6}, {}); },
-       "Reads rose from 40 to 900 a second, and data sent to clients rose from 20 kB to 9.01 MB a "
+       "Reads rose from 40 to 900 a second, and data sent to clients rose from 20 kB to 9 MB a "
        "second, most of all on m1."},
       {"it is over", [](Cluster& c) { c.run(5min, {}, {25, 75e6}).run(10s, {}, {}); }, ""},
       {"one list", [](Cluster& c) { c.run(20s, {}, {25, 75e6}); }, ""},
