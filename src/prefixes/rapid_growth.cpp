@@ -92,13 +92,20 @@ bool is_rapid(double bytes, double quota) {
 void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
                            std::span<const WritePeriod> minutes, double quota, WallTime now) {
   // After a compaction, what is left of the growth may be that of other keys.
-  if (found_ && (!is_rapid(2 * growth.bytes, quota) || 2 * growth.bytes < found_->bytes))
-    *this = {};
+  if (found_ && (!is_rapid(2 * growth.bytes, quota) || 2 * growth.bytes < found_->bytes)) {
+    found_.reset();
+    took_over_at_ = now;
+  }
   if (!found_ && !is_rapid(growth.bytes, quota)) return;
   const WallTime began = now - growth.within;
-  if (!found_) found_ = find_growing_group(written_since(minutes, began), growth.bytes);
-  if (!found_) return;
   const auto latest = written_since(minutes, now - kLatestWrites);
+  if (!found_) {
+    // The keys that were written most may have been deleted. Only writes that continue are blamed.
+    if (took_over_at_ > began && latest.tally.total.bytes < kQuietPart * growth.bytes) return;
+    took_over_at_ = {};
+    found_ = find_growing_group(written_since(minutes, began), growth.bytes);
+  }
+  if (!found_) return;
   if (auto leader = find_growing_group(latest, 0);
       leader && !is_same_culprit(*leader, *found_) && leader->share >= kTakesOver &&
       is_rapid(std::min(leader->share * latest.tally.total.bytes,

@@ -66,6 +66,18 @@ alert::RapidGrowth culprit_after(const test::WriteMinutes& minutes) {
   return culprit.found().value_or(alert::RapidGrowth{.prefix = "none"});
 }
 
+TEST(GrowthCulprit, IsNotBlamedForWhatRemainsAfterItsKeysWereRemoved) {
+  for (const bool continues : {false, true}) {
+    const auto minutes =
+        test::WriteMinutes(3).write(0, continues ? 3 : 1, 5, "/reports/1", {}, 100'000).all;
+    GrowthCulprit culprit;
+    culprit.update({30e6, 1min}, std::span(minutes).first(1), 100e6, test::kThree + 1min);
+    ASSERT_TRUE(culprit.found());
+    culprit.update({6e6, 3min}, minutes, 100e6, test::kThree + 3min);
+    EXPECT_EQ(culprit.found().has_value(), continues);
+  }
+}
+
 TEST(GrowthCulprit, IsTheWriterOfTheLatestStorm) {
   constexpr std::size_t kLarge = 100'000;  // 6 MB a minute for each write a second
   const auto events = [] {
