@@ -96,9 +96,6 @@ week:
   - mistake: 'nothing new: {20} % of the requests to {s1} of {shop} are failing'
     seeds: [2550, 7501, 7804, 24836]
     user_sees: *repeated
-  - mistake: 'nothing new: {s1} of {shop} is slow: median read latency is {0.18 s} (limit {0.1 s})'
-    seeds: [23137]
-    user_sees: *repeated
 
   - mistake: 'no end: all writes fail'
     seeds: [29154]
@@ -111,7 +108,7 @@ week:
       While a member is down, the monitor may miss that a partition or failing requests have ended.
       The resolved notification is then late, and its duration includes that time.
   - mistake: 'untrue: The error rate was high for {10 min}'
-    seeds: [10387, 11088, 23852, 27124]
+    seeds: [11088, 23852, 27124]
     user_sees: *too_long
   - mistake: 'untrue: It refused them for {10 min}'
     steps: '{{3000s, kCorrupt, 1}, {3000s, kFill, 100}, {3000s, kRaiseCorrupt, 0}, {3060s, kRepairData, 0}}'

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "app/recorded_fields.hpp"
+#include "model/counters.hpp"
 #include "model/service.hpp"
 #include "replay/replay.hpp"
 #include "replay/stories.hpp"

@@ -215,6 +215,26 @@ bool is_unacknowledged(const Past& past, Said said) {
   });
 }
 
+// Slow disks are the only simulated cause that can change while its problem continues.
+bool has_other_cause(const Past& past, Said /*said*/) {
+  constexpr auto kDiagnosedWithin = 3min;
+  const auto slow_members = [](State cluster) {
+    std::vector<std::string> names;
+    for (const auto& member : cluster.members) {
+      if (member.is_slow) names.push_back(member.name);
+    }
+    return names;
+  };
+  return past.held(past.now - kDiagnosedWithin, past.now, [&](State present) {
+    const auto slow = slow_members(present);
+    return !slow.empty() &&
+           past.held(past.previous_message - kDiagnosedWithin, past.now, [&](State earlier) {
+             const auto slow_before = slow_members(earlier);
+             return !slow_before.empty() && slow_before != slow;
+           });
+  });
+}
+
 constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"It was down for {10 min}", &was_down},
     {"The alert lasted {10 min}", &is_this_old},
@@ -250,6 +270,7 @@ constexpr auto kPeriodClaims = std::to_array<Claim>({
     {"Reminder ({1 h})", &is_this_old},
     {"Acknowledged by {ann}", &has_acknowledged},
     {"{ann} is working on it", &has_acknowledged},
+    {"The diagnosis has changed since the last notification", &has_other_cause},
     {"Not acknowledged within {10m}", &is_unacknowledged},
 });
 

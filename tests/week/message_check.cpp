@@ -143,6 +143,11 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   if (is_emergency && !known->second.named.contains(subject_of(first))) return true;
   if (paragraph.level() > known->second.level) return true;
   if (reports_own_problem(first) && !known->second.known.contains(subject_of(first))) return true;
+  // check_truth() compares this with the simulated faults.
+  if (std::ranges::any_of(paragraph.statements, [](const Statement& statement) {
+        return statement.text.starts_with("The diagnosis has changed");
+      }))
+    return true;
   // A member that is down does not explain that another one is slow.
   const auto& members = truth_.history(paragraph.cluster).back().state.members;
   if (!known->second.named.contains(subject_of(first)) &&

@@ -110,6 +110,10 @@ TEST(FixedFailures, StayFixed) {
       random_steps(13097),
       random_steps(21000),
       random_steps(29882),
+      // Another disk is slow now.
+      random_steps(23137),
+      // The duration of failing requests beside another fault.
+      random_steps(10387),
       // The duration of a problem whose member has left.
       {{3000s, kFill, 80},
        {3095s, kCorrupt, 2},
