@@ -13,6 +13,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/rules/distance.hpp"
+#include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/command/command.hpp"
 #include "cli/output/json.hpp"
@@ -20,6 +21,8 @@
 #include "cli/target/inspection.hpp"
 #include "config/describe.hpp"
 #include "config/secret_text.hpp"
+#include "distribution/local_member.hpp"
+#include "distribution/presets.hpp"
 #include "os/temporary_file.hpp"
 
 namespace etcdmon::cli {
@@ -148,8 +151,7 @@ config::Node without_defaults(const config::Node& section, const config::Node& d
   return changed;
 }
 
-config::Node initial_cluster_section(const StartUp& start) {
-  auto cluster = start.loaded.settings.clusters.front();
+config::Node initial_cluster_section(const StartUp& start, app::ClusterSettings cluster) {
   const auto& flags = start.loaded.flags;
   const auto file = flag_else_variable(flags, "password-file", start.request.environment,
                                        "ETCD_MONITOR_PASSWORD_FILE");
@@ -160,6 +162,8 @@ config::Node initial_cluster_section(const StartUp& start) {
   if (keeps_file) cluster.password = {};
   app::ClusterSettings defaults;
   defaults.name.clear();
+  if (const auto* const preset = distribution::find_preset(cluster.distribution))
+    defaults.metrics_url = preset->metrics_url;
   auto section =
       without_defaults(config::dump(cluster, config::Secrets::kShown), config::dump(defaults));
   if (keeps_file) section.set("password_file", absolute_path_node(file));
@@ -183,9 +187,10 @@ config::Node initial_channels(const InitOptions& options) {
   return channels;
 }
 
-std::string initial_configuration(const StartUp& start, const config::Node& channels) {
+std::string initial_configuration(const StartUp& start, const app::ClusterSettings& cluster,
+                                  const config::Node& channels) {
   auto clusters = config::Node::list();
-  clusters.add(initial_cluster_section(start));
+  clusters.add(initial_cluster_section(start, cluster));
   auto root = config::Node::map();
   root.set("clusters", std::move(clusters));
   if (!channels.children.empty()) root.set("alerts", channels);
@@ -211,13 +216,15 @@ app::Loaded load_initial_configuration(const std::string& text) {
   return loaded;
 }
 
-// A section with a higher latency limit if the members are far apart; otherwise empty.
-std::string thresholds_for_distance(const app::Settings& settings) {
+// Null if the cluster cannot be observed.
+model::ClusterViewPtr observe_tested_cluster(const app::Settings& settings) {
   const std::atomic<bool> stop{false};
   std::vector<std::string> warnings;
-  const auto inspected = inspect_cluster(settings, settings.clusters.front(), stop, warnings);
-  if (!inspected) return {};
-  const auto& view = **inspected;
+  return inspect_cluster(settings, settings.clusters.front(), stop, warnings).value_or(nullptr);
+}
+
+// Lines with a higher latency limit if the members are far apart; otherwise empty.
+std::string thresholds_for_distance(const app::Settings& settings, const model::ClusterView& view) {
   const auto usual = settings.monitoring.thresholds.max_latency;
   const auto limit = alert::limit_for_distance(view.assessment, usual);
   // etcd's round trips are a mean since its start, which a past overload may have raised.
@@ -225,9 +232,76 @@ std::string thresholds_for_distance(const app::Settings& settings) {
     return member.linearizable_read && member.linearizable_read->rtt() > usual / 2;
   };
   if (!limit || std::ranges::none_of(view.observation.members, is_slow)) return {};
-  return fmt::format(
-      "monitoring:\n  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
-      limit->count());
+  return fmt::format("  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
+                     limit->count());
+}
+
+// `wanted`: with what was found on this host. `in_file`: what the file implies without the section.
+std::string initial_monitoring_section(const app::Settings& wanted, const app::Settings& in_file,
+                                       const model::ClusterViewPtr& view) {
+  std::string lines;
+  const auto timeout = wanted.monitoring.election_timeout;
+  if (timeout != in_file.monitoring.election_timeout)
+    lines = fmt::format("  election_timeout: {}\n", format_duration(timeout));
+  if (view) lines += thresholds_for_distance(in_file, *view);
+  return lines.empty() ? lines : "monitoring:\n" + lines;
+}
+
+// With these endpoints, commands also work while the member on this host is down.
+Words endpoints_of_answering_members(const model::ClusterView& view) {
+  Words endpoints;
+  for (const auto& member : view.observation.members)
+    if (member.answers > 0 && !member.endpoint.empty()) endpoints.push_back(member.endpoint);
+  return endpoints;
+}
+
+// With -o json, standard output has only the result of the test.
+void print_finding(const InitOptions& options, const std::string& text) {
+  fmt::print(options.output.is_json() ? stderr : stdout, "{}", text);
+}
+
+// Loading the settings has applied what this host has. False: it has no known installation.
+bool report_local_member(const InitOptions& options) {
+  if (!options.start.loaded.has_default_endpoint) return false;
+  const auto found = distribution::find_local_member(options.start.request.read_file);
+  if (!found) {
+    print_warning("{}", found.error().message);
+    print_warning("run this command as root to use the etcd certificates of this host");
+    return false;
+  }
+  const auto& member = *found;
+  if (!member) {
+    print_finding(
+        options,
+        fmt::format("Found no etcd of kubeadm, Kubespray, k3s or RKE2 on this host. Trying {}; "
+                    "--endpoints selects another address.\n\n",
+                    app::kDefaultEndpoint));
+    return false;
+  }
+  const auto& cluster = options.settings().clusters.front();
+  const std::pair<std::string_view, std::string> rows[] = {
+      {"Endpoint", cluster.endpoints.front()},
+      {"CA", cluster.tls.ca_file},
+      {"Certificate", cluster.tls.cert_file},
+      {"Key", cluster.tls.key_file},
+      {"Metrics", cluster.metrics_url},
+      {"Election timeout", format_duration(options.settings().monitoring.election_timeout)}};
+  auto text = fmt::format("Found {} on this host. Using:\n", member->installer);
+  for (const auto& [label, value] : rows)
+    if (!value.empty()) text += fmt::format("  {:<18}{}\n", label, printable_line(value));
+  print_finding(options, text + "\n");
+  return true;
+}
+
+// The test of the connection does not read the metrics.
+void warn_about_hidden_metrics(const app::ClusterSettings& cluster,
+                               const model::ClusterView& view) {
+  const auto fix = distribution::find(cluster.distribution).expose_metrics;
+  const auto lacks_metrics = [](const model::MemberFacts& member) {
+    return member.answers > 0 && member.scrape && member.scrape->error;
+  };
+  if (!fix.empty() && std::ranges::any_of(view.observation.members, lacks_metrics))
+    print_warning("cannot read the metrics of every member. {}", fix);
 }
 
 // Replaces a file only with a complete one, which only its owner can read.
@@ -257,7 +331,8 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
                                  "ETCD_MONITOR_CONFIG");
   if (path.empty()) path = app::kDefaultConfigFile;
   const auto channels = initial_channels(options);
-  const auto text = initial_configuration(options.start, channels);
+  auto cluster = options.settings().clusters.front();
+  auto text = initial_configuration(options.start, cluster, channels);
   const auto loaded = load_initial_configuration(text);
   if (!loaded.issues.empty()) {
     print_issues(loaded.issues);
@@ -271,14 +346,24 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
     return command_error(
         "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
   }
+  const bool is_etcd_host = report_local_member(options);
   const auto tested = check_permissions(loaded.settings, kCheckTimeout, options.output.is_json());
   if (!tested) print_error(tested.error());
   const bool works = tested && *tested == Exit::kOk;
   if (!works && !options.force) {
     return command_error("the test failed, so {} was not written; --force writes it anyway", path);
   }
-  const auto written =
-      write_private_file(path, works ? text + thresholds_for_distance(loaded.settings) : text);
+  const auto view = works ? observe_tested_cluster(loaded.settings) : nullptr;
+  if (view) warn_about_hidden_metrics(cluster, *view);
+  if (view && is_etcd_host) {
+    if (auto all = endpoints_of_answering_members(*view); !all.empty())
+      cluster.endpoints = std::move(all);
+    const auto list = fmt::to_string(fmt::join(cluster.endpoints, ", "));
+    print_finding(options, fmt::format("\nEndpoints of the members: {}\n", printable_line(list)));
+    text = initial_configuration(options.start, cluster, channels);
+  }
+  const auto written = write_private_file(
+      path, text + initial_monitoring_section(options.settings(), loaded.settings, view));
   if (!written) return written.error();
   if (!options.output.is_json()) print_steps_after_init(path, channels);
   return Exit::kOk;
@@ -295,9 +380,12 @@ Command config_init_command() {
           "Tests the connection to etcd, then writes the connection and channel settings to "
           "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
           "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
-          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n\nExit "
+          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\nWithout "
+          "any endpoints, it looks for the etcd of kubeadm, Kubespray, k3s or RKE2 on this host, "
+          "which requires root.\n\nExit "
           "code 0: written; 1: the test failed, or the file cannot be written; 2: invalid flags.",
       .examples =
+          "  etcd-monitor config init --cluster-name=prod --config=/etc/etcd-monitor/config.yaml\n"
           "  etcd-monitor config init --endpoints=etcd1:2379 "
           "--slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
