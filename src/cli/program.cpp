@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "base/standard_streams.hpp"
+#include "cli/command/plugin.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
 #include "cli/output/style.hpp"
@@ -21,11 +22,13 @@ Exit report_exception(const std::exception& error) {
     const auto* const failed = dynamic_cast<const std::system_error*>(&error);
     return output_failed(failed == nullptr ? error.what() : failed->code().message());
   }
-  if (std::ferror(stderr) != 0) return Exit::kFailed;
+  if (std::ferror(stderr) != 0) return end_without_result(Exit::kFailed, error.what());
   const bool out_of_memory = dynamic_cast<const std::bad_alloc*>(&error) != nullptr;
-  print_error(out_of_memory ? command_error("out of memory")
-                            : command_error("{}. This is a bug; please report it.", error.what()));
-  return Exit::kFailed;
+  const auto failure = out_of_memory
+                           ? command_error("out of memory")
+                           : command_error("{}. This is a bug; please report it.", error.what());
+  print_error(failure);
+  return end_without_result(Exit::kFailed, failure.message);
 }
 
 Exit run_words(Words words) {

@@ -304,6 +304,21 @@ class Case(unittest.TestCase):
         self.assertEqual(self.output(f"ctl --endpoints={self.urls['prod']} get k"), "k\nv\n")
         self.assertIn(self.urls["full"], self.output("ctl --cluster-name=full endpoint status --cluster"))
 
+    def test_check_as_a_nagios_plugin(self):
+        for flags, code, line in (
+                ("--cluster=prod", 0, r"OK - prod: Healthy.* \| available=1;1:;1:;0;1 .*db_size=\d+B"),
+                ("", 2, r"CRITICAL - full: .* prod: Healthy.* \| prod.available=1;.* full.available="),
+                ("--no-such-flag", 3, "UNKNOWN - --no-such-flag: unknown flag"),
+                ("--config=missing.yaml", 3, "UNKNOWN - .*missing.yaml"),
+                ("--cluster=other", 3, 'UNKNOWN - unknown cluster "other"'),
+                ("--quiet", 3, "UNKNOWN - -o nagios cannot be used with"),
+                ("permissions", 3, "UNKNOWN - -o: ")):
+            self.assertRegex(self.output(f"check -o nagios {flags}", code), rf"\AETCD {line}.*\n\Z")
+
+    def test_a_quiet_check_prints_only_a_failure(self):
+        self.assertEqual(self.output("check --quiet --cluster=prod"), "")
+        self.assertIn("NOSPACE", self.output("check --quiet --cluster=full", 1))
+
     def test_config_init_uses_the_variables_of_etcdctl(self):
         prod, full = self.urls["prod"], self.urls["full"]
         for flags, present, absent in (("", [prod, "ann", "exported"], []), (f"--endpoints={full}", [full], [prod, "exported"]),

@@ -9,6 +9,7 @@
 #include "app/state_directory.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/help.hpp"
+#include "cli/command/plugin.hpp"
 #include "cli/command/suggestions.hpp"
 #include "cli/output/output.hpp"
 #include "cli/target/default_endpoint.hpp"
@@ -151,7 +152,9 @@ Result<Exit> prepare_and_run(const Command& command, Options& options) {
 Exit run_action(const Command& command, Options& options) {
   const auto result = prepare_and_run(command, options);
   if (!result) print_error(result.error());
-  const auto exit = result ? *result : exit_of(result.error(), command.on_error);
+  const auto exit = result ? *result
+                           : end_without_result(exit_of(result.error(), command.on_error),
+                                                result.error().message);
   if (command.skips_destructors) std::_Exit(finish_output(exit));
   return exit;
 }
@@ -177,6 +180,9 @@ Exit execute(const Command& command, Words words) {
     return Exit::kOk;
   }
 
+  const auto* const format = given.last("w");
+  set_plugin_mode(format != nullptr && *format == kPluginFormat &&
+                  path.front()->action.make_options()->has_format(*format));
   const auto options = path.back()->action.make_options();
   options->command = path.back()->name;
   const auto names = std::min(std::ssize(path) - 1, std::ssize(given.arguments));
@@ -187,7 +193,7 @@ Exit execute(const Command& command, Words words) {
   for (auto& issue : issues) issue.origin.source = flag_as_typed(issue.origin.source, words);
   print_issues(issues);
   print_error(usage_error("nothing was started; see {} --help", full_name(path)));
-  return Exit::kUsage;
+  return end_without_result(Exit::kUsage, config::to_string(issues));
 }
 
 }  // namespace etcdmon::cli

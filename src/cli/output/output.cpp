@@ -11,6 +11,7 @@
 
 #include "base/clock.hpp"
 #include "base/standard_streams.hpp"
+#include "cli/command/plugin.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
 
@@ -37,7 +38,7 @@ std::string as_log_lines(std::string_view text, log::Format format) {
 Exit output_failed(std::string_view reason) {
   if (os::is_closed_by_reader(os::kStdout)) return ended_by_signal(os::kSigPipe);
   print_error(command_error("cannot write to standard output: {}", reason));
-  return Exit::kFailed;
+  return end_without_result(Exit::kFailed, reason);
 }
 
 int finish_output(Exit code) {

@@ -62,6 +62,11 @@ Result<model::Severity> failing_severity(const std::string& text) {
 }
 
 struct CheckHealthOptions : CheckOptions {
+  CheckHealthOptions() : CheckOptions(kCheckTimeout, {"simple", "json", kPluginFormat}) {}
+
+  Switch quiet{*this, "quiet",
+               "Print the result only if the exit code is not 0, so that cron sends mail only "
+               "about problems."};
   Flag<Words> down{*this,
                    {"down", "members",
                     "Print what would still work if these members were down (names or ids, "
@@ -116,6 +121,7 @@ struct CheckRestoreOptions : CheckOptions {
 struct CheckRequest {
   Words down{};
   std::optional<model::Severity> fail_on{};
+  bool is_quiet = false;
   const RestoreResult* restore = nullptr;  ///< becomes a field of the JSON output
 };
 
@@ -123,8 +129,16 @@ struct CheckedCluster {
   std::unique_ptr<app::ClusterMonitor> monitor;
   alert::Thresholds thresholds;
   app::SingleRun run;
+  Duration election_allowance;  ///< is added to the default timeout
   CheckResult result;
 };
+
+// The default timeout suits etcd's default election timeout. Confirming a lost quorum may take two
+// election timeouts for a read to fail, and four more for two rounds of an election.
+Duration allowance_for_elections(const collect::MonitoringOptions& monitoring) {
+  const auto excess = monitoring.election_timeout - collect::MonitoringOptions().election_timeout;
+  return std::max<Duration>(6 * excess, Duration::zero());
+}
 
 Task<> wait_for_next_view(const app::ClusterMonitor& monitor) {
   const auto version = monitor.view()->version;
@@ -139,7 +153,8 @@ Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
   auto& monitor = *cluster.monitor;
   const auto started = steady_clock::now();
   const auto deadline = [&] {
-    return timeout.is_given() ? started + *timeout : cluster.run.default_deadline(*timeout);
+    return timeout.is_given() ? started + *timeout
+                              : cluster.run.default_deadline(*timeout + cluster.election_allowance);
   };
   monitor.start({});
   while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
@@ -224,6 +239,47 @@ json to_json(const RestoreResult& result) {
           {"text", result.text}};
 }
 
+void print_one_or_all(const json& all) {
+  if (!all.empty()) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
+}
+
+Exit print_outlooks(const std::vector<const CheckResult*>& results, const Words& down,
+                    const OutputFlag& output) {
+  auto code = Exit::kOk;
+  json all = json::array();
+  for (const auto* const result : results) {
+    const auto outlook = print_outlook(result->view, down, output.is_json());
+    code = std::max(code, outlook.exit);
+    if (!outlook.json.empty()) all.push_back(json::parse(outlook.json));
+  }
+  if (output.is_json()) print_one_or_all(all);
+  return code;
+}
+
+Exit print_check_results(const std::vector<const CheckResult*>& results,
+                         const CheckRequest& request, const OutputFlag& output) {
+  if (output.text() == kPluginFormat) {
+    const auto plugin = check_as_plugin(results);
+    fmt::print("{}", plugin.line);
+    return exit_of(plugin.state);
+  }
+  auto code = Exit::kOk;
+  for (const auto* const result : results)
+    code = std::max(code, exit_code_of(*result, request.fail_on));
+  if (request.is_quiet && code == Exit::kOk) return code;
+  json all = json::array();
+  for (const auto* const result : results) {
+    if (output.is_json()) {
+      all.push_back(check_json(*result));
+      if (request.restore != nullptr) all.back()["restore"] = to_json(*request.restore);
+    } else {
+      fmt::print("{}", check_text(*result));
+    }
+  }
+  print_one_or_all(all);
+  return code;
+}
+
 Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& options,
                             const CheckRequest& request) {
   const bool is_verbose = options.given.last("log-level") != nullptr;
@@ -245,31 +301,15 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
                                                           checked.schedule, made, logger),
          .thresholds = made.thresholds,
          .run = app::SingleRun(made.rules, steady_clock::now()),
+         .election_allowance = allowance_for_elections(made.collect.monitoring),
          .result = {.limits = given_limits(options.given), .started = started}});
   }
   checked.scope.spawn("check", check_all(checked, settings, options.timeout));
   loop.run();
-  auto code = Exit::kOk;
-  json all = json::array();
-  for (const auto& cluster : checked.clusters) {
-    const auto& result = cluster.result;
-    if (!request.down.empty()) {
-      const auto outlook = print_outlook(result.view, request.down, options.output.is_json());
-      code = std::max(code, outlook.exit);
-      if (!outlook.json.empty()) all.push_back(json::parse(outlook.json));
-      continue;
-    }
-    code = std::max(code, exit_code_of(result, request.fail_on));
-    if (options.output.is_json()) {
-      all.push_back(check_json(result));
-      if (request.restore != nullptr) all.back()["restore"] = to_json(*request.restore);
-    } else {
-      fmt::print("{}", check_text(result));
-    }
-  }
-  if (options.output.is_json() && !all.empty())
-    fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
-  return code;
+  std::vector<const CheckResult*> results;
+  for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);
+  if (!request.down.empty()) return print_outlooks(results, request.down, options.output);
+  return print_check_results(results, request, options.output);
 }
 
 // A cluster with the wrong data is not called healthy.
@@ -303,6 +343,11 @@ Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
 }
 
 Result<Exit> check_health(const CheckHealthOptions& options) {
+  if (options.output.text() == kPluginFormat &&
+      (options.down || options.hosts || options.fail_on || options.quiet))
+    return usage_error("-o nagios cannot be used with --down, --hosts, --fail-on or --quiet");
+  if (options.quiet && (options.down || options.hosts))
+    return usage_error("--quiet cannot be used with --down or --hosts");
   if (options.down && options.fail_on) return usage_error("use either --down or --fail-on");
   if (options.hosts && (options.down || options.fail_on))
     return usage_error("--hosts cannot be used with --down or --fail-on");
@@ -317,7 +362,7 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
                         .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
                         .is_json = options.output.is_json()});
   }
-  CheckRequest request{.down = options.down.value_or(Words())};
+  CheckRequest request{.down = options.down.value_or(Words()), .is_quiet = options.quiet};
   if (options.fail_on) request.fail_on.emplace(*options.fail_on);
   return check_clusters(options.checked_settings(), options, request);
 }
@@ -329,8 +374,9 @@ Result<Exit> check_logins(const CheckOptions& options) {
 
 }  // namespace
 
-CheckOptions::CheckOptions(Duration usual_timeout)
-    : timeout(
+CheckOptions::CheckOptions(Duration usual_timeout, const Words& formats)
+    : output(*this, formats),
+      timeout(
           *this,
           {"timeout", "duration", "Maximum time for the check.", format_duration(usual_timeout)},
           positive_duration) {}
@@ -360,15 +406,19 @@ Command check_command() {
           "command line is exceeded, or --fail-on found an alert; 2: unknown.\n"
           "With --down, 0 means that writes would work; for permissions, that all are allowed;\n"
           "for upgrade, that the cluster is ready.\n"
+          "With -o nagios: 0 OK, 1 WARNING (such as one lost member), 2 CRITICAL (such as lost\n"
+          "quorum), 3 UNKNOWN (also for invalid flags).\n"
           "With --hosts, 0 means that all members serve requests.\n"
           "Without --timeout, the check may take up to 30s to confirm that a member has stalled,\n"
-          "and --hosts waits 45s for each host.",
+          "or longer with an --election-timeout above 1s. --hosts waits 45s for each host.",
       .examples =
           "  etcd-monitor check --endpoints=localhost:2379\n"
           "  etcd-monitor check --endpoints=localhost:2379 --fail-on=warning\n"
           "  etcd-monitor check --endpoints=localhost:2379 --max-db-size-mb=1024 "
           "--max-latency-ms=50\n"
           "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
+          "  etcd-monitor check --endpoints=localhost:2379 -o nagios\n"
+          "  etcd-monitor check --endpoints=localhost:2379 --quiet\n"
           "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
           "  etcd-monitor check --hosts --endpoints=etcd1:2379,etcd2:2379,etcd3:2379\n"
           "  etcd-monitor check --hosts --distribution=statefulset --host=milvus/etcd-0\n"

@@ -27,9 +27,11 @@ struct RestoredState {
 inline constexpr std::chrono::seconds kCheckTimeout{15};
 
 /// What `check` and all its subcommands have.
-struct CheckOptions : PrintOptions {
-  explicit CheckOptions(Duration usual_timeout = kCheckTimeout);
+struct CheckOptions : Options {
+  explicit CheckOptions(Duration usual_timeout = kCheckTimeout,
+                        const Words& formats = {"simple", "json"});
 
+  OutputFlag output;
   SettingsFlags connection{*this, {"Connection", "Monitoring", "Alert thresholds", "Logging"}};
   ClusterFlag cluster{*this};
   Flag<Duration> timeout;

@@ -199,23 +199,40 @@ std::string hidden_info_line(const model::ClusterView& view) {
                      count == 1 ? "alert is" : "alerts are");
 }
 
+std::string headline_sentences(const model::Headline& headline, const model::ClusterView& view) {
+  return printable_line(with_times(fmt::format("{} {}", headline.text, headline.impact), headline,
+                                   view.assessment.at.wall));
+}
+
+Words exceeded_limit_sentences(const CheckResult& result) {
+  Words sentences;
+  for (const auto& limit : result.limits) {
+    if (limit.is_exceeded == true)
+      sentences.push_back(fmt::format("The limit --{}={} is not met.", limit.flag, limit.value));
+  }
+  return sentences;
+}
+
 }  // namespace
+
+std::string check_summary(const CheckResult& result) {
+  auto out = fmt::format("{}: {}", result.view.cluster,
+                         headline_sentences(headline_of_check(result), result.view));
+  for (const auto& sentence : exceeded_limit_sentences(result)) out += " " + sentence;
+  return out;
+}
 
 std::string check_text(const CheckResult& result) {
   const auto& view = result.view;
   const auto headline = headline_of_check(result);
-  const auto sentences = with_times(fmt::format("{} {}", headline.text, headline.impact), headline,
-                                    view.assessment.at.wall);
-  auto out =
-      fmt::format("{}: {}\n", view.cluster, coloured(printable_line(sentences), headline.tone));
+  auto out = fmt::format("{}: {}\n", view.cluster,
+                         coloured(headline_sentences(headline, view), headline.tone));
   out += check_state_line(view) + check_finding_lines(view) + hidden_info_line(view);
   for (const auto& server : result.silent) {
     if (!may_be_waiting(server, view)) out += fmt::format("  {}\n", describe(server));
   }
-  for (const auto& limit : result.limits) {
-    if (limit.is_exceeded == true)
-      out += fmt::format("  The limit --{}={} is not met.\n", limit.flag, limit.value);
-  }
+  for (const auto& sentence : exceeded_limit_sentences(result))
+    out += fmt::format("  {}\n", sentence);
   out += cause_and_next_step_text(
       openapi::read<openapi::SlowdownCause>(json::parse(api::rest::cause_json(view))),
       openapi::read<openapi::NextStep>(next_step_json(view.next)));

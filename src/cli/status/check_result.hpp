@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/single_run.hpp"
+#include "cli/command/plugin.hpp"
 #include "cli/status/check.hpp"
 #include "config/flags.hpp"
 
@@ -42,5 +43,18 @@ Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail
 
 std::string check_text(const CheckResult& result);
 nlohmann::json check_json(const CheckResult& result);
+/// The cluster's name, its headline and the exceeded limits, on one line and without colours.
+std::string check_summary(const CheckResult& result);
+
+/// CRITICAL for what the monitor reports as critical; otherwise WARNING for what fails the check
+/// with --fail-on=warning.
+PluginState plugin_state_of(const CheckResult& result);
+
+struct PluginOutput {
+  PluginState state = PluginState::kUnknown;  ///< of the worst cluster
+  std::string line{};
+};
+/// `results` must not be empty.
+PluginOutput check_as_plugin(std::vector<const CheckResult*> results);
 
 }  // namespace etcdmon::cli

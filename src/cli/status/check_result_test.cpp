@@ -159,6 +159,76 @@ TEST(CheckResult, HasTheAlertsOfTheMonitorAndFailsOnlyOnRequest) {
   }
 }
 
+void lose_members(CheckScene& scene, int count) {
+  auto& judged = scene.assessment;
+  judged.healthy = false;
+  judged.quorum.available = 3 - count;
+  judged.quorum.failures_tolerated = 0;
+  judged.quorum.has_quorum = count == 1;
+  judged.service.reads = judged.service.writes = count == 1;
+  auto& verdict = judged.verdicts.emplace_back();
+  verdict.check = count == 1 ? model::Check::kMemberUnreachable : model::Check::kQuorumLost;
+  verdict.severity = count == 1 ? Severity::kWarning : Severity::kCritical;
+  verdict.since = scene.now.steady;
+}
+
+TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
+  const struct {
+    void (*arrange)(CheckScene& scene);
+    int exit;
+    const char* start;
+    const char* part;
+  } table[] = {
+      {[](CheckScene&) {}, 0, "ETCD OK - prod: Healthy.",
+       " | available=3;3:;2:;0;3 failures_tolerated=1;;;0 db_size=10485760B;;;0 "
+       "read_latency=0.002000s;;;0\n"},
+      {[](CheckScene& s) { s.set(Metric::kDbSize, 70 * CheckScene::kMiB); }, 0, "ETCD OK", ""},
+      {[](CheckScene& s) { s.set(Metric::kDbSize, 78 * CheckScene::kMiB); }, 1, "ETCD WARNING", ""},
+      {[](CheckScene& s) { s.set(Metric::kDbSize, 100 * CheckScene::kMiB); }, 2,
+       "ETCD CRITICAL - prod: The database is nearly full.", ""},
+      {[](CheckScene& s) { s.limit_latency_below_reads(); }, 1, "ETCD WARNING",
+       "The limit --max-latency-ms=1 is not met. |"},
+      {[](CheckScene& s) { lose_members(s, 1); }, 1, "ETCD WARNING", "| available=2;3:;2:;0;3 "},
+      {[](CheckScene& s) { lose_members(s, 2); }, 2, "ETCD CRITICAL - prod: Quorum is lost.",
+       "| available=1;"},
+      {[](CheckScene& s) {
+         s.assessment.healthy.reset();
+         auto& verdict = s.assessment.verdicts.emplace_back();
+         verdict.check = model::Check::kEndpointUnusable;
+         verdict.severity = Severity::kCritical;
+       },
+       2, "ETCD CRITICAL - prod: Status unknown.", ""},
+      {[](CheckScene& s) { s.assessment.healthy.reset(); }, 3,
+       "ETCD UNKNOWN - prod: Status unknown.", "| db_size="}};
+  for (const auto& [arrange, exit, start, part] : table) {
+    CheckScene scene;
+    arrange(scene);
+    const auto result = scene.run();
+    const auto output = check_as_plugin({&result});
+    EXPECT_EQ(exit_of(output.state), Exit{exit}) << output.line;
+    EXPECT_THAT(output.line, testing::AllOf(testing::StartsWith(start), HasSubstr(part)));
+  }
+}
+
+TEST(CheckAsPlugin, NamesTheWorstClusterFirst) {
+  CheckScene unknown;
+  unknown.assessment.healthy.reset();
+  auto first = unknown.run();
+  first.view.cluster = "test";
+  CheckScene degraded;
+  lose_members(degraded, 1);
+  const auto second = degraded.run();
+  EXPECT_THAT(check_as_plugin({&first, &second}).line,
+              testing::AllOf(testing::StartsWith("ETCD WARNING - prod: "),
+                             HasSubstr(" test: Status unknown."), HasSubstr("| test.db_size="),
+                             HasSubstr(" prod.available=2;")));
+}
+
+TEST(CheckAsPlugin, TextCannotAddLinesOrPerformanceData) {
+  EXPECT_EQ(plugin_line(PluginState::kWarning, "m1|x=1\nis down\n", "a=1"),
+            "ETCD WARNING - m1/x=1 is down | a=1\n");
+}
+
 TEST(DefaultDeadlineOfCheck, LeavesTimeToConfirmAStallThatIsFoundLate) {
   struct Row {
     Duration found_after;
