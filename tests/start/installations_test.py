@@ -169,6 +169,24 @@ class OnKubernetes(Installation):
         control_plane.run_phases(node, "etcd local", etcd={"imageTag": images.etcd_tag(CELL.etcd)})
         return node
 
+    def start_cluster(self, *further_images):
+        """One node with all controllers, and a network for many pods."""
+        node = self.start_node()
+        network = json.loads(json.dumps(POD_NETWORK))
+        del network["plugins"][0]["ipam"]["rangeEnd"]
+        node.write(f"{NETWORKS}/pods.conflist", json.dumps(network))
+        node.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
+        run("ip", "route", "add", "10.244.0.0/24", "via", node.address)
+        control_plane.run_phases(node, "control-plane all")
+        file = node.file(f"{MANIFESTS}/kube-controller-manager.yaml")
+        file.write_text(file.read_text().replace(control_plane.CONTROLLERS, "*"))
+        node.start_containerd(ImageStore(CELL))
+        for image in further_images:
+            node.import_image(image)
+        self.type("systemctl start kubelet")
+        control_plane.finish([node])
+        return node
+
     def type(self, command, host=None):
         return self.machine.run(f"cd; {command}", timeout=400)
 
@@ -267,19 +285,7 @@ class StatefulSet(OnKubernetes):
                          "spec": {"terminationGracePeriodSeconds": 2, "tolerations": [{"operator": "Exists"}], "containers": [container]}}}}
 
     def test_pods(self):
-        node = self.start_node()
-        network = json.loads(json.dumps(POD_NETWORK))
-        del network["plugins"][0]["ipam"]["rangeEnd"]
-        node.write(f"{NETWORKS}/pods.conflist", json.dumps(network))
-        node.in_network("echo 1 >/proc/sys/net/ipv4/ip_forward")
-        run("ip", "route", "add", "10.244.0.0/24", "via", node.address)
-        control_plane.run_phases(node, "control-plane all")
-        file = node.file(f"{MANIFESTS}/kube-controller-manager.yaml")
-        file.write_text(file.read_text().replace(control_plane.CONTROLLERS, "*"))
-        node.start_containerd(ImageStore(CELL))
-        node.import_image(images.Image("busybox:1", dict.fromkeys(("sleep", "mv", "cat", "sh"), images.BUSYBOX)))
-        self.type("systemctl start kubelet")
-        control_plane.finish([node])
+        node = self.start_cluster(images.Image("busybox:1", dict.fromkeys(("sleep", "mv", "cat", "sh"), images.BUSYBOX)))
         self.has_names = False
         self.enterContext(Repeating(self.publish_names, 2))
         node.run("kubectl apply -f -", stdin="\n---\n".join(map(json.dumps, self.manifests())))
@@ -302,7 +308,7 @@ def run_in_namespaces(name):
     with tempfile.TemporaryDirectory(dir=versions.SOURCE / "build") as scratch:
         environment = {key: value for key, value in os.environ.items() if not key.lower().endswith("_proxy")}
         return subprocess.run(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child",
-                               sys.executable, "-B", __file__, PROGRAM, name], env=environment | {"TMPDIR": scratch}).returncode
+                               sys.executable, "-B", sys.argv[0], PROGRAM, name], env=environment | {"TMPDIR": scratch}).returncode
 
 
 if __name__ == "__main__":

@@ -1,0 +1,285 @@
+#!/usr/bin/python3 -B
+"""recipes_test.py ETCD_MONITOR [Hosts|Compose|Kubernetes]...: types the commands of the recipes in docs/where-etcd-runs.md.
+
+There is no registry and no GitHub here: the images and the release of etcd are made from the programs of this machine.
+It needs root, and the programs of scripts/get-hosts.sh and scripts/fetch/get-kubernetes.sh.
+"""
+
+import json
+import os
+import re
+import shlex
+import sys
+import tempfile
+import unittest
+from contextlib import suppress
+from pathlib import Path
+
+import yaml
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+sys.path.append(str(HERE.parent / "start"))
+
+import installations_test as installations  # noqa: E402
+from installations_test import CELL, PROGRAM  # noqa: E402
+from rig import host as rig  # noqa: E402
+from rig.kubernetes import PROGRAMS, images  # noqa: E402
+from rig.network import PREFIX, Network  # noqa: E402
+from rig.waiting import Repeating, RigError  # noqa: E402
+
+SLACK = """
+import http.server
+class Slack(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        with open("/var/tmp/slack", "ab") as messages:
+            messages.write(self.rfile.read(int(self.headers["Content-Length"])) + b"\\n")
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(b"ok")
+http.server.HTTPServer(("", 8099), Slack).serve_forever()
+"""
+
+
+def blocks(page, language="bash", section=""):
+    """The code blocks of a page, or those between a heading and the next one."""
+    text = (ROOT / "docs" / page).read_text()
+    if section:
+        text = re.split(r"^##+ ", text.partition(f"# {section}\n")[2], flags=re.MULTILINE)[0]
+    return [code for kind, code in re.findall(r"^```(\w*)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL) if kind == language]
+
+
+class Recipe:
+    """A subclass sets `machine`, on which the user types."""
+
+    def start_slack(self, address):
+        self.webhook = f"http://{address}:8099/hook"
+        self.machine.run(f"rm -f /var/tmp/slack; setsid --fork /usr/bin/python3 -c {shlex.quote(SLACK)} </dev/null >/var/tmp/slack.log 2>&1")
+
+    def follow_blocks(self, *commands):
+        """Runs them in one shell, which stops at the first error."""
+        output = self.type(f"SLACK_WEBHOOK_URL={self.webhook} bash -e -o pipefail -c {shlex.quote(''.join(commands))} 2>&1")
+        print(output, flush=True)
+        return output
+
+    def expect_message_and_backup(self, output, fetch):
+        """`fetch` writes the newest backup to prod.db."""
+        self.assertIn("verified: restored", output)
+        self.assertRegex(self.type("cat /var/tmp/slack; : >/var/tmp/slack"), "(?i)test")
+        self.follow_blocks(fetch)
+        self.assertEqual(self.type("etcd-monitor ctl --file=prod.db get /kept --print-value-only 2>/dev/null; rm prod.db"), "value\n")
+
+
+class Hosts(Recipe, unittest.TestCase):
+    """Three members with the files, ports and election timeout of a distribution."""
+
+    ADDRESSES = [f"{PREFIX}.{number}" for number in (11, 12, 13)]
+    RANCHER = ["--election-timeout=5000", "--heartbeat-interval=500", "--listen-client-http-urls=https://127.0.0.1:2382",
+               "--listen-metrics-urls=http://127.0.0.1:2381,http://{address}:2381"]
+
+    @classmethod
+    def setUpClass(cls):
+        folder = Path(tempfile.mkdtemp())
+        rig.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
+        cls.network = Network(folder)
+        names = ",".join(f"IP:{address}" for address in ["127.0.0.1", *cls.ADDRESSES])
+        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
+        rig.run("sh", "-ec", f"cd {folder}; {request} -subj /CN=ca -keyout ca.key -out ca.crt; {request} -subj /CN=etcd -keyout etcd.key -out etcd.crt "
+                             f"-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName={names}")
+
+    def type(self, command):
+        return self.machine.run(f"cd; {command}", timeout=200)
+
+    def start_members(self, files, flags, owner="root"):
+        """`files` are the paths of the CA, the client's certificate and its key; none for a cluster without TLS."""
+        self.hosts = [rig.Host(self.network, f"{self._testMethodName[5:]}{number}", address) for number, address in enumerate(self.ADDRESSES)]
+        self.machine, keys, scheme = self.hosts[0], self.network.folder, "https" if files else "http"
+        if files:
+            flags = [*flags, "--client-cert-auth", f"--trusted-ca-file={keys}/ca.crt", f"--cert-file={keys}/etcd.crt", f"--key-file={keys}/etcd.key"]
+        cluster = ",".join(f"{host.name}=http://{host.address}:2380" for host in self.hosts)
+        for host in self.hosts:
+            self.addCleanup(os.kill, host.init, 9)
+            self.addCleanup(host.move_to, None)
+            host.spawn(CELL.etcd.folder / "etcd", f"--name={host.name}", "--data-dir=/var/lib/etcd", f"--initial-cluster={cluster}",
+                       f"--listen-peer-urls=http://{host.address}:2380", f"--initial-advertise-peer-urls=http://{host.address}:2380",
+                       f"--listen-client-urls={scheme}://127.0.0.1:2379,{scheme}://{host.address}:2379",
+                       f"--advertise-client-urls={scheme}://{host.address}:2379", *(flag.format(address=host.address) for flag in flags))
+        for source, path in zip(("ca.crt", "etcd.crt", "etcd.key"), files):
+            self.type(f"install -D -o {owner} -m 600 {keys}/{source} {path}; chown {owner} $(dirname {path}); chmod 700 $(dirname {path})")
+        self.machine.install(PROGRAM, HERE / "systemctl")
+        self.machine.write("/usr/local/lib/systemd/system/etcd-monitor.service", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
+        tls = "".join(f" --{flag}={path}" for flag, path in zip(("cacert", "cert", "key"), files))
+        self.type(f"until etcd-monitor ctl --endpoints={scheme}://127.0.0.1:2379{tls} put /kept value; do sleep 1; done")
+
+    def offer_release(self):
+        """curl returns an archive with the layout of etcd's releases."""
+        names = " ".join(program.name for program in CELL.etcd.programs)
+        self.machine.write("/usr/local/bin/curl", f"#!/bin/sh\ntar -cC {CELL.etcd.folder} --transform='s|^|etcd-release/|' {names} | gzip -1\n", 0o755)
+
+    def follow_recipe(self, found, has_programs=False, flags=""):
+        configure, download, start, verify = blocks("recipe-host.md")
+        if has_programs:
+            self.machine.install(*CELL.etcd.programs)
+        else:
+            self.offer_release()
+        self.start_slack("127.0.0.1")
+        output = self.follow_blocks(configure.replace("config init", f"config init{flags}"), "" if has_programs else download, start, verify)
+        self.assertIn(found, output)
+        self.assertNotIn("cannot read the metrics", output)
+        self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
+        self.expect_message_and_backup(output, f"{self.monitor} backup fetch --output=prod.db")
+        self.type(f"for _ in $(seq 60); do ! {self.monitor} status | grep 'Monitor: http' || exit 0; sleep 1; done; cat /var/log/etcd-monitor.log >&2; false")
+        self.assertEqual(self.type("find /var/lib/private/etcd-monitor -user root"), "", "the service must own all its files")
+        return json.loads(self.type(f"{self.monitor} config show -o json"))
+
+    def expect_nagios(self, line):
+        self.assertRegex(self.type(f'{self.monitor} check -o nagios || echo "exit code $?"'), line)
+
+    def play_rancher(self, name, title):
+        folder = f"/var/lib/rancher/{name}/server/tls/etcd"
+        self.start_members([f"{folder}/{file}" for file in ("server-ca.crt", "client.crt", "client.key")], self.RANCHER)
+        self.assertEqual(self.follow_recipe(f"Found {title} on this host")["monitoring"]["election_timeout"], "5s")
+        self.expect_nagios(r"\AETCD OK - .* db_size=\d+B;;;0;\d+ .*\n\Z")
+
+    def test_k3s(self):
+        self.play_rancher("k3s", "k3s")
+        # The member on the monitor's own host goes first.
+        self.hosts[0].kill("etcd", 15, f"--name={self.hosts[0].name}")
+        self.expect_nagios(r"\AETCD WARNING - .* available=2;.*\nexit code 1\n")
+        self.hosts[1].kill("etcd")
+        self.expect_nagios(r"\AETCD CRITICAL - .*\nexit code 2\n")
+
+    def test_rke2(self):
+        self.play_rancher("rke2", "RKE2")
+        # The survivor still follows its leader, and needs several election timeouts to notice the loss.
+        leader = re.search(r"leader (rke2\d)", self.type(f"{self.monitor} check"))[1]
+        survivor, *others = sorted(self.hosts, key=lambda host: host.name == leader)
+        for host in others:
+            host.kill("etcd")
+        self.expect_nagios(r"\AETCD CRITICAL - prod: Quorum is lost.*\nexit code 2\n")
+        survivor.kill("etcd")
+        self.expect_nagios(r"\AETCD CRITICAL - prod: Status unknown.*\nexit code 2\n")
+
+    def test_kubeadm(self):
+        self.start_members([f"/etc/kubernetes/pki/etcd/{file}" for file in ("ca.crt", "healthcheck-client.crt", "healthcheck-client.key")], [])
+        self.follow_recipe("Found kubeadm on this host")
+
+    def test_kubespray(self):
+        files = [f"/etc/ssl/etcd/ssl/{file}" for file in ("ca.pem", "admin-node1.pem", "admin-node1-key.pem")]
+        self.start_members(files, ["--election-timeout=5000", "--heartbeat-interval=250"], owner="daemon")
+        self.machine.write("/etc/etcd.env", "ETCD_ELECTION_TIMEOUT=5000\nETCDCTL_CACERT={}\nETCDCTL_CERT={}\nETCDCTL_KEY={}\n".format(*files), 0o640)
+        self.assertEqual(self.follow_recipe("Found Kubespray on this host", has_programs=True)["monitoring"]["election_timeout"], "5s")
+
+    def test_systemd(self):
+        self.start_members([], [])
+        endpoints = ",".join(f"{address}:2379" for address in self.ADDRESSES)
+        self.follow_recipe("Wrote /etc/etcd-monitor/config.yaml", has_programs=True, flags=f" --endpoints={endpoints} --distribution=systemd")
+
+
+class Compose(Recipe, installations.Compose):
+    test_three_services = test_only_member = None
+
+    def make_images(self):
+        """The image `etcd-monitor` gets the settings of the Dockerfile's last stage."""
+        files = images.of_monitor(PROGRAM).files() | {"usr/local/bin/etcd-monitor": "/usr/local/bin/etcd-monitor"}
+        self.type("; ".join(f"install -D {file} /tmp/image/{path}" for path, file in files.items()))
+        self.type("cd /tmp/image; install -d -m 1777 tmp; install -d -o 65532 var/lib/etcd-monitor; mkdir root; tar -c . | docker import - root; rm -r /tmp/image")
+        last_stage = (ROOT / "Dockerfile").read_text().rpartition("\nFROM ")[2].partition("\n")[2]
+        self.machine.run("docker build -t etcd-monitor -", f"FROM root\n{last_stage}")
+
+    def test_recipe(self):
+        self.start(3)
+        self.make_images()
+        self.start_slack("192.0.2.1")
+        build, configure, verify, fetch = blocks("recipe-compose.md")
+        self.type(f"docker tag images.test/etcd {re.search(r'--from=([^ ]+)', build)[1]}")
+        self.follow_blocks(build, configure)
+        project, addition = json.loads(self.type("cat compose.yaml")), yaml.safe_load(blocks("recipe-compose.md", "yaml")[0])
+        addition["services"]["etcd-monitor"]["extra_hosts"] = self.services["etcd1"]["extra_hosts"]
+        self.machine.write("compose.yaml", json.dumps(project | {part: project[part] | addition[part] for part in addition}))
+        self.expect_message_and_backup(self.follow_blocks(verify), fetch)
+
+
+class Kubernetes(Recipe, installations.OnKubernetes):
+    """The rig does the work of CoreDNS and of a storage class."""
+
+    def publish_names(self):
+        with suppress(RigError):
+            for line in self.type("""kubectl -n milvus get pods -o 'jsonpath={range .items[*]}{.metadata.name} {.status.podIP}{"\\n"}{end}'""").splitlines():
+                pod, _, address = line.partition(" ")
+                if pod.startswith("milvus-etcd-"):
+                    names = (f"{pod}.milvus-etcd-headless", "milvus-etcd-headless", "milvus-etcd")
+                    self.network.dns.set(" ".join(f"{name}.milvus.svc.cluster.local" for name in names), address)
+
+    def apply(self, *objects):
+        self.machine.run("kubectl apply -f -", stdin="\n---\n".join(map(json.dumps, objects)))
+
+    def add_volume(self, namespace, claim):
+        folder = f"/var/lib/{namespace}-{claim}"
+        self.type(f"install -d -m 777 {folder}")
+        self.apply({"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": f"{namespace}-{claim}"}, "spec": {
+            "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "20Gi"}, "hostPath": {"path": folder},
+            "claimRef": {"namespace": namespace, "name": claim}}})
+
+    def install_etcd(self):
+        """With the names, URLs and timeouts of Milvus's release of Bitnami's chart."""
+        url = "http://{}.milvus-etcd-headless.milvus.svc.cluster.local".format
+        container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(CELL.etcd)}",
+                     "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}],
+                     "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--election-timeout=2500", "--heartbeat-interval=500",
+                                 "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
+                                 f"--initial-advertise-peer-urls={url('$(POD)')}:2380",
+                                 f"--advertise-client-urls={url('$(POD)')}:2379,http://milvus-etcd.milvus.svc.cluster.local:2379",
+                                 "--initial-cluster=" + ",".join(f"milvus-etcd-{n}={url(f'milvus-etcd-{n}')}:2380" for n in range(3))]}
+        labels = {"app": "etcd"}
+        self.apply({"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "milvus-etcd", "namespace": "milvus"}, "spec": {
+            "replicas": 3, "serviceName": "milvus-etcd-headless", "podManagementPolicy": "Parallel", "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}}}})
+
+    def start_kubernetes(self):
+        tag = yaml.safe_load((ROOT / "deploy/helm/etcd-monitor/Chart.yaml").read_text())["appVersion"]
+        image = images.of_monitor(PROGRAM)
+        image.programs |= {program.name: program for program in CELL.etcd.programs}
+        node = self.start_cluster(image)
+        node.install(PROGRAMS / "helm")
+        for name in ("etcd-monitor", "etcd-monitor-verify"):
+            self.type(f"ctr --namespace=k8s.io images tag {images.REGISTRY}/{image.name} registry.example.com/{name}:{tag}")
+        self.type(f"ln -s {ROOT}/deploy .; kubectl taint nodes --all node-role.kubernetes.io/control-plane-")
+        self.start_slack(node.address)
+
+    def follow_statefulset_recipe(self):
+        self.type("kubectl create namespace milvus")
+        self.add_volume("milvus", "etcd-monitor")
+        self.enterContext(Repeating(self.publish_names, 2))
+        self.install_etcd()
+        self.wait_for("etcdctl --endpoints=milvus-etcd-headless.milvus.svc.cluster.local:2379 put /kept value")
+        # Compose.test_recipe builds the image.
+        output = self.follow_blocks(*blocks("recipe-statefulset.md")[1:])
+        self.assertIn("3 of 3 voting members available", output)
+        self.expect_message_and_backup(output, "kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
+
+    def follow_kubeadm_recipe(self):
+        self.add_volume("monitoring", "etcd-monitor")
+        self.network.dns.set("etcd-monitor-etcd.kube-system.svc.cluster.local", self.machine.address)
+        self.type(f"{installations.KubeadmNode.etcdctl} --endpoints=https://127.0.0.1:2379 put /kept value")
+        _, secret, install = blocks("kubernetes.md", "", "Installation with Helm")
+        self.follow_blocks(secret)
+        # Without kube-proxy, `helm test` cannot reach the Service.
+        self.follow_blocks(install.splitlines()[0])
+        output = self.follow_blocks(*blocks("kubernetes.md", "bash", "A first message and a verified backup"))
+        self.expect_message_and_backup(output, "kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
+
+    def test_recipes(self):
+        self.start_kubernetes()
+        for recipe in (self.follow_statefulset_recipe, self.follow_kubeadm_recipe):
+            with self.subTest(recipe.__name__):
+                recipe()
+
+
+if __name__ == "__main__":
+    if os.getpid() == 1:
+        unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
+    chosen = sys.argv[2:] or ["Hosts", "Compose", "Kubernetes"]
+    if "Kubernetes" in chosen:
+        installations.Kubeadm.prepare([CELL])
+    sys.exit(max(map(installations.run_in_namespaces, chosen)))
