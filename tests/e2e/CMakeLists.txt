@@ -69,11 +69,12 @@ foreach(part Secured Flags Expected Shares Objects)
   set_tests_properties(NoticedDeletions.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
 
-foreach(part Restarts Restored Members Secured Room Costs SmallVolume Unwritable StorageNightly)
+foreach(part Restarts Restored Members Secured Survivor Room Costs SmallVolume Unwritable StorageNightly SameIdNightly RequestsNightly)
   add_test(NAME ChangeCapture.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/change_capture_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(ChangeCapture.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
-set_tests_properties(ChangeCapture.Room ChangeCapture.StorageNightly PROPERTIES LABELS nightly TIMEOUT 600)
+set_tests_properties(ChangeCapture.Room ChangeCapture.StorageNightly ChangeCapture.SameIdNightly ChangeCapture.RequestsNightly
+                     PROPERTIES LABELS nightly TIMEOUT 600)
 
 add_test(NAME RecordedCauses COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/recorded_causes_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(RecordedCauses PROPERTIES LABELS e2e TIMEOUT 300)

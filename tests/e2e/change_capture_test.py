@@ -276,7 +276,7 @@ class Survivor(CaptureCase):
         for folder, is_survivor in (("backups", False), ("stalled", True)):
             self.configure(directory=str(self.folder / folder))
             scripts = self.folder / f"from-{folder}"
-            plan = json.loads(self.backup("restore-plan", "--at=latest", f"--scripts={scripts}", "--distribution=systemd", "-o", "json"))
+            plan = json.loads(self.backup("restore-plan", "--at=latest", f"--scripts={scripts}", "--initial-cluster=m1=http://127.0.0.1:2380", "-o", "json"))
             self.assertEqual([each["name"] == "m1" for each in plan["candidates"] if each["chosen"]], [is_survivor], plan["candidates"])
             self.assertEqual(self.value_in(next(scripts.glob("*.db")), "order"), "newest")
 
