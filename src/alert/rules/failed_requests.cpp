@@ -31,9 +31,11 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
     const auto rate = input.members[i].values.get(Metric::kRequestRate);
     if (!ratio) continue;
     const auto& recent = input.members[i].recent.error_ratio;
+    const auto latest = last_interval(input.members[i], Metric::kErrorRatio);
     readings.push_back({.member = i,
                         .value = rate && *rate > kFewRequests ? 100 * *ratio : 0,
-                        .recent = recent ? std::optional(100 * *recent) : std::nullopt});
+                        .recent = recent ? std::optional(100 * *recent) : std::nullopt,
+                        .latest = latest ? std::optional(100 * *latest) : std::nullopt});
   }
 }
 
