@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "alert/cause/cause_recorder.hpp"
@@ -31,7 +32,8 @@ constexpr auto kAfterSecond = 30s;
 
 /// What an operator learns about a story.
 struct Account {
-  std::set<std::string> news;  ///< the bad news
+  std::set<std::string> news;     ///< the bad news
+  std::set<std::string> answers;  ///< the causes and remedies in it
   // The causes at the end of its fault.
   std::string status;
   std::string incident;
@@ -69,6 +71,7 @@ class PairedMonitor final : private Clock {
     notifier_.handle_judgement(view_.cluster, view_.assessment, {});
     engine_.set_incidents(notifier_.handle_step(view_.cluster, alerts, engine_.state()));
     notifier_.route();
+    for (const auto& event : alerts) log(event);
     view_.alerts = engine_.active();
     std::vector<model::Event> events;
     recorder_.note(view_, alert::diagnose(alert::symptoms_of(view_)), events);
@@ -78,6 +81,15 @@ class PairedMonitor final : private Clock {
     }
   }
 
+  void log(const model::AlertEvent& event) {
+    log_.push_back({.at = event.at,
+                    .type = "alert_" + std::string(name_of(event.what)),
+                    .severity = event.alert.severity,
+                    .subject = event.alert.rule,
+                    .text = event.alert.summary,
+                    .detail = R"({"alert_id": ")" + event.alert.id + R"("})"});
+  }
+
   // A message about slow requests may begin with any of the members.
   void receive(const store::Change& change) {
     for (const auto& message : change.notifications) {
@@ -85,6 +97,7 @@ class PairedMonitor final : private Clock {
       if (first.resolved || first.severity == model::Severity::kInfo) continue;
       const auto& basis = engine_.state().at(first.id).basis;
       const bool names_cause = !basis.text.empty() && !basis.is_tentative;
+      if (names_cause) account_.answers.insert(basis.text);
       account_.news.insert(names_cause ? basis.text : first.rule + ' ' + first.subject);
     }
   }
@@ -95,8 +108,11 @@ class PairedMonitor final : private Clock {
     std::ranges::stable_sort(records, {}, &model::RecordedCause::since);
     account_.status = alert::cause_of_status(view_).statement();
     const auto summary =
-        insight::explain({.at = now_.wall, .from = now_.wall - 1h, .causes = records}).summary;
-    account_.explained = summary.substr(0, summary.find(". "));
+        insight::explain(
+            {.at = now_.wall, .from = now_.wall - 1h, .events = log_, .causes = records})
+            .summary;
+    if (!summary.starts_with("No cause"))
+      account_.explained = summary.substr(0, summary.find(". "));
     const auto worst = std::ranges::find_if(*view_.alerts, [](const model::AlertPtr& alert) {
       return !alert->incident.empty() && alert->evidence == model::Evidence::kFound;
     });
@@ -111,6 +127,7 @@ class PairedMonitor final : private Clock {
   alert::Engine engine_{"prod"};
   alert::CauseRecorder recorder_;
   std::vector<model::RecordedCause> ended_;
+  std::vector<store::EventLogEntry> log_;
   model::ClusterView view_;
   Account account_;
   notify::AlertNotifier notifier_;
@@ -142,7 +159,9 @@ TEST_P(SecondStory, GetsTheSameDiagnosisAndNewsAsAlone) {
     EXPECT_EQ(paired.status, alone.status);
     EXPECT_EQ(paired.incident, alone.incident);
     EXPECT_EQ(paired.explained, alone.explained);
-    EXPECT_EQ(paired.news, alone.news);
+    EXPECT_EQ(paired.answers, alone.answers);
+    // An alert that still fires does not wait again, so it may be sent before its cause is known.
+    EXPECT_THAT(paired.news, testing::IsSupersetOf(alone.news));
   }
 }
 

@@ -31,9 +31,11 @@ Basis basis_of(const model::Alert& alert, const AdviceFacts& facts,
   const auto& step = *alert.next;
   const auto culprit =
       circumstances == nullptr ? std::string() : circumstances->culprit_in(step.text);
-  if (const auto* const cause = cause_named_in(step.text, facts))
-    return {std::string(cause->statement()) + culprit,
-            !cause->is_confident() || is_symptom(cause->kind)};
+  if (const auto* const cause = cause_named_in(step.text, facts)) {
+    // That etcd has stopped does not say why, and a member that stays down has its own alert.
+    const bool explains = !is_symptom(cause->kind) && cause->kind != model::CauseKind::kMemberDown;
+    return {std::string(cause->statement()) + culprit, !cause->is_confident() || !explains};
+  }
   if (step.text.starts_with(kCauseIsUnknown)) return {"unknown", true};
   if (!facts.filling.prefix.empty() && step.text.find(facts.filling.text) != std::string::npos)
     return {"keys " + facts.filling.prefix};

@@ -34,6 +34,8 @@ TEST(Basis, OfSlowRequestsIsTheirCause) {
   EXPECT_EQ(basis_for(cluster, "HighLatency"), (Basis{statement, true}));
   cluster.facts.cause.certainty = model::Certainty::kLikely;
   EXPECT_EQ(basis_for(cluster, "HighLatency"), Basis{statement});
+  cluster.facts.cause.kind = model::CauseKind::kMemberDown;
+  EXPECT_TRUE(basis_for(cluster, "HighLatency").is_tentative);
   EXPECT_EQ(basis_for(cluster.down("s2"), "MemberUnreachable"), Basis{});
 }
 

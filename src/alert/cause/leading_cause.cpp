@@ -69,7 +69,7 @@ auto rank_of(const RecordedCause& record, const CauseQuestion& question) {
   const auto depth = depth_of(record.diagnosis);
   const bool is_present = question.is_open && !record.until && depth != Depth::kSymptom &&
                           record.diagnosis.kind != CauseKind::kSnapshot;
-  return std::tuple(std::ranges::count(record.alerts, question.problem) > 0, is_present,
+  return std::tuple(is_present, std::ranges::count(record.alerts, question.problem) > 0,
                     urgency_of(record), depth, -record.since.time_since_epoch());
 }
 

@@ -204,11 +204,17 @@ std::vector<std::string> needed_events() {
 }
 
 std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTime after) {
+  // The last requests that a cause has harmed are in the metrics by then.
+  constexpr std::chrono::seconds kEffectsShow{30};
   const EventLogEntry* last = nullptr;
   for (const auto& event : past.events) {
-    if (event.type == "alert_pending" && event.at > (last == nullptr ? after : last->at) &&
-        event.at <= past.at && alert::impact_of(event.subject, {}) > model::Impact::kSlow)
-      last = &event;
+    if (event.at <= (last == nullptr ? after : last->at) || event.at > past.at) continue;
+    const auto impact = alert::impact_of(event.subject, {});
+    // An outage is not measured over a window, so it is never left over from an earlier cause.
+    const bool is_outage = event.type == "alert_firing" && impact >= model::Impact::kWritesFail;
+    const bool is_failing = event.type == "alert_pending" && impact > model::Impact::kSlow &&
+                            event.at > after + kEffectsShow;
+    if (is_outage || is_failing) last = &event;
   }
   if (last == nullptr) return std::nullopt;
   return Occurrence{.at = last->at, .text = as_phrase(first_sentence(last->text))};

@@ -32,8 +32,6 @@ constexpr std::size_t kMostChangesInSummary = 3;
 constexpr std::size_t kMostChangesOfIncident = 4;
 // Diagnoses and alerts read the values of a minute, so they begin and end up to this far apart.
 constexpr std::chrono::seconds kValuesLag{75};
-// The last requests that a cause has harmed are in the metrics by then.
-constexpr std::chrono::seconds kEffectsShow{30};
 
 // A cause that comes and goes is listed once, from its first start to its last end.
 struct Listed {
@@ -89,7 +87,7 @@ Lead find_lead(const RecordedPast& past, const std::vector<RecordedCause>& recor
   const auto last_end = last_end_of(records, past.at);
   if (!last_end || has_problem_after(events, *last_end + kValuesLag, past.at)) return {};
   auto problem = find_new_deviation(past, searched_from, *last_end);
-  if (!problem) problem = find_pending_problem(past, *last_end + kEffectsShow);
+  if (!problem) problem = find_pending_problem(past, *last_end);
   if (problem) return {.problem = std::move(problem)};
   return {alert::leading_cause(records, {.from = *last_end - kValuesLag, .to = *last_end})};
 }

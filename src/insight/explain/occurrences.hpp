@@ -15,8 +15,8 @@ std::vector<Occurrence> find_deviations(const RecordedPast& past, WallTime searc
 /// time since `after`. Values that cover minutes stay high for a while, which does not count.
 std::optional<Occurrence> find_new_deviation(const RecordedPast& past, WallTime searched_from,
                                              WallTime after);
-/// The last alert about failing requests that became pending between `after` and the time in
-/// question.
+/// The last alert about failing requests that began between `after`, the end of a cause, and the
+/// time in question.
 std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTime after);
 /// Of the last kSearched, the oldest first. Repeated events become one occurrence.
 std::vector<Occurrence> find_events(const RecordedPast& past);
