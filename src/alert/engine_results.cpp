@@ -56,8 +56,9 @@ std::optional<model::NextStep> Engine::next_step(const RuleInput& input,
     // An alert fires for some time after its condition has ended.
     const bool holds =
         record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
-    const bool is_shown = alert.state == AlertState::kFiring ||
-                          requests_fail_now(alert, input.seen, input.members, alerts);
+    const bool is_shown =
+        alert.state == AlertState::kFiring ||
+        (!cause.is_known() && requests_fail_now(alert, input.seen, input.members, alerts));
     if (holds && is_shown && !alert.next->text.empty() &&
         !outranks(cause, alert.rule, alert.severity))
       return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};

@@ -1,6 +1,7 @@
 #include "alert/headline/failed_requests.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 #include "alert/incident/consequences.hpp"
 #include "alert/rule_input.hpp"
@@ -30,6 +31,9 @@ bool requests_fail_now(const model::Alert& alert, const model::Observation& seen
   const auto index = static_cast<std::size_t>(found - seen.members.begin());
   if (index >= members.size()) return false;
   const auto& member = members[index];
+  // Without short values, the present is unknown. A short burst would make the headline flap.
+  constexpr std::chrono::seconds kFailuresHold{15};
+  if (!member.short_values || seen.at.wall - alert.pending_since < kFailuresHold) return false;
   const auto ratio_in = [&member](Period period) {
     return value_in(period, member, model::Metric::kErrorRatio);
   };

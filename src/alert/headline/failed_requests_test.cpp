@@ -48,7 +48,8 @@ class FailedRequests : public testing::Test {
 
 TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
   EXPECT_EQ(after(10s, 0.005, 0.005).text, "Healthy.");
-  EXPECT_EQ(after(10s, 0.02, 0.22).text, "Requests are failing.");
+  EXPECT_EQ(after(10s, 0.02, 0.22).text, "Healthy.") << "a burst";
+  EXPECT_EQ(after(20s, 0.02, 0.22).text, "Requests are failing.");
   view_.metrics.failing_method = "Lock";
   const auto headline = after(1min, 0.06, 0.22);
   EXPECT_EQ(headline.text, "Lock requests are failing.");

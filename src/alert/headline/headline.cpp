@@ -396,9 +396,11 @@ bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_v
 void add_alerts(const ClusterView& cluster, std::vector<bool>& reported, Problems& problems) {
   const model::Alert* last_of_user = nullptr;
   for (const auto& alert : *cluster.alerts) {
+    // A diagnosis says more than failed requests whose alert is still pending.
     const bool counts =
         alert->state == AlertState::kFiring ||
-        requests_fail_now(*alert, cluster.observation, cluster.members, cluster.alerts);
+        (requests_fail_now(*alert, cluster.observation, cluster.members, cluster.alerts) &&
+         !diagnose(symptoms_of(cluster)).is_known());
     if (!counts || alert->severity == Severity::kInfo) continue;
     // Thousands of them may fire, and the first one says enough.
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
