@@ -225,7 +225,7 @@ class ClientsNightly(WritesCase):
         self.start_cluster(1)
         self.start_monitor(monitoring={"metrics_interval": "2s"})
         self.renew(self.register("patroni", 3), 45)
-        member, = self.cluster.pids()
+        member, = self.cluster.pids
         os.kill(member, signal.SIGSTOP)
         try:
             self.wait("the incident", lambda: any(each["severity"] != "info" for each in self.api("incidents")["incidents"]))
