@@ -20,7 +20,7 @@ struct CauseQuestion {
 };
 
 /// Of the causes in that period, each replaced by its correction. In this order, it prefers one
-/// that explains the `problem`, is still found while the problem is open, has a more severe alert,
+/// that is still found while the problem is open, explains the `problem`, has a more severe alert,
 /// explains more, and began earlier. nullptr: there is none.
 const model::RecordedCause* leading_cause(std::span<const model::RecordedCause> records,
                                           const CauseQuestion& question);
