@@ -963,6 +963,7 @@ const logFinding = (severity, headline, cause = null) => ({
   episodes: 2,
   members: ["infra3"],
   line: headline,
+  standing: "open",
   cause,
 });
 
@@ -971,6 +972,7 @@ const CHANGES = {
     first: ago(5 * 60_000),
     last: ago(0),
     lines: { total: 40, explained: 24, omitted: 2, unknown: 3, ordinary: 11, unclassified: 1 },
+    start: [],
     findings: [logFinding("critical", "The database is full."), logFinding("warning", "Requests are slow.", 0)],
     omitted_findings: 2,
     omitted_critical_findings: 1,
