@@ -41,22 +41,17 @@ void move_files_if(std::vector<File>& from, std::vector<File>& to, const Matches
 }
 
 std::string doubt_about_last_writer(const Coverage& coverage, const ClusterIdentity& cluster) {
-  const Chain* own = nullptr;
-  const Chain* other = nullptr;
-  for (const auto& stretch : coverage.stretches) {
-    if (std::ranges::count(cluster.chains, stretch.chain) > 0) {
-      own = &stretch.chain;
-      other = nullptr;
-    } else if (own != nullptr && other == nullptr && denies(stretch.chain, *own)) {
-      other = &stretch.chain;
-    }
-  }
-  if (other == nullptr || !cluster.backup.empty()) return {};
+  if (cluster.chains.empty() || !cluster.backup.empty()) return {};
+  const auto& own = cluster.chains.back();
+  const auto other = std::ranges::find_if(coverage.stretches, [&](const Stretch& each) {
+    // The chains that this monitor wrote to an earlier folder may have higher numbers.
+    return denies(each.chain, own) && std::ranges::count(cluster.chains, each.chain) == 0;
+  });
+  if (other == coverage.stretches.end()) return {};
   return fmt::format(
       "the files since {} were written by another monitor, for a cluster with the same ID but "
-      "other "
-      "data. Unless this cluster was restored then, specify an earlier backup",
-      to_rfc3339(other->began));
+      "other data. Unless this cluster was restored then, specify an earlier backup",
+      to_rfc3339(other->chain.began));
 }
 
 }  // namespace

@@ -36,12 +36,14 @@ Timelines timelines_of(const StoredFiles& files) {
     own.until = std::max(own.until, name.until);
     own.last = std::max(own.last, name.last);
   }
-  // An idle cluster adds no segments, so only its backups show that it still runs.
-  for (const auto& backup : files.backups) {
-    const auto found = backup.chain ? all.find(*backup.chain) : all.end();
-    if (found == all.end() || backup.revision != found->second.last) continue;
-    found->second.sightings.push_back({backup.taken_at, backup.revision});
-    found->second.until = std::max(found->second.until, backup.taken_at);
+  // An idle cluster adds no segments, so only its backups show that it still runs. Its first
+  // segment, which its first backup replaces, may be deleted already.
+  for (auto backup = files.backups.rbegin(); backup != files.backups.rend(); ++backup) {
+    if (!backup->chain) continue;
+    auto& own = all.try_emplace(*backup->chain, Timeline{.last = backup->revision}).first->second;
+    if (backup->revision != own.last) continue;
+    own.sightings.push_back({backup->taken_at, backup->revision});
+    own.until = std::max(own.until, backup->taken_at);
   }
   return all;
 }

@@ -126,6 +126,18 @@ TEST(Rivals, EachMonitorAndEachNamedBackupGetsItsOwnFiles) {
   EXPECT_EQ(std::ranges::find(other, true, &History::is_foreign)->newest_backup, "2@20");
 }
 
+TEST(Rivals, AnIdleClusterIsKnownByItsBackupsAlone) {
+  SameIdFolder folder;
+  const auto first = folder.begin(0, 100, ChainCause::kStart);
+  folder.files.segments.clear();
+  folder.begin(10, 50, ChainCause::kRestored);
+  EXPECT_EQ(folder.latest({.chains = {first}}), "2: 2@10 1@0, in doubt");
+  folder.back_up(first, 20, 100);
+  const Catalogue catalogue(folder.files, {.chains = {first}});
+  EXPECT_EQ(catalogue.files().backups.size(), 2U);
+  EXPECT_EQ(catalogue.foreign_files().backups.at(0).name, "2@10");
+}
+
 TEST(Rivals, TheOtherClusterIsNotALossOfData) {
   SameIdFolder folder;
   const auto first = folder.begin(0, 100, ChainCause::kStart);
