@@ -158,7 +158,10 @@ class Hosts(Recipe, unittest.TestCase):
             host.kill("etcd")
         self.expect_nagios(r"\AETCD CRITICAL - prod: Quorum is lost.*\nexit code 2\n")
         survivor.kill("etcd")
-        self.expect_nagios(r"\AETCD CRITICAL - prod: Status unknown.*\nexit code 2\n")
+        self.expect_nagios(r"\AETCD CRITICAL - prod: Quorum is lost.* available=0;.*\nexit code 2\n")
+        # Without the configuration, the members that the monitor has saved are not known.
+        self.monitor = "etcd-monitor"
+        self.expect_nagios(r"\AETCD CRITICAL - default: Status unknown.*\nexit code 2\n")
 
     def test_kubeadm(self):
         self.start_members([f"/etc/kubernetes/pki/etcd/{file}" for file in ("ca.crt", "healthcheck-client.crt", "healthcheck-client.key")], [])
