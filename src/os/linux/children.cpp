@@ -1,4 +1,5 @@
 // How a parent and its child notice each other's end.
+#include <cerrno>
 #include <csignal>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -14,7 +15,10 @@ posix::ChildCall posix::parent_death_call() {
 }
 
 Expected<File> posix::open_exit_descriptor(pid_t child) {
-  return file_of(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
+  const auto descriptor = static_cast<int>(::syscall(SYS_pidfd_open, child, 0));
+  // Linux before 5.3 lacks the call, and the filters of older container runtimes refuse it.
+  if (descriptor < 0 && (errno == ENOSYS || errno == EPERM)) return File();
+  return file_of(descriptor);
 }
 
 bool children_can_share_ports() {

@@ -1,8 +1,10 @@
 // The functions for processes and threads that differ between POSIX systems.
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <csignal>
+#include <cstddef>
 #include <cstdint>
 #include <cstring>
 #include <fcntl.h>
@@ -37,6 +39,25 @@ std::optional<std::uint64_t> count_descriptors() {
   }
   ::closedir(directory);
   return count - 1;  // the directory itself
+}
+
+// Runs between vfork() and exec, so it cannot use opendir(), which allocates.
+bool close_listed_on_exec() {
+  const int list = ::open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (list < 0) return false;
+  std::array<char, 4096> entries{};
+  ssize_t size = 0;
+  while ((size = ::getdents64(list, entries.data(), entries.size())) > 0) {
+    decltype(dirent64::d_reclen) length = 0;
+    for (const char* entry = entries.data(); entry < entries.data() + size; entry += length) {
+      std::memcpy(&length, entry + offsetof(dirent64, d_reclen), sizeof length);
+      int descriptor = 0;
+      std::from_chars(entry + offsetof(dirent64, d_name), entry + length, descriptor);
+      if (descriptor > STDERR_FILENO) ::fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+    }
+  }
+  ::close(list);
+  return size == 0;
 }
 
 // The 22nd field, in clock ticks since boot. The second one may contain spaces and brackets.
@@ -155,7 +176,8 @@ ssize_t posix::write_without_signal(int descriptor, std::string_view data) {
 }
 
 bool posix::close_others_on_exec() {
-  return ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
+  // The flag needs Linux 5.11.
+  return ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0 || close_listed_on_exec();
 }
 
 const char* posix::signal_abbreviation(int number) {
