@@ -43,7 +43,7 @@ class Recorder {
   /// Returns the revision at which the new watch must start. `has_compacted`: etcd no longer has
   /// the revision before position(), so it may have removed a part of that one too.
   std::int64_t connect(const ClusterHead& head, bool has_compacted, const Now& now);
-  /// Before 3.4.34 and 3.5.16, a watch that is behind silently loses the deletions of the revision
+  /// Before 3.4.36 and 3.5.18, a watch that is behind silently loses the deletions of the revision
   /// at which etcd compacts. True: that may have happened to the first revision of the batch,
   /// unless the revision before it can still be read.
   bool may_lack_deletions(const ChangeBatch& batch) const;
