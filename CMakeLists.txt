@@ -60,6 +60,7 @@ endif()
 if(is_part)
   return()
 endif()
+include(cmake/StaticProgram.cmake)
 # Component `program` is for users, `library` for programs that link libetcdmon.
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
   install(FILES deploy/systemd/etcd-monitor.service DESTINATION lib/systemd/system COMPONENT program)

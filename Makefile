@@ -16,7 +16,7 @@ need = $(if $(APT),scripts/install-deps.sh --check $(1) 2>/dev/null || scripts/i
 need_etcd = $(if $(APT),command -v etcd >/dev/null || scripts/install-deps.sh --demo)
 
 .DEFAULT_GOAL := help
-.PHONY: help deps build build-release build-all build-windows build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
+.PHONY: help deps build build-release build-all build-static build-windows build-taskmaster test test-all coverage lint fmt tidy run demo benchmark perf fuzz matrix nightly install uninstall package dist clean
 
 help:  ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*  ## /\1	/p' $(MAKEFILE_LIST) | awk -F '\t' '{printf "  make %-17s %s\n", $$1, $$2}'
@@ -45,6 +45,13 @@ build-all: have-build  ## Build the program for Linux, Windows and macOS; PLATFO
 	$(if $(filter arm64,$(PRESETS)),scripts/cross/arm64-sysroot.sh)
 	set -e; for preset in $(filter macos,$(PRESETS)) $(filter windows,$(PRESETS)); do JOBS=$(JOBS) scripts/cross/sysroot.sh $$preset; done
 	set -e; for preset in $(PRESETS); do JOBS=$(JOBS) scripts/build.sh $$preset etcd-monitor; done
+
+LINUX_PRESETS = $(filter release arm64,$(PRESETS))
+build-static: have-build  ## Build the static Linux program, build/PRESET/bin/etcd-monitor-static; PLATFORMS="amd64 arm64"
+	@$(if $(APT),,$(error The static program needs Debian's packages. Use "make build" for this system))
+	@$(call need,--cross)
+	set -e; for target in $(patsubst release,static,$(LINUX_PRESETS:arm64=static-arm64)); do JOBS=$(JOBS) scripts/cross/sysroot.sh $$target; done
+	set -e; for preset in $(LINUX_PRESETS); do JOBS=$(JOBS) scripts/build.sh $$preset etcd-monitor-static; done
 
 build-windows:  ## Build bin/etcd-monitor.exe
 	$(MAKE) build-all PLATFORMS=windows
@@ -122,7 +129,7 @@ package: have-build  ## Build the Debian packages: build/etcd-monitor_VERSION_AR
 	JOBS=$(JOBS) scripts/build.sh release runtime_packages $(LIBRARIES)
 	scripts/package/package.sh deb build/release
 
-dist: build-all  ## Build an archive for each of PLATFORMS, with checksums
+dist: build-all build-static  ## Build the archives for each of PLATFORMS, with checksums
 	scripts/package/package.sh archive $(PRESETS:%=build/%)
 
 clean:  ## Remove what was built

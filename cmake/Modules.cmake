@@ -55,7 +55,7 @@ function(etcdmon_module name)
   if(arg_EXCEPT)
     list(FILTER sources EXCLUDE REGEX "${arg_EXCEPT}")
   endif()
-  set(other_platforms posix linux macos windows portable)
+  set(other_platforms posix linux macos windows portable static)
   list(REMOVE_ITEM other_platforms ${ETCDMON_OS_FOLDERS})
   list(JOIN other_platforms "|" other_platforms)
   list(FILTER sources EXCLUDE REGEX "^(${other_platforms})/")
@@ -104,6 +104,7 @@ function(etcdmon_contains target)
     list(APPEND archives ${ETCDMON_ARCHIVE_${name}})
   endforeach()
   set_property(GLOBAL PROPERTY ETCDMON_RUNS_ELSEWHERE ON) # on systems with older libraries
+  set_property(TARGET ${target} PROPERTY ETCDMON_ARCHIVES ${ARGN})
   # Debian has no archive of fmt.
   target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/fmt_library.cpp ${PROJECT_SOURCE_DIR}/cmake/find_object.cpp)
   target_link_libraries(${target} PRIVATE ${archives})
@@ -121,6 +122,19 @@ function(etcdmon_loads source library imported)
   endif()
   set_source_files_properties(${source} PROPERTIES COMPILE_DEFINITIONS ETCDMON_LIBRARY="${library}")
   set_property(GLOBAL APPEND PROPERTY ETCDMON_LOADED_LIBRARIES ${library})
+  set_property(GLOBAL APPEND PROPERTY ETCDMON_LOADING_SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/${source})
+endfunction()
+
+# etcdmon_contains_time_zones(TARGET): TARGET contains the time zone database of the build machine.
+function(etcdmon_contains_time_zones target)
+  set(ETCDMON_ZONEINFO /usr/share/zoneinfo CACHE PATH "The time zone database for the programs that contain one")
+  set(folder ${PROJECT_SOURCE_DIR}/src/os/static)
+  set(zones ${CMAKE_CURRENT_BINARY_DIR}/zones.cpp)
+  # It runs in every build, and writes the file only if a zone has changed.
+  add_custom_target(${target}_zones BYPRODUCTS ${zones} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -DZONEINFO=${ETCDMON_ZONEINFO} -DSYSTEM=${CMAKE_SYSTEM_NAME} -DOUTPUT=${zones} -P ${folder}/zones.cmake)
+  target_sources(${target} PRIVATE ${folder}/time_zones.cpp ${zones})
+  set_source_files_properties(${folder}/time_zones.cpp ${zones} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 # etcdmon_pkg_config(NAME DESCRIPTION): installs NAME.pc, for programs that find libNAME.so with pkg-config.

@@ -4,7 +4,7 @@
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
 #   --unit   for `make test`     --test  also the servers and tools of `make test-all`     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
-#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make build-all`     --wine  to test for Windows     --image  to try the container image; none of these is part of --all
+#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make dist`     --wine  to test for Windows     --image  to try the container image; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
 #   --list   prints every package and what it is for
 # Servers among the packages are neither started nor enabled: the tests start their own.
@@ -104,8 +104,8 @@ package  systemd                                      checks the unit
 package  mmdebstrap                                   the fresh system that they are installed in
 cross  binutils-aarch64-linux-gnu                     static libraries for arm64
 cross  mmdebstrap                                     headers and libraries of an arm64 system
-cross  qemu-user                                      runs the program for arm64 in `make nightly`
-cross  lld-19                                         links for Windows and macOS
+cross  qemu-user                                      runs the programs for arm64 in `make nightly`
+cross  lld-19                                         links for Windows and macOS, and the libraries for arm64
 cross  llvm-19                                        their archives and resources
 cross  dpkg-dev                                       unpacks the source packages of their libraries
 cross  debian-archive-keyring                         verifies those packages
@@ -113,7 +113,8 @@ cross  bison                                          needed to configure libpq
 cross  flex                                           needed to configure libpq
 cross  tcl                                            generates the source of SQLite
 cross  unicode-data                                   the tables of RE2
-cross  tzdata                                         the time zones that the program for Windows contains
+cross  tzdata                                         the time zones that the static and Windows programs contain
+cross  ncurses-bin                                    the terminal descriptions that the static program contains
 cross  zip                                            the archive for Windows
 wine   wine                                           runs the program for Windows in `make nightly`
 wine   wine64                                         its 64-bit part

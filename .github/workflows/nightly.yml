@@ -22,7 +22,7 @@ jobs:
     name: ${{ matrix.part }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.part == 'windows' && 135 || 75 }}
+    timeout-minutes: ${{ (matrix.part == 'windows' || matrix.part == 'arm64') && 135 || 75 }}
     strategy:
       fail-fast: false
       matrix:

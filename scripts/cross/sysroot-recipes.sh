@@ -3,6 +3,7 @@
 
 # In build order: Debian's source package, its suite ("-" if nothing is compiled), what links it, targets.
 # The versions are those of the Linux build, except where only a newer one can be cross-compiled.
+# For the other libraries, the static Linux program takes the archives of the packages that every build needs.
 libraries() {
   cat <<'TABLE'
 mingw          -         program  windows
@@ -20,13 +21,13 @@ yaml-cpp       bookworm  program  windows,macos,portable
 snappy         bookworm  program  windows,macos,portable
 sqlite3        bookworm  program  windows,macos
 hiredis        trixie    program  windows,macos
-ncurses        bookworm  program  macos
+ncurses        bookworm  program  macos,static
 libedit        bookworm  program  macos
-xz-utils       bookworm  program  windows,macos
-libzstd        bookworm  program  windows,macos
-libarchive     bookworm  program  windows,macos
-curl           trixie    program  windows,macos
-postgresql-17  trixie    program  windows,macos
+xz-utils       bookworm  program  windows,macos,static
+libzstd        bookworm  program  windows,macos,static
+libarchive     bookworm  program  windows,macos,static
+curl           trixie    program  windows,macos,static
+postgresql-17  trixie    program  windows,macos,static
 googletest     bookworm  tests    windows,portable
 rapidcheck     bookworm  tests    windows,portable
 TABLE
@@ -49,7 +50,7 @@ unpack() {
 package_notice() { notice "$1" "$(dpkg --field "$1"_*.deb Version)" "$2/usr/share/doc/$1/copyright"; }
 
 cmake_configure() {
-  cmake -S . -B out -G Ninja --toolchain "$here/cmake/targets/$target.cmake" --install-prefix "$root" -DCMAKE_INSTALL_LIBDIR=lib \
+  cmake -S . -B out -G Ninja "${toolchain[@]}" --install-prefix "$root" -DCMAKE_INSTALL_LIBDIR=lib \
     -DCMAKE_BUILD_TYPE=Release -DCMAKE_{C,CXX}_FLAGS_RELEASE="$optimize" -DCMAKE_CXX_STANDARD=17 -DCMAKE_UNITY_BUILD_BATCH_SIZE=0 \
     -DBUILD_SHARED_LIBS=OFF -DBUILD_TESTING=OFF "$@"
 }
@@ -174,8 +175,13 @@ recipe_hiredis() {
 }
 
 recipe_ncurses() {
+  # The built-in descriptions are for hosts without a terminal database.
+  local platform=(--enable-mixed-case --with-terminfo-dirs=/etc/terminfo:/lib/terminfo:/usr/share/terminfo cf_cv_working_poll=yes
+    "--with-fallbacks=linux,screen,screen-256color,tmux,tmux-256color,vt100,vt220,xterm,xterm-256color"
+    --with-tic-path=/usr/bin/tic --with-infocmp-path=/usr/bin/infocmp --with-xterm-kbs=del)
   # The folders of a Mac's terminal database have hexadecimal names, since its file system ignores case.
-  autoconf_configure --disable-mixed-case --with-{default-terminfo-dir,terminfo-dirs}=/usr/share/terminfo cf_cv_working_poll=no \
+  [ "$target" != macos ] || platform=(--disable-mixed-case --with-terminfo-dirs=/usr/share/terminfo cf_cv_working_poll=no)
+  autoconf_configure "${platform[@]}" --with-default-terminfo-dir=/usr/share/terminfo \
     --with-build-cc=clang-19 --with-ospeed=int --enable-widec --enable-overwrite --disable-db-install \
     --without-{ada,cxx,cxx-binding,debug,gpm,manpages,progs,shared,tests}
   make -C include install

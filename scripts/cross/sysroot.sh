@@ -1,16 +1,20 @@
 #!/usr/bin/env bash
-# sysroot.sh TARGET [LIBRARY...]: builds the static libraries of the preset TARGET (windows, macos or portable) into .deps/TARGET, from
-#   Debian's source packages. Nothing is installed on the system. The table and the recipes are in sysroot-recipes.sh.
+# sysroot.sh TARGET [LIBRARY...]: builds the static libraries of TARGET into .deps/TARGET, from Debian's source packages.
+#   TARGET is a preset (windows, macos or portable), or the static Linux program for this machine (static) or for arm64 (static-arm64).
+#   Nothing is installed on the system. The table and the recipes are in sysroot-recipes.sh.
 #
 # A library is built again only if its source or its recipe has changed. Delete .deps/sources to get Debian's latest security updates.
 set -euo pipefail
 here=$(cd "$(dirname "$0")/../.." && pwd)
 target=${1:-}
+toolchain=(--toolchain "$here/cmake/targets/$target.cmake")
 case $target in
   windows) host=x86_64-w64-mingw32 ;;
   macos) host=aarch64-apple-darwin23 ;;
   portable) host=$(uname -m)-linux-gnu ;;
-  *) echo "usage: sysroot.sh windows|macos|portable [LIBRARY...]" >&2; exit 2 ;;
+  static) host=$(uname -m)-linux-gnu toolchain=(-DCMAKE_C_COMPILER=clang-19) ;;
+  static-arm64) host=aarch64-linux-gnu toolchain=(--toolchain "$here/cmake/arm64.cmake" -DCMAKE_FIND_ROOT_PATH="$here/.deps/$target") ;;
+  *) echo "usage: sysroot.sh windows|macos|portable|static|static-arm64 [LIBRARY...]" >&2; exit 2 ;;
 esac
 shift
 root=$(realpath -m "$here/.deps/$target")
@@ -22,6 +26,7 @@ fi
 cc="clang-19 --config=$here/cmake/targets/$target.cfg"
 optimize="-O1 -DNDEBUG -ffunction-sections -fdata-sections -w"
 [ "$target" != portable ] || optimize="-O0 -DNDEBUG -w" # it is not shipped
+[[ $target != static* ]] || optimize+=" -fPIE -fstack-protector-strong -D_FORTIFY_SOURCE=2" # as Debian builds the other archives
 export MAKEFLAGS=-j${JOBS:-$(nproc)} CMAKE_BUILD_PARALLEL_LEVEL=${JOBS:-$(nproc)} PKG_CONFIG_LIBDIR=$root/lib/pkgconfig
 # shellcheck source=scripts/cross/sysroot-recipes.sh
 . "$here/scripts/cross/sysroot-recipes.sh"
@@ -60,10 +65,11 @@ build() (
   echo "$state" >"$root/built/$name"
 ) 9>"$root/work/$1.lock"
 
-rows=$(libraries | awk -v target="$target" 'index($4, target)')
+rows=$(libraries | awk -v target="${target%-arm64}" 'index($4, target)')
 for name; do
   grep -q "^$name " <<<"$rows" || { echo "sysroot: $target has no library $name" >&2; exit 2; }
 done
+[ "$target" != static-arm64 ] || "$here/scripts/cross/arm64-sysroot.sh"
 mkdir -p "$sources" "$root"/{built,work,include,lib/pkgconfig}
 while read -r name suite use _; do
   if [[ $# -eq 0 || " $* " == *" $name "* ]]; then build "$name" "$suite" "$use"; fi

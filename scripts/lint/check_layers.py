@@ -24,7 +24,7 @@ HEAVY = re.compile(
     r"^(nghttp2|google/protobuf|openssl|boost/(beast|json|url)|nlohmann|yaml-cpp|curl|hiredis)/"
     r"|^(sqlite3|libpq-fe|argon2)\.h$|\.pb\.h$"
 )
-PLATFORMS = {"posix", "linux", "macos", "windows", "portable"}
+PLATFORMS = {"posix", "linux", "macos", "windows", "portable", "static"}
 # Every other header that ends in .h belongs to the system.
 LIBRARY = re.compile(
     r"^(absl|curl|editline|fmt|gmock|google|gtest|hiredis|nghttp2|openssl|postgresql|re2|yaml-cpp)/"

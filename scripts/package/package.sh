@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # package.sh deb|archive BUILD...: packs what was built in BUILD (build/release) for other machines:
 #   deb      build/etcd-monitor_VERSION_ARCHITECTURE.deb, and libetcdmon-dev with the C++ libraries
-#   archive  build/etcd-monitor-VERSION.SYSTEM-ARCHITECTURE.tar.gz of each BUILD (.zip for Windows), and build/sha256sums.txt
+#   archive  build/etcd-monitor-VERSION.SYSTEM-ARCHITECTURE.tar.gz of each BUILD (.zip for Windows), and build/sha256sums.txt.
+#            Linux has a second archive, linux-ARCHITECTURE-static, with the target etcd-monitor-static.
 set -euo pipefail
 usage() {
-  sed -n '2,4s/^# \{0,1\}//p' "$0" >&2
+  sed -n '2,5s/^# \{0,1\}//p' "$0" >&2
   exit 2
 }
 [ $# -ge 2 ] || usage
@@ -17,7 +18,7 @@ changed=$(git log -1 --format=%cD 2>/dev/null || date -R)
 SOURCE_DATE_EPOCH=$(date --date="$changed" +%s)
 export SOURCE_DATE_EPOCH
 
-# install_program BUILD FOLDER: the program, with all that is made from its own output.
+# install_program BUILD FOLDER [--static]: the program, with all that is made from its own output.
 install_program() {
   local build=$1 tree=$2 share=$2/share runnable=$2/bin/etcd-monitor
   if [ "$(platform)" = darwin-arm64 ]; then # CMake would pass the options of Apple's strip
@@ -26,7 +27,8 @@ install_program() {
   else
     cmake --install "$build" --component program --strip --prefix "$PWD/$tree" >/dev/null
   fi
-  scripts/package/third-party.sh "$build" "$share/doc/etcd-monitor"
+  [ -z "${3:-}" ] || llvm-strip-19 -o "$runnable" "$build/bin/etcd-monitor-static"
+  scripts/package/third-party.sh "${@:3}" "$build" "$share/doc/etcd-monitor"
   [ ! -e "$runnable.exe" ] || return 0 # Windows has neither man nor these shells
   if ! "$runnable" --version >/dev/null 2>&1; then # it is for another platform
     # The program for this one prints the same texts.
@@ -49,10 +51,11 @@ platform() {
   esac
 }
 
+# pack_archive [--static]
 pack_archive() {
   local name archive
-  name=etcd-monitor-$version.$(platform)
-  install_program "$build" "$work/$name"
+  name=etcd-monitor-$version.$(platform)${1:+-static}
+  install_program "$build" "$work/$name" "$@"
   if [[ $name == *.windows-* ]]; then
     archive=$name.zip
     rm -f "build/$archive"
@@ -96,7 +99,10 @@ for build in "${builds[@]}"; do
   rm -rf "$work"
   mkdir -p "$work"
   case $format in
-    archive) pack_archive ;;
+    archive)
+      pack_archive
+      [[ $(platform) != linux-* ]] || pack_archive --static
+      ;;
     deb) pack_deb ;;
     *) usage ;;
   esac

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""sbom.py VERSION CONTAINED INSTALLED NOTICES: prints the bill of materials of etcd-monitor in SPDX 2.3 (JSON).
+"""sbom.py VERSION CONTAINED INSTALLED NOTICES SYSROOT: prints the bill of materials of etcd-monitor in SPDX 2.3 (JSON).
 
 CONTAINED has the names of the Debian packages whose code is inside the program, INSTALLED those that are installed with it.
 NOTICES is empty, or the folder in which sysroot.sh has recorded further contained packages.
+SYSROOT is empty, or the folder of arm64-sysroot.sh. Its packages take the place of this system's.
 """
 import json
 import os
@@ -29,14 +30,19 @@ def describe(vendor: str, name: str, version: str, qualifiers: str = "") -> "dic
                               "referenceLocator": f"pkg:deb/{vendor}/{quote(name)}@{quote(version)}{qualifiers}"}]}
 
 
-def packages(names: "list[str]") -> "list[dict[str, object]]":
+def query(*arguments: str) -> "list[list[str]]":
+    listed = subprocess.run(["dpkg-query", "--show", f"--showformat={FIELDS}", *arguments], check=True, capture_output=True, text=True).stdout
+    return [line.split("\t") for line in listed.splitlines()]
+
+
+def packages(names: "list[str]", sysroot: str = "") -> "list[dict[str, object]]":
     if not names:
         return []
-    listed = subprocess.run(["dpkg-query", "--show", f"--showformat={FIELDS}", *names], check=True, capture_output=True, text=True).stdout
+    in_sysroot = {fields[0]: fields for fields in query(f"--admindir={sysroot}")} if sysroot else {}
     vendor, release = distribution()
     found: "list[dict[str, object]]" = []
-    for line in listed.splitlines():
-        name, version, architecture, source, source_version = line.split("\t")
+    for fields in query(*names):
+        name, version, architecture, source, source_version = in_sysroot.get(fields[0], fields)
         found.append({**describe(vendor, name, version, f"?arch={architecture}&distro={release}"),
                       "sourceInfo": f"built package from: {source} {source_version}"})
     return found
@@ -48,11 +54,11 @@ def recorded_packages(notices: str) -> "list[dict[str, object]]":
 
 
 def main() -> None:
-    version, contained, installed, notices = sys.argv[1:]
+    version, contained, installed, notices, sysroot = sys.argv[1:]
     program = {"SPDXID": "SPDXRef-etcd-monitor", "name": "etcd-monitor", "versionInfo": version, "downloadLocation": "NOASSERTION",
                "filesAnalyzed": False, "licenseDeclared": "Apache-2.0"}
     related = [("SPDXRef-DOCUMENT", "DESCRIBES", program)]
-    related += [("SPDXRef-etcd-monitor", "CONTAINS", package) for package in packages(contained.split()) + recorded_packages(notices)]
+    related += [("SPDXRef-etcd-monitor", "CONTAINS", package) for package in packages(contained.split(), sysroot) + recorded_packages(notices)]
     related += [("SPDXRef-etcd-monitor", "DEPENDS_ON", package) for package in packages(installed.split())]
     known = {str(package["SPDXID"]): package for _, _, package in related}
     content = {

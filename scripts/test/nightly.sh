@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # nightly.sh [PART...] | --list: runs what is too slow for every change; without a PART, all parts in turn.
-#   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour (`windows`: two). It needs root.
+#   On a bare Debian 12 with two cores, a part installs and builds what it needs, and runs, in less than an hour (`windows` and `arm64`: two). It needs root.
 #   A part stops at its first failed command. The other parts still run, and a table at the end shows the results.
 #   These variables shorten a run; the values are the defaults:
 #     ETCDMON_SEEDS=200  ETCDMON_SEQUENCES=30000  ETCDMON_FAULTS_MINUTES=30  FUZZ_SECONDS=600  CONTROL_MINUTES=45  PERF_FLAGS= (or --quick)
@@ -32,7 +32,8 @@ helm          the Helm chart for every distribution
 packages      the Debian packages in a fresh system
 clone         `make install` and FetchContent from a fresh clone
 image         the container images
-arm64         the archives for Linux, and the program for arm64 in an emulator
+static        the static program in an empty root and in an old Debian, and its CPU
+arm64         the archives for arm64, and both of its programs in an emulator
 windows       the program for Windows and its unit tests under Wine
 macos         the program for macOS links, and needs only the system's libraries
 portable      the unit tests and main jobs with libc++, and without the system calls that macOS lacks
@@ -196,9 +197,17 @@ run_part() {
       scripts/build.sh release etcd-monitor runtime_packages
       scripts/test/check-image.sh build/release
       ;;
+    static)
+      prepare_clusters
+      make dist PLATFORMS=amd64
+      tests/static/run.sh build/etcd-monitor-*.linux-amd64-static.tar.gz
+      measure static
+      ;;
     arm64)
-      make dist PLATFORMS="amd64 arm64"
+      prepare_clusters
+      make dist PLATFORMS=arm64
       tests/e2e/with_etcd.sh tests/e2e/main_job.sh qemu-aarch64 -L .deps/arm64 build/arm64/bin/etcd-monitor
+      tests/static/run.sh build/etcd-monitor-*.linux-arm64-static.tar.gz
       ;;
     windows)
       scripts/install-deps.sh --wine

@@ -12,4 +12,7 @@ fi
 echo "The score of the anomaly detector is not measured: get https://github.com/numenta/NAB, then use make perf NAB=DIR"
 scripts/fetch/get-etcd-3.5.sh
 scripts/build.sh release etcd-monitor perf_programs
+case " $* " in
+  '  ' | ' --quick ' | *' static '*) make build-static PLATFORMS="$(dpkg --print-architecture)" ;;
+esac
 exec python3 tests/perf/run.py "$@"

@@ -10,7 +10,7 @@ import sys
 import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, parse, past, previous, report, rules, sampling, scraping, sizing, status_api, worst_hour)
+                    largest, parse, past, previous, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
 from driver.machine import Missing
 
 NUMBERS = {
@@ -21,6 +21,7 @@ NUMBERS = {
     "sizing": (sizing.measure, "memory, CPU and disk for 3, 50 and 1,000 members"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
     "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
+    "static": (static.measure, "CPU of the static program, against the package's: the benchmark, and a thousand members"),
     "largest": (largest.measure, "CPU for ten thousand"),
     "largest_memory": (largest.measure_memory, "their memory after an hour"),
     "largest_page": (largest.measure_page, "the memory for reading their /metrics"),

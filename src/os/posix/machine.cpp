@@ -9,6 +9,8 @@
 #include <unistd.h>
 #include <vector>
 
+#include "os/detail/system_time.hpp"
+
 namespace etcdmon::os {
 
 std::string host_name() {
@@ -23,14 +25,19 @@ std::string random_bytes(std::size_t count) {
   return bytes;
 }
 
-std::chrono::seconds local_time_offset(std::chrono::sys_seconds time) {
+std::chrono::seconds detail::system_time_offset(std::chrono::sys_seconds time) {
   const auto value = static_cast<std::time_t>(time.time_since_epoch().count());
   std::tm parts{};
   ::localtime_r(&value, &parts);
   return std::chrono::seconds(parts.tm_gmtoff);
 }
 
-std::vector<std::string> built_in_time_zones() {
+// In the static program, static/time_zones.cpp replaces the two weak functions.
+[[gnu::weak]] std::chrono::seconds local_time_offset(std::chrono::sys_seconds time) {
+  return detail::system_time_offset(time);
+}
+
+[[gnu::weak]] std::vector<std::string> built_in_time_zones() {
   return {};
 }
 

@@ -1,9 +1,11 @@
 #include "os/machine.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +14,7 @@
 #include <bcrypt.h>
 #include <fmt/format.h>
 
+#include "os/detail/system_time.hpp"
 #include "os/windows/system.hpp"
 
 namespace etcdmon::os {
@@ -42,6 +45,13 @@ std::string random_bytes(std::size_t count) {
                         BCRYPT_USE_SYSTEM_PREFERRED_RNG) != 0)
     std::abort();
   return bytes;
+}
+
+std::chrono::seconds detail::system_time_offset(std::chrono::sys_seconds time) {
+  // The C library has no dates before 1970.
+  const auto known = std::max<std::time_t>(time.time_since_epoch().count(), 86'400);
+  std::tm parts{};
+  return std::chrono::seconds(::localtime_s(&parts, &known) == 0 ? ::_mkgmtime(&parts) - known : 0);
 }
 
 // Windows cannot list them: see trusted_chain().

@@ -1,9 +1,7 @@
-// Windows has no IANA time zone database, so the program contains one.
-#include <algorithm>
+// The time zone database that the program contains: Windows has none, and a minimal Linux may not.
 #include <chrono>
 #include <cstdint>
 #include <cstring>
-#include <ctime>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,12 +12,14 @@
 #include <absl/time/internal/cctz/include/cctz/zone_info_source.h>
 #include <absl/time/time.h>
 
+#include "os/detail/system_time.hpp"
 #include "os/machine.hpp"
+#include "os/platform.hpp"
 #include "os/process.hpp"
 
 namespace etcdmon::os {
 
-// From embed.cmake. For each zone: its name, NUL, a 32-bit size, and its file. Then an empty name.
+// From zones.cmake. For each zone: its name, NUL, a 32-bit size, and its file. Then an empty name.
 extern "C" const char etcdmon_time_zones[];  // NOLINT(readability-identifier-naming)
 
 namespace {
@@ -63,7 +63,11 @@ class BuiltInZone final : public ZoneInfoSource {
 
 std::unique_ptr<ZoneInfoSource> open_zone(
     const std::string& name,
-    const std::function<std::unique_ptr<ZoneInfoSource>(const std::string&)>& /*from_disk*/) {
+    const std::function<std::unique_ptr<ZoneInfoSource>(const std::string&)>& from_disk) {
+  // The host's database gets updates, and is what its other programs use.
+  if (kPlatform != Platform::kWindows) {
+    if (auto file = from_disk(name)) return file;
+  }
   const auto found = zone_files().find(name);
   return found == zone_files().end() ? nullptr : std::make_unique<BuiltInZone>(found->second);
 }
@@ -81,15 +85,13 @@ std::vector<std::string> built_in_time_zones() {
 }
 
 std::chrono::seconds local_time_offset(std::chrono::sys_seconds time) {
-  const std::time_t value = time.time_since_epoch().count();
-  // The C library would read "Europe/Berlin" as a rule.
+  // Without the file of "Europe/Berlin", the C library would read the name as a rule.
   const auto name = variable("TZ");
   if (absl::TimeZone zone;
       !name.empty() && absl::LoadTimeZone(name.substr(name[0] == ':' ? 1 : 0), &zone))
-    return std::chrono::seconds(zone.At(absl::FromUnixSeconds(value)).offset);
-  const auto known = std::max<std::time_t>(value, 86'400);  // it has no dates before 1970
-  std::tm parts{};
-  return std::chrono::seconds(::localtime_s(&parts, &known) == 0 ? ::_mkgmtime(&parts) - known : 0);
+    return std::chrono::seconds(
+        zone.At(absl::FromUnixSeconds(time.time_since_epoch().count())).offset);
+  return detail::system_time_offset(time);
 }
 
 }  // namespace etcdmon::os
