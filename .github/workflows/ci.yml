@@ -9,7 +9,7 @@ concurrency: {group: "ci-${{ github.ref }}", cancel-in-progress: true}
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 240 # a runner has no caches, and for a release clang-tidy reads all that has changed since the last one
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false} # clang-tidy reads what has changed since an earlier commit
