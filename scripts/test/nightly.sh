@@ -23,7 +23,7 @@ explain       the diagnosis of real incidents
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
 deletions     a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
-hosts         restores, rollbacks and members that do not start, on real systemd, Docker and Kubernetes
+hosts         restores, rollbacks, members that do not start and the recipes, on real systemd, Docker and Kubernetes
 simulation    the simulations, with many more seeds
 etcd-3.6      the tests that use real etcd, on 3.6
 etcd-3.7      the same on 3.7
@@ -170,6 +170,7 @@ run_part() {
       build_program
       tests/hosts/restore_test.py "$program"
       tests/start/installations_test.py "$program"
+      tests/recipes/recipes_test.py "$program"
       ;;
     simulation)
       TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test/test.sh release -L unit
