@@ -36,6 +36,13 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
   const auto& effect = incident.effect;
   const auto problem = alert::fingerprint(incident.cluster, effect.rule, effect.subject);
   auto alerts = incident.alerts;
+  std::erase(alerts, problem);
+  // Its worst problem is over, and a later one keeps it open.
+  if (effect.until && !incident.ended_at && !alerts.empty()) {
+    const auto* const present = alert::leading_cause(
+        records, {.from = WallTime::max(), .to = WallTime::max(), .alerts = alerts});
+    if (present != nullptr && present->since > *effect.until) return *present;
+  }
   alerts.push_back(problem);
   const alert::CauseQuestion question{
       .from = effect.since - kAlertsFollowWithin,
@@ -71,7 +78,9 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
 
 std::optional<WallTime> end_of_cause(const model::Incident& incident) {
   if (incident.analysis && incident.analysis->cause_until) return incident.analysis->cause_until;
-  return incident.effect.until ? incident.effect.until : incident.ended_at;
+  const auto& until = incident.effect.until;
+  const bool began_later = incident.analysis && incident.analysis->cause_since > until;
+  return until && !began_later ? until : incident.ended_at;
 }
 
 }  // namespace etcdmon::insight
