@@ -29,6 +29,15 @@ std::optional<RecordedCause> stored_record(const model::Incident& incident,
                        .severity = incident.severity};
 }
 
+// An earlier release words the same cause differently. In a database, other words are other keys.
+bool is_still_found(const model::Diagnosis& cause, std::span<const RecordedCause> records) {
+  return cause.kind != CauseKind::kDatabase &&
+         std::ranges::any_of(records, [&cause](const RecordedCause& record) {
+           return !record.until && record.diagnosis.kind == cause.kind &&
+                  record.diagnosis.member == cause.member;
+         });
+}
+
 }  // namespace
 
 std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
@@ -63,8 +72,12 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
   };
   auto stored = stored_record(incident, problem);
   const bool is_lost = stored && std::ranges::none_of(related, same_as(*stored));
-  // `records` has all causes that are found now.
-  if (is_lost) related.emplace_back(*stored).until = stored->until.value_or(stored->since);
+  if (is_lost) {
+    auto lost = *stored;
+    // `records` has all causes that are found now.
+    if (!lost.until && !is_still_found(lost.diagnosis, related)) lost.until = lost.since;
+    related.push_back(std::move(lost));
+  }
   const auto* const leading = alert::leading_cause(related, question);
   if (leading == nullptr || (is_lost && leading == &related.back())) return stored;
   auto best = *leading;
