@@ -308,7 +308,8 @@ INSTANTIATE_TEST_SUITE_P(
                     "service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 3",
                     Meaning{.family = Family::kGrpcHandled,
                             .group = Group::kUnavailable,
-                            .also = Group::kFailedWrite}},
+                            .also = Group::kFailedWrite,
+                            .method = 3 /* Put */}},
         MeaningCase{
             "HandlingTxn",
             "grpc_server_handling_seconds_count{grpc_method=\"Txn\",grpc_service=\"etcdserverpb."
