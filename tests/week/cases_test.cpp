@@ -403,6 +403,8 @@ const FaultCase kFaultCases[] = {
       "Resolved: the cluster shop is available again. It was down for 10 min. Now firing: The disk "
       "of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Not resolved: s3 of shop is "
       "down.",
+      "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). The diagnosis has "
+      "changed since the last notification.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",

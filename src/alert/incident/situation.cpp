@@ -160,9 +160,14 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
 
 bool revises(const Fact& fact, const Situation& known) {
   if (fact.basis == nullptr || fact.basis->text.empty() || fact.basis->is_tentative) return false;
+  // These count past elections, which a cause that is found later does not explain.
+  if (fact.rule == "LeaderChanges" || fact.rule == "etcdHighNumberOfLeaderChanges") return false;
   const auto agrees = [&fact](const std::string& sent) { return fact.basis->agrees_with(sent); };
   // A diagnosis that keeps alternating between answers is sent twice for each.
-  const auto has_it = [&agrees](const Fact& told) {
+  const auto has_it = [&agrees, &fact](const Fact& told) {
+    // The notification of a member's disk has named the cause of its symptoms.
+    if (told.topic == Topic::kDisk && fact.topic == Topic::kSymptom && told.subject == fact.subject)
+      return true;
     const auto& sent = told.sent_bases;
     return (!sent.empty() && agrees(sent.back())) || std::ranges::count_if(sent, agrees) > 1;
   };
