@@ -160,8 +160,11 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
 
 bool revises(const Fact& fact, const Situation& known) {
   if (fact.basis == nullptr || fact.basis->text.empty() || fact.basis->is_tentative) return false;
-  // These count past elections, which a cause that is found later does not explain.
-  if (fact.rule == "LeaderChanges" || fact.rule == "etcdHighNumberOfLeaderChanges") return false;
+  // Past elections have a cause of their own, which a later one does not correct.
+  const auto counts_elections = [](const Fact& each) {
+    return each.rule == "LeaderChanges" || each.rule == "etcdHighNumberOfLeaderChanges";
+  };
+  if (counts_elections(fact)) return false;
   const auto agrees = [&fact](const std::string& sent) { return fact.basis->agrees_with(sent); };
   // A diagnosis that keeps alternating between answers is sent twice for each.
   const auto has_it = [&agrees, &fact](const Fact& told) {
@@ -172,8 +175,9 @@ bool revises(const Fact& fact, const Situation& known) {
     return (!sent.empty() && agrees(sent.back())) || std::ranges::count_if(sent, agrees) > 1;
   };
   // The next step of a worse problem comes first.
-  const auto has_another = [&fact](const Fact& told) {
-    return !told.sent_bases.empty() && implies(told, fact) && told.impact <= fact.impact;
+  const auto has_another = [&fact, &counts_elections](const Fact& told) {
+    return !told.sent_bases.empty() && !counts_elections(told) && implies(told, fact) &&
+           told.impact <= fact.impact;
   };
   return std::ranges::any_of(known, has_another) && std::ranges::none_of(known, has_it);
 }
