@@ -23,7 +23,7 @@ namespace etcdmon::backup {
 ///
 /// Threads:  the loop only.
 /// Lifetime: until the process ends, since a call to the storage may hang. Killing the process at
-///           any time loses nothing that etcd still has.
+///           any time loses nothing, as long as the next capture can catch up from etcd.
 class Capture {
  public:
   struct Options {
