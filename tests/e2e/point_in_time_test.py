@@ -237,7 +237,8 @@ class Commands(ChangeLogCase):
     def test_a_time_before_an_accident_and_a_damaged_log(self) -> None:
         # Keys that are deleted right after they were written would count as a queue.
         orders = [f"/orders/{number}" for number in range(50)]
-        self.start(keys=orders, compression="gzip")
+        # A backup after the deletion would replace the segment that is damaged below.
+        self.start(keys=orders, compression="gzip", on_deletion={"enabled": False}, changes={"enabled": True, "interval": "1s"})
         intact = self.write_segment(*orders)
         before, at = self.etcd.state(), datetime.now(timezone.utc).isoformat()
         time.sleep(0.05)

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/changes/latest.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -128,10 +129,16 @@ class Extractor {
     result.verdict = verdict.kind;
     result.doubt = verdict.text;
     if (!verdict.text.empty()) notes.push_back(verdict.text);
+    const bool begins_after_deletion = result.base.reason == Reason::kMassDeletion;
+    if (!result.deletion && begins_after_deletion)
+      result.deletion = find_deletion_before(catalogue_.coverage(), stretch, files_, result.base);
     if (result.deletion) {
       notes.push_back(fmt::format("This state is after {}. For the state before it, use --rev={}.",
                                   describe(*result.deletion, to_rfc3339),
                                   result.deletion->intact_revision));
+    } else if (begins_after_deletion) {
+      notes.push_back(fmt::format("This state is after a mass deletion, for which {} was taken.",
+                                  result.base.name));
     }
     for (const auto& fault : catalogue_.faults())
       notes.push_back(fmt::format("Other files replaced an unusable one: {}.", fault));

@@ -375,6 +375,10 @@ TEST_F(PointInTimeTest, NeverProposesAMassDeletionSilently) {
     EXPECT_THAT(extract_at({.revision = store.revision()}).value().notes,
                 Contains(HasSubstr("For the state before it, use --rev=30")));
     EXPECT_THAT(extract_at({.revision = 30}).value().notes, Not(Contains(HasSubstr("deletion"))));
+    back_up().reason = Reason::kMassDeletion;
+    EXPECT_THAT(extract_at({.revision = store.revision()}).value().notes,
+                Contains(HasSubstr("For the state before it, use --rev=30")))
+        << "from the backup that the deletion has caused";
   }
 }
 

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "backup/changes/key_balance.hpp"
 #include "backup/restore_choice.hpp"
 #include "backup/restore_plan.hpp"
 #include "base/units.hpp"
@@ -191,6 +190,17 @@ Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
         coverage.open_gap->why));
   }
   return latest;
+}
+
+std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,
+                                                 HistoryFiles& files, const BackupRecord& backup) {
+  const auto usual = std::find_if(
+      stretch.backups.rbegin(), stretch.backups.rend(), [&backup](const BackupRecord& each) {
+        return each.revision < backup.revision && each.reason != Reason::kMassDeletion;
+      });
+  if (usual == stretch.backups.rend()) return std::nullopt;
+  auto deletion = read_later_state(coverage, stretch, files, *usual).deletion;
+  return deletion && deletion->intact_revision < backup.revision ? deletion : std::nullopt;
 }
 
 LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,

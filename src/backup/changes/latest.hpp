@@ -4,9 +4,11 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "backup/changes/key_balance.hpp"
 #include "backup/changes/reader.hpp"
 
 namespace etcdmon::backup {
@@ -43,5 +45,9 @@ struct LaterChanges {
 /// For a restore from `source`: a stored backup, or any database with the same members.
 LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,
                                 const BackupRecord& source, const Wording& wording);
+
+/// The mass deletion for which `backup` was taken; nullopt: the log does not show it.
+std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,
+                                                 HistoryFiles& files, const BackupRecord& backup);
 
 }  // namespace etcdmon::backup
