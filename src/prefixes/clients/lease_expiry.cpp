@@ -13,7 +13,6 @@ using namespace std::chrono_literals;
 using Seconds = std::chrono::duration<double>;
 
 constexpr auto kUsualExpiriesCover = 10min;
-constexpr auto kLatestRenewalsCover = 15s;
 // Before that, the usual rate is unknown.
 constexpr auto kLeastCovered = 30s;
 // A rate that lasts this long is the usual one.
@@ -24,8 +23,8 @@ constexpr auto kShortestStall = 3s;
 constexpr auto kFollowsStallFor = 90s;
 constexpr double kFewestLeases = 10;
 constexpr double kLeastPercent = 10;
-// Fewer renewals a second are what is left of an average after the last one.
-constexpr double kLeastRenewals = 0.01;
+// Clients that keep a lease alive renew it at least this often.
+constexpr Seconds kLongestRenewalInterval = 2min;
 // A broken page may claim any number.
 constexpr double kLargestCount = 1e15;
 
@@ -74,7 +73,7 @@ void LeaseExpiries::follow_service(const model::Assessment& assessment) {
     return;
   const auto now = assessment.at.steady;
   if (!stall_ || now - stall_->until > kFollowsStallFor)
-    stall_ = Stall{.since = now};
+    stall_ = Stall{.since = now, .leases_before = last_->leases};
   else if (now - stall_->until > kShortestStall)
     stall_->since += now - stall_->until;  // the cluster worked in between
   stall_->until = now;
@@ -107,34 +106,27 @@ bool LeaseExpiries::count(const model::MemberFacts& member) {
 void LeaseExpiries::end_interval(const Interval& before, const Interval& last) {
   const auto length = last.until.steady - before.until.steady;
   const double seconds = Seconds(length).count();
-  const auto move = [&](double& average, double count, Duration covers) {
-    const auto known = std::min(covers, usual_.covered + length);
-    average = std::lerp(average, count / seconds, std::min(1.0, seconds / Seconds(known).count()));
-  };
-  move(usual_.latest_renewals, last.renewed, kLatestRenewalsCover);
+  renewals_.add(before.until.steady, last.until.steady, last.renewed);
   if (usual_.covered >= kLeastCovered && last.expired > 2 * usual_.expiries * seconds) {
     extend(before, last);
     return;
   }
   end_expiry();
-  move(usual_.expiries, last.expired, kUsualExpiriesCover);
-  move(usual_.renewals, last.renewed, kUsualExpiriesCover);
   usual_.covered += length;
+  const Seconds known = std::min<Duration>(kUsualExpiriesCover, usual_.covered);
+  usual_.expiries =
+      std::lerp(usual_.expiries, last.expired / seconds, std::min(1.0, seconds / known.count()));
 }
 
 void LeaseExpiries::extend(const Interval& before, const Interval& last) {
   if (!present_) {
     present_ = LeaseExpiry{.from = before.until, .leases_before = before.leases};
-    fewest_renewals_ = usual_.latest_renewals;
     revisions_.reset();
   }
   auto& expiry = *present_;
   expiry.until = last.until;
   expiry.expired += last.expired;
-  fewest_renewals_ = std::min(fewest_renewals_, usual_.latest_renewals);
-  if (stall_ && stall_->until - stall_->since >= kShortestStall &&
-      expiry.from.steady - stall_->until <= kFollowsStallFor)
-    expiry.stall = stall_->until - stall_->since;
+  find_reason(expiry);
   if (before.revision > 0) {
     if (!revisions_) revisions_ = ExpiryRevisions{.first = before.revision + 1};
     auto& bytes = revisions_->put_bytes;
@@ -148,6 +140,7 @@ void LeaseExpiries::end_expiry() {
   auto expiry = std::exchange(present_, std::nullopt);
   revisions_.reset();
   if (!expiry) return;
+  find_reason(*expiry);
   const bool is_reported = is_worth_reporting(*expiry);
   const Seconds lasted = expiry->until.steady - expiry->from.steady;
   // A mass expiry must not hide the next one.
@@ -157,11 +150,28 @@ void LeaseExpiries::end_expiry() {
     usual_.expiries +=
         expiry->expired / Seconds(std::min<Duration>(usual_.covered, kUsualExpiriesCover)).count();
   if (!is_reported) return;
-  // After a stall, clients renew new leases at once. Otherwise their renewals are missing, but
-  // those of other leases may be more frequent.
-  const bool renewals_fell = fewest_renewals_ <= usual_.renewals * (1 - expiry->percent() / 400);
-  expiry->were_renewed = usual_.renewals >= kLeastRenewals && (expiry->stall || renewals_fell);
+  // These renewals must not be missed again at the next expiry.
+  if (expiry->were_renewed) renewals_.clear();
   ended_ = expiry;
+}
+
+void LeaseExpiries::find_reason(LeaseExpiry& expiry) const {
+  const double steady = renewals_.steady_before(expiry.from.steady);
+  // Other leases may be renewed more often than these.
+  const double enough = steady - std::max(steady * expiry.percent() / 400,
+                                          expiry.expired / kLongestRenewalInterval.count());
+  const bool are_missing = renewals_.lowest_after(expiry.from.steady) <= enough;
+  expiry.stall.reset();
+  if (stall_ && stall_->until - stall_->since >= kShortestStall &&
+      stall_->since <= expiry.until.steady &&
+      expiry.from.steady - stall_->until <= kFollowsStallFor) {
+    const bool have_resumed = renewals_.highest_within(stall_->until, expiry.from.steady) > enough;
+    // Clients that have lost their session renew new leases, while the old ones still exist.
+    const bool are_replaced = !are_missing && (!stall_->leases_before || !expiry.leases_before ||
+                                               *expiry.leases_before > *stall_->leases_before);
+    if (!have_resumed || are_replaced) expiry.stall = stall_->until - stall_->since;
+  }
+  expiry.were_renewed = are_missing || (expiry.stall && renewals_.has_any());
 }
 
 // After a stall, a single lease matters: it may be that of an application's leader.

@@ -8,6 +8,7 @@
 #include "base/clock.hpp"
 #include "model/observation.hpp"
 #include "model/verdict.hpp"
+#include "prefixes/clients/renewal_rates.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -38,6 +39,9 @@ struct ExpiryRevisions {
 /// more than twice that rate are one expiry, which is reported when it ends, if it is large or
 /// follows a stall.
 ///
+/// etcd does not say which leases were renewed. So they count as lost only if renewals are missing,
+/// and as lost in a stall only if clients have not simply gone on renewing them after it.
+///
 /// Threads: one owner.
 class LeaseExpiries {
  public:
@@ -66,16 +70,14 @@ class LeaseExpiries {
     std::optional<double> leases{};  ///< at `until`
     std::int64_t revision = 0;       ///< at `until`; 0: unknown
   };
-  /// Averages per second.
-  struct Rates {
+  struct UsualRate {
     Duration covered{0};
-    double expiries = 0;
-    double renewals = 0;
-    double latest_renewals = 0;
+    double expiries = 0;  ///< per second
   };
   struct Stall {
     SteadyTime since{};
     SteadyTime until{};
+    std::optional<double> leases_before{};
   };
 
   void follow_service(const model::Assessment& assessment);
@@ -84,15 +86,17 @@ class LeaseExpiries {
   void end_interval(const Interval& before, const Interval& last);
   void extend(const Interval& before, const Interval& last);
   void end_expiry();
+  /// Sets `stall` and `were_renewed`.
+  void find_reason(LeaseExpiry& expiry) const;
   bool is_worth_reporting(const LeaseExpiry& expiry) const;
 
   std::vector<Page> pages_;
   Interval counting_{};
   std::optional<Interval> last_{};
-  Rates usual_{};
+  UsualRate usual_{};
+  RenewalRates renewals_{};
   std::optional<Stall> stall_{};  ///< the last one
   std::optional<LeaseExpiry> present_{};
-  double fewest_renewals_ = 0;  ///< per second, during `present_`
   std::optional<ExpiryRevisions> revisions_{};
   std::optional<LeaseExpiry> ended_{};
 };

@@ -58,6 +58,10 @@ class LeasedCluster {
     }
     return *this;
   }
+  LeasedCluster& grant(double leases) {
+    for (auto& member : seen_.members) *member.metrics->leases += leases;
+    return *this;
+  }
   LeasedCluster& change_leader() {
     seen_.members[leader_].metrics->is_leader = false;
     seen_.members[leader_].metrics->leases_expired = 0;  // it restarts
@@ -120,6 +124,36 @@ TEST(LeaseExpiries, AreReportedIfTheyAreUnusual) {
        400,
        [](Cluster& c) { c.run(100s, 0, 200).run(10s, 300, 200).run(10s, 0, 200); },
        {"300 of 400 leases expired in prod. 0"}},
+      {"the same beside clients that renew in waves",
+       400,
+       [](Cluster& c) {
+         for (int i = 0; i < 4; ++i) c.run(10s, 0, 200).run(20s, 0, 100);
+         c.run(10s, 0, 200).run(10s, 0, 100).run(10s, 300, 100).run(10s, 0, 200);
+       },
+       {"300 of 400 leases expired in prod. 0"}},
+      {"the same after a stall",
+       400,
+       [](Cluster& c) {
+         c.run(100s, 0, 200).stall(30s).run(50s, 0, 200).run(10s, 300, 200).run(10s, 0, 200);
+       },
+       {"300 of 400 leases expired in prod. 0"}},
+      {"a host stops renewing leases that have survived a stall",
+       40,
+       [](Cluster& c) {
+         c.run(100s, 0, 100)
+             .stall(30s)
+             .run(40s, 0, 100)
+             .run(20s, 0, 25)
+             .run(10s, 30, 25)
+             .run(10s, 0, 25);
+       },
+       {"30 of 40 leases expired in prod. 75"}},
+      {"clients have replaced the leases that they lost in a stall",
+       4,
+       [](Cluster& c) {
+         c.run(100s, 0, 10).stall(30s).grant(2).run(50s, 0, 10).run(10s, 2, 10).run(10s, 0, 10);
+       },
+       {"2 of 6 leases expired in prod. 33 stall"}},
       {"a new steady rate",
        400,
        [](Cluster& c) { c.run(100s, 0, 0).run(1h, 20, 0); },
