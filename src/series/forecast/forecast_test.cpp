@@ -144,5 +144,22 @@ TEST(PastValues, ASurgeCountsAtOnceIfLittleTimeIsLeft) {
   EXPECT_GT(*time->earliest, 15min);
 }
 
+TEST(PastValues, ASurgeThatWasCleanedUpIsOver) {
+  for (const auto drops : {Drops::kAlwaysReset, Drops::kMayBeUsual}) {
+    PastValues past;
+    int minute = 0;
+    const auto run = [&](int minutes, double first, double step) {
+      for (int i = 0; i < minutes; ++i)
+        past.add({.at = kStart + minute++ * 1min, .value = first + i * step});
+    };
+    run(8, 8, 0);
+    run(4, 10, 30);
+    run(3, 8, 0);
+    EXPECT_EQ(past.time_to(101, drops), std::nullopt);
+    run(10, 8, 0);
+    EXPECT_EQ(past.time_to(101, drops).value().earliest, std::nullopt);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::series::forecast

@@ -1,6 +1,7 @@
 #include "series/forecast/past_values.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace etcdmon::series::forecast {
 
@@ -15,6 +16,16 @@ constexpr std::uint32_t kTolerance = 5;
 std::uint32_t seconds_of(WallTime at) {
   return static_cast<std::uint32_t>(
       std::chrono::floor<std::chrono::seconds>(at).time_since_epoch().count());
+}
+
+// Within an hour, a surge that someone has cleaned up would be most of the growth, although it is
+// over. A cleanup frees over a tenth of the room that was left.
+std::span<const Point> since_last_cleanup(std::span<const Point> points, double limit) {
+  for (auto i = points.size(); i-- > 1;) {
+    const double before = points[i - 1].value;
+    if (10 * (before - points[i].value) > std::abs(limit - before)) return points.subspan(i);
+  }
+  return points;
 }
 
 }  // namespace
@@ -79,11 +90,10 @@ std::optional<TimeToLimit> PastValues::time_to(double limit, Drops drops) const 
   points.reserve(hours.size() + minutes_.size());
   for (const auto& value : hours) points.push_back(point_of(value));
   for (const auto& value : minutes_) points.push_back(point_of(value));
-  auto all = time_to_limit(points, limit, drops);
-  if (!all || hours.empty()) return all;
-  const auto recent = time_to_limit(std::span(points).subspan(hours.size()), limit, drops);
-  if (recent && recent->latest && *recent->latest <= kSoon) return recent;
-  return all;
+  const auto last_hour = std::span(points).subspan(hours.size());
+  const auto recent = time_to_limit(since_last_cleanup(last_hour, limit), limit, drops);
+  if (hours.empty() || (recent && recent->latest && *recent->latest <= kSoon)) return recent;
+  return time_to_limit(points, limit, drops);
 }
 
 }  // namespace etcdmon::series::forecast
