@@ -1,5 +1,6 @@
 #include "alert/alert_advice.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 #include "alert/advice/advice.hpp"
@@ -18,10 +19,19 @@ constexpr std::chrono::seconds kExpires{10};
 // Packets are lost at random, so a link that loses them is not always slow.
 constexpr std::chrono::minutes kStaysSlow{2};
 
+bool has_few_old_revisions(const model::MemberView& member) {
+  constexpr double kMostForEachKey = 1.5;
+  const auto keys = member.values.get(model::Metric::kKeys);
+  const auto revision = member.values.get(model::Metric::kRevision);
+  const auto compacted = member.values.get(model::Metric::kCompactRevision);
+  return keys && revision && compacted && *revision - *compacted <= kMostForEachKey * *keys;
+}
+
 AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   const Symptoms symptoms{input.seen, input.assessment, input.members, input.circumstances};
   auto facts = advice_facts(input.seen, input.assessment);
   facts.filling = filling;
+  facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);
   if (input.circumstances != nullptr && !input.circumstances->retained_writes.sentence.empty())
     facts.filling.last_writes = input.circumstances->retained_writes.sentence;
   if (facts.recovery && input.reported != nullptr) {

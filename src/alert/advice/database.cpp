@@ -94,6 +94,14 @@ std::string describe_history(const AdviceFacts& facts) {
   return text;
 }
 
+// A sentence to begin with, if nothing is known about the keys: the monitor may not read them.
+std::string warn_of_live_keys(const AdviceFacts& facts) {
+  if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty()) return {};
+  return "The database has few old revisions, so live keys may be filling it. In that case, these "
+         "commands free little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
+         "on every member. ";
+}
+
 // Frees the space that a compaction and a defragmentation would not.
 Advice delete_keys(const AdviceCase& about, std::string_view then) {
   const auto& filling = about.facts.filling;
@@ -120,7 +128,8 @@ Advice recover_space_by_hand(const AdviceCase& about) {
                            how_to_stop_writer(about.facts));
   auto lines = commands_for_space(about);
   lines.push_back(etcdctl_for_all(about, Role::kRoot) + " alarm disarm");
-  std::string text =
+  auto text =
+      warn_of_live_keys(about.facts) +
       "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
       "disk needs free space for a copy of the data. If the database soon fills up again, delete "
       "keys or raise `--quota-backend-bytes`." +
@@ -156,13 +165,14 @@ Advice free_space(const AdviceCase& about) {
   }
   if (!about.facts.filling.prefix.empty())
     return delete_keys(about, " Find out which client is writing so much.");
-  return {.text =
+  return {
+      .text = warn_of_live_keys(about.facts) +
               "Compact, then defragment one member at a time with the leader last. Each disk needs "
               "free space for a copy of the data. Then find out which client is writing so much." +
               describe_history(about.facts),
-          .host = etcdctl_host(about.access),
-          .command = script(about.access, commands_for_space(about)),
-          .touches = std::string(kSpaceTouches)};
+      .host = etcdctl_host(about.access),
+      .command = script(about.access, commands_for_space(about)),
+      .touches = std::string(kSpaceTouches)};
 }
 
 std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {

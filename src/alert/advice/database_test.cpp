@@ -17,6 +17,17 @@ TEST(AutoCompaction, IsNotAdvisedForTheDemoWhichSetsIt) {
   }
 }
 
+TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
+  for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
+    AdvisedCluster cluster;
+    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Compact"));
+    cluster.facts.has_few_old_revisions = true;
+    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::HasSubstr("live keys may be filling it"));
+    cluster.facts.filling.last_writes = "Nearly all of the data went to /jobs/.";
+    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Compact"));
+  }
+}
+
 TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {
   model::Observation seen;
   seen.clusters = {{ClusterId{0xa1}, "http://10.0.0.1:2379", {"m1"}, 4, 300},

@@ -103,6 +103,7 @@ struct AdviceFacts {
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
   std::string changes{};                   ///< largest_changes() as sentences, each after a space
   bool never_compacted = false;
+  bool has_few_old_revisions = false;  ///< about one for each key, or fewer
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 
   bool operator==(const AdviceFacts&) const = default;

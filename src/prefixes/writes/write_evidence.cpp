@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "alert/advice/facts.hpp"
+#include "alert/basis.hpp"
 #include "prefixes/filling.hpp"
 #include "prefixes/writes/leading.hpp"
 
@@ -132,8 +133,12 @@ alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view
   const auto size = static_cast<double>(view.metrics.db_size.value_or(0));
   auto found = find_retained_writes(sum, size, now);
   // The file keeps its size after a compaction, and so does the alert. The last answer holds until
-  // other writes account for half of that size.
-  return found.group.empty() && 2 * sum.tally.total.bytes < size ? retained_ : found;
+  // other keys grow rapidly, or other writes account for half of that size.
+  const auto& growing = growth_.found();
+  const bool is_replaced =
+      2 * sum.tally.total.bytes >= size ||
+      (growing && !alert::Basis{group_title(growing->prefix)}.agrees_with(retained_.group));
+  return found.group.empty() && !is_replaced ? retained_ : found;
 }
 
 Task<> WriteEvidence::load_older(std::int64_t compacted, std::int64_t revision, WallMinute until) {
