@@ -104,6 +104,14 @@ void note_return(Alert& alert, WallTime since) {
   alert.returned_at = since;
 }
 
+// A pause that would have ended the alert, had it fired, also ends the problem of a pending one:
+// what returns may have another cause. Its wait continues, as with Prometheus, so that a problem
+// that keeps returning is reported.
+bool begins_anew(const Rule& rule, const AlertRecord& record, Now now) {
+  return rule.measures() && record.alert.state == AlertState::kPending && record.alert.cleared_at &&
+         now.steady - record.last_true >= std::max<Duration>(rule.values.pause, kRecent);
+}
+
 // Whether this rule found it.
 bool is_of(const Alert& alert, const ActiveRule& active) {
   return active.tuning.enabled && active.rule->name == alert.rule &&
@@ -502,6 +510,11 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
   if (std::exchange(record.remembered, false)) skip_unobserved_time(record, now);
   record.last_found = now.steady;
   if (present) {
+    if (begins_anew(*slot.active.rule, record, now)) {
+      record.alert.pending_since = now.wall;
+      touch(record);
+      events.push_back({AlertEvent::What::kPending, record.alert, now.wall});
+    }
     record.last_true = now.steady;
     note_return(record.alert, now.wall);
   }

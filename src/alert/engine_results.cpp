@@ -6,6 +6,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
+#include "alert/headline/headline.hpp"
 
 namespace etcdmon::alert {
 
@@ -50,19 +51,26 @@ std::optional<model::NextStep> Engine::next_step(const RuleInput& input,
   });
   const auto severity = worst == verdicts.end() ? Severity::kInfo : worst->severity;
   const auto& alerts = active();  // also sorts the records
+  const Alert* best = nullptr;
   for (const auto* const record : published_.order) {
     const auto& alert = record->alert;
-    if (alert.severity <= severity) break;
+    if (alert.severity <= severity || (best != nullptr && alert.severity < best->severity)) break;
     // An alert fires for some time after its condition has ended.
     const bool holds =
         record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
     const bool is_shown =
         alert.state == AlertState::kFiring ||
         (!cause.is_known() && requests_fail_now(alert, input.seen, input.members, alerts));
-    if (holds && is_shown && !alert.next->text.empty() &&
-        !outranks(cause, alert.rule, alert.severity))
-      return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
+    if (!holds || !is_shown || alert.next->text.empty() ||
+        outranks(cause, alert.rule, alert.severity))
+      continue;
+    // As in the headline, requests that fail come before problems that harm no request.
+    if (best == nullptr || (impact_of(best->rule, best->subject) == model::Impact::kNone &&
+                            requests_fail_now(alert, input.seen, input.members, alerts)))
+      best = &alert;
   }
+  if (best != nullptr)
+    return model::NextStep{best->rule, best->subject, best->severity, *best->next};
   if (worst == verdicts.end())
     return cause.is_known() ? std::optional(advice_.of(cause, input)) : std::nullopt;
   return model::NextStep{std::string(model::name_of(worst->check)), worst->subject, worst->severity,

@@ -98,6 +98,8 @@ struct Rule {
   bool absence = false;
   /// Reports that a member keeps failing, so the member may work at any given moment.
   bool recurs = false;
+  /// Counts past events. They had a cause of their own, which a later diagnosis does not correct.
+  bool counts_past = false;
   /// Reports the monitor's own work. Such alerts have built-in routes (routing/monitor_routes.hpp),
   /// and the cluster is not part of their id: pagers know them by it from earlier releases.
   bool from_monitor = false;

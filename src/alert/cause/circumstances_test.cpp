@@ -216,6 +216,12 @@ TEST(StatedBy, IsNeitherAPlanNorAnObservation) {
     alert.detail = detail;
     EXPECT_EQ(stated_by(alert).text, is_cause ? detail : "") << rule;
   }
+  model::Alert expiry;
+  expiry.rule = "LeasesExpired";
+  expiry.state = model::AlertState::kFiring;
+  expiry.summary = "30 leases expired.";
+  expiry.detail = "Their clients have stopped.";
+  EXPECT_EQ(stated_by(expiry).text, "30 leases expired. Their clients have stopped.");
 }
 
 }  // namespace

@@ -218,6 +218,13 @@ Diagnosis stated_by(const model::Alert& alert) {
   constexpr std::array kObserved{kLostMember, kCutOffMember, kNetwork,  kMonitorIsolated,
                                  kGrowth,     kSymptom,      kNoQuorum, kFullDatabase};
   const auto* const rule = find_rule(alert.rule);
+  // Such an alert is the only record of what has happened, and of how much was lost.
+  if (rule != nullptr && rule->counts_past && rule->topic == kOwn &&
+      alert.state == model::AlertState::kFiring) {
+    return {.kind = CauseKind::kAlert,
+            .text = alert.summary + ' ' + alert.detail,
+            .certainty = Certainty::kCertain};
+  }
   const bool is_observation = rule != nullptr && (rule->measures() || rule->needs_answer ||
                                                   rule->relations.chain == Chain::kLeadership ||
                                                   std::ranges::count(kObserved, rule->topic) > 0);

@@ -12,21 +12,20 @@ namespace etcdmon::alert {
 namespace {
 
 // Its headline says more, also in the minute after its problem, while the rates still show it.
-bool has_explaining_alert(const model::AlertList& alerts) {
-  return std::ranges::any_of(*alerts, [](const model::AlertPtr& other) {
+bool has_explaining_alert(const model::Alert& failures, const model::AlertList& alerts) {
+  return std::ranges::any_of(*alerts, [&failures](const model::AlertPtr& other) {
+    const bool ended_before =
+        other->cleared_at && *other->cleared_at + std::chrono::minutes(1) < failures.pending_since;
     return other->state == model::AlertState::kFiring && other->severity > model::Severity::kInfo &&
-           other->rule != kFailedRequests && explains(other->rule, kFailedRequests);
+           !ended_before && other->rule != kFailedRequests &&
+           explains(other->rule, kFailedRequests);
   });
 }
 
-}  // namespace
-
-bool requests_fail_now(const model::Alert& alert, const model::Observation& seen,
-                       const std::vector<model::MemberView>& members,
-                       const model::AlertList& alerts) {
+bool shows_present_failures(const model::Alert& alert, const model::Observation& seen,
+                            const std::vector<model::MemberView>& members) {
   using model::Period;
-  if (alert.rule != kFailedRequests || !alert.threshold || has_explaining_alert(alerts))
-    return false;
+  if (alert.rule != kFailedRequests || !alert.threshold) return false;
   const auto found = std::ranges::find(seen.members, alert.subject, &subject_of);
   const auto index = static_cast<std::size_t>(found - seen.members.begin());
   if (index >= members.size()) return false;
@@ -39,6 +38,25 @@ bool requests_fail_now(const model::Alert& alert, const model::Observation& seen
   };
   return ratio_in(Period::kNow) > *alert.threshold / 100 && ratio_in(Period::kLastInterval) > 0.0 &&
          member.recent.error_ratio > 0.0;
+}
+
+}  // namespace
+
+bool requests_fail_now(const model::Alert& alert, const model::Observation& seen,
+                       const std::vector<model::MemberView>& members,
+                       const model::AlertList& alerts) {
+  return shows_present_failures(alert, seen, members) && !has_explaining_alert(alert, alerts);
+}
+
+bool any_requests_fail_now(const model::ClusterView& cluster) {
+  // The headline of each alert asks this, and a cluster may have thousands.
+  const auto has_failures = [](const model::MemberView& member) {
+    return member.recent.error_ratio > 0.0;
+  };
+  return std::ranges::any_of(cluster.members, has_failures) &&
+         std::ranges::any_of(*cluster.alerts, [&cluster](const model::AlertPtr& alert) {
+           return shows_present_failures(*alert, cluster.observation, cluster.members);
+         });
 }
 
 }  // namespace etcdmon::alert

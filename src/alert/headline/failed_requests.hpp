@@ -18,4 +18,7 @@ bool requests_fail_now(const model::Alert& alert, const model::Observation& seen
                        const std::vector<model::MemberView>& members,
                        const model::AlertList& alerts);
 
+/// The same for any alert of the cluster, also if another problem explains the failures.
+bool any_requests_fail_now(const model::ClusterView& cluster);
+
 }  // namespace etcdmon::alert

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/rules/reported.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
@@ -39,7 +40,7 @@ class FailedRequests : public testing::Test {
   Engine engine_{"prod", [] {
                    auto rules = default_rules();
                    std::erase_if(rules, [](const ActiveRule& each) {
-                     return each.rule->name != kFailedRequests;
+                     return each.rule->name != kFailedRequests && each.rule->name != kLeasesExpired;
                    });
                    return rules;
                  }()};
@@ -59,6 +60,32 @@ TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
   EXPECT_EQ(engine_.next_step(scene_.input(), {}).value().rule, kFailedRequests);
   EXPECT_EQ(after(10s, 0.06, 0).text, "Healthy.");
   EXPECT_FALSE(engine_.next_step(scene_.input(), {}));
+}
+
+TEST_F(FailedRequests, ComeBeforeAnEarlierExpiryOfLeases) {
+  scene_.reported[std::string(kLeasesExpired)] = {{.summary = "30 leases expired.", .value = 75}};
+  EXPECT_EQ(after(10s, 0, 0).text, "Many leases have expired.");
+  EXPECT_EQ(after(30s, 0.02, 0.22).text, "Requests are failing.");
+  EXPECT_EQ(engine_.next_step(scene_.input(), {}).value().rule, kFailedRequests);
+  EXPECT_EQ(headline_of(*view_.alerts->at(0), &view_).impact,
+            "Their clients have lost their locks and registrations.");
+}
+
+TEST_F(FailedRequests, AreNotDeniedByTheHeadlineOfAnotherProblem) {
+  (void)after(30s, 0.02, 0.22);
+  model::Alert other;
+  other.rule = "BackupAge";
+  EXPECT_EQ(headline_of(other, &view_).impact, "Some requests are failing.");
+}
+
+TEST_F(FailedRequests, AreANewProblemAfterAMinuteWithoutAny) {
+  const auto first = after(1min, 0.22, 0.22).since;
+  (void)after(30s, 0.15, 0);
+  EXPECT_EQ(after(30s, 0.15, 0.22).since, first);
+  (void)after(2min, 0.1, 0);
+  EXPECT_GT(after(30s, 0.1, 0.22).since, first.value() + 3min);
+  (void)after(1min, 0.1, 0.22);
+  EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kFiring) << "the wait has continued";
 }
 
 TEST_F(FailedRequests, AreInThePastOnceTheyHaveEnded) {

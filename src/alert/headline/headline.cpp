@@ -172,6 +172,7 @@ std::string_view effect_of_others(const ClusterView& cluster) {
       std::ranges::none_of(assessment.verdicts, is_certain))
     return "Another problem may be affecting applications.";
   if (service.impact >= Impact::kSomeFail) return kOthersAffect;
+  if (any_requests_fail_now(cluster)) return "Some requests are failing.";
   if (!service.writes || has_unseen_voter(cluster)) return "Applications may not be working.";
   return service.impact == Impact::kSlow ? kSomeAreSlow : kApplicationsWork;
 }
@@ -281,10 +282,12 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const bool is_about_health =
       check == model::Check::kMonitorIsolated ||
       (check && definition_of(*check).effect == model::CheckEffect::kUnhealthy);
-  const bool is_slowness = level_of(problem) == Impact::kSlow && !check;
+  const auto* const rule = find_rule(alert.rule);
+  const bool is_symptom = !check && (level_of(problem) == Impact::kSlow ||
+                                     (rule != nullptr && rule->topic == Topic::kSymptom));
   const bool is_not_found =
       alert.evidence == model::Evidence::kEnding || alert.evidence == model::Evidence::kHidden;
-  if ((is_slowness || alert.rule == kFailedRequests) && is_not_found)
+  if (is_symptom && is_not_found)
     return cluster->assessment.quorum.has_quorum == true && !has_moved(alert, *cluster);
   if (check == model::Check::kCertificateExpiry)
     return alert.evidence == model::Evidence::kEnding &&

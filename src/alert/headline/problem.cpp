@@ -148,6 +148,12 @@ bool has_text(const Problem& problem) {
   return !needs_until || problem.until;
 }
 
+// Otherwise, its impact only says that applications work, and another problem may change that.
+bool has_own_impact(const Problem& problem) {
+  const auto* const rule = find_rule(problem.rule);
+  return level_of(problem) != Impact::kNone || (rule != nullptr && rule->counts_past);
+}
+
 std::string sentence_about_rule(const Problem& problem, std::string_view verb) {
   return fmt::format("{} {}.", shorten_name(problem.rule, kLongestText - verb.size() - 2), verb);
 }
@@ -157,7 +163,7 @@ void describe_other(const Problem& problem, Headline& out) {
     out.text = problem.method.empty() ? std::string(problem.meaning->headline)
                                       : fmt::format("{} requests are failing.", problem.method);
     out.impact = problem.meaning->impact;
-    if (out.level == Impact::kNone && problem.otherwise != kApplicationsWork)
+    if (!has_own_impact(problem) && problem.otherwise != kApplicationsWork)
       out.impact = problem.otherwise;
   } else if (problem.rule.empty()) {
     out.text = shorten_sentence(problem.summary, kLongestText);
@@ -200,7 +206,7 @@ void describe_end_of_other(const Problem& problem, Duration lasted, Headline& ou
     return;
   }
   const auto own = problem.meaning->past.impact;
-  const auto impact = out.level == Impact::kNone ? past_otherwise(problem, own) : own;
+  const auto impact = has_own_impact(problem) ? own : past_otherwise(problem, own);
   out.impact = fill(impact, problem, {}, lasted);
 }
 

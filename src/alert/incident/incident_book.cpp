@@ -12,6 +12,7 @@
 #include "alert/headline/problem.hpp"
 #include "alert/incident/situation.hpp"
 #include "alert/rule.hpp"
+#include "alert/rules/reported.hpp"
 
 namespace etcdmon::alert {
 
@@ -32,10 +33,11 @@ bool is_only_info(Severity known, const model::Alert& alert) {
 }
 
 // Of two alerts about a database that fills up, the later stage names the incident, unless it is
-// only an info alert.
+// only an info alert. Of two groups of keys that grow, the later one does.
 bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severity severity) {
   const int stage = filling_stage(fact_of(alert.rule, {}));
   const int other = filling_stage(fact_of(rule, {}));
+  if (alert.rule == kPrefixGrowth && rule == kPrefixGrowth) return true;
   return stage > 0 && other > 0 &&
          std::pair(alert.severity > Severity::kInfo, stage) >
              std::pair(severity > Severity::kInfo, other);
@@ -45,6 +47,13 @@ bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severit
 bool is_trouble_of_monitor(std::string_view rule) {
   const auto* const known = find_rule(rule);
   return known != nullptr && (known->relations.mutes & Muted::kWhileMonitorIsInTrouble) != Muted{};
+}
+
+// Whether the effect cannot be due to a cause that has ended. Otherwise, it continues the problem.
+bool needs_present_cause(std::string_view rule, const Consequence& relation) {
+  const auto effect = fact_of(rule, {});
+  return relation.joins == Joins::kNewEffect ||
+         (effect.topic == Topic::kSymptom && !is_same_kind(effect, fact_of(relation.cause, {})));
 }
 
 // `later`: from the beginning of the cause to that of the effect.
@@ -346,8 +355,8 @@ IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins
       if (relation.joins != joins ||
           !began_in_time(relation.joins, alert.pending_since - part.since))
         continue;
-      if (joins == Joins::kNewEffect && part.until &&
-          alert.pending_since > *part.until + kAftermath)
+      if (part.until && alert.pending_since > *part.until + kAftermath &&
+          needs_present_cause(alert.rule, relation))
         continue;
       auto& entry = entries_.at(part.incident);
       if (!is_open_to(entry.record.incident, alert)) continue;

@@ -170,6 +170,10 @@ INSTANTIATE_TEST_SUITE_P(
                  "+QuorumLost  2"},
         BookCase{"SlownessReturnsOnAnotherMember", "HighLatency/a -HighLatency/a HighLatency/b",
                  "+HighLatency a 2"},
+        BookCase{"FailuresDoNotReopenSlowness",
+                 "HighLatency/a -HighLatency/a etcdHighNumberOfFailedGRPCRequests/a",
+                 "HighLatency a 1, +etcdHighNumberOfFailedGRPCRequests a 1"},
+        BookCase{"TheLatestStormNamesIt", "PrefixGrowth/p PrefixGrowth/q", "+PrefixGrowth q 2"},
         BookCase{"ADatabaseFillsUpPastTheInfoLimit",
                  "QuotaSteps/a? PrefixGrowth/p QuotaSteps/a! AlarmNospace/a!", "+AlarmNospace a 3"},
         BookCase{"AnInfoAlertDoesNotNameIt", "PrefixGrowth/p QuotaSteps/a?", "+PrefixGrowth p 2"},
@@ -386,11 +390,17 @@ TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
     std::chrono::seconds later;
     bool has_resolved;
     std::size_t incidents;
-  } table[] = {{20s, false, 1}, {20s, true, 2}, {200s, false, 2}, {200s, true, 2}};
+    const char* cause = "CrashLoop";
+  } table[] = {{20s, false, 1},
+               {20s, true, 2},
+               {200s, false, 2},
+               {200s, true, 2},
+               {20s, false, 1, "FsyncSlow"},
+               {200s, false, 2, "FsyncSlow"}};
   for (const auto& row : table) {
     IncidentBook book;
     const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
-    auto cause = alert_of("shop", "CrashLoop", "s1", Severity::kWarning);
+    auto cause = alert_of("shop", row.cause, "s1", Severity::kWarning);
     cause.pending_since = now.wall - 400s;
     book.put(cause, now);
     cause.cleared_at = now.wall - 300s;

@@ -90,6 +90,16 @@ bool is_worse_than_told(const Fact& fact, const Fact& told) {
   return !told.is_current || (told.sent_at && fact.since > *told.sent_at);
 }
 
+bool counts_past(const Fact& fact) {
+  const auto* const rule = find_rule(fact.rule);
+  return rule != nullptr && rule->counts_past;
+}
+
+// Requests that fail are another problem than requests that are slow.
+bool fails_requests(const Fact& symptom) {
+  return find_rule(symptom.rule)->meaning.level > Impact::kSlow;
+}
+
 bool is_outage(const Fact& fact) {
   return is_one_of(fact.topic, {Topic::kNoQuorum, Topic::kFullDatabase, Topic::kCorruptAlarm});
 }
@@ -160,11 +170,7 @@ std::optional<Reason> reason_to_send(const Fact& fact, const Situation& known) {
 
 bool revises(const Fact& fact, const Situation& known) {
   if (fact.basis == nullptr || fact.basis->text.empty() || fact.basis->is_tentative) return false;
-  // Past elections have a cause of their own, which a later one does not correct.
-  const auto counts_elections = [](const Fact& each) {
-    return each.rule == "LeaderChanges" || each.rule == "etcdHighNumberOfLeaderChanges";
-  };
-  if (counts_elections(fact)) return false;
+  if (counts_past(fact)) return false;
   const auto agrees = [&fact](const std::string& sent) { return fact.basis->agrees_with(sent); };
   // A diagnosis that keeps alternating between answers is sent twice for each.
   const auto has_it = [&agrees, &fact](const Fact& told) {
@@ -175,8 +181,8 @@ bool revises(const Fact& fact, const Situation& known) {
     return (!sent.empty() && agrees(sent.back())) || std::ranges::count_if(sent, agrees) > 1;
   };
   // The next step of a worse problem comes first.
-  const auto has_another = [&fact, &counts_elections](const Fact& told) {
-    return !told.sent_bases.empty() && !counts_elections(told) && implies(told, fact) &&
+  const auto has_another = [&fact](const Fact& told) {
+    return !told.sent_bases.empty() && !counts_past(told) && implies(told, fact) &&
            told.impact <= fact.impact;
   };
   return std::ranges::any_of(known, has_another) && std::ranges::none_of(known, has_it);
@@ -228,6 +234,8 @@ int filling_stage(const Fact& fact) {
 
 bool is_same_kind(const Fact& one, const Fact& other) {
   if (is_one_of(one.topic, {Topic::kOwn, Topic::kSideEffect})) return one.rule == other.rule;
+  if (one.topic == Topic::kSymptom && other.topic == Topic::kSymptom)
+    return fails_requests(one) == fails_requests(other);
   return one.topic == other.topic || (filling_stage(one) > 0 && filling_stage(other) > 0);
 }
 

@@ -57,6 +57,7 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
   return {.name = name,
           .help = help,
           .tuning = tuning,
+          .counts_past = true,
           .topic = Topic::kSymptom,
           .scope = Scope::kCluster,
           .meaning = {.headline = "The leader is changing frequently.",
