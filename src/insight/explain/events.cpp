@@ -212,9 +212,9 @@ std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTim
     const auto impact = alert::impact_of(event.subject, {});
     // An outage is not measured over a window, so it is never left over from an earlier cause.
     const bool is_outage = event.type == "alert_firing" && impact >= model::Impact::kWritesFail;
-    const bool is_failing = event.type == "alert_pending" && impact > model::Impact::kSlow &&
-                            event.at > after + kEffectsShow;
-    if (is_outage || is_failing) last = &event;
+    const bool is_failing = event.type == "alert_pending" && impact > model::Impact::kSlow;
+    const bool is_loss = event.type == "leases_expired" && event.severity > model::Severity::kInfo;
+    if (is_outage || ((is_failing || is_loss) && event.at > after + kEffectsShow)) last = &event;
   }
   if (last == nullptr) return std::nullopt;
   return Occurrence{.at = last->at, .text = as_phrase(first_sentence(last->text))};

@@ -32,6 +32,8 @@ constexpr std::size_t kMostChangesInSummary = 3;
 constexpr std::size_t kMostChangesOfIncident = 4;
 // Diagnoses and alerts read the values of a minute, so they begin and end up to this far apart.
 constexpr std::chrono::seconds kValuesLag{75};
+// A diagnosis needs some pages of metrics.
+constexpr std::chrono::seconds kFoundAtOnce{30};
 
 // A cause that comes and goes is listed once, from its first start to its last end.
 struct Listed {
@@ -69,6 +71,20 @@ bool has_problem_after(const std::vector<Occurrence>& events, WallTime after, Wa
   });
 }
 
+// Until the time in question; nullopt: none did.
+std::optional<WallTime> when_requests_last_failed(const RecordedPast& past) {
+  constexpr double kLeastFailedShare = 0.01;
+  std::optional<WallTime> last;
+  for (const auto& series : past.series) {
+    if (series.metric != model::Metric::kErrorRatio) continue;
+    auto at = past.from;
+    for (std::size_t i = 0; i < series.values.size() && at <= past.at; ++i, at += series.step) {
+      if (series.values[i] > kLeastFailedShare) last = std::max(last, std::optional(at));
+    }
+  }
+  return last;
+}
+
 // What an explanation begins with.
 struct Lead {
   const RecordedCause* cause = nullptr;
@@ -89,7 +105,14 @@ Lead find_lead(const RecordedPast& past, const std::vector<RecordedCause>& recor
   auto problem = find_new_deviation(past, searched_from, *last_end);
   if (!problem) problem = find_pending_problem(past, *last_end);
   if (problem) return {.problem = std::move(problem)};
-  return {alert::leading_cause(records, {.from = *last_end - kValuesLag, .to = *last_end})};
+  const auto* const last =
+      alert::leading_cause(records, {.from = *last_end - kValuesLag, .to = *last_end});
+  // It does not explain failures that began before it and outlasted it.
+  problem = find_pending_problem(past, past.at - kSearched);
+  if (last != nullptr && problem && problem->at < last->since - kValuesLag &&
+      when_requests_last_failed(past) > last_end)
+    return {.problem = std::move(problem)};
+  return {last};
 }
 
 std::string rough_duration(Duration duration) {
@@ -110,6 +133,8 @@ std::string summary_of_cause(const RecordedCause& record, WallTime at) {
     const auto before = rough_duration(at - *record.until);
     when = record.is_end_known ? fmt::format(" (ended {} earlier)", before)
                                : fmt::format(" (last seen {} earlier)", before);
+  } else if (record.since > at + kFoundAtOnce) {
+    when = fmt::format(" (found {} later)", rough_duration(record.since - at));
   }
   return fmt::format("{}{}: {}.", label, when, as_phrase(with_evidence(cause)));
 }
@@ -193,14 +218,20 @@ void link_alerts(std::vector<Occurrence>& ranked) {
   }
 }
 
+// The newest point may be missing yet.
 bool fails_requests_at_the_time(const RecordedPast& past) {
-  constexpr double kLeastFailedShare = 0.01;
-  return std::ranges::any_of(past.series, [&past](const RecordedSeries& series) {
-    if (series.metric != model::Metric::kErrorRatio) return false;
-    // The newest point may be missing yet.
-    const auto point = static_cast<std::size_t>((past.at - past.from) / series.step) - 2;
-    return point < series.values.size() && series.values[point] > kLeastFailedShare;
-  });
+  return when_requests_last_failed(past) > past.at - std::chrono::seconds(30);
+}
+
+// The text of a problem is that of its start, so it must not read as the present.
+std::string summary_of_problem(const Occurrence& problem, const RecordedPast& past) {
+  const auto failed = when_requests_last_failed(past);
+  std::string when;
+  if (failed >= problem.at - kFoundAtOnce && !fails_requests_at_the_time(past))
+    when = fmt::format(" (ended {} earlier)", rough_duration(past.at - failed.value_or(past.at)));
+  else if (past.at - problem.at > kValuesLag)
+    when = fmt::format(" (began {} earlier)", rough_duration(past.at - problem.at));
+  return fmt::format("No cause was diagnosed for the latest problem{}: {}.", when, problem.text);
 }
 
 bool has_harmed_requests_after(const RecordedPast& past, WallTime after) {
@@ -343,8 +374,7 @@ Explanation explain(const RecordedPast& past) {
   if (main != nullptr)
     out.summary = summary_of_cause(*main, past.at);
   else if (lead.problem)
-    out.summary =
-        fmt::format("No cause was diagnosed for the latest problem: {}.", lead.problem->text);
+    out.summary = summary_of_problem(*lead.problem, past);
   else
     out.summary = all.empty() ? nothing_found(past, out) : summary_of_changes(all, past);
   std::ranges::stable_sort(all, {}, &Occurrence::at);

@@ -355,6 +355,33 @@ TEST(Explain, DoesNotOfferAnEndedCauseForNewFailures) {
       "No cause was diagnosed for the latest problem: 9 % of the requests to m3 are failing.");
 }
 
+TEST(Explain, DoesNotOfferAnEndedCauseForProblemsThatItHasNotCaused) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(6), minutes(5));
+  quiet.add(minutes(9), "alert_pending", "etcdHighNumberOfFailedGRPCRequests", "Locks fail.");
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
+  quiet.set(Metric::kErrorRatio, "", minutes(9), 0.22);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("Locks fail")) << "they have outlasted it";
+  auto past = quiet.past();
+  past.events.push_back({.at = past.at - minutes(1),
+                         .type = "leases_expired",
+                         .severity = model::Severity::kWarning,
+                         .text = "30 leases expired."});
+  EXPECT_THAT(explain(past).summary, HasSubstr("latest problem: 30 leases expired"));
+}
+
+TEST(Explain, SaysWhenAProblemWasIfThatIsNotTheTimeInQuestion) {
+  QuietPast quiet;
+  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(12), minutes(11));
+  quiet.add(minutes(7), "alert_pending", "etcdHighNumberOfFailedGRPCRequests", "Requests fail.");
+  quiet.set(Metric::kErrorRatio, "", minutes(7), 0.22);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (began 7 min earlier): "));
+  quiet.set(Metric::kErrorRatio, "", minutes(5), 0);
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (ended 5 min "));
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(-1));
+  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("root cause (found 1 min later): "));
+}
+
 TEST(Explain, DoesNotBeginWithAFirstGuessThatWasCorrected) {
   QuietPast quiet;
   quiet.record(CauseKind::kCpu, "m1 lacks CPU.", seconds(20), seconds(-20)).diagnosis.certainty =
