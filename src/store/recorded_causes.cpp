@@ -92,6 +92,8 @@ std::string dump_causes(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
+}  // namespace
+
 std::optional<RecordedCause> cause_of_event(const EventLogEntry& event) {
   const auto detail = json::parse(event.detail, nullptr, false);
   if (auto cause = cause_from_json(detail)) return cause;
@@ -104,8 +106,6 @@ std::optional<RecordedCause> cause_of_event(const EventLogEntry& event) {
                                      .member = member.is_string() ? member.get<std::string>() : ""},
                        .since = event.at};
 }
-
-}  // namespace
 
 std::string to_event_detail(const RecordedCause& cause) {
   return dump_causes(cause_to_json(cause));

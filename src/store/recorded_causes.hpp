@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,6 +16,8 @@ namespace etcdmon::store {
 
 /// For EventLogEntry::detail. The event of the end has the whole record too.
 std::string to_event_detail(const model::RecordedCause& cause);
+/// The record in an event of cause_event_types(); nullopt: it has none.
+std::optional<model::RecordedCause> cause_of_event(const EventLogEntry& event);
 /// The types of the events that make up the record.
 std::vector<std::string> cause_event_types();
 /// The causes that overlap a period, the oldest first. `current` is ClusterView::causes: any other

@@ -11,6 +11,7 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/problem.hpp"
+#include "insight/incident/neighbours.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
 
@@ -154,7 +155,9 @@ Task<> IncidentAnalyzer::analyze(Incident incident) {
                             .from = incident.started_at - insight::kShownBefore,
                             .to = now,
                             .limit = kMostEndingEvents};
-    const auto page = co_await sources_.log.events(std::move(query));
+    auto page = co_await sources_.log.events(std::move(query));
+    insight::Neighbours(incident, sources_.alerts.notification_router().incidents().all())
+        .remove_their_events(page.events);
     analysis.ended_by = insight::find_end(incident, page.events);
     analysis.budget = sources_.objectives.error_budget(incident.cluster);
   }
@@ -178,7 +181,10 @@ Task<> IncidentAnalyzer::update_cause(const Incident& incident, model::IncidentA
   const auto to = incident.ended_at.value_or(sources_.clock.now().wall) + kLookEvery;
   const auto records =
       co_await past_.causes(incident.cluster, incident.effect.since - kChangedBefore, to);
-  if (auto record = insight::recorded_cause_of(incident, records)) {
+  auto record = insight::recorded_cause_of(incident, records);
+  if (record && insight::is_of_earlier_outage(*record, incident)) {
+    analysis = {};
+  } else if (record) {
     analysis.cause = std::move(record->diagnosis);
     analysis.cause_since = record->since;
     analysis.cause_until = record->until;

@@ -9,7 +9,6 @@
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
-#include "insight/incident/charts.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
 
@@ -159,11 +158,16 @@ void write_notified(JsonWriter& out, const Incident& incident,
 
 void write_next(JsonWriter& out, const Incident& incident,
                 std::span<const model::AlertPtr> firing) {
+  // An alert fires for some time after its problem, and then its step is outdated.
+  const auto rank = [&incident](const model::Alert& alert) {
+    return std::pair(
+        alert.evidence != model::Evidence::kEnding && alert.severity > model::Severity::kInfo,
+        alert.rule == incident.effect.rule);
+  };
   const model::Alert* best = nullptr;
   for (const auto& alert : firing) {
-    if (alert->next->text.empty()) continue;
-    const bool decides = alert->rule == incident.effect.rule;
-    if (best == nullptr || (decides && best->rule != incident.effect.rule)) best = alert.get();
+    if (!alert->next->text.empty() && (best == nullptr || rank(*alert) > rank(*best)))
+      best = alert.get();
   }
   out.key("next");
   if (best == nullptr) {
@@ -187,8 +191,7 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
   out.end_array();
 }
 
-void write_charts(JsonWriter& out, const Incident& incident, WallTime now) {
-  const auto shown = insight::charts_of(incident, now);
+void write_charts(JsonWriter& out, const insight::IncidentCharts& shown) {
   out.key("charts").begin_array();
   for (const auto& chart : shown.charts) {
     out.begin_object().member("metric", name_of(chart.metric));

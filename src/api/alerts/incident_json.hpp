@@ -11,6 +11,7 @@
 #include "alert/routing/notification_router.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
+#include "insight/incident/charts.hpp"
 #include "insight/incident/timeline.hpp"
 #include "model/headline.hpp"
 #include "model/incident.hpp"
@@ -63,7 +64,7 @@ void write_next(JsonWriter& out, const model::Incident& incident,
                 std::span<const model::AlertPtr> firing);
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline);
 /// Metrics that show the incident, with the time range that they are shown for.
-void write_charts(JsonWriter& out, const model::Incident& incident, WallTime now);
+void write_charts(JsonWriter& out, const insight::IncidentCharts& shown);
 void write_budget(JsonWriter& out, const std::optional<model::ErrorBudget>& budget);
 
 /// Whether a text of the incident, its cluster or a person on it contains `words`, in lower case.

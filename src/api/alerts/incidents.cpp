@@ -19,6 +19,7 @@
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
+#include "insight/incident/neighbours.hpp"
 #include "store/history/events.hpp"
 
 namespace etcdmon::api {
@@ -236,13 +237,16 @@ Task<Result<insight::IncidentLogs>> Incidents::read_logs(Incident incident) {
 Task<Response> Incidents::show(const Request& request, const Caller& caller, std::string id) {
   auto incident = find(id, caller);
   if (!incident) co_return refusal(request, incident.error());
-  const auto logs = co_await read_logs(*incident);
+  auto logs = co_await read_logs(*incident);
   if (!logs) co_return refusal(request, logs.error());
   // It may have changed meanwhile.
   if (const auto* const newest = incidents_of(sources_.alerts).find(incident->id))
     incident = *newest;
   const auto now = sources_.clock.now().wall;
-  IncidentHeadlines headlines(sources_.views, incidents_of(sources_.alerts).all());
+  const auto all = incidents_of(sources_.alerts).all();
+  IncidentHeadlines headlines(sources_.views, all);
+  const insight::Neighbours neighbours(*incident, all);
+  neighbours.remove_their_events(logs->events);
   JsonWriter out;
   out.begin_object();
   write_incident(out, *incident, headlines.of(*incident), sources_.alerts.notification_router(),
@@ -258,7 +262,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   write_budget(out, budget);
   write_timeline(out, insight::make_timeline(*incident, *logs));
   if (sources_.keeps_metrics && !alert::is_about_monitor(incident->effect.rule))
-    write_charts(out, *incident, now);
+    write_charts(out, insight::charts_of(*incident, now, neighbours.last_end_before()));
   else
     out.key("charts").begin_array().end_array().key("writes").null();
   out.key("alerts").begin_array();

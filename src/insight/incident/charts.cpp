@@ -137,7 +137,8 @@ std::span<const Metric> metrics_behind(CauseKind kind) {
   return {};
 }
 
-IncidentCharts charts_of(const model::Incident& incident, WallTime now) {
+IncidentCharts charts_of(const model::Incident& incident, WallTime now,
+                         std::optional<WallTime> last_end) {
   IncidentCharts shown;
   const auto& analysis = incident.analysis;
   if (analysis) add_cause_charts(shown.charts, analysis->cause);
@@ -152,6 +153,10 @@ IncidentCharts charts_of(const model::Incident& incident, WallTime now) {
   const auto margin = margin_for(incident.ended_at.value_or(now) - start);
   shown.writes_from =
       std::chrono::floor<minutes>(start) - (shown.is_about_space ? kFillingTime : kNoticingTime);
+  if (last_end) {
+    shown.writes_from = std::clamp<WallTime>(std::chrono::ceil<minutes>(*last_end),
+                                             shown.writes_from, std::chrono::floor<minutes>(start));
+  }
   shown.from = std::min<WallTime>(std::chrono::floor<minutes>(start) - margin, shown.writes_from);
   if (incident.ended_at) {
     shown.to = *incident.ended_at + margin / 2;

@@ -37,7 +37,9 @@ struct IncidentCharts {
   bool is_about_space = false;          ///< the size of the writes matters, and not their number
 };
 
+/// `last_end`: when the problem of the previous incident ended; the writes until then are its.
 /// Pure.
-IncidentCharts charts_of(const model::Incident& incident, WallTime now);
+IncidentCharts charts_of(const model::Incident& incident, WallTime now,
+                         std::optional<WallTime> last_end = {});
 
 }  // namespace etcdmon::insight

@@ -116,6 +116,9 @@ TEST(IncidentCharts, IncludeTheWritesThatFilledTheDatabase) {
       charted_incident(model::CauseKind::kDatabase, "AlarmNospace", model::Impact::kWritesFail);
   EXPECT_EQ(charts_of(incident, kChartedStart).writes_from, kChartedStart - 5min);
   EXPECT_EQ(charts_of(incident, kChartedStart).from, kChartedStart - 5min);
+  EXPECT_EQ(charts_of(incident, kChartedStart, kChartedStart - 150s).writes_from,
+            kChartedStart - 2min)
+      << "after another incident";
   incident.analysis->cause_since = kChartedStart - 10min;
   EXPECT_EQ(charts_of(incident, kChartedStart).writes_from, kChartedStart - 15min);
   incident.analysis->cause_since = kChartedStart - 72h;

@@ -147,6 +147,19 @@ TEST(IncidentEnd, IsTheLastChangeBeforeIt) {
             "m2 answers again.");
   EXPECT_EQ(find_end(incident, {elected}), "m1 was elected.");
   EXPECT_EQ(find_end(incident, {event(10min, "member_up", "m2", "m2 answers again.")}), "");
+  incident.effect.since = kOutageBegan + 20min - 10s;
+  EXPECT_EQ(find_end(incident, {up}), "") << "it happened before the problem";
+}
+
+TEST(IncidentCause, OfAnEarlierOutageDoesNotExplainTheNextOne) {
+  auto incident = diagnosed_outage();
+  const auto ended = record_of(CauseKind::kDatabase, Certainty::kLikely, 0s, 1min);
+  incident.outages->ongoing_since = kOutageBegan;
+  EXPECT_FALSE(is_of_earlier_outage(ended, incident));
+  incident.outages = {.ended = {{kOutageBegan, kOutageBegan + 1min}},
+                      .ongoing_since = kOutageBegan + 3min};
+  EXPECT_TRUE(is_of_earlier_outage(ended, incident));
+  EXPECT_FALSE(is_of_earlier_outage(record_of(CauseKind::kDisk, Certainty::kLikely, 0s), incident));
 }
 
 std::vector<std::string> lines_of(const model::Incident& incident, const IncidentLogs& logs) {
@@ -196,6 +209,16 @@ TEST(IncidentTimeline, HasTheTurningPointsInTheOrderOfTime) {
                   "17 notification teams could not be notified: HTTP 404", "180 alert Orders wait.",
                   "240 acknowledgement annon it", "1200 recovery Writes work again.",
                   "1800 end The incident ended.", "7200 note bennew disk"));
+}
+
+TEST(IncidentTimeline, NamesTheRequestsThatFailed) {
+  auto incident = quorum_lost();
+  model::Alert alert;
+  alert.rule = incident.effect.rule = "etcdHighNumberOfFailedGRPCRequests";
+  alert.summary = "Lock requests are failing.";
+  const IncidentLogs logs{
+      .transitions = {{model::AlertEvent::What::kFiring, alert, kOutageBegan + 5min}}};
+  EXPECT_EQ(make_timeline(incident, logs).back().text, alert.summary);
 }
 
 TEST(IncidentTimeline, CountsRepeatedEvents) {

@@ -89,6 +89,11 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
   return best;
 }
 
+bool is_of_earlier_outage(const RecordedCause& cause, const model::Incident& incident) {
+  const auto& outages = incident.outages;
+  return cause.until && outages && !outages->ended.empty() && outages->ongoing_since > cause.until;
+}
+
 std::optional<WallTime> end_of_cause(const model::Incident& incident) {
   if (incident.analysis && incident.analysis->cause_until) return incident.analysis->cause_until;
   const auto& until = incident.effect.until;

@@ -14,6 +14,10 @@ namespace etcdmon::insight {
 std::optional<model::RecordedCause> recorded_cause_of(
     const model::Incident& incident, std::span<const model::RecordedCause> records);
 
+/// Whether writes have begun to fail again since the cause ended. Nothing says that it has
+/// returned.
+bool is_of_earlier_outage(const model::RecordedCause& cause, const model::Incident& incident);
+
 /// When the stored cause ended, at the latest with the problem; nullopt: it is current.
 std::optional<WallTime> end_of_cause(const model::Incident& incident);
 

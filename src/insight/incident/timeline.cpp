@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
 #include "alert/incident/consequences.hpp"
@@ -104,7 +105,10 @@ class Timeline {
          .text =
              decisive == nullptr ? incident_.title : alert::headline_of(*decisive, nullptr).text});
     for (const auto& [id, transition] : first) {
-      if (is_own_problem(transition->alert))
+      // No event names the requests that failed.
+      const bool names_requests =
+          &transition->alert == decisive && effect.rule == alert::kFailedRequests;
+      if (names_requests || is_own_problem(transition->alert))
         add({.at = transition->at,
              .kind = EntryKind::kAlert,
              .severity = transition->alert.severity,
@@ -221,10 +225,11 @@ std::string find_end(const model::Incident& incident,
   constexpr std::chrono::seconds kAfter{5};
   const auto ended = incident.effect.until ? incident.effect.until : incident.ended_at;
   if (!ended) return {};
+  const auto from = std::max<WallTime>(*ended - kBefore, incident.effect.since);
   const store::EventLogEntry* last = nullptr;
   const store::EventLogEntry* election = nullptr;
   for (const auto& event : events) {
-    if (event.at < *ended - kBefore || event.at > *ended + kAfter) continue;
+    if (event.at < from || event.at > *ended + kAfter) continue;
     // A member that was restarted also answers again.
     const bool is_later = last == nullptr || event.at > last->at ||
                           (event.at == last->at && event.type == "member_up");

@@ -1,0 +1,104 @@
+#include "insight/incident/neighbours.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <string_view>
+
+#include "alert/headline/problem.hpp"
+#include "alert/incident/situation.hpp"
+#include "alert/rules/reported.hpp"
+#include "insight/incident/timeline.hpp"
+#include "store/recorded_causes.hpp"
+
+namespace etcdmon::insight {
+
+namespace {
+
+using alert::Topic;
+
+// Checks and diagnoses read the values of a minute, so events are this far from their incident.
+constexpr std::chrono::seconds kEventsNear{75};
+
+WallTime first_sign_of(const model::Incident& incident) {
+  const auto began = incident.began_at.value_or(incident.started_at);
+  return incident.effect.rule.empty() ? began : std::min(began, incident.effect.since);
+}
+
+// Zero while the incident lasts.
+Duration distance_from(const model::Incident& incident, WallTime at) {
+  const auto began = first_sign_of(incident);
+  if (at < began) return began - at;
+  return incident.ended_at && at > *incident.ended_at ? at - *incident.ended_at : Duration(0);
+}
+
+bool overlap(const model::Incident& one, const model::Incident& other) {
+  return distance_from(one, first_sign_of(other)) == Duration(0) ||
+         distance_from(other, first_sign_of(one)) == Duration(0);
+}
+
+bool is_typical_of(const model::Incident& incident, const store::EventLogEntry& event) {
+  const std::string_view type = event.type;
+  if (type.starts_with("cause_")) {
+    const auto cause = store::cause_of_event(event);
+    return cause &&
+           std::ranges::find_first_of(cause->alerts, incident.alerts) != cause->alerts.end();
+  }
+  const auto& effect = incident.effect;
+  if (type == "leases_expired")
+    return effect.rule == alert::kLeasesExpired || incident.expired_leases > 0;
+  const auto problem = alert::fact_of(effect.rule, effect.subject);
+  const bool is_about_space = alert::filling_stage(problem) > 0;
+  if (type.starts_with("alarm_")) return is_about_space || problem.topic == Topic::kCorruptAlarm;
+  if (type.starts_with("defrag_") || type == "keys_deleted") return is_about_space;
+  if (type.starts_with("writes_")) return is_about_space || effect.level == model::Impact::kSlow;
+  if (!type.starts_with("member_") && !type.starts_with("leader_")) return false;
+  switch (problem.topic) {
+    case Topic::kLostMember:
+    case Topic::kCutOffMember:
+      return type.starts_with("leader_") || event.subject == alert::member_in(effect.subject);
+    case Topic::kNoQuorum:
+    case Topic::kNetwork:
+    case Topic::kMonitorIsolated:
+    case Topic::kFewerMembers:
+      return true;
+    default:
+      return false;
+  }
+}
+
+}  // namespace
+
+Neighbours::Neighbours(const model::Incident& incident, std::span<const model::Incident* const> all)
+    : incident_(incident) {
+  const auto from = first_sign_of(incident) - kShownBefore;
+  std::ranges::copy_if(all, std::back_inserter(others_), [&](const model::Incident* other) {
+    return other->cluster == incident.cluster && other->id != incident.id &&
+           other->severity > model::Severity::kInfo && other->ended_at.value_or(from) >= from &&
+           (!incident.ended_at || first_sign_of(*other) <= *incident.ended_at + kShownAfter);
+  });
+}
+
+void Neighbours::remove_their_events(std::vector<store::EventLogEntry>& events) const {
+  std::erase_if(events, [this](const store::EventLogEntry& event) {
+    const auto own = distance_from(incident_, event.at);
+    const bool is_typical = is_typical_of(incident_, event);
+    return std::ranges::any_of(others_, [&](const model::Incident* other) {
+      const auto distance = distance_from(*other, event.at);
+      if (own > kEventsNear && distance < own && !overlap(incident_, *other)) return true;
+      return distance <= kEventsNear && (distance < own || !is_typical) &&
+             is_typical_of(*other, event);
+    });
+  });
+}
+
+std::optional<WallTime> Neighbours::last_end_before() const {
+  std::optional<WallTime> last;
+  for (const auto* const other : others_) {
+    const auto until = other->effect.until ? other->effect.until : other->ended_at;
+    if (until && *until < first_sign_of(incident_)) last = std::max(last, until);
+  }
+  return last;
+}
+
+}  // namespace etcdmon::insight
