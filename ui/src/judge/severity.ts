@@ -1,5 +1,5 @@
 // Which alerts need an operator, and which of them first.
-import type { Alert, Headline, Severity } from "../data/types";
+import type { Alert, ClusterStatus, Headline, Severity } from "../data/types";
 
 const RANKS: Record<Severity, number> = { info: 0, warning: 1, critical: 2 };
 
@@ -10,6 +10,12 @@ export const bySeverity = (a: { severity: Severity }, b: { severity: Severity })
 /** Firing alerts with the severity warning or critical, without those that planned work expects. */
 export const seriousOf = (alerts: readonly Alert[]): Alert[] =>
   alerts.filter((alert) => alert.state === "firing" && alert.severity !== "info" && !alert.maintenance_id);
+
+/** Whether the next step is for a problem whose alerts are all pending, so that nobody knows of it yet. */
+export function isStillPending(next: ClusterStatus["next"], alerts: readonly Alert[]): boolean {
+  const own = alerts.filter((alert) => alert.rule === next?.rule && alert.severity !== "info");
+  return own.length > 0 && own.every((alert) => alert.state === "pending");
+}
 
 /** Firing alerts that most pages do not show. */
 export const informationalOf = (alerts: readonly Alert[]): Alert[] =>

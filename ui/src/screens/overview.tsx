@@ -32,7 +32,7 @@ import type { ClusterStatus, Member, Peers } from "../data/types";
 import { NOTABLE } from "../judge/events";
 import { headlineOf, outOfDate, pageTitle } from "../judge/headline";
 import { cutOff } from "../judge/member";
-import { seriousOf } from "../judge/severity";
+import { isStillPending, seriousOf } from "../judge/severity";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { LastHour } from "./last_hour";
@@ -94,6 +94,9 @@ function workText({ maintenance }: ClusterStatus, now: number): string {
   return `Maintenance by ${by} until ${since(parse(until) ?? now, now)}${reason ? `: “${reason}”` : "."}`;
 }
 
+// Who was notified of other alerts says nothing about the problem in the headline.
+const STILL_PENDING = "The alert for this problem is still pending.";
+
 function Content({ status }: { status: ClusterStatus }) {
   const { cluster } = status;
   const now = useNow(10_000);
@@ -118,6 +121,7 @@ function Content({ status }: { status: ClusterStatus }) {
   const isSplit = cut.size > 0;
   const problems = problemsOf(status.verdicts, listed).filter((row) => row.severity !== "info");
   const incident = incidentOf(serious);
+  const people = isStillPending(status.next, listed) && serious.length > 0 ? STILL_PENDING : peopleText(serious);
   const links = <Links {...{ peers, members, status }} />;
   return (
     <>
@@ -125,7 +129,7 @@ function Content({ status }: { status: ClusterStatus }) {
         headline={headline}
         at={status.timestamp}
         quorum={quorum}
-        note={areKnown ? peopleText(serious) || workText(status, now) : undefined}
+        note={areKnown ? people || workText(status, now) : undefined}
       >
         {alerts.problem ? <TryAgain /> : <AcknowledgeAll alerts={serious} />}
         {incident && (

@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import type { ClusterStatus } from "../data/types";
+import { isStillPending } from "./severity";
+import { alertOf } from "./testing";
+
+test("the next step may be for a problem that nobody was notified of", () => {
+  const next = { rule: "FsyncSlow" } as ClusterStatus["next"];
+  const pending = alertOf({ rule: "FsyncSlow", state: "pending" });
+  expect(isStillPending(next, [alertOf({}), pending])).toBe(true);
+  expect(isStillPending(next, [alertOf({ rule: "FsyncSlow" }), pending])).toBe(false);
+  expect(isStillPending(next, [alertOf({})])).toBe(false);
+  expect(isStillPending(null, [pending])).toBe(false);
+});
