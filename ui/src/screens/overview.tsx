@@ -120,8 +120,9 @@ function Content({ status }: { status: ClusterStatus }) {
   const facts = { status, members: answer.data?.members, leader, metrics, now };
   const isSplit = cut.size > 0;
   const problems = problemsOf(status.verdicts, listed).filter((row) => row.severity !== "info");
-  const incident = incidentOf(serious);
-  const people = isStillPending(status.next, listed) && serious.length > 0 ? STILL_PENDING : peopleText(serious);
+  const isPending = isStillPending(status.next, listed);
+  const incident = isPending ? null : incidentOf(serious);
+  const people = isPending && serious.length > 0 ? STILL_PENDING : peopleText(serious);
   const links = <Links {...{ peers, members, status }} />;
   return (
     <>
@@ -150,7 +151,7 @@ function Content({ status }: { status: ClusterStatus }) {
       ) : (
         <div className="next">
           <NextStep advice={status.next} finding={status.verdicts[0]} />
-          <Why facts={facts} problems={problems} alerts={serious} links={isSplit && links} />
+          <Why {...{ facts, problems, incident }} alerts={serious} links={isSplit && links} />
         </div>
       )}
       <section className="section">

@@ -17,6 +17,8 @@ interface Props {
   problems: readonly Problem[];
   /** Firing alerts of the cluster. */
   alerts: readonly Alert[];
+  /** The incident that the headline is about; null: there is none yet. */
+  incident: string | null;
   /** The links between members while the network splits the cluster. */
   links: ReactNode;
 }
@@ -25,10 +27,10 @@ interface Props {
 export const incidentOf = (alerts: readonly Alert[]): string | null =>
   openIncidents(alerts, [])[0]?.alerts.find((alert) => alert.incident_id)?.incident_id ?? null;
 
-export function Why({ facts, problems, alerts, links }: Props) {
+export function Why({ facts, problems, alerts, incident, links }: Props) {
   const { status, members = [] } = facts;
   const [open, setOpen] = useState(false);
-  const story = useIncidentSummary(incidentOf(alerts)).data;
+  const story = useIncidentSummary(incident).data;
   const isStopped = status.has_quorum === false || !status.has_leader;
   const more = address(status.cluster, "alerts");
   const title = alerts.length ? `${count(alerts.length, "alert")} firing` : count(problems.length, "problem");
