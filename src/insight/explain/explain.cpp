@@ -85,6 +85,11 @@ std::optional<WallTime> when_requests_last_failed(const RecordedPast& past) {
   return last;
 }
 
+// The newest point may be missing yet.
+bool fails_requests_at_the_time(const RecordedPast& past) {
+  return when_requests_last_failed(past) > past.at - std::chrono::seconds(30);
+}
+
 // What an explanation begins with.
 struct Lead {
   const RecordedCause* cause = nullptr;
@@ -101,7 +106,11 @@ Lead find_lead(const RecordedPast& past, const std::vector<RecordedCause>& recor
       return {found};
   }
   const auto last_end = last_end_of(records, past.at);
-  if (!last_end || has_problem_after(events, *last_end + kValuesLag, past.at)) return {};
+  if (!last_end) return {};
+  if (has_problem_after(events, *last_end + kValuesLag, past.at)) {
+    return {.problem = fails_requests_at_the_time(past) ? find_pending_problem(past, *last_end)
+                                                        : std::nullopt};
+  }
   auto problem = find_new_deviation(past, searched_from, *last_end);
   if (!problem) problem = find_pending_problem(past, *last_end);
   if (problem) return {.problem = std::move(problem)};
@@ -216,11 +225,6 @@ void link_alerts(std::vector<Occurrence>& ranked) {
     });
     if (cause != ranked.end()) alert.explained_by = cause->rank;
   }
-}
-
-// The newest point may be missing yet.
-bool fails_requests_at_the_time(const RecordedPast& past) {
-  return when_requests_last_failed(past) > past.at - std::chrono::seconds(30);
 }
 
 // The text of a problem is that of its start, so it must not read as the present.

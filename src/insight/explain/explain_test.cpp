@@ -376,6 +376,11 @@ TEST(Explain, SaysWhenAProblemWasIfThatIsNotTheTimeInQuestion) {
   quiet.add(minutes(7), "alert_pending", "etcdHighNumberOfFailedGRPCRequests", "Requests fail.");
   quiet.set(Metric::kErrorRatio, "", minutes(7), 0.22);
   EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (began 7 min earlier): "));
+  auto later = quiet.past();
+  later.events.push_back({.at = later.at - minutes(2),
+                          .type = "alert_firing",
+                          .subject = "etcdHighNumberOfFailedGRPCRequests"});
+  EXPECT_THAT(explain(later).summary, HasSubstr("latest problem")) << "once its alert has fired";
   quiet.set(Metric::kErrorRatio, "", minutes(5), 0);
   EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (ended 5 min "));
   quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(-1));

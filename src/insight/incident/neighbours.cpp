@@ -32,9 +32,14 @@ Duration distance_from(const model::Incident& incident, WallTime at) {
   return incident.ended_at && at > *incident.ended_at ? at - *incident.ended_at : Duration(0);
 }
 
+// Its alerts resolve later. nullopt: the problem continues.
+std::optional<WallTime> problem_end_of(const model::Incident& incident) {
+  return incident.effect.until ? incident.effect.until : incident.ended_at;
+}
+
 bool overlap(const model::Incident& one, const model::Incident& other) {
-  return distance_from(one, first_sign_of(other)) == Duration(0) ||
-         distance_from(other, first_sign_of(one)) == Duration(0);
+  return first_sign_of(one) < problem_end_of(other).value_or(WallTime::max()) &&
+         first_sign_of(other) < problem_end_of(one).value_or(WallTime::max());
 }
 
 bool is_typical_of(const model::Incident& incident, const store::EventLogEntry& event) {
@@ -95,7 +100,7 @@ void Neighbours::remove_their_events(std::vector<store::EventLogEntry>& events) 
 std::optional<WallTime> Neighbours::last_end_before() const {
   std::optional<WallTime> last;
   for (const auto* const other : others_) {
-    const auto until = other->effect.until ? other->effect.until : other->ended_at;
+    const auto until = problem_end_of(*other);
     if (until && *until < first_sign_of(incident_)) last = std::max(last, until);
   }
   return last;
