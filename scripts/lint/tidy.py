@@ -2,7 +2,8 @@
 
   --all      on every unit. A unit is what the compiler reads at once: one source, or the sources of a folder.
   --changed  on the C++ files that differ from the base, each through one unit that includes it. The base is TIDY_BASE; on a branch,
-             the merge base with origin/main; otherwise the newest release. If .clang-tidy differs, on every unit.
+             the merge base with origin/main; otherwise the newest release, or the commit in .ci/tidy-passed if that is later.
+             If .clang-tidy differs, on every unit.
   FILE...    on these files. The sources of other platforms are read only in this way, with the TIDY_BUILD of their preset.
 
 A unit that passed is not read again until its content, its headers, its flags, .clang-tidy or clang-tidy change.
@@ -29,6 +30,7 @@ from cpp_source import REPOSITORY
 
 CONFIG = ".clang-tidy"
 RELEASES = "tests/data/released"
+PASSED = ".ci/tidy-passed"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "etcd-monitor/tidy"
 CPP_FILE = re.compile(r"\.(?:c|cc|cpp|cxx|h|hh|hpp|hxx|ipp|inc|def)$")
 # Version 22 does not search system headers for findings, so it needs a third of the time. Ubuntu 24.04 only has 19.
@@ -96,13 +98,21 @@ def newest_release() -> Optional[str]:
     return find_commit(records[-1].read_text().strip()) if records else None
 
 
+def newest_passed() -> Optional[str]:
+    """Without the cache, the changes of a whole release take longer than the gate may."""
+    release, record = newest_release(), REPOSITORY / PASSED
+    passed = find_commit(record.read_text().strip()) if record.exists() else None
+    is_later = release and passed and try_git("merge-base", "--is-ancestor", release, passed) is not None
+    return passed if is_later else release
+
+
 def base_of_change() -> Optional[str]:
     if named := os.environ.get("TIDY_BASE"):
         if commit := find_commit(named):
             return commit
         raise Failure(f"TIDY_BASE={named} is not a commit of this clone")
     fork = try_git("merge-base", "HEAD", "origin/main")
-    return fork if fork and fork != git("rev-parse", "HEAD") else newest_release()
+    return fork if fork and fork != git("rev-parse", "HEAD") else newest_passed()
 
 
 def build_folder() -> Path:

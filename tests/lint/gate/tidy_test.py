@@ -123,6 +123,16 @@ class Tidy(unittest.TestCase):
         self.commit()
         self.assertEqual(self.tidy("--changed"), (0, {"b_test.cpp"}), "a branch uses its merge base")
 
+    def test_a_commit_that_has_passed_counts_until_the_next_release(self):
+        self.append("src/a/second.cpp", "int one_name();\n")
+        self.append(".ci/tidy-passed", self.commit())
+        self.append("tests/fixture.hpp", "int good_name();\n")
+        release = self.commit()
+        self.assertEqual(self.tidy("--changed"), (0, {"b_test.cpp"}))
+        (self.root / RELEASE).write_text(release)
+        self.tidy("--changed")
+        self.assertIn("ok (no files)", self.output)
+
     def test_without_the_newest_release_everything_is_read(self):
         (self.root / RELEASE).write_text("1" * 40)
         self.assertEqual(self.tidy("--changed"), (0, ALL_UNITS))
