@@ -8,7 +8,7 @@ export const incidentId = (name) => `${Buffer.from(name).toString("hex").slice(0
 /** `alert`: the id of the alert that opened it. */
 export const endedId = (alert) => `${alert.slice(0, 16)}-0`;
 
-const entry = (at, kind, severity, text, by = null) => ({ at: iso(at), kind, severity, text, by });
+const entry = (at, kind, severity, text, by = null) => ({ at: iso(at), kind, severity, text, by, of_other_incident: false });
 
 function open(name, headline, alerts, isAcknowledged) {
   const started = Date.parse(alerts[0].firing_since);
@@ -99,6 +99,7 @@ export function storyOf(incident, alerts, next) {
   const started = Date.parse(incident.started_at);
   const isOpen = incident.ended_at === null;
   const timeline = [
+    { ...entry(started - 25 * MINUTE, "event", "info", "Writes are back to normal."), of_other_incident: true },
     entry(started - 12 * MINUTE, "event", "warning", "infra2 refuses connections."),
     entry(started - 6 * MINUTE, "alert", "warning", "The disk of infra3 has 10 % of its space left."),
     entry(started, "impact", "critical", isOpen ? incident.headline.text : "Quorum is lost."),

@@ -103,6 +103,16 @@ test("an incident that has ended fits on one page of paper", async () => {
   await page.context().close();
 });
 
+test("the events of other incidents are folded away", async () => {
+  const { page } = await openTab(browser, `${url}/ui/incidents/${incidentId("ledger")}`);
+  const fold = page.getByRole("button", { name: "1 event of other incidents" });
+  await fold.waitFor();
+  expect(await page.getByText("Writes are back to normal.").count()).toBe(0);
+  await fold.click();
+  await page.getByText("Writes are back to normal.").waitFor();
+  await page.context().close();
+});
+
 test("the time of an event shows what happened before it", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/alerts/${alerts(DOWN)[0]?.id}`);
   await page.getByRole("button", { name: "What happened before?" }).click();

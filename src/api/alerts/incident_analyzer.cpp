@@ -157,7 +157,7 @@ Task<> IncidentAnalyzer::analyze(Incident incident) {
                             .limit = kMostEndingEvents};
     auto page = co_await sources_.log.events(std::move(query));
     insight::Neighbours(incident, sources_.alerts.notification_router().incidents().all())
-        .remove_their_events(page.events);
+        .take_their_events(page.events);
     analysis.ended_by = insight::find_end(incident, page.events);
     analysis.budget = sources_.objectives.error_budget(incident.cluster);
   }

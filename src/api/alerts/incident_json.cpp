@@ -186,7 +186,8 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
     out.begin_object();
     rest::write_time(out, "at", entry.at);
     out.member("kind", name_of(entry.kind)).member("severity", name_of(entry.severity));
-    out.member("text", entry.text).member_or_null("by", entry.by).end_object();
+    out.member("text", entry.text).member_or_null("by", entry.by);
+    out.member("of_other_incident", entry.of_other_incident).end_object();
   }
   out.end_array();
 }

@@ -246,7 +246,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   const auto all = incidents_of(sources_.alerts).all();
   IncidentHeadlines headlines(sources_.views, all);
   const insight::Neighbours neighbours(*incident, all);
-  neighbours.remove_their_events(logs->events);
+  logs->events_of_others = neighbours.take_their_events(logs->events);
   JsonWriter out;
   out.begin_object();
   write_incident(out, *incident, headlines.of(*incident), sources_.alerts.notification_router(),

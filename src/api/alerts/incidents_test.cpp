@@ -163,6 +163,25 @@ TEST_F(IncidentsTest, TellWhatHappened) {
   EXPECT_EQ(shown["writes"]["measure"], "bytes");
 }
 
+TEST_F(IncidentsTest, MarkTheEventsOfOtherIncidentsAndKeepThem) {
+  using namespace std::chrono_literals;
+  auto earlier = service.slow_disk;
+  earlier.cluster = "prod";
+  earlier.severity = model::Severity::kWarning;
+  earlier.started_at = test::kNoon - 20min;
+  earlier.ended_at = test::kNoon - 18min;
+  service.alerts.restore({.incidents = {{.incident = earlier}}}, clock.now());
+  for (const auto before : {19min, 1min})
+    log.record(store::EventLogEntry{
+        .at = test::kNoon - before, .type = "member_down", .cluster = "prod", .subject = "s3"});
+  const auto shown = json::parse(ask("GET", "/api/v1/incidents/0a").body);
+  std::vector<bool> marked;
+  for (const auto& entry : shown["timeline"]) {
+    if (entry["kind"] == "event") marked.push_back(entry["of_other_incident"]);
+  }
+  EXPECT_THAT(marked, testing::ElementsAre(true, false));
+}
+
 TEST_F(IncidentsTest, HaveTheSameTimesInTheListAndOnTheirPage) {
   using namespace std::chrono_literals;
   auto incident = service.slow_disk;

@@ -158,6 +158,7 @@ class IncidentPage {
   void add_timeline() {
     Rows rows;
     for (const auto& entry : story_.timeline) {
+      if (entry.of_other_incident) continue;
       const auto& by = entry.by;
       auto text = entry.text;
       if (entry.kind == "acknowledgement")
@@ -167,8 +168,12 @@ class IncidentPage {
         text = fmt::format("{}: {}", by, text);
       rows.push_back({moment(entry.at.value_or(started_)), std::move(text)});
     }
+    const auto left_out = story_.timeline.size() - rows.size();
     out_ += "\nTimeline\n";
     add_rows(std::move(rows));
+    if (left_out > 0)
+      out_ += fmt::format("  Not shown: {} event{} of other incidents. -o json lists all events.\n",
+                          left_out, left_out == 1 ? "" : "s");
   }
 
   const openapi::IncidentStory& story_;

@@ -54,6 +54,13 @@ Timeline
 )");
 }
 
+TEST(IncidentText, CountsTheEventsOfOtherIncidents) {
+  auto story = open_incident();
+  story["timeline"][0]["of_other_incident"] = true;
+  EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("m2 is down.")));
+  EXPECT_THAT(printed(story), testing::HasSubstr("Not shown: 1 event of other incidents."));
+}
+
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";

@@ -7,6 +7,7 @@
 
 #include "alert/headline/problem.hpp"
 #include "alert/incident/situation.hpp"
+#include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
 #include "insight/incident/timeline.hpp"
 #include "store/recorded_causes.hpp"
@@ -72,6 +73,15 @@ bool is_typical_of(const model::Incident& incident, const store::EventLogEntry& 
   }
 }
 
+// Nothing is known about what makes a user's rule fire.
+bool may_explain(const store::EventLogEntry& event, const model::Incident& incident) {
+  const auto& effect = incident.effect;
+  const bool is_about_its_member =
+      event.type.starts_with("member_") && event.subject == alert::member_in(effect.subject);
+  return is_about_its_member || alert::find_rule(effect.rule) == nullptr ||
+         is_typical_of(incident, event);
+}
+
 }  // namespace
 
 Neighbours::Neighbours(const model::Incident& incident, std::span<const model::Incident* const> all)
@@ -84,17 +94,24 @@ Neighbours::Neighbours(const model::Incident& incident, std::span<const model::I
   });
 }
 
-void Neighbours::remove_their_events(std::vector<store::EventLogEntry>& events) const {
-  std::erase_if(events, [this](const store::EventLogEntry& event) {
-    const auto own = distance_from(incident_, event.at);
-    const bool is_typical = is_typical_of(incident_, event);
-    return std::ranges::any_of(others_, [&](const model::Incident* other) {
-      const auto distance = distance_from(*other, event.at);
-      if (own > kEventsNear && distance < own && !overlap(incident_, *other)) return true;
-      return distance <= kEventsNear && (distance < own || !is_typical) &&
-             is_typical_of(*other, event);
-    });
+bool Neighbours::is_theirs(const store::EventLogEntry& event) const {
+  const auto own = distance_from(incident_, event.at);
+  const bool is_relevant = may_explain(event, incident_);
+  return std::ranges::any_of(others_, [&](const model::Incident* other) {
+    const auto distance = distance_from(*other, event.at);
+    const bool is_claimed = distance <= kEventsNear && is_typical_of(*other, event);
+    if (is_claimed && !is_relevant) return true;
+    return distance < own && !overlap(incident_, *other) && (is_claimed || own > kEventsNear);
   });
+}
+
+std::vector<store::EventLogEntry> Neighbours::take_their_events(
+    std::vector<store::EventLogEntry>& events) const {
+  const auto theirs = std::ranges::stable_partition(
+      events, [this](const store::EventLogEntry& event) { return !is_theirs(event); });
+  std::vector taken(std::make_move_iterator(theirs.begin()), std::make_move_iterator(theirs.end()));
+  events.erase(theirs.begin(), theirs.end());
+  return taken;
 }
 
 std::optional<WallTime> Neighbours::last_end_before() const {

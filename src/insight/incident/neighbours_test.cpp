@@ -53,10 +53,29 @@ TEST_F(Neighbourhood, EachEventIsShownWithTheIncidentsThatItMayConcern) {
     std::string shown_with;
     for (const auto* const incident : all_) {
       std::vector events{event};
-      Neighbours(*incident, all_).remove_their_events(events);
+      const auto taken = Neighbours(*incident, all_).take_their_events(events);
+      EXPECT_EQ(events.size() + taken.size(), 1U);
       if (!events.empty()) shown_with += incident->id + ' ';
     }
     EXPECT_EQ(shown_with, row.shown_with) << row.type << ' ' << row.subject;
+  }
+}
+
+TEST_F(Neighbourhood, AnEventThatMayExplainTwoIncidentsIsShownWithBoth) {
+  const struct {
+    const char* rule;
+    const char* subject;
+    bool is_shown;
+  } table[] = {{"ARuleOfTheUser", "", true},
+               {"etcdHighFsyncDurations", "m2", true},
+               {"etcdHighFsyncDurations", "m3", false},
+               {"QuorumLost", "", true}};
+  for (const auto& row : table) {
+    const auto incident = lasting("later", row.rule, row.subject, 2min + 3ms, 5min);
+    std::vector<store::EventLogEntry> events{
+        {.at = kFirstIncident + 2min, .type = "member_down", .subject = "m2"}};
+    EXPECT_EQ(Neighbours(incident, all_).take_their_events(events).empty(), row.is_shown)
+        << row.rule << ' ' << row.subject;
   }
 }
 

@@ -35,13 +35,15 @@ struct TimelineEntry {
   model::Severity severity = model::Severity::kInfo;
   std::string text;
   std::string by{};  ///< of notes and acknowledgements: the user
+  bool of_other_incident = false;
 };
 std::string_view name_of(TimelineEntry::Kind kind);  ///< "event"
 
 struct IncidentLogs {
-  std::vector<store::EventLogEntry> events;    ///< timeline_events(), in any order
-  std::vector<model::AlertEvent> transitions;  ///< of its alerts
-  std::vector<store::Attempt> attempts;        ///< to notify of its alerts
+  std::vector<store::EventLogEntry> events;              ///< timeline_events(), in any order
+  std::vector<model::AlertEvent> transitions;            ///< of its alerts
+  std::vector<store::Attempt> attempts;                  ///< to notify of its alerts
+  std::vector<store::EventLogEntry> events_of_others{};  ///< see Neighbours
 };
 /// The types of events in a timeline.
 std::vector<std::string> timeline_events();

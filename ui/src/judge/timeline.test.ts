@@ -8,6 +8,7 @@ const entry = (kind: TimelineEntry["kind"], text = "", by: string | null = null)
   severity: "critical",
   text,
   by,
+  of_other_incident: false,
 });
 
 test("only recoveries and ends are green, and what people wrote has no sign", () => {

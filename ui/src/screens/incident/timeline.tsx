@@ -106,7 +106,11 @@ export function Timeline({ story }: { story: IncidentStory }) {
   // On the day of its start, times have seconds.
   const started = parse(story.started_at) ?? 0;
   const [withAlerts, setWithAlerts] = useState(false);
-  const minor = leftOutOnPaper(story.timeline);
+  const [withOthers, setWithOthers] = useState(false);
+  const own = story.timeline.filter((entry) => !entry.of_other_incident);
+  const others = story.timeline.length - own.length;
+  const shown = withOthers ? story.timeline : own;
+  const minor = leftOutOnPaper(shown);
   return (
     <section className="timeline">
       <div className="head">
@@ -119,7 +123,7 @@ export function Timeline({ story }: { story: IncidentStory }) {
       </div>
       {withAlerts && <AlertList story={story} />}
       <ol className="tape">
-        {story.timeline.map((entry, index) => {
+        {shown.map((entry, index) => {
           const tone = toneOfEntry(entry);
           return (
             <li key={`${entry.at} ${entry.kind} ${index}`} className={minor.has(entry) ? "minor" : undefined}>
@@ -133,6 +137,11 @@ export function Timeline({ story }: { story: IncidentStory }) {
         })}
         {minor.size > 0 && <li className="on-paper">{minor.size} more in the dashboard</li>}
       </ol>
+      {others > 0 && (
+        <Fold open={withOthers} onToggle={() => setWithOthers(!withOthers)}>
+          {count(others, "event")} of other incidents
+        </Fold>
+      )}
       <NoteForm story={story} />
     </section>
   );
