@@ -99,7 +99,8 @@ void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
   if (!found_ && !is_rapid(growth.bytes, quota)) return;
   const WallTime began = now - growth.within;
   const auto latest = written_since(minutes, now - kLatestWrites);
-  if (!found_) {
+  const bool is_new = !found_;
+  if (is_new) {
     // The keys that were written most may have been deleted. Only writes that continue are blamed.
     if (took_over_at_ > began && latest.tally.total.bytes < kQuietPart * growth.bytes) return;
     took_over_at_ = {};
@@ -107,12 +108,17 @@ void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
   }
   if (!found_) return;
   if (auto leader = find_growing_group(latest, 0);
-      leader && !is_same_culprit(*leader, *found_) && leader->share >= kTakesOver &&
-      is_rapid(std::min(leader->share * latest.tally.total.bytes,
-                        growth.bytes_per_second * latest.seconds),
-               quota)) {
-    found_ = std::move(leader);
-    took_over_at_ = latest.start;
+      leader && !is_same_culprit(*leader, *found_) && leader->share >= kTakesOver) {
+    const auto added = std::min(leader->share * latest.tally.total.bytes,
+                                growth.bytes_per_second * latest.seconds);
+    if (is_rapid(added, quota)) {
+      found_ = std::move(leader);
+      took_over_at_ = latest.start;
+    } else if (is_new && !is_rapid(found_->share * growth.bytes, quota)) {
+      // A storm that has just begun will soon lead. Until then, neither is the cause.
+      found_.reset();
+      return;
+    }
   }
   const auto written = written_since(minutes, std::max(began, took_over_at_));
   const auto bytes =

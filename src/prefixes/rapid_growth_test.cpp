@@ -78,6 +78,21 @@ TEST(GrowthCulprit, IsNotBlamedForWhatRemainsAfterItsKeysWereRemoved) {
   }
 }
 
+TEST(GrowthCulprit, IsNotTheOrdinaryWriterWhenAStormBegins) {
+  constexpr std::size_t kLarge = 10'000;  // 0.6 MB a minute for each write a second
+  constexpr double kQuota = 9e6 * 100 / alert::kRapidGrowthLimit;
+  const auto minutes = test::WriteMinutes(10)
+                           .write(0, 10, 1, "/services/a", {}, kLarge)
+                           .write(8, 10, 7, "/reports/a", {}, kLarge)
+                           .all;
+  GrowthCulprit culprit;
+  // Together they exceed the limit of 9 MB. Each alone does not.
+  culprit.update({9.6e6, 9min, 8e4}, std::span(minutes).first(9), kQuota, test::kThree + 9min);
+  EXPECT_EQ(culprit.found().value_or(alert::RapidGrowth{}).prefix, "");
+  culprit.update({14.4e6, 10min, 8e4}, minutes, kQuota, test::kThree + 10min);
+  EXPECT_EQ(culprit.found().value_or(alert::RapidGrowth{}).prefix, "/reports/");
+}
+
 TEST(GrowthCulprit, IsTheWriterOfTheLatestStorm) {
   constexpr std::size_t kLarge = 100'000;  // 6 MB a minute for each write a second
   const auto events = [] {
