@@ -217,7 +217,8 @@ std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTim
     if (is_outage || ((is_failing || is_loss) && event.at > after + kEffectsShow)) last = &event;
   }
   if (last == nullptr) return std::nullopt;
-  return Occurrence{.at = last->at, .text = as_phrase(first_sentence(last->text))};
+  return Occurrence{
+      .at = last->at, .text = as_phrase(first_sentence(last->text)), .event_type = last->type};
 }
 
 std::vector<Occurrence> find_events(const RecordedPast& past) {

@@ -71,23 +71,31 @@ bool has_problem_after(const std::vector<Occurrence>& events, WallTime after, Wa
   });
 }
 
-// Until the time in question; nullopt: none did.
-std::optional<WallTime> when_requests_last_failed(const RecordedPast& past) {
+// The requests that failed between some time and the time in question.
+struct FailedRequests {
+  std::optional<WallTime> last{};  ///< nullopt: none did
+  double highest_share = 0;
+};
+
+FailedRequests failed_requests_since(const RecordedPast& past, WallTime since) {
   constexpr double kLeastFailedShare = 0.01;
-  std::optional<WallTime> last;
+  FailedRequests failed;
   for (const auto& series : past.series) {
     if (series.metric != model::Metric::kErrorRatio) continue;
     auto at = past.from;
     for (std::size_t i = 0; i < series.values.size() && at <= past.at; ++i, at += series.step) {
-      if (series.values[i] > kLeastFailedShare) last = std::max(last, std::optional(at));
+      if (at >= since && series.values[i] > kLeastFailedShare) {
+        failed.last = std::max(failed.last, std::optional(at));
+        failed.highest_share = std::max(failed.highest_share, series.values[i]);
+      }
     }
   }
-  return last;
+  return failed;
 }
 
 // The newest point may be missing yet.
 bool fails_requests_at_the_time(const RecordedPast& past) {
-  return when_requests_last_failed(past) > past.at - std::chrono::seconds(30);
+  return failed_requests_since(past, past.from).last > past.at - std::chrono::seconds(30);
 }
 
 // What an explanation begins with.
@@ -119,7 +127,7 @@ Lead find_lead(const RecordedPast& past, const std::vector<RecordedCause>& recor
   // It does not explain failures that began before it and outlasted it.
   problem = find_pending_problem(past, past.at - kSearched);
   if (last != nullptr && problem && problem->at < last->since - kValuesLag &&
-      when_requests_last_failed(past) > last_end)
+      failed_requests_since(past, past.from).last > last_end)
     return {.problem = std::move(problem)};
   return {last};
 }
@@ -229,13 +237,19 @@ void link_alerts(std::vector<Occurrence>& ranked) {
 
 // The text of a problem is that of its start, so it must not read as the present.
 std::string summary_of_problem(const Occurrence& problem, const RecordedPast& past) {
-  const auto failed = when_requests_last_failed(past);
+  const auto failed = failed_requests_since(past, problem.at - kFoundAtOnce);
   std::string when;
-  if (failed >= problem.at - kFoundAtOnce && !fails_requests_at_the_time(past))
-    when = fmt::format(" (ended {} earlier)", rough_duration(past.at - failed.value_or(past.at)));
+  if (failed.last && !fails_requests_at_the_time(past))
+    when = fmt::format(" (ended {} earlier)", rough_duration(past.at - *failed.last));
   else if (past.at - problem.at > kValuesLag)
     when = fmt::format(" (began {} earlier)", rough_duration(past.at - problem.at));
-  return fmt::format("No cause was diagnosed for the latest problem{}: {}.", when, problem.text);
+  auto text =
+      fmt::format("No cause was diagnosed for the latest problem{}: {}.", when, problem.text);
+  // A pending alert quotes an average that is mostly of the time before the failures.
+  if (failed.last && problem.event_type == "alert_pending")
+    text += fmt::format(" At the peak, {} of the cluster's requests failed.",
+                        human_percent(100 * failed.highest_share));
+  return text;
 }
 
 bool has_harmed_requests_after(const RecordedPast& past, WallTime after) {

@@ -381,6 +381,7 @@ TEST(Explain, SaysWhenAProblemWasIfThatIsNotTheTimeInQuestion) {
                           .type = "alert_firing",
                           .subject = "etcdHighNumberOfFailedGRPCRequests"});
   EXPECT_THAT(explain(later).summary, HasSubstr("latest problem")) << "once its alert has fired";
+  EXPECT_THAT(explain(later).summary, HasSubstr("fail. At the peak, 22 % of the cluster's"));
   quiet.set(Metric::kErrorRatio, "", minutes(5), 0);
   EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (ended 5 min "));
   quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(-1));
