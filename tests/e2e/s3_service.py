@@ -3,6 +3,7 @@ MD5 of the body, the region, and the session token. Its bucket has Object Lock, 
 credentials as STS, the credentials service of a container, and the metadata service of an instance do."""
 
 import base64
+import functools
 import hashlib
 import hmac
 import json
@@ -30,6 +31,9 @@ def _etag(body: bytes) -> str:
 
 
 class _Server(ThreadingHTTPServer):
+    # With the default of 5, the kernel drops simultaneous connections, and their clients wait for a second.
+    request_queue_size = 128
+
     def handle_error(self, request: object, client_address: object) -> None:
         # Clients that were interrupted do not read the answer.
         if not isinstance(sys.exc_info()[1], ConnectionError):
@@ -40,6 +44,7 @@ class S3Service:
     def __init__(self, bucket: str = "backups") -> None:
         self.bucket = bucket
         self.objects: Dict[str, bytes] = {}
+        self.etag = functools.cache(_etag)  # a real service does not read its objects to list them
         self.uploads: Dict[str, Tuple[str, Dict[int, bytes]]] = {}  # key and parts by id
         self.accounts = {"KEY": ("secret", "")}  # secret and session token by access key
         self.issued = 0  # requests for credentials
@@ -172,7 +177,7 @@ class _Handler(BaseHTTPRequestHandler):
             rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "").removeprefix(TOKEN)]
             if "delimiter" in query:
                 rest = [name for name in rest if query["delimiter"] not in name[len(query["prefix"]):]]
-            text = "".join(f"<Contents><Key>{escape(name)}</Key><ETag>{escape(_etag(service.objects[name]))}</ETag><Size>{len(service.objects[name])}</Size></Contents>"
+            text = "".join(f"<Contents><Key>{escape(name)}</Key><ETag>{escape(service.etag(service.objects[name]))}</ETag><Size>{len(service.objects[name])}</Size></Contents>"
                            for name in rest[:service.page_size])
             if len(rest) > service.page_size:
                 text += f"<NextContinuationToken>{escape(TOKEN + rest[service.page_size - 1])}</NextContinuationToken>"
@@ -183,7 +188,7 @@ class _Handler(BaseHTTPRequestHandler):
             first, last = map(int, self.headers["range"][len("bytes="):].split("-"))
             self.answer(206, service.objects[key][first:last + 1])
         else:
-            self.answer(200, service.objects[key], ETag=_etag(service.objects[key]))
+            self.answer(200, service.objects[key], ETag=service.etag(service.objects[key]))
 
     def on_put(self, key: str, query: Dict[str, str], body: bytes) -> None:
         if "uploadId" not in query:

@@ -192,6 +192,8 @@ def bucket_copy(archive: Archive) -> S3Service:
     for file in archive.folder.rglob("*"):
         if file.is_file():
             service.objects[f"perf/{file.relative_to(archive.folder)}"] = b"unread" if file in unread else file.read_bytes()
+    for content in service.objects.values():
+        service.etag(content)
     return service
 
 
