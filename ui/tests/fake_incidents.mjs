@@ -8,7 +8,14 @@ export const incidentId = (name) => `${Buffer.from(name).toString("hex").slice(0
 /** `alert`: the id of the alert that opened it. */
 export const endedId = (alert) => `${alert.slice(0, 16)}-0`;
 
-const entry = (at, kind, severity, text, by = null) => ({ at: iso(at), kind, severity, text, by, of_other_incident: false });
+const entry = (at, kind, severity, text, by = null) => ({
+  at: iso(at),
+  kind,
+  severity,
+  text,
+  by,
+  of_other_incident: false,
+});
 
 function open(name, headline, alerts, isAcknowledged) {
   const started = Date.parse(alerts[0].firing_since);

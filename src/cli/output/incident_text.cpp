@@ -158,7 +158,7 @@ class IncidentPage {
   void add_timeline() {
     Rows rows;
     for (const auto& entry : story_.timeline) {
-      if (entry.of_other_incident) continue;
+      if (entry.of_other_incident.value_or(false)) continue;
       const auto& by = entry.by;
       auto text = entry.text;
       if (entry.kind == "acknowledgement")

@@ -57,6 +57,8 @@ Timeline
 TEST(IncidentText, CountsTheEventsOfOtherIncidents) {
   auto story = open_incident();
   story["timeline"][0]["of_other_incident"] = true;
+  story["timeline"][1]["of_other_incident"] = false;
+  EXPECT_THAT(printed(story), testing::HasSubstr("ann acknowledged it"));
   EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("m2 is down.")));
   EXPECT_THAT(printed(story), testing::HasSubstr("Not shown: 1 event of other incidents."));
 }
