@@ -61,6 +61,8 @@ class Calibration:
         for attempt in range(2 if self.nightly else 6):
             if attempt:
                 self.repeated.add(phase)
+                for row in (row for group in rows.values() for row in group if not row.passes):
+                    print("repeated:", row.line(phase), file=sys.stderr, flush=True)
                 time.sleep(self.interval)
             self.current = self.api.json("/api/v1/metrics/current")
             self.now = time.time()
@@ -203,7 +205,8 @@ class Calibration:
             yield self.total(Metric.WATCHERS, "watchers", [0])
             for metric, name, intervals in ((Metric.REQUEST_RATE, "rates_seconds", 3), (Metric.LATENCY, "quantiles_seconds", 6)):
                 yield Row(metric, f"windows.{name}", self.current.get("windows", {}).get(name), [intervals * self.interval])
-        self.compare("idle", 3, self.health, self.requests, self.proposals, self.clients, rows)
+        # The additional write probes continue until the load has left their window.
+        self.compare("idle", 6, self.health, self.requests, self.proposals, self.clients, rows)
 
     def burst(self):
         """Points of the history do not change, so each attempt has its own burst."""
@@ -298,6 +301,9 @@ class Calibration:
         wait_for(lambda: self.elected()[-1] != member, PATIENCE, "an election", 0.5)
         self.cluster.start(member)
         self.cluster.await_healthy(member, PATIENCE)
+        # Probes that were proposed to the dead leader count as failed only when they time out.
+        wait_for(lambda: all(b"\netcd_server_proposals_pending 0\n" in self.cluster.page(name) for name in self.cluster.names),
+                 PATIENCE, "the lost proposals to fail", 0.5)
         self.client.reconnect(member)
         with self.client.writing(member, 50):
             self.compare("restart", 3, self.health, self.requests, self.proposals, rows)
