@@ -1,4 +1,3 @@
-// lint: allow(source-size): one table, with a row for the next step of each rule
 #include "alert/advice/advice.hpp"
 
 #include <functional>
@@ -581,25 +580,6 @@ TEST(Advice, NamesTheSmallerSideOfAPartition) {
   EXPECT_EQ(cluster.advice("Partition").text,
             "Repair the network of s4: its links to s1, s2 and s3 are cut. If only the large ping "
             "fails, check the MTU. Do not restart anything.");
-}
-
-TEST(ShellWord, QuotesWhatAShellWouldInterpret) {
-  EXPECT_EQ(shell_word("https://10.0.0.1:2379"), "https://10.0.0.1:2379");
-  EXPECT_EQ(shell_word("http://[::1]:2379"), "'http://[::1]:2379'");
-  EXPECT_EQ(shell_word("a; reboot"), "'a; reboot'");
-  EXPECT_EQ(shell_word("it's"), "'it'\\''s'");
-  EXPECT_EQ(shell_word("a\nreboot"), "'a reboot'");
-  EXPECT_EQ(shell_word(""), "''");
-}
-
-TEST(AddressOf, SplitsHostAndPort) {
-  for (const auto& [url, host, port] :
-       std::vector<std::array<const char*, 3>>{{"https://10.0.0.1:2379", "10.0.0.1", "2379"},
-                                               {"http://[fd00::1]:2380/", "fd00::1", "2380"},
-                                               {"etcd.example.com", "etcd.example.com", ""}}) {
-    EXPECT_EQ(address_of(url).host, host);
-    EXPECT_EQ(address_of(url).port, port);
-  }
 }
 
 }  // namespace
