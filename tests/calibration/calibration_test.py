@@ -301,7 +301,7 @@ class Calibration:
         wait_for(lambda: self.elected()[-1] != member, PATIENCE, "an election", 0.5)
         self.cluster.start(member)
         self.cluster.await_healthy(member, PATIENCE)
-        # Probes that were proposed to the dead leader count as failed only when they time out.
+        # Proposals that were sent to the dead leader count as failed only when they time out.
         wait_for(lambda: all(b"\netcd_server_proposals_pending 0\n" in self.cluster.page(name) for name in self.cluster.names),
                  PATIENCE, "the lost proposals to fail", 0.5)
         self.client.reconnect(member)
