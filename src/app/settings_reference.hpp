@@ -5,7 +5,7 @@
 
 namespace etcdmon::app {
 
-/// In Markdown: the output of `config docs`, and the contents of docs/configuration-reference.md.
+/// The Markdown that `config docs` prints and docs/reference/configuration.md contains.
 std::string settings_reference();
 
 }  // namespace etcdmon::app

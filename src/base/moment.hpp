@@ -1,4 +1,4 @@
-// base/moment.hpp: parses the times that people type or paste. docs/cli.md lists the forms.
+// base/moment.hpp: parses the times that people type or paste, as in docs/reference/cli.md.
 #pragma once
 
 #include <optional>

@@ -49,7 +49,7 @@ bool is_consequence(const Fact& fact);
 /// Facts about one cluster: what holds now, or what a channel was sent.
 using Situation = std::vector<Fact>;
 
-/// Why a fact is news. docs/routing.md has the same table.
+/// Why a fact is news. docs/reference/routing.md has the same table.
 enum class Reason : std::uint8_t {
   kNewProblem,
   kMemberLost,

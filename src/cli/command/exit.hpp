@@ -13,7 +13,7 @@
 
 namespace etcdmon::cli {
 
-/// Released programs depend on these values; docs/cli.md has the table. `ctl` passes on etcdctl's.
+/// Scripts depend on these values, which docs/reference/cli.md lists. `ctl` passes on etcdctl's.
 enum class Exit : int {
   kOk = 0,
   kFailed = 1,   ///< or the answer is no

@@ -1,5 +1,5 @@
-// cli/target/target.hpp: which monitor and which cluster a command works on. docs/cli.md has the
-// order.
+// cli/target/target.hpp: which monitor and which cluster a command works on.
+// docs/reference/cli.md has the order of precedence.
 #pragma once
 
 #include <cstddef>

@@ -47,7 +47,7 @@ inline constexpr std::string_view kUnknownCause = "unknown";
 
 /// One cause. Members that only wait for the ones named here have no finding of their own.
 struct StartFinding {
-  std::string_view cause = kUnknownCause;  ///< docs/log-messages.md lists them
+  std::string_view cause = kUnknownCause;  ///< see docs/reference/start-causes.md
   std::vector<std::string> members{};
   std::string headline{};
   std::vector<Evidence> evidence{};

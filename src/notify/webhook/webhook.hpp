@@ -33,7 +33,7 @@ struct WebhookOptions : CommonOptions {
 std::unique_ptr<Channel> make_webhook(const WebhookOptions& options,
                                       const ChannelDependencies& dependencies);
 
-/// The body that docs/channels.md describes.
+/// The body that docs/reference/channels.md describes.
 std::string webhook_body(const model::Notification& notification, std::string_view external_url);
 /// The body of Alertmanager's webhook, version 4.
 std::string alertmanager_body(const model::Notification& notification,
