@@ -1,6 +1,6 @@
 # An example configuration for etcd-monitor. Copy it to config.yaml, and enter your endpoints.
 # To set another key, remove the # before it. Keys that you leave commented out use the defaults of the installed release.
-# `etcd-monitor config check` validates the file. `etcd-monitor config docs` lists all keys, as does docs/configuration-reference.md.
+# `etcd-monitor config check` validates the file. `etcd-monitor config docs` lists all keys, as does docs/reference/configuration.md.
 
 clusters:
   - name: default
@@ -22,12 +22,12 @@ monitoring:
     #min_available_nodes: 2          # or the quorum, if that is larger
     #max_leader_changes: 3           # within an hour
 
-# The API and the dashboard. Anyone who can reach the port can read them, until you add TLS and logins: docs/security.md.
+# The API and the dashboard. Anyone who can reach the port can read them, until you add TLS and logins: docs/reference/security.md.
 api:
   #host: 0.0.0.0
   #port: 8080
 
-# Until a channel is enabled, alerts are only printed. Test one with `etcd-monitor alerts test slack`. More: docs/channels.md.
+# Until a channel is enabled, alerts are only printed. Test one with `etcd-monitor alerts test slack`. More: docs/reference/channels.md.
 alerts:
   slack:
     #enabled: true
@@ -45,11 +45,11 @@ alerts:
     #from: etcd-monitor@example.com
     #to: [ops-team@example.com, sre-team@example.com]
 
-# Where alerts and the history are kept across restarts. For PostgreSQL, see docs/history.md; for Redis, docs/fleet.md.
+# Where alerts and the history are kept across restarts. For PostgreSQL, see docs/reference/history.md; for Redis, docs/reference/standby.md.
 storage:
   #directory: /var/lib/etcd-monitor
 
-# The monitor takes and verifies backups if they have a directory or a bucket: docs/backup-storage.md.
+# The monitor takes and verifies backups if they have a directory or a bucket: docs/reference/backups.md.
 backup:
   #directory: /var/lib/etcd-monitor/backups
 

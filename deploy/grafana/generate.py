@@ -37,8 +37,8 @@ def generated(monitor_url: str = "") -> Dict[Path, str]:
 
 
 def documented_series() -> "set[str]":
-    """The families of /metrics that docs/api.md lists."""
-    text = (DOCS / "api.md").read_text(encoding="utf-8")
+    """The families of /metrics that docs/reference/metrics.md lists."""
+    text = (DOCS / "reference" / "metrics.md").read_text(encoding="utf-8")
     members = re.search(r"^## /api/v1/metrics/current\n(.*?)^## ", text, re.MULTILINE | re.DOTALL)
     assert members is not None
     return set(re.findall(r"^\| `((?:etcdmon|process)_\w+)` \|", text, re.MULTILINE)) | {
@@ -53,7 +53,7 @@ def faults() -> Iterator[str]:
             yield f"{path.relative_to(HERE.parent)} is out of date: run deploy/grafana/generate.py"
     for name, text in {**texts, RULES.name: RULES.read_text(encoding="utf-8")}.items():
         for unknown in sorted(set(re.findall(r"\b(etcdmon_\w+?)(?:_bucket)?\b", text)) - series):
-            yield f"{name}: docs/api.md does not list {unknown}"
+            yield f"{name}: docs/reference/metrics.md does not list {unknown}"
         for runbook in sorted(set(re.findall(r"/docs/runbooks/(\w+)", text))):
             if not (DOCS / "runbooks" / f"{runbook}.md").exists():
                 yield f"{name}: runbook {runbook} does not exist"

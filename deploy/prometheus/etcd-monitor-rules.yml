@@ -1,4 +1,4 @@
-# Prometheus alerting rules for etcd-monitor's metrics. See docs/grafana.md for which groups to use.
+# Prometheus alerting rules for etcd-monitor's metrics. See docs/reference/prometheus.md for which groups to use.
 #
 # The links point to the address that Prometheus scrapes. To use another one:
 #   sed -i 's|http://{{ $labels.instance }}|https://etcd-monitor.example.com|' etcd-monitor-rules.yml

@@ -11,7 +11,7 @@ DOCS = Path(__file__).resolve().parents[2] / "docs"
 # The first line of each table, and the page that has it.
 PAGES: Dict[str, Path] = {
     "| rule | severity |": DOCS / "runbooks" / "README.md",
-    "| yields | to |": DOCS / "rules.md",
+    "| yields | to |": DOCS / "reference" / "rules.md",
 }
 
 

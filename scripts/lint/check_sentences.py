@@ -17,7 +17,7 @@ import cpp_source
 from cpp_source import Finding
 
 # Programs write all or part of these pages. etcd-monitor also parses the runbooks, and prints their lines.
-EXEMPT = re.compile(r"docs/(?:runbooks/.*|configuration-reference\.md|development/performance\.md)")
+EXEMPT = re.compile(r"docs/(?:runbooks/.*|reference/configuration\.md|development/performance\.md)")
 
 FENCE = re.compile(r"\s*(`{3,}|~{3,})")
 ITEM = re.compile(r"\s*(?:[-*+]|\d+[.)]) +")

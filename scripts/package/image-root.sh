@@ -43,7 +43,7 @@ for package in "${owners[@]}"; do
 done
 "$here/third-party.sh" "$build" "$documentation" "${owners[@]}"
 cp "$here/../../LICENSE" "$here/../../config.example.yaml" "$documentation/"
-install -D -m 644 "$here/../../docs/configuration-reference.md" "$documentation/docs/configuration-reference.md"
+install -D -m 644 "$here/../../docs/reference/configuration.md" "$documentation/docs/reference/configuration.md"
 
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 echo "hosts: files dns" >"$root/etc/nsswitch.conf"

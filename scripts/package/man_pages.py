@@ -92,7 +92,7 @@ def configuration_page(reference):
                      f"Environment: {variable}." if variable else "", "A change needs a restart." if change == "restart" else ""]
             out += [".TP", f"{roff(key)} ({roff(value)})", roff(meaning), *(roff(note) for note in notes if note)]
         elif line and not line.startswith(("|", "# ")):
-            out += [".PP", roff(re.sub(r"\[[^]]+\]\((\S+\.md)\)", r"docs/\1", line))]
+            out += [".PP", roff(re.sub(r"\[[^]]+\]\((\S+\.md)\)", r"docs/reference/\1", line))]
     return out
 
 

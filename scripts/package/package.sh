@@ -84,7 +84,7 @@ pack_deb() {
   cmake --install "$build" --component library --strip --prefix "$PWD/$tree" >/dev/null
   cp -r examples "$work/"
   # The other pages are in the package of the program.
-  sed 's|](\([a-z-]*\.md\)|](../etcd-monitor/docs/\1|g' docs/client.md >"$work/client.md"
+  sed 's|](\([a-z-]*\.md\)|](../etcd-monitor/docs/reference/\1|g' docs/reference/client.md >"$work/client.md"
   maintainer=$(sed -n 's/^Maintainer: //p' deploy/debian/control)
   printf 'etcd-monitor (%s) stable; urgency=medium\n\n  * The changes are in CHANGELOG.md.\n\n -- %s  %s\n' \
     "$release" "$maintainer" "$changed" >"$work/debian/changelog"

@@ -23,10 +23,10 @@ compile=$work/compile
 mkdir -p "$compile/src/build/release"
 cp "$build/runtime-packages" "$compile/src/build/release/"
 scripts/package/image-root.sh "$build" "$compile/image"
-"$build/bin/etcd-monitor" config docs | cmp -s - "$compile/image/usr/share/doc/etcd-monitor/docs/configuration-reference.md" ||
+"$build/bin/etcd-monitor" config docs | cmp -s - "$compile/image/usr/share/doc/etcd-monitor/docs/reference/configuration.md" ||
   fail "the configuration reference is missing or outdated"
 
-# build FLAVOR: from the stages of the Dockerfile that it needs, with the arguments of docs/install.md.
+# build FLAVOR: from the stages of the Dockerfile that it needs, with the arguments of docs/reference/installation.md.
 build() {
   local other=debian arguments=()
   if [ "$1" = debian ]; then

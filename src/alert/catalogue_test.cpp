@@ -101,8 +101,8 @@ TEST(Catalogue, EveryResolvedAlertHasAHeadlineOfItsRule) {
 TEST(Catalogue, IsInTheDocumentation) {
   constexpr auto* kHint = "scripts/generate/rule_tables.py PROGRAM writes the tables";
   const auto docs = std::filesystem::path(testing_folders::source()) / "docs";
-  for (const auto& [page, table] :
-       {std::pair("runbooks/README.md", rule_table()), std::pair("rules.md", precedence_table())}) {
+  for (const auto& [page, table] : {std::pair("runbooks/README.md", rule_table()),
+                                    std::pair("reference/rules.md", precedence_table())}) {
     std::ostringstream text;
     text << std::ifstream(docs / page).rdbuf();
     EXPECT_THAT(text.str(), testing::HasSubstr(table)) << kHint;

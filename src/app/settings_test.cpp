@@ -306,8 +306,8 @@ TEST(ExampleFile, CommentedKeysAreRealAndShowTheDefaults) {
 }
 
 TEST(Reference, IsCurrent) {
-  EXPECT_TRUE(text_of(kSource / "docs/configuration-reference.md") == settings_reference())
-      << "run: etcd-monitor config docs >docs/configuration-reference.md";
+  EXPECT_TRUE(text_of(kSource / "docs/reference/configuration.md") == settings_reference())
+      << "run: etcd-monitor config docs >docs/reference/configuration.md";
 }
 
 TEST(Reference, ShowsEveryKey) {

@@ -139,11 +139,12 @@ TEST(Metric, NamesRoundTripAndAreDocumented) {
 }
 
 TEST(Metric, EveryOneHasItsRowInTheApiReference) {
-  std::ifstream file(testing_folders::source() + "/docs/api.md");
+  std::ifstream file(testing_folders::source() + "/docs/reference/metrics.md");
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   for (const auto& metric : metric_definitions()) {
     const auto row = "| `" + std::string(metric.name) + "` | " + std::string(metric.help) + " |\n";
-    EXPECT_NE(page.find(row), std::string::npos) << "docs/api.md needs this row: " << row;
+    EXPECT_NE(page.find(row), std::string::npos)
+        << "docs/reference/metrics.md needs this row: " << row;
   }
 }
 

@@ -70,15 +70,15 @@ TEST(Registry, OnlyChannelsThatNotifyNoUserOfThemTakeUpdates) {
 }
 
 TEST(Registry, EachChannelHasATestAndDocumentation) {
-  const auto docs = text_of("docs/channels.md");
-  const auto reference = text_of("docs/configuration-reference.md");
+  const auto docs = text_of("docs/reference/channels.md");
+  const auto reference = text_of("docs/reference/configuration.md");
   for (const auto& row : registry()) {
     const auto test = fmt::format("src/notify/{0}/{0}_test.cpp", row.name);
     EXPECT_TRUE(fs::exists(kRoot / test)) << test << " is missing";
     EXPECT_TRUE(docs.find(fmt::format("\n| `{}` |", row.name)) != std::string::npos)
-        << "the table in docs/channels.md has no line for the channel " << row.name;
+        << "the table in docs/reference/channels.md has no line for the channel " << row.name;
     EXPECT_TRUE(reference.find(fmt::format("\n## `alerts.{}`\n", row.name)) != std::string::npos)
-        << "docs/configuration-reference.md has no section for the channel " << row.name;
+        << "docs/reference/configuration.md has no section for the channel " << row.name;
   }
 }
 

@@ -37,7 +37,7 @@ KINDS = (("read", "Range"), ("write", "Put"))
 
 
 def with_probes(writes):
-    """The rate of proposals, with the additional write probes that docs/permissions.md states for three members."""
+    """The rate of proposals, with the additional write probes that docs/reference/permissions.md states for three members."""
     return writes + (min(writes / 2, 6) if writes >= 4 else 0)
 
 

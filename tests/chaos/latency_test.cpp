@@ -72,7 +72,7 @@ ETCDMON_NEWEST_AND_NIGHTLY(Latency);
 
 class LongLatency : public Latency {};
 
-// With the role of docs/permissions.md, and a learner that cannot be asked.
+// With the role of docs/reference/permissions.md, and a learner that cannot be asked.
 TEST_P(LongLatency, AnIdleClusterGetsMoreReadsButNoMoreWrites) {
   EtcdCluster cluster(options());
   const auto learner = cluster.add_learner();

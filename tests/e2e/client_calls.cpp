@@ -1,6 +1,6 @@
-// client_calls.cpp: checks calls of the client library whose results the examples of docs/client.md
-// only print. Its argument is the URL of an etcd with one member; with `full` as the second one,
-// the database of that etcd is full.
+// client_calls.cpp: checks calls of the client library whose results the examples
+// of docs/reference/client.md only print. Its argument is the URL of an etcd with one member; with
+// `full` as the second one, the database of that etcd is full.
 #include <chrono>
 #include <iostream>
 #include <string_view>

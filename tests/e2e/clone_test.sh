@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # clone_test.sh: installs the last commit as README.md describes, from a clone outside this checkout, and runs the program. Then it builds a
-# program that takes the client with FetchContent, as docs/client.md describes, installs and runs that.
+# program that takes the client with FetchContent, as docs/reference/client.md describes, installs and runs that.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 source=$(git -C "$here" rev-parse --show-toplevel)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""command_line_test.py ETCD_MONITOR: every command and subcommand follows the conventions of docs/cli.md."""
+"""command_line_test.py ETCD_MONITOR: every command and subcommand follows the conventions of docs/reference/cli.md."""
 
 import contextlib
 import json
@@ -211,7 +211,7 @@ class Case(unittest.TestCase):
         self.assertCountEqual(re.findall(r"^  ([a-z-]+)  +\S", self.output("help").split("Examples:")[0], re.M), self.commands())
 
     def test_every_subcommand_has_its_own_help(self):
-        documented = re.findall(r"^\| (\d+) \|", (Path(__file__).parents[2] / "docs/cli.md").read_text(), re.M)
+        documented = re.findall(r"^\| (\d+) \|", (Path(__file__).parents[2] / "docs/reference/cli.md").read_text(), re.M)
         for path in self.paths():
             if path in ("help", "completion"):
                 continue

@@ -169,7 +169,7 @@ class Slack(http.server.BaseHTTPRequestHandler):
 
 
 class Secured(Terminal):
-    """As the deployment `secured` of the matrix. The user is created by the commands of docs/permissions.md."""
+    """As the deployment `secured` of the matrix. The user is created by the commands of docs/reference/permissions.md."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -188,7 +188,7 @@ class Secured(Terminal):
         self.type(f"{etcdctl} user add root:planted-root; {etcdctl} user grant-role root root; {etcdctl} auth enable")
         self.root = f"{etcdctl} --user=root:planted-root"
         (self.folder / "password").write_text("planted-password\n")
-        for line in lines_of("docs/permissions.md", "role"):
+        for line in lines_of("docs/reference/permissions.md", "role"):
             line = line.replace("etcdctl --endpoints=$ONE --user=root", self.root).replace("user add", "user add --interactive=false")
             self.type(line, stdin="planted-password\n")
         self.slack = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Slack)

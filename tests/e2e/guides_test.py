@@ -17,6 +17,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 MONITOR = Path(sys.argv.pop(1)).resolve()
 DOCS = ROOT / "docs"
 SUMMARY = DOCS / "IMPLEMENTATION_SUMMARY.md"
+PAGES = sorted([*DOCS.glob("*.md"), *DOCS.glob("reference/*.md")])
 BLOCK = re.compile(r"^```bash run\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
@@ -62,16 +63,16 @@ class Pages(unittest.TestCase):
         answers = {
             "The cluster has stopped. What now?": "docs/runbooks/QuorumLost.md",
             "Writes fail since the database is full": "docs/runbooks/AlarmNospace.md",
-            "Why did it break at 03:12?": "docs/analysis.md#what-happened-before",
-            "What does this line of the log mean?": "docs/log-messages.md",
-            "The machine of a member is lost": "docs/membership.md#replace-a-member",
-            "May I stop this member?": "docs/membership.md#before-a-member-goes-down",
+            "Why did it break at 03:12?": "docs/reference/analysis.md#what-happened-before",
+            "What does this line of the log mean?": "docs/reference/log-messages.md",
+            "The machine of a member is lost": "docs/reference/members.md#replace-a-member",
+            "May I stop this member?": "docs/reference/members.md#before-a-member-goes-down",
             "How do I restore a backup?": "docs/backups.md#restoring-a-cluster",
             "Why did no message arrive?": "docs/troubleshooting.md#a-notification-did-not-arrive",
-            "What must a configuration for production have?": "docs/configuration.md#a-production-configuration",
-            "What does the monitor cost etcd?": "docs/permissions.md#requests-and-their-cost",
-            "How does the monitor log in to etcd?": "docs/permissions.md#a-role-with-the-least-privilege",
-            "Who may see and change what?": "docs/security.md",
+            "What must a configuration for production have?": "docs/reference/settings.md#a-production-configuration",
+            "What does the monitor cost etcd?": "docs/reference/permissions.md#requests-and-their-cost",
+            "How does the monitor log in to etcd?": "docs/reference/permissions.md#a-role-with-the-least-privilege",
+            "Who may see and change what?": "docs/reference/security.md",
         }
         first = links_of(ROOT / "README.md")
         second = first.union(*(links_of(ROOT / link.partition("#")[0]) for link in first if link.endswith(".md")))
@@ -99,7 +100,7 @@ class Pages(unittest.TestCase):
                         self.assertIn(anchor, anchors.get(target, set()))
 
     def test_webhook_sample_has_the_fields_that_are_sent(self) -> None:
-        section = (DOCS / "channels.md").read_text(encoding="utf-8").partition("\n## Webhook\n")[2]
+        section = (DOCS / "reference/channels.md").read_text(encoding="utf-8").partition("\n## Webhook\n")[2]
         sample = json.loads(section.partition("```json\n")[2].partition("```")[0])
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "config.yaml").write_text("alerts: {exec: {enabled: true, command: [tee, sent.json]}}\n")
@@ -112,7 +113,7 @@ class Pages(unittest.TestCase):
         """CMakeLists.txt defines the version. Helm and Docker cannot read it there, and readers copy commands."""
         version = subprocess.run([MONITOR, "version"], capture_output=True, check=True, text=True).stdout.split()[1]
         pattern = re.compile(r"(?:^(?:appV|v)ersion: |image\.version=|etcd-monitor[:-])(\d+\.\d+\.\d+)", re.MULTILINE)
-        for path in [ROOT / "deploy/helm/etcd-monitor/Chart.yaml", ROOT / "Dockerfile", *sorted(DOCS.glob("*.md"))]:
+        for path in [ROOT / "deploy/helm/etcd-monitor/Chart.yaml", ROOT / "Dockerfile", *PAGES]:
             with self.subTest(file=path.relative_to(ROOT).as_posix()):
                 self.assertLessEqual(set(pattern.findall(path.read_text(encoding="utf-8"))), {version})
 
@@ -157,7 +158,7 @@ class WithDemo(unittest.TestCase):
 
 class Blocks(WithDemo):
     def test_work(self) -> None:
-        for page in sorted(DOCS.glob("*.md")):
+        for page in PAGES:
             if blocks := BLOCK.findall(page.read_text(encoding="utf-8")):
                 with self.subTest(page=page.name):
                     self.run_script("\n".join(blocks))

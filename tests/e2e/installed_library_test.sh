@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# installed_library_test.sh BUILD: installs BUILD in a temporary folder, then builds the examples, those of docs/client.md and the programs of all
+# installed_library_test.sh BUILD: installs BUILD in a temporary folder, then builds the examples, those of docs/reference/client.md and the programs of all
 # earlier releases against the installed libraries, and runs them on a real etcd with one member.
 set -euo pipefail
 build=$1
@@ -24,10 +24,10 @@ cmake --build "$tmp/example" >"$tmp/build.log" || fail "$(cat "$tmp/build.log")"
 lib=$(dirname "$(find "$tmp/prefix" -name 'libetcdmon.so' | head -n 1)")
 compile() { "${CXX:-c++}" -std=c++20 -I "$tmp/prefix/include" "$1" -L "$lib" -l"$2" -o "$3" || fail "does not compile: $1"; }
 # The first example of the page is a whole program.
-awk '/^```cpp$/ { inside = 1; next } inside && /^```$/ { exit } inside' "$source/docs/client.md" >"$tmp/first.cpp"
+awk '/^```cpp$/ { inside = 1; next } inside && /^```$/ { exit } inside' "$source/docs/reference/client.md" >"$tmp/first.cpp"
 read -ra flags < <(PKG_CONFIG_PATH=$(dirname "$(find "$tmp/prefix" -name etcdmon-client.pc)") pkg-config --cflags --libs etcdmon-client)
-"${CXX:-c++}" -std=c++20 "$tmp/first.cpp" "${flags[@]}" -o "$tmp/first" || fail "the first example of docs/client.md does not compile"
-"$here/page_examples.py" "$source/docs/client.md" >"$tmp/page.cpp"
+"${CXX:-c++}" -std=c++20 "$tmp/first.cpp" "${flags[@]}" -o "$tmp/first" || fail "the first example of docs/reference/client.md does not compile"
+"$here/page_examples.py" "$source/docs/reference/client.md" >"$tmp/page.cpp"
 compile "$tmp/page.cpp" etcdmon-client "$tmp/page"
 compile "$here/client_calls.cpp" etcdmon-client "$tmp/calls"
 mkdir "$tmp/released"
@@ -53,7 +53,7 @@ cd "$tmp"
 for folder in /usr/bin "$source/.deps/etcd-3.5/usr/bin" ${ETCDMON_ETCD_DIR:+"$ETCDMON_ETCD_DIR"/*}; do
   [ -x "$folder/etcd" ] || continue
   export PATH=$folder:$PATH
-  "$here/with_etcd.sh" sh -c './page "$ETCD_URL"' || fail "docs/client.md: an example fails with $folder/etcd"
+  "$here/with_etcd.sh" sh -c './page "$ETCD_URL"' || fail "docs/reference/client.md: an example fails with $folder/etcd"
   "$here/with_etcd.sh" sh -c './calls "$ETCD_URL"' || fail "client_calls.cpp fails with $folder/etcd"
   ETCD_QUOTA_BACKEND_BYTES=1 "$here/with_etcd.sh" sh -c './calls "$ETCD_URL" full' || fail "client_calls.cpp fails with $folder/etcd and a full database"
 done

@@ -29,7 +29,7 @@ cp "$program" "$root/new.deb"
 install_package /new.deb
 [ ! -e "$root/etc/systemd/system/multi-user.target.wants/etcd-monitor.service" ] || fail "installing enabled the service"
 inside etcd-monitor config check --config=/etc/etcd-monitor/config.example.yaml >/dev/null || fail "the example configuration is invalid"
-inside etcd-monitor config docs | cmp -s - "$root/usr/share/doc/etcd-monitor/docs/configuration-reference.md" ||
+inside etcd-monitor config docs | cmp -s - "$root/usr/share/doc/etcd-monitor/docs/reference/configuration.md" ||
   fail "the configuration reference is missing or outdated"
 "$here/with_etcd.sh" "$here/main_job.sh" chroot "$root" etcd-monitor
 

@@ -1,4 +1,4 @@
-"""tests/known_faults.yaml is complete, and docs/known-issues.md lists what users can see of it."""
+"""tests/known_faults.yaml is complete, and docs/development/known-faults.md lists what users can see of it."""
 
 import re
 import unittest
@@ -40,7 +40,7 @@ class KnownFaults(unittest.TestCase):
         self.assertEqual(len(ENTRIES), ENTRY_COUNT)
 
     def test_the_manual_lists_what_users_see(self):
-        page = (ROOT / "docs/known-issues.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs/development/known-faults.md").read_text(encoding="utf-8")
         items = [" ".join(item.split()) for item in re.findall(r"^- (.*(?:\n  .*)*)", page, re.MULTILINE)]
         self.assertCountEqual(items, {entry["user_sees"] for _, entry in ENTRIES if "user_sees" in entry})
 

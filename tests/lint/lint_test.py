@@ -166,7 +166,7 @@ class Sentences(unittest.TestCase):
                 self.assertEqual(self.fixed(text), ((0, set()), text))
 
     def test_pages(self):
-        for name, code in [("README.md", 1), ("docs/adr/a.md", 1), ("docs/runbooks/A.md", 0), ("docs/configuration-reference.md", 0)]:
+        for name, code in [("README.md", 1), ("docs/adr/a.md", 1), ("docs/runbooks/A.md", 0), ("docs/reference/configuration.md", 0)]:
             with self.subTest(name):
                 self.assertEqual(self.fixed("One. Two.\n", name)[0][0], code)
 

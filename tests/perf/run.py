@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes build/perf/NUMBER.md.
 
-It also updates the sections that docs/development/performance.md already has, and the sizing table of docs/install.md.
+It also updates the sections that docs/development/performance.md already has, and the sizing table of docs/reference/installation.md.
 Without a NUMBER all are taken, in about three hours. The programs must be built: scripts/test/perf.sh does that first.
 """
 

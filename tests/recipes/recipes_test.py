@@ -265,11 +265,11 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         self.add_volume("monitoring", "etcd-monitor")
         self.network.dns.set("etcd-monitor-etcd.kube-system.svc.cluster.local", self.machine.address)
         self.type(f"{installations.KubeadmNode.etcdctl} --endpoints=https://127.0.0.1:2379 put /kept value")
-        _, secret, install = blocks("kubernetes.md", "", "Installation with Helm")
+        _, secret, install = blocks("reference/kubernetes.md", "", "Installation with Helm")
         self.follow_blocks(secret)
         # Without kube-proxy, `helm test` cannot reach the Service.
         self.follow_blocks(install.splitlines()[0])
-        output = self.follow_blocks(*blocks("kubernetes.md", "bash", "A first message and a verified backup"))
+        output = self.follow_blocks(*blocks("reference/kubernetes.md", "bash", "A first message and a verified backup"))
         self.expect_message_and_backup(output, "kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
 
     def test_recipes(self):

@@ -23,7 +23,7 @@ let url: string;
 const outside: string[] = [];
 
 async function startNginx(port: number): Promise<ChildProcess> {
-  const manual = readFileSync(new URL("../../docs/dashboard.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../docs/reference/dashboard.md", import.meta.url), "utf8");
   const example = /```nginx\n([^`]+)```/.exec(manual)?.[1] ?? "";
   const certificate = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost";
   execFileSync("openssl", `${certificate} -keyout key.pem -out cert.pem`.split(" "), { cwd: folder, stdio: "ignore" });

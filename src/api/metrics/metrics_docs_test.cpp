@@ -1,4 +1,4 @@
-// Holds the table of metrics in docs/api.md to the code.
+// Checks the table of metrics in docs/reference/metrics.md against the code.
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -58,7 +58,7 @@ Helps families_in_code() {
 }
 
 Helps families_in_docs() {
-  const auto page = text_of(testing_folders::source() + "/docs/api.md");
+  const auto page = text_of(testing_folders::source() + "/docs/reference/metrics.md");
   const auto begin = page.find("\n## /metrics\n");
   const auto text = page.substr(begin, page.find("\n## ", begin + 1) - begin);
   const std::regex pattern(R"re(\n\| `([a-z0-9_]+)` \|(?: (.*) \|)?)re");
@@ -75,11 +75,12 @@ TEST(MetricsDocs, HaveOneRowWithTheHelpOfEachFamily) {
   for (const auto& [family, help] : in_code) {
     EXPECT_FALSE(help.empty()) << family << " is not followed by its help";
     EXPECT_TRUE(in_docs.contains(family) && in_docs.at(family) == help)
-        << "docs/api.md, /metrics, needs this row: | `" << family << "` | " << help << " |";
+        << "docs/reference/metrics.md, /metrics, needs this row: | `" << family << "` | " << help
+        << " |";
   }
   for (const auto& [family, help] : in_docs)
     EXPECT_TRUE(in_code.contains(family))
-        << "docs/api.md, /metrics, has " << family << ", which no source exports";
+        << "docs/reference/metrics.md, /metrics, has " << family << ", which no source exports";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-"""Mutual TLS and etcd's authentication, with the roles of docs/permissions.md. The monitor has one endpoint."""
+"""Mutual TLS and etcd's authentication, with the roles of docs/reference/permissions.md. The monitor has one endpoint."""
 
 import shutil
 import ssl

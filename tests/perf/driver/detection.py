@@ -168,7 +168,7 @@ def measure(quick: bool) -> Section:
         "A three-member cluster of each etcd version, and a monitor with default intervals (pulse 1 s, `--election-timeout` 1 s). Times count "
         "from the signal that kills or suspends a member, until the line appears on the monitor's standard output (*console*) or "
         "`/api/v1/cluster/members` reports `unreachable` (*API*). A leader change counts from the entry in the new leader's log, and startup from "
-        "the start of the process. Notifications also wait for the `for` of their [rule](../rules.md).",
+        "the start of the process. Notifications also wait for the `for` of their [rule](../reference/rules.md).",
         quick=quick)
     benches = []
     with scratch() as top:

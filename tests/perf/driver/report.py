@@ -12,7 +12,7 @@ from .machine import ROOT
 
 KEPT = ROOT / "build" / "perf"
 PAGE = ROOT / "docs" / "development" / "performance.md"
-INSTALL_PAGE = ROOT / "docs" / "install.md"
+INSTALL_PAGE = ROOT / "docs" / "reference" / "installation.md"
 
 
 @dataclass

@@ -1,4 +1,4 @@
-"""The sizing table of docs/install.md: memory, CPU and disk for 3 to 10,000 members."""
+"""The sizing table of docs/reference/installation.md: memory, CPU and disk for 3 to 10,000 members."""
 
 import contextlib
 import re
@@ -140,7 +140,7 @@ def measure(quick: bool) -> Section:
     most = largest.CLUSTERS * largest.MEMBERS
     section = Section(
         "sizing", "Sizing",
-        "This is the method of the [sizing table](../install.md#sizing). One monitor for each row runs with default settings and a state directory.\n\n"
+        "This is the method of the [sizing table](../reference/installation.md#sizing). One monitor for each row runs with default settings and a state directory.\n\n"
         f"- The 3 members are etcd {version.name} under {RATE} operations a second. The others are simulated, in clusters of five, and serve the `/metrics` page of a real member under load.\n"
         f"- The last row is scaled from {most:,} members, which fit into the machine's limit of 20,000 open files. It is measured alone, and the other rows at the same time.\n"
         f"- CPU is the average of {minutes} minutes that begin 30 s after all members were found. Memory is the peak RSS until their end.\n"

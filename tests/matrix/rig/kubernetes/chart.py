@@ -1,4 +1,4 @@
-"""The installation of docs/kubernetes.md, in the chart's default mode."""
+"""The installation of docs/reference/kubernetes.md, in the chart's default mode."""
 
 import base64
 import json
