@@ -17,9 +17,8 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Sequence
 from generate import DASHBOARDS, RULES
 from panels import NOT_SCRAPED
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests" / "perf"))
-from driver import certificates, etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, run, tool, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
+from harness import Http, Program, certificates, etcds, free_port, run, tool, wait_for  # noqa: E402
 
 # Part of a query, and what it needs to return data.
 CONDITIONS = {

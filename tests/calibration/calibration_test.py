@@ -18,9 +18,9 @@ from pathlib import Path
 from table import ETCD_BUCKET, GRPC_BUCKET, Metric, Row, within
 from truth import DEADLINE, Client, Kernel, Traffic, repeating, sockets
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import certificates, etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, quantile, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, certificates, etcds, free_port, wait_for  # noqa: E402
+from harness.samples import quantile  # noqa: E402
 
 IN_NAMESPACE = "ETCDMON_CALIBRATION_FOLDER"
 PATIENCE = 90

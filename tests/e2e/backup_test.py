@@ -17,9 +17,8 @@ import zipfile
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Sequence
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 SUITE = sys.argv.pop(1)

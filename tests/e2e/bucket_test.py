@@ -20,10 +20,9 @@ from pathlib import Path
 from typing import Any, Dict, List
 from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Program, wait_for  # noqa: E402
-from s3_service import REGION, S3Service  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Program, etcds, wait_for  # noqa: E402
+from harness.s3_service import REGION, S3Service  # noqa: E402
 
 IN_OWN_NETWORK = "BUCKET_TEST_IN_OWN_NETWORK"
 WEED = Path(__file__).parents[2] / ".deps/seaweedfs/bin/weed"
@@ -115,7 +114,7 @@ class Credentials(BucketCase):
         del self.s3["region"]
         self.assertEqual(self.run_backup("list", AWS_REGION=REGION).returncode, 0)
         self.assertIn(f"set `backup.s3.region` to {REGION}", self.run_backup("list", AWS_REGION="eu-other-1").stderr)
-        with mock.patch("s3_service.REGION", "us-east-1"):
+        with mock.patch("harness.s3_service.REGION", "us-east-1"):
             self.assertEqual(self.run_backup("list", AWS_REGION="eu-other-1").returncode, 0, "the bucket is in the default region")
 
     def test_objects_of_other_programs_may_have_any_name(self) -> None:

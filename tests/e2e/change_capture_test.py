@@ -17,12 +17,11 @@ import urllib.request
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Tuple
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
-from driver import bulk, etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, memory_mb, wait_for  # noqa: E402
-from rig.certificates import Authority  # noqa: E402
-from s3_service import REGION, S3Service  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, bulk, etcds, free_port, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
+from harness.processes import memory_mb  # noqa: E402
+from harness.s3_service import REGION, S3Service  # noqa: E402
 
 if "SmallVolume" in sys.argv and not os.environ.get("HAS_OWN_MOUNTS"):
     os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"HAS_OWN_MOUNTS": "yes"})

@@ -15,9 +15,8 @@ import urllib.request
 from pathlib import Path
 from typing import Dict, List, NamedTuple
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d"

@@ -21,9 +21,8 @@ from typing import Any, Callable, Dict, List, Optional, Tuple
 
 import jsonschema
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR, NODE_TOOLS = sys.argv[1:3]
 del sys.argv[1:3]

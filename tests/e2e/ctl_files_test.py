@@ -21,9 +21,9 @@ import urllib.request
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Optional, Sequence
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import certificates, etcds  # noqa: E402
-from s3_service import REGION, S3Service  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import certificates, etcds  # noqa: E402
+from harness.s3_service import REGION, S3Service  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 NAMESPACE = "/registry/namespaces/shop"

@@ -9,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import threading
+import sys
 import time
 import unittest
 from datetime import datetime, timezone
@@ -17,9 +18,12 @@ from typing import Any, Dict, List, Optional
 
 import ctl_files_test as files
 from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, WIDGET, encoded, stored
-from driver import etcds, machine, past
-from driver.machine import Program, free_port, wait_for
-from s3_service import REGION, S3Service
+from harness import ROOT, Program, etcds, free_port, processes, wait_for
+from harness.s3_service import REGION, S3Service
+
+# LongLog checks the search on the generated change log that `make perf` measures.
+sys.path.append(str(ROOT / "tests/perf"))
+from driver import past  # noqa: E402
 
 CONFIG = "--config=monitor.yaml"
 MAP = "/registry/configmaps/shop/settings"
@@ -380,7 +384,7 @@ class LongLog(PastCase):
         etcdutl = Path(self.version.etcd).with_name("etcdutl")
         if not etcdutl.exists():
             self.skipTest(f"etcd {self.version.name} has no etcdutl")
-        machine.BIN = Path(MONITOR).parent
+        processes.BIN = Path(MONITOR).parent
         minutes = 300
         archive = past.Archive(self.folder, int(self.call("kv/range", key=encoded("tick"))["header"]["cluster_id"]), minutes)
         ago: Dict[int, List[past.Change]] = {290: [(key, b"good") for key in (b"/old/a", b"/old/b", b"/app/a", b"/app/b")],

@@ -24,9 +24,8 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import certificates, etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, run, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, certificates, etcds, free_port, run, wait_for  # noqa: E402
 
 IN_OWN_NETWORK = "EXPLAIN_TEST_NETWORK"
 BATCH = 4  # clusters at the same time

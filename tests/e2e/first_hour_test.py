@@ -21,10 +21,9 @@ from pathlib import Path
 from typing import Any, Dict, List
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
-from driver import etcds  # noqa: E402
-from driver.machine import free_port, wait_for  # noqa: E402
-from rig.certificates import Authority  # noqa: E402
+sys.path.append(str(ROOT / "tests"))
+from harness import etcds, free_port, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 40

@@ -10,11 +10,9 @@ import unittest
 from pathlib import Path
 from typing import Any, Dict, List, Tuple
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/perf"), str(ROOT / "tests/matrix")]
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
-from rig.certificates import Authority  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 90

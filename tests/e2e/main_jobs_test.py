@@ -17,9 +17,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 PATIENCE = 90

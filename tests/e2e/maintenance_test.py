@@ -12,7 +12,7 @@ import unittest
 from typing import Any, Dict, List
 
 from repair_case import MONITOR, RepairCase, etcds
-from driver.machine import Http, Program, free_port
+from harness import Http, Program, free_port
 
 # An election takes one to two seconds, and longer while other tests use the processors.
 LONGEST_PAUSE = 8.0

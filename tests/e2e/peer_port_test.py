@@ -12,9 +12,8 @@ if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
     os.execvp("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv])
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Program, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Program, etcds, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ETCD = etcds.versions()[-1].etcd

@@ -16,9 +16,8 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 NIGHTLY = sys.argv[1:2] == ["--nightly"] and bool(sys.argv.pop(1))

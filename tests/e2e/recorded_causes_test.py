@@ -9,9 +9,8 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = str(Path(sys.argv.pop(1)).resolve())
 PATIENCE = 60

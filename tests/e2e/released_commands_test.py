@@ -18,9 +18,8 @@ import urllib.request
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+sys.path.append(str(TESTS))
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 LINES = [line for line in (TESTS / "e2e/released_commands.txt").read_text().splitlines() if line and not line.startswith("#")]

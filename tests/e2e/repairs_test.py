@@ -15,7 +15,7 @@ import unittest
 from typing import Any, Dict, List
 
 from repair_case import MIB, MONITOR, RepairCase, etcds
-from driver.machine import Http, Program, free_port
+from harness import Http, Program, free_port
 
 ONLY_NEWEST = "--newest" in sys.argv
 if ONLY_NEWEST:

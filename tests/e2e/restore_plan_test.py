@@ -18,10 +18,9 @@ if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
     os.execvp("unshare", ["unshare", "--net", "--pid", "--kill-child", "--mount-proc", sys.executable, "-B", *sys.argv])
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import Http, wait_for  # noqa: E402
-from s3_service import REGION, S3Service  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, etcds, wait_for  # noqa: E402
+from harness.s3_service import REGION, S3Service  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 SELECTION = sys.argv.pop(1) if sys.argv[1:2] in (["--newest"], ["--nightly"]) else ""

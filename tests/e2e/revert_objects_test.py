@@ -16,7 +16,7 @@ from typing import Any, Dict, Optional
 
 import ctl_files_test as files
 from ctl_files_test import MONITOR, encoded
-from driver.machine import Program, free_port, wait_for
+from harness import Program, free_port, wait_for
 
 PROGRAMS = Path(__file__).parents[2] / ".deps/kubernetes/bin"
 PATHS = {"Deployment": "apis/apps/v1/namespaces/{}/deployments", "Widget": "apis/example.com/v1/namespaces/{}/widgets",

@@ -16,9 +16,8 @@ if os.environ.get("IN_NAMESPACE") != "yes":
     os.environ["IN_NAMESPACE"] = "yes"
     os.execvp("unshare", ["unshare", "--net", "--mount", sys.executable, "-B", *sys.argv])
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "perf"))
-from driver import etcds  # noqa: E402
-from driver.machine import ROOT, Http, Program, wait_for  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, Http, Program, etcds, wait_for  # noqa: E402
 
 ETCD = etcds.versions()[-1]
 DATA = "/var/lib/etcd"

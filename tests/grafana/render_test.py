@@ -18,8 +18,8 @@ from clusters import END, FAULT, IDS, INTERVAL, START, open_metrics
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-sys.path[:0] = [str(ROOT / "tests" / "perf"), str(ROOT / "deploy" / "grafana")]
-from driver.machine import Http, Program, free_port, tool, wait_for  # noqa: E402
+sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "deploy" / "grafana")]
+from harness import Http, Program, free_port, tool, wait_for  # noqa: E402
 from generate import DASHBOARDS  # noqa: E402
 from panels import CRITICAL, GREY, INFO, OK, WARNING  # noqa: E402
 

@@ -16,7 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Dict, List, Sequence, Tuple
 
-from driver.machine import Missing, run, tool
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Missing, run, tool  # noqa: E402
 
 # The standard profile: a missed window costs 1, a false alarm far from any window 0.11.
 FALSE_ALARM = 0.11

@@ -11,7 +11,7 @@ import time
 
 from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
                     largest, parse, past, previous, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
-from driver.machine import Missing
+from harness import Missing
 
 NUMBERS = {
     "detection": (detection.measure, "how soon deaths, hangs and elections are seen; start-up"),

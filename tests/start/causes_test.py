@@ -15,8 +15,8 @@ from pathlib import Path
 
 from staging import DATA, KEYS, Stage, peer_list
 
+from harness.certificates import DAY, Authority
 from rig import versions
-from rig.certificates import DAY, Authority
 from rig.host import run
 from rig.network import PREFIX
 from rig.waiting import require

@@ -9,11 +9,11 @@ from contextlib import suppress
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "matrix"))
+sys.path[:0] = [str(HERE.parent / "matrix"), str(HERE.parent)]
 
+from harness.certificates import NEW_KEY, Authority  # noqa: E402
 from operator_steps import Operator, change_variables  # noqa: E402
 from rig import versions  # noqa: E402
-from rig.certificates import NEW_KEY, Authority  # noqa: E402
 from rig.host import Host, run  # noqa: E402
 from rig.network import PREFIX, Network  # noqa: E402
 from rig.waiting import require  # noqa: E402

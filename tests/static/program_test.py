@@ -25,9 +25,9 @@ from pathlib import Path
 
 from aiosmtpd.controller import Controller
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("perf", "e2e")]
-from driver import certificates, etcds  # noqa: E402
-from driver.machine import ROOT, Http, Program, free_port, wait_for  # noqa: E402
+TESTS = Path(__file__).resolve().parents[1]
+sys.path += [str(TESTS), str(TESTS / "e2e")]
+from harness import ROOT, Http, Program, certificates, etcds, free_port, wait_for  # noqa: E402
 from fleet_case import MONITOR as ARCHIVE, Postgres  # noqa: E402
 
 EMULATED = "-arm64-" in Path(ARCHIVE).name and platform.machine() != "aarch64"

@@ -21,9 +21,9 @@ from pathlib import Path
 
 from aiosmtpd.controller import Controller
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("perf", "e2e")]
-from driver import etcds  # noqa: E402
-from driver.machine import Http, Program, free_port, wait_for  # noqa: E402
+TESTS = Path(__file__).resolve().parents[1]
+sys.path += [str(TESTS), str(TESTS / "e2e")]
+from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 from fleet_case import MONITOR, Postgres  # noqa: E402
 
 BUILT = Path(MONITOR).resolve()

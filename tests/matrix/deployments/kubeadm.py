@@ -10,8 +10,8 @@ from pathlib import Path
 import yaml
 
 from deployments import Deployment, Member
+from harness.certificates import Authority
 from rig import crashes
-from rig.certificates import Authority
 from rig.host import SYSTEM_PATH, processes, run
 from rig.kubernetes import PROGRAMS, chart, control_plane, images
 from rig.kubernetes.control_plane import MANIFESTS, PKI

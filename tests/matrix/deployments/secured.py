@@ -4,7 +4,7 @@ import shutil
 import ssl
 
 from deployments.plain import Plain, Service
-from rig.certificates import Authority
+from harness.certificates import Authority
 from rig.clients import encode
 from rig.host import run
 

@@ -1,11 +1,6 @@
 """The slow disk that the matrix shares with the end-to-end tests."""
 
-import sys
-
-from rig.versions import SOURCE
-
-sys.path.append(str(SOURCE / "tests/perf"))
-from driver.slow_sync import Disk  # noqa: E402
+from harness.slow_sync import Disk
 
 
 def disk_of(host):

@@ -7,8 +7,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from . import etcds
-from .machine import Program, Spread, free_port, quantile, round_to, scratch, tool
+from harness import Program, etcds, free_port, tool
+from harness.samples import quantile
+
+from .measuring import Spread, round_to, scratch
 from .monitor import Monitor
 from .report import Section
 from .scraping import Prometheus

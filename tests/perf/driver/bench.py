@@ -6,9 +6,10 @@ import re
 from pathlib import Path
 from typing import Dict, Iterator, List, Optional, Tuple
 
-from . import certificates, etcds
+from harness import Program, certificates, etcds, free_port, run, tool
+
 from .duel import Client, Duel, by_h2load, own
-from .machine import Program, free_port, run, scratch, tool
+from .measuring import scratch
 from .report import Section
 from .sims import grpc_body
 

@@ -3,8 +3,10 @@
 import time
 from pathlib import Path
 
+from harness import wait_for
+
 from .dashboards import probe
-from .machine import Spread, scratch, wait_for
+from .measuring import Spread, scratch
 from .monitor import AlertingMonitor
 from .report import Section
 from .sims import Sims

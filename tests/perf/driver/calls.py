@@ -3,9 +3,10 @@
 from pathlib import Path
 from typing import Callable
 
-from . import etcds
+from harness import Program, etcds, free_port, run, tool
+
 from .duel import Duel, by_h2load, own
-from .machine import Program, free_port, run, scratch, tool
+from .measuring import scratch
 from .report import Section
 from .sims import RANGE, grpc_body
 

@@ -7,8 +7,9 @@ import time
 from pathlib import Path
 from typing import Dict, List
 
-from . import etcds
-from .machine import Program, Spread, ratios, scratch, tool, wait_for
+from harness import Program, etcds, tool, wait_for
+
+from .measuring import Spread, ratios, scratch
 from .report import Section
 
 RATE = 1_000

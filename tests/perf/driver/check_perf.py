@@ -5,8 +5,9 @@ import time
 from pathlib import Path
 from typing import Dict, List
 
-from . import etcds
-from .machine import Program, Spread, ratios, scratch, tool
+from harness import Program, etcds, tool
+
+from .measuring import Spread, ratios, scratch
 from .report import Section
 
 WARM_UP = 4

@@ -5,9 +5,10 @@ import os
 import time
 from pathlib import Path
 
-from . import etcds
+from harness import Program, etcds, tool, wait_for
+
 from .alerting import Receiver
-from .machine import Program, scratch, tool, wait_for
+from .measuring import scratch
 from .monitor import Monitor
 from .report import Section
 

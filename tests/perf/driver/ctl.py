@@ -6,8 +6,10 @@ import time
 from pathlib import Path
 from typing import Callable, Dict, List, Sequence
 
-from . import etcds
-from .machine import Ran, Spread, ratios, run, scratch, tool
+from harness import etcds, run, tool
+from harness.processes import Ran
+
+from .measuring import Spread, ratios, scratch
 from .report import Section
 
 

@@ -9,7 +9,10 @@ import zlib
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from .machine import quantile, round_to, scratch, wait_for
+from harness import wait_for
+from harness.samples import quantile
+
+from .measuring import round_to, scratch
 from .monitor import AlertingMonitor, Monitor
 from .report import Section
 from .sims import Sims

@@ -7,8 +7,10 @@ import time
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from . import etcds
-from .machine import Http, Spread, quantile, round_to, scratch
+from harness import Http, etcds
+from harness.samples import quantile
+
+from .measuring import Spread, round_to, scratch
 from .monitor import Monitor
 from .report import Section
 

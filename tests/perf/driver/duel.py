@@ -3,7 +3,10 @@
 import json
 from typing import Callable, Dict, List, Optional, Tuple
 
-from .machine import Ran, Spread, ratios, run, tool
+from harness import run, tool
+from harness.processes import Ran
+
+from .measuring import Spread, ratios
 from .sims import h2load
 
 Client = Callable[[], Tuple[Ran, float]]

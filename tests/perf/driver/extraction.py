@@ -11,10 +11,11 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Dict, Iterator, List, Tuple
 
-from . import etcds
+from harness import Missing, etcds, tool
+
 from .ctl import must
 from .files import own_memory_mb
-from .machine import Missing, Spread, ratios, scratch, tool
+from .measuring import Spread, ratios, scratch
 from .report import Section
 
 VALUE_BYTES = 1000

@@ -6,9 +6,10 @@ import time
 from pathlib import Path
 from typing import Dict, List, Sequence
 
-from . import etcds
+from harness import Missing, etcds, tool
+
 from .ctl import fill, must, ours
-from .machine import Missing, Spread, ratios, scratch, tool
+from .measuring import Spread, ratios, scratch
 from .report import Section
 
 VALUE_BYTES = 1024

@@ -6,8 +6,10 @@ import time
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from . import certificates, etcds
-from .machine import Spread, quantile, round_to, scratch, wait_for, window
+from harness import certificates, etcds, wait_for
+from harness.samples import quantile
+
+from .measuring import Spread, round_to, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 from .sims import Sims

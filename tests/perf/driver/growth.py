@@ -9,8 +9,10 @@ import zlib
 from pathlib import Path
 from typing import Callable, Dict, List, Tuple
 
+from harness import wait_for
+
 from .dashboards import MEMBERS, STREAM, Dashboards, request
-from .machine import round_to, scratch, wait_for
+from .measuring import round_to, scratch
 from .monitor import AlertingMonitor
 from .report import Section
 from .sims import Sims

@@ -7,7 +7,10 @@ import time
 from pathlib import Path
 from typing import Callable, Union
 
-from .machine import ROOT, Missing, Spread, die_with_parent, free_port, run, scratch, tool
+from harness import ROOT, Missing, free_port, run, tool
+from harness.processes import die_with_parent
+
+from .measuring import Spread, scratch
 from .report import Section
 
 MEMBERS = 1000

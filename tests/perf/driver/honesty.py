@@ -10,8 +10,9 @@ import time
 from pathlib import Path
 from typing import Dict, List
 
-from . import etcds
-from .machine import Program, free_port, run, scratch, tool, wait_for
+from harness import Program, etcds, free_port, run, tool, wait_for
+
+from .measuring import scratch
 from .report import Section
 
 DELAY = 0.1

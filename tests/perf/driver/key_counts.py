@@ -7,9 +7,10 @@ import urllib.request
 from pathlib import Path
 from typing import Callable, Dict, List, Tuple
 
-from . import etcds
+from harness import etcds, wait_for
+
 from .ctl import fill, must, ours, theirs
-from .machine import Spread, scratch, wait_for
+from .measuring import Spread, scratch
 from .monitor import Monitor, config_file
 from .report import Section
 

@@ -6,7 +6,9 @@ import time
 from pathlib import Path
 from typing import Iterator
 
-from .machine import Spread, scratch, wait_for, window
+from harness import wait_for
+
+from .measuring import Spread, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 from .sims import Sims

@@ -5,7 +5,7 @@ import time
 from pathlib import Path
 from typing import Dict, List, Optional, Sequence
 
-from .machine import Http, Program, free_port, tool, wait_for
+from harness import Http, Program, free_port, tool, wait_for
 
 
 class Monitor(Program):

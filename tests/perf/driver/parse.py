@@ -1,6 +1,8 @@
 """Reading a /metrics page, hot."""
 
-from .machine import Spread, run, tool
+from harness import run, tool
+
+from .measuring import Spread
 from .report import Section
 
 

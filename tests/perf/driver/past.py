@@ -13,14 +13,14 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Dict, Iterator, List, Optional, Sequence, Tuple
 
-from . import etcds
+from harness import Missing, etcds, free_port, tool
+from harness.processes import Ran
+from harness.s3_service import REGION, S3Service
+
 from .ctl import must
 from .extraction import empty_snapshot, record, time_in_name, varint, write_record
-from .machine import ROOT, Missing, Ran, free_port, scratch, tool
+from .measuring import scratch
 from .report import Section
-
-sys.path.append(str(ROOT / "tests/e2e"))
-from s3_service import REGION, S3Service  # noqa: E402
 
 NODES, PODS = 100, 3000
 MINUTES_BETWEEN_BACKUPS = 360

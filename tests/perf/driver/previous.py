@@ -5,9 +5,10 @@ import os
 import time
 from pathlib import Path
 
-from . import etcds
+from harness import Missing, etcds
+
 from .fleet import ALL, CLUSTERS, MEMBERS, await_fleet
-from .machine import Missing, Spread, scratch, window
+from .measuring import Spread, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 from .scraping import Prometheus

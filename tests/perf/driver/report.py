@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import List, Optional
 
-from .machine import ROOT
+from harness import ROOT
 
 KEPT = ROOT / "build" / "perf"
 PAGE = ROOT / "docs" / "development" / "performance.md"

@@ -5,7 +5,9 @@ import re
 import time
 from pathlib import Path
 
-from .machine import Program, Spread, ratios, run, scratch, tool
+from harness import Program, run, tool
+
+from .measuring import Spread, ratios, scratch
 from .monitor import Monitor, config_file
 from .report import Section
 from .scraping import INTERVAL, Prometheus, as_fraction, await_members

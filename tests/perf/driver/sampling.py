@@ -4,8 +4,9 @@ import time
 from pathlib import Path
 from typing import List, Tuple
 
-from . import etcds
-from .machine import Program, Spread, ratios, scratch, tool, window
+from harness import Program, etcds, tool
+
+from .measuring import Spread, ratios, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 

@@ -4,8 +4,9 @@ import time
 from pathlib import Path
 from typing import List, Optional
 
-from . import etcds
-from .machine import Http, Program, Spread, free_port, ratios, scratch, tool, wait_for, window
+from harness import Http, Program, etcds, free_port, tool, wait_for
+
+from .measuring import Spread, ratios, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 from .sims import Sims, load

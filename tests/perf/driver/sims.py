@@ -4,8 +4,9 @@ import time
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from . import etcds
-from .machine import Http, Program, run, scratch, tool
+from harness import Http, Program, etcds, run, tool
+
+from .measuring import scratch
 from .report import KEPT
 
 PORT = 2379

@@ -8,8 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Dict, List, Optional, Sequence, Tuple
 
-from . import certificates, etcds, largest
-from .machine import Missing, Program, round_to, scratch, tool, wait_for, window
+from harness import Missing, Program, certificates, etcds, tool, wait_for
+
+from . import largest
+from .measuring import round_to, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section, Table
 from .sims import Sims

@@ -3,9 +3,11 @@
 from pathlib import Path
 from typing import Dict, List
 
-from . import etcds
+from harness import Missing, etcds, run, tool
+from harness.processes import BIN
+
 from .fleet import ALL, CLUSTERS, MEMBERS, await_fleet
-from .machine import BIN, Missing, Spread, ratios, run, scratch, tool, window
+from .measuring import Spread, ratios, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
 from .sims import Sims

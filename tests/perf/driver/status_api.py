@@ -5,8 +5,10 @@ import socket
 import time
 from pathlib import Path
 
-from . import etcds
-from .machine import Http, Program, Spread, cpu_seconds, free_port, ratios, run, scratch, tool, wait_for
+from harness import Http, Program, etcds, free_port, run, tool, wait_for
+from harness.processes import cpu_seconds
+
+from .measuring import Spread, ratios, scratch
 from .monitor import Monitor
 from .report import Section
 

@@ -6,8 +6,9 @@ import time
 from pathlib import Path
 from typing import Callable, List, Tuple
 
-from . import bulk, etcds
-from .machine import Http, Program, free_port, scratch, tool, wait_for
+from harness import Http, Program, bulk, etcds, free_port, tool, wait_for
+
+from .measuring import scratch
 from .report import Section
 
 GOAL = 1.5

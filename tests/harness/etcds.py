@@ -9,8 +9,11 @@ from datetime import datetime
 from pathlib import Path
 from typing import Dict, List, Optional, Sequence
 
-from .machine import ROOT, Http, Missing, Program, free_port, run, wait_for
+from .api import Http
+from .ports import free_port
+from .processes import ROOT, Missing, Program, run
 from .slow_sync import Disk
+from .waiting import wait_for
 
 
 class Version:
