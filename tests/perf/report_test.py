@@ -17,9 +17,9 @@ How.
 
 Version 0.1.0.
 
-| what | measured | goal |
-|---|---|---|
-| hang | 3 s | ≤ 4 s: met |
+| what | measured |
+|---|---|
+| hang | 3 s |
 
 ## Detection (more)
 
@@ -27,9 +27,9 @@ How.
 
 Version 0.3.0.
 
-| what | measured | goal |
-|---|---|---|
-| status | 0.8 | ≤ 1: met |
+| what | measured |
+|---|---|
+| status | 0.8 |
 """
 
 
@@ -38,9 +38,9 @@ def section(title: str, row: Row) -> Section:
 
 
 class PageTest(unittest.TestCase):
-    def test_replaces_only_the_section_and_omits_its_notes(self) -> None:
+    def test_replaces_only_the_section_and_omits_its_goals_and_notes(self) -> None:
         first = updated(PAGE, section("Detection", Row("hang", "≤ 4 s", "5 s", False)), "Version 0.4.0.")
-        self.assertEqual(first, PAGE.replace("3 s | ≤ 4 s: met", "5 s | ≤ 4 s: **not met**").replace("0.1.0", "0.4.0"))
+        self.assertEqual(first, PAGE.replace("3 s", "5 s").replace("0.1.0", "0.4.0"))
         last = updated(PAGE, section("Detection (more)", Row("status", "≤ 1", "0.9", True)), "Version 0.4.0.")
         self.assertEqual(last, PAGE.replace("0.8", "0.9").replace("0.3.0", "0.4.0"))
 

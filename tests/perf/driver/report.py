@@ -84,9 +84,12 @@ def origin(section: Section) -> str:
             f"with `scripts/test/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes.")
 
 
-def section_text(section: Section, measured: str) -> str:
+def section_text(section: Section, measured: str, goals: bool = False) -> str:
+    """The manual omits the goals, which only tell developers whether a change made something slower."""
     lines = [f"## {section.title}", "", section.method, "", measured]
-    if section.rows:
+    if section.rows and not goals:
+        lines += [""] + markdown_table(["what", "measured"], [[row.what, row.measured] for row in section.rows])
+    elif section.rows:
         lines += [""] + markdown_table(["what", "measured", "goal"], [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows])
     for table in section.tables:
         lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
@@ -96,7 +99,7 @@ def section_text(section: Section, measured: str) -> str:
 def full_text(section: Section, measured: str) -> str:
     sizing = ["", *markdown_table(section.sizing.head, section.sizing.rows)] if section.sizing else []
     notes = ["", *(f"- {note}" for note in section.notes)] if section.notes else []
-    return section_text(section, measured) + "".join(line + "\n" for line in sizing + notes)
+    return section_text(section, measured, goals=True) + "".join(line + "\n" for line in sizing + notes)
 
 
 def updated(page: str, section: Section, measured: str) -> str:

@@ -89,7 +89,7 @@ def measure(quick: bool) -> Section:
     section = Section(
         "worst_hour", "The change log in etcd's worst hour",
         "One member and a monitor with backups, against the same without a change log or a backup on deletion. One request deletes a million keys; or 2,000 values of "
-        "300 kB are written while the monitor is stopped, and then it starts. Both count from these writes until ten seconds after the log is whole again. "
+        "300 kB are written while the monitor is stopped, and then it starts. Both count from these writes until ten seconds after the log has caught up. "
         "Memory is the peak of RssAnon. The backlog leaves a gap, so its CPU includes the extra backup of 600 MB.", quick=quick)
     rows = []
     for version in etcds.versions()[-1 if quick else -2:]:
