@@ -55,10 +55,14 @@ void BlockingPool::serve(std::shared_ptr<Shared> shared) {
     shared->waiting.pop_front();
     shared->running.push_back(job.call);
     lock.unlock();
-    if (!job.call->cancelled) job.call->work();
+    try {
+      if (!job.call->cancelled) job.call->work();
+    } catch (const std::exception&) {
+      job.call->exception = std::current_exception();
+    }
     lock.lock();
     std::erase(shared->running, job.call);
-    if (!shared->abandoned) asio::post(job.executor, [call = job.call] { call->deliver(); });
+    if (!shared->abandoned) asio::post(job.executor, [call = job.call] { call->ended.set({}); });
   }
   --shared->serving;
   if (shared->serving == 0 && shared->closer && !shared->abandoned) {
@@ -102,6 +106,21 @@ Result<void> BlockingPool::enqueue(Executor executor, std::shared_ptr<Call> call
   return {};
 }
 
+Task<Result<void>> BlockingPool::wait_for(std::shared_ptr<Call> call) {
+  struct CancelAtEnd {
+    Call& call;
+    ~CancelAtEnd() { call.cancelled = true; }
+  };
+  const auto executor = co_await asio::this_coro::executor;
+  auto queued = enqueue(executor, call);
+  if (!queued) co_return queued;
+  const CancelAtEnd cancel_at_end{*call};
+  auto refusal = co_await call->ended.wait();
+  if (refusal) co_return *std::move(refusal);
+  if (call->exception) std::rethrow_exception(call->exception);
+  co_return Result<void>();
+}
+
 Task<bool> BlockingPool::close(Deadline deadline) {
   const auto executor = co_await asio::this_coro::executor;
   std::deque<Shared::Job> refused;
@@ -114,7 +133,7 @@ Task<bool> BlockingPool::close(Deadline deadline) {
     serving = shared_->serving > 0;
   }
   shared_->changed.notify_all();
-  for (const auto& job : refused) job.call->refuse(closed(shared_->name));
+  for (const auto& job : refused) job.call->ended.set(closed(shared_->name));
   if (serving) serving = !co_await shared_->ended.wait_until(deadline);
   if (serving) {
     std::vector<std::shared_ptr<Call>> left;
@@ -123,7 +142,7 @@ Task<bool> BlockingPool::close(Deadline deadline) {
       shared_->abandoned = true;
       left = shared_->running;
     }
-    for (const auto& call : left) call->refuse(closed(shared_->name));
+    for (const auto& call : left) call->ended.set(closed(shared_->name));
   }
   for (auto& thread : threads_) serving ? thread.detach() : thread.join();
   threads_.clear();

@@ -57,19 +57,28 @@ class BlockingPool {
   struct Shared;
 
   // One job and its caller. Both hold a reference, because either may end first.
+  //
+  // Each lambda is a type of its own, and a coroutine or a shared_ptr for each would be expensive
+  // to compile. So only WorkOf depends on the job, and the rest at most on the type of its value.
   class Call {
    public:
     virtual ~Call() = default;
-    virtual void work() = 0;               // on a thread of the pool
-    virtual void deliver() = 0;            // on the loop
-    virtual void refuse(Error error) = 0;  // on the loop
-    std::atomic<bool> cancelled = false;   // the caller no longer waits
+    virtual void work() = 0;  // on a thread of the pool
+
+    std::atomic<bool> cancelled = false;  // the caller no longer waits
+    std::exception_ptr exception;         // of work()
+    OneShot<std::optional<Error>> ended;  // set on the loop; with an Error if the pool refused
   };
-  template <class Job>
-  class CallOf;
-  template <class Job>
-  static auto wait_for(BlockingPool& pool, std::shared_ptr<CallOf<Job>> call)
-      -> Task<typename CallOf<Job>::Value>;
+  template <class Value>
+  struct Work;
+  template <class Value, class Job>
+  class WorkOf;
+  template <class Value>
+  struct CallFor;
+
+  template <class Value>
+  Task<Value> value_of(std::unique_ptr<Work<Value>> work);
+  Task<Result<void>> wait_for(std::shared_ptr<Call> call);
 
   static void serve(std::shared_ptr<Shared> shared);
   Result<void> enqueue(Executor executor, std::shared_ptr<Call> call);
@@ -89,59 +98,56 @@ struct AsResult<Result<T>> {
 };
 }  // namespace detail
 
-template <class Job>
-class BlockingPool::CallOf final : public Call {
- public:
-  using Value = typename detail::AsResult<std::invoke_result_t<Job>>::Type;
-  struct Outcome {
-    std::exception_ptr exception;
-    Value value;
-  };
-
-  explicit CallOf(Job job) : job_(std::move(job)) {}
-
-  void work() override {
-    try {
-      if constexpr (std::is_void_v<std::invoke_result_t<Job>>) {
-        (*job_)();
-      } else {
-        outcome_.value = (*job_)();
-      }
-    } catch (const std::exception&) {
-      outcome_.exception = std::current_exception();
-    }
-    job_.reset();
-  }
-  void deliver() override { done.set(std::move(outcome_)); }
-  void refuse(Error error) override { done.set(Outcome{nullptr, std::move(error)}); }
-
-  OneShot<Outcome> done;
-
- private:
-  std::optional<Job> job_;
-  Outcome outcome_;
+template <class Value>
+struct BlockingPool::Work {
+  virtual ~Work() = default;
+  virtual Value run() = 0;
 };
 
-template <class Job>
-auto BlockingPool::wait_for(BlockingPool& pool, std::shared_ptr<CallOf<Job>> call)
-    -> Task<typename CallOf<Job>::Value> {
-  struct CancelAtEnd {
-    Call& call;
-    ~CancelAtEnd() { call.cancelled = true; }
-  };
-  const auto executor = co_await asio::this_coro::executor;
-  auto queued = pool.enqueue(executor, call);
-  if (!queued) co_return queued.error();
-  const CancelAtEnd cancel_at_end{*call};
-  auto outcome = co_await call->done.wait();
-  if (outcome.exception) std::rethrow_exception(outcome.exception);
-  co_return std::move(outcome.value);
+template <class Value, class Job>
+class BlockingPool::WorkOf final : public Work<Value> {
+ public:
+  explicit WorkOf(Job job) : job_(std::move(job)) {}
+
+  Value run() override {
+    if constexpr (std::is_void_v<std::invoke_result_t<Job>>) {
+      job_();
+      return {};
+    } else {
+      return job_();
+    }
+  }
+
+ private:
+  Job job_;
+};
+
+template <class Value>
+struct BlockingPool::CallFor final : Call {
+  void work() override {
+    const auto taken = std::move(job);  // its captures are destroyed on this thread
+    value = taken->run();
+  }
+
+  std::unique_ptr<Work<Value>> job;
+  Value value;
+};
+
+template <class Value>
+Task<Value> BlockingPool::value_of(std::unique_ptr<Work<Value>> work) {
+  const auto call = std::make_shared<CallFor<Value>>();
+  call->job = std::move(work);
+  auto waiting = wait_for(call);
+  auto ran = co_await std::move(waiting);
+  if (!ran) co_return std::move(ran).error();
+  co_return std::move(call->value);
 }
 
 template <std::invocable Job>
 auto BlockingPool::run(Job job) {
+  using Value = typename detail::AsResult<std::invoke_result_t<Job>>::Type;
   // This is not a coroutine, so that the job is moved before the first suspension.
-  return wait_for<Job>(*this, std::make_shared<CallOf<Job>>(std::move(job)));
+  return value_of(std::unique_ptr<Work<Value>>(new WorkOf<Value, Job>(std::move(job))));
 }
 
 }  // namespace etcdmon::async

@@ -230,18 +230,27 @@ struct StateStore::State {
   /// For changes that the standbys of a fleet must know soon.
   template <class Work>
   Task<Result<void>> change(Work work) {
-    auto changed = co_await run(std::move(work));
-    if (on_change) on_change();
-    co_return changed;
+    return announce(run(std::move(work)));
   }
 
   /// For queries of users: one at a time, so that changes are saved in between.
   template <class Work>
   auto run_query(Work work) -> Task<std::invoke_result_t<Work, Tables&>> {
+    return in_turn(run(std::move(work)));
+  }
+
+  Task<Result<void>> announce(Task<Result<void>> saving) const {
+    auto changed = co_await std::move(saving);
+    if (on_change) on_change();
+    co_return changed;
+  }
+
+  template <class Value>
+  Task<Value> in_turn(Task<Value> query) {
     const auto place = co_await queries.acquire(std::chrono::steady_clock::now() + kStateTimeout);
     if (!place)
       co_return Error{ErrorCode::kResourceExhausted, "too many concurrent queries", Cause::kLocal};
-    co_return co_await run(std::move(work));
+    co_return co_await std::move(query);
   }
 
   std::shared_ptr<Guard> guard;
