@@ -31,6 +31,7 @@ include(GNUInstallDirs)
 include(cmake/Platform.cmake)
 include(cmake/Toolchain.cmake)
 include(cmake/PrecompiledHeader.cmake)
+include(cmake/Unity.cmake)
 include(cmake/Modules.cmake)
 include(cmake/Libraries.cmake)
 

@@ -22,29 +22,6 @@ function(etcdmon_allowed_modules name out)
   set(${out} "${deps}" PARENT_SCOPE)
 endfunction()
 
-# etcdmon_unity(TARGET): compiles the sources of a folder as one, since parsing headers is a third of a build from nothing. So the local
-# names of a folder's sources must differ. Where ETCDMON_TOGETHER is set, that holds for all sources of the target: modules with many small
-# folders take half the time then. `dev` compiles each source alone.
-function(etcdmon_unity target)
-  if(NOT ETCDMON_UNITY)
-    return()
-  endif()
-  get_target_property(sources ${target} SOURCES)
-  foreach(source IN LISTS sources)
-    if(NOT IS_ABSOLUTE ${source})
-      set(group ${target})
-      if(NOT ETCDMON_TOGETHER)
-        get_filename_component(folder "${target}/${source}" DIRECTORY)
-        string(REPLACE "/" "_" group ${folder})
-      endif()
-      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-    endif()
-  endforeach()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  # These warnings concern two files in one, and are given where the files are compiled apart.
-  target_compile_options(${target} PRIVATE -Wno-shadow $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-endfunction()
-
 # What -fsanitize=fuzzer-no-link switches on, which would want a precompiled header of its own.
 set(ETCDMON_FUZZ_COUNTERS -fsanitize-coverage=inline-8bit-counters,indirect-calls,trace-cmp,pc-table)
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # build.sh PRESET TARGET...: configures the preset and builds the targets. While the same preset is being
 #   built elsewhere it waits for that, then builds what is still missing.
+#   Sources that differ from the last commit are compiled alone (cmake/Unity.cmake), unless CI is set.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 preset=${1:?preset}
@@ -8,5 +9,10 @@ shift
 mkdir -p build
 exec 9>"build/$preset.lock"
 if command -v flock >/dev/null; then flock 9; fi # macOS does not have it
-cmake --preset "$preset" --log-level=WARNING >/dev/null 9>&-
+edited_sources() {
+  git diff --name-only --relative HEAD -- '*.cpp' && git ls-files --others --exclude-standard -- '*.cpp'
+}
+edited=
+[ -n "${CI:-}" ] || edited=$(edited_sources 2>/dev/null | tr '\n' ';') || edited= # an archive of the sources has no commits
+cmake --preset "$preset" -DETCDMON_EDITED="$edited" --log-level=WARNING >/dev/null 9>&-
 scripts/with-large-heap.sh cmake --build --preset "$preset" --parallel "${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}" --target "$@" 9>&-
