@@ -14,15 +14,15 @@ from xml.etree import ElementTree
 
 
 class Allowed(NamedTuple):
-    preset: str
+    preset: str  # with wildcards
     test: str  # the name in ctest, with wildcards
     message: str  # how the reported message begins
     reason: str
 
 
 ALLOWED = [
-    Allowed("quick", "backup_test", "only root can create files of other users",
-            "The gate runs `make test` as an ordinary user. The cases run as root with the sanitizers."),
+    Allowed("*", "backup_test", "only root can create files of other users",
+            "`make test` runs as an ordinary user. The gate runs this program again as root."),
     Allowed("conda-quick", "notify_test", "this build has no Mustache", "conda-forge has no package of it. The cases run in all other builds."),
     Allowed("conda-quick", "*", "promtool is not installed", "conda-forge's package of Prometheus lacks it. The tests run in all other builds."),
     Allowed("asan", "integration_test.*", "UBSan makes a pipe to look at an object",
@@ -65,7 +65,7 @@ def main(preset: str, results: str) -> int:
     for case in ElementTree.parse(results).iter("testcase"):
         test = case.attrib["name"]
         for message in skips(case):
-            allowed = any(entry.preset == preset and fnmatchcase(test, entry.test) and message.startswith(entry.message) for entry in ALLOWED)
+            allowed = any(fnmatchcase(preset, entry.preset) and fnmatchcase(test, entry.test) and message.startswith(entry.message) for entry in ALLOWED)
             print(f"skipped{' (allowed)' if allowed else ''}: {test}: {message}")
             unexpected += not allowed
     if unexpected and os.environ.get("CI", "") not in ("", "0", "false"):

@@ -11,6 +11,7 @@ cd "$(dirname "$0")/../.."
 # .github/workflows/nightly.yml runs each part as a job.
 parts() {
   cat <<'TABLE'
+newcomer      `make demo` and `make test` from a fresh copy, as an ordinary user without a network
 coverage      the g++ build, and line coverage of more than 80 %
 tsan          unit, week and integration tests with ThreadSanitizer
 asan          the same and the tests of `ctl`, with AddressSanitizer and UndefinedBehaviorSanitizer
@@ -103,12 +104,22 @@ fuzz_half() {
   scripts/test/fuzz.sh "${FUZZ_SECONDS:-600}" "${names[@]}"
 }
 
+as_newcomer() {
+  home=$(mktemp -d /var/tmp/newcomer.XXXXXX)
+  trap 'rm -rf "$home"' EXIT
+  mkdir "$home/tree"
+  tar --exclude=./build --exclude=./bin --exclude=./.deps --exclude=node_modules -c . | tar -C "$home/tree" -x
+  .ci/as-newcomer "$home" tests/e2e/make_demo_test.sh
+  .ci/as-newcomer "$home" make test
+}
+
 measure() { scripts/test/perf.sh ${PERF_FLAGS:+"$PERF_FLAGS"} "$@"; }
 
 run_part() {
   local commit
   scripts/install-deps.sh
   case $1 in
+    newcomer) as_newcomer ;;
     coverage) scripts/test/coverage.sh ;;
     tsan)
       TARGETS="unit_tests week_tests integration_tests" ETCDMON_SEQUENCES=100 scripts/test/test.sh tsan -L 'unit|week|integration'
