@@ -74,12 +74,11 @@ test-all: have-test  ## Run all but the nightly tests, as root, with etcd 3.4 an
 coverage: have-test  ## Line coverage of src/; fails below 80 %
 	scripts/test/coverage.sh 80
 
-lint:  ## Layers, coroutines, sizes, words, sentences, shell, Python, TypeScript and format
+lint:  ## Layers, coroutines, sizes, words, shell, Python, TypeScript and format
 	scripts/lint/lint.sh
 
-fmt:  ## Format the C++ files, and put each sentence of the manual on its own line
+fmt:  ## Format the C++ files
 	scripts/lint/format.sh
-	python3 scripts/lint/check_sentences.py --fix
 
 tidy:  ## clang-tidy over everything
 	scripts/lint/tidy.sh --all

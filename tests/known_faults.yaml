@@ -1,5 +1,5 @@
 # The faults that the product has today. Tests accept exactly these, and fail if one of them no longer occurs.
-# CONTRIBUTING.md ("Known faults") explains the fields.
+# docs/development/testing.md ("Known faults") explains the fields.
 
 # `check` and the monitor give different results in a recorded story (tests/replay).
 check:

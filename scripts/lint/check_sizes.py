@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """check_sizes.py [ROOT]: files, functions and classes that a reader can keep in mind, and headers that say what they are for.
-CONTRIBUTING.md says what each limit is for, and how to allow an exception.
+docs/development/conventions.md says what each limit is for, and how to allow an exception.
 
 Rules: header-size      a header has at most 250 lines
        source-size      a source or test file has at most 600 lines
