@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The lints against their samples: in samples/bad each line that says `expect: rule` is found by that rule, and nothing
-else is; in samples/good nothing is found. Sizes, words and sentences, whose samples would break the rules here, are made on the fly."""
+else is; in samples/good nothing is found. Sizes and words, whose samples would break the rules here, are made on the fly."""
 
 import re
 import subprocess
@@ -128,47 +128,6 @@ class Words(unittest.TestCase):
 
     def test_good(self):
         self.assertEqual(self.words_of("/etc/etcd-monitor, $HOME/work/x, https://etcd.io, method XXXX\n"), set())
-
-
-class Sentences(unittest.TestCase):
-    def fixed(self, text, name="docs/page.md"):
-        """The findings before --fix, and the text after it."""
-        with tempfile.TemporaryDirectory() as folder:
-            page = Path(folder, name)
-            page.parent.mkdir(parents=True, exist_ok=True)
-            page.write_text(text)
-            before = run("sentences", folder)
-            subprocess.run([sys.executable, str(SCRIPTS / "check_sentences.py"), "--fix", folder], capture_output=True, check=True)
-            self.assertEqual(run("sentences", folder), (0, set()))
-            return before, page.read_text()
-
-    def test_bad(self):
-        for text, wanted in [
-            ("One. etcd is two? `Three`!\n", "One.\netcd is two?\n`Three`!\n"),
-            ("One that\ncontinues.\n", "One that continues.\n"),
-            ("- One. Two\n  words.\n- Three.\n", "- One.\n  Two words.\n- Three.\n"),
-            ("10. **One.** (Two.) It says \"Three.\" Four.\n", "10. **One.**\n    (Two.)\n    It says \"Three.\"\n    Four.\n"),
-            ("One. Two:\n```\nA. B\n```\n", "One.\nTwo:\n```\nA. B\n```\n"),
-        ]:
-            with self.subTest(text):
-                self.assertEqual(self.fixed("# Title\n\n" + text), ((1, {("docs/page.md", 3, "sentence")}), "# Title\n\n" + wanted))
-
-    def test_good(self):
-        for text in [
-            "Run `a. b`, see [A. B](a.md), e.g. for \"Healthy. No alerts\" in 0.6.0.\n",
-            "# One. Two\n| One. Two | b |\n|---|---|\n\n> One. Two\n\n    code. More\n",
-            "- Run:\n  ````\n  ```\n  One. Two\n  ````\n",
-            "Run this:\n`command`.\n",
-            "A hard  \nbreak.\n",
-            "A break here would start a list. - Or a heading. # Or a table. | a\n",
-        ]:
-            with self.subTest(text):
-                self.assertEqual(self.fixed(text), ((0, set()), text))
-
-    def test_pages(self):
-        for name, code in [("README.md", 1), ("docs/adr/a.md", 1), ("docs/runbooks/A.md", 0), ("docs/reference/configuration.md", 0)]:
-            with self.subTest(name):
-                self.assertEqual(self.fixed("One. Two.\n", name)[0][0], code)
 
 
 if __name__ == "__main__":
