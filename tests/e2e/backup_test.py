@@ -9,16 +9,15 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 import unittest
 import urllib.request
 import zipfile
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Sequence
+from typing import Any, Dict, List, Sequence
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import MonitorCase, etcds, get_json, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 SUITE = sys.argv.pop(1)
@@ -32,28 +31,20 @@ etcd-monitor() { "$MONITOR" "$@"; }
 """
 
 
-class BackupCase(unittest.TestCase):
-    version: etcds.Version
+class BackupCase(MonitorCase):
+    program = MONITOR
 
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         self.backups = self.folder / "backups" / "prod"
 
     def start_cluster(self, members: int, *flags: str) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, members=members, flags=flags)
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
+        super().start_cluster(members, flags=flags)
         self.write_config()
 
     def write_config(self, **backup: Any) -> None:
-        self.config = self.folder / "config.yaml"
-        self.config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), "data_dir": str(self.folder / "here/etcd")}],
-            "backup": {"directory": str(self.backups.parent), "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}, **backup},
-            "api": {"host": "127.0.0.1", "port": free_port()},
-            "storage": {"directory": str(self.folder / "state")}}))
+        self.configure({"data_dir": str(self.folder / "here/etcd")},
+                       backup={"directory": str(self.backups.parent), "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}, **backup})
 
     def backup(self, *arguments: str, before: Sequence[str] = ()) -> subprocess.CompletedProcess:
         return subprocess.run([*before, MONITOR, "backup", *arguments, f"--config={self.config}"],
@@ -71,19 +62,12 @@ class BackupCase(unittest.TestCase):
             body = json.dumps({"key": key, "value": value}).encode()
             urllib.request.urlopen(f"{self.cluster.url('m1')}/v3/kv/put", body, timeout=20).close()
 
-    def start_monitor(self) -> Callable[[str], Dict[str, Any]]:
-        """Returns a function that requests a page; empty: it does not answer yet."""
-        port = free_port()
-        self.monitor = Program([MONITOR, f"--config={self.config}", "--api-host=127.0.0.1", f"--api-port={port}"],
-                               self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
-
-        def page(path: str) -> Dict[str, Any]:
-            try:
-                return Http("127.0.0.1", port).json(path)
-            except OSError:
-                return {}
-        return page
+    def page(self, path: str) -> Dict[str, Any]:
+        """Empty while the monitor does not answer."""
+        try:
+            return get_json(self.port, path)
+        except OSError:
+            return {}
 
     def names(self) -> List[str]:
         return [each["name"] for each in self.backup_json("list")["backups"]]
@@ -205,11 +189,11 @@ class Failures(BackupCase):
 
         def state_after_start(wanted: Any) -> Dict[str, Any]:
             """A start makes the next attempt at once."""
-            page = self.start_monitor()
+            self.start_monitor()
 
             def alert() -> Dict[str, Any]:
-                return next((each for each in page("/api/v1/alerts").get("alerts", []) if each["rule"] == "BackupFailing"), {})
-            wait_for(lambda: page("/health") and alert().get("state") == wanted, 40, f"the state {wanted}")
+                return next((each for each in self.page("/api/v1/alerts").get("alerts", []) if each["rule"] == "BackupFailing"), {})
+            wait_for(lambda: self.page("/health") and alert().get("state") == wanted, 40, f"the state {wanted}")
             found = alert()
             self.monitor.stop()
             return found
@@ -364,19 +348,19 @@ class BadDays(BackupCase):
         record.write_text(json.dumps(content))
         os.utime(self.backups / first["name"], (0, 0))
         self.write_config(interval="0")
-        page = self.start_monitor()
-        wait_for(lambda: (page("/api/v1/backups").get("backups") or [{}])[-1].get("verification", {}).get("at", "2026-01-01") > "2026-01-02", 40,
+        self.start_monitor()
+        wait_for(lambda: (self.page("/api/v1/backups").get("backups") or [{}])[-1].get("verification", {}).get("at", "2026-01-01") > "2026-01-02", 40,
                  "the second verification")
-        self.assertEqual([each["verification"]["state"] for each in page("/api/v1/backups")["backups"]], ["restored", "restored"])
+        self.assertEqual([each["verification"]["state"] for each in self.page("/api/v1/backups")["backups"]], ["restored", "restored"])
 
     def test_the_monitor_makes_and_verifies_backups(self) -> None:
         self.start_cluster(1)
-        page = self.start_monitor()
-        wait_for(lambda: page("/api/v1/backups").get("rto_seconds") is not None, 60, "a verified backup")
-        backups = page("/api/v1/backups")
+        self.start_monitor()
+        wait_for(lambda: self.page("/api/v1/backups").get("rto_seconds") is not None, 60, "a verified backup")
+        backups = self.page("/api/v1/backups")
         self.assertEqual([each["verification"]["state"] for each in backups["backups"]], ["restored"])
         self.assertIsNotNone(backups["next"])
-        wait_for(lambda: page("/api/v1/cluster/status")["backup"]["verification"] == "restored", 20, "the status")
+        wait_for(lambda: self.page("/api/v1/cluster/status")["backup"]["verification"] == "restored", 20, "the status")
 
 
 SECRET = "the-password-of-the-database"
@@ -612,9 +596,9 @@ class Compression(BackupCase):
             (others / name).unlink()
         self.assertIn("has no checksum. To restore it anyway", self.backup("restore-plan").stderr)
         os.utime(others / "rehearsal/member/snap/db", (time.time() - 60,) * 2)
-        page = self.start_monitor()
-        wait_for(lambda: "does not count as a backup" in json.dumps(page("/api/v1/cluster/status")), 30, "the scan")
-        self.assertIsNone(page("/api/v1/cluster/status")["backup"]["last"])
+        self.start_monitor()
+        wait_for(lambda: "does not count as a backup" in json.dumps(self.page("/api/v1/cluster/status")), 30, "the scan")
+        self.assertIsNone(self.page("/api/v1/cluster/status")["backup"]["last"])
 
     def test_it_comes_before_the_encryption(self) -> None:
         key = self.folder / "key.txt"

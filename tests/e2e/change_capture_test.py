@@ -9,16 +9,15 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 import unittest
 import urllib.request
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Tuple
+from typing import Any, Dict, List, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, bulk, etcds, free_port, wait_for  # noqa: E402
+from harness import Http, MonitorCase, Program, bulk, wait_for  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 from harness.processes import memory_mb  # noqa: E402
 from harness.s3_service import REGION, S3Service  # noqa: E402
@@ -26,39 +25,24 @@ from harness.s3_service import REGION, S3Service  # noqa: E402
 if "SmallVolume" in sys.argv and not os.environ.get("HAS_OWN_MOUNTS"):
     os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"HAS_OWN_MOUNTS": "yes"})
 MONITOR = os.path.abspath(sys.argv.pop(1))
-PATIENCE = 90
 FAST_START = ["--heartbeat-interval=30", "--election-timeout=300"]
 
 
-class CaptureCase(unittest.TestCase):
+class CaptureCase(MonitorCase):
+    program = MONITOR
+    pause = 0.1
+
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
-        self.config = self.folder / "config.yaml"
+        super().setUp()
         self.changes = self.folder / "backups/prod/changes"
-        self.version = etcds.versions()[-1]
-        self.port = free_port()
 
     def start_cluster(self, **options: Any) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, **{"members": 1, "flags": FAST_START, **options})
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
-        self.etcdctl = [self.version.etcdctl, f"--endpoints={self.cluster.urls}", "--command-timeout=30s", "--dial-timeout=30s"]
+        super().start_cluster(**{"flags": FAST_START, **options})
 
     def configure(self, access: Dict[str, Any] = {}, **backup: Any) -> None:
         place = {} if "s3" in backup else {"directory": str(self.folder / "backups")}
-        self.config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **access}], "monitoring": {"metrics_interval": "1s"},
-            "backup": {**place, "scratch_directory": str(self.folder / "scratch"), "verify": {"enabled": False}, "changes": {"interval": "1s"}, **backup},
-            "api": {"host": "127.0.0.1", "port": self.port}, "storage": {"directory": str(self.folder / "state")}}))
-
-    def start_monitor(self) -> None:
-        self.monitor = Program([MONITOR, f"--config={self.config}"], self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
-
-    def ctl(self, *words: str, stdin: bytes = b"") -> str:
-        return subprocess.run([*self.etcdctl, *words], input=stdin, stdout=subprocess.PIPE, check=True).stdout.decode()
+        super().configure(access, monitoring={"metrics_interval": "1s"}, backup={
+            **place, "scratch_directory": str(self.folder / "scratch"), "verify": {"enabled": False}, "changes": {"interval": "1s"}, **backup})
 
     def put(self, key: str, value: bytes = b"v") -> int:
         return json.loads(self.ctl("put", key, "-w=json", stdin=value))["header"]["revision"]
@@ -68,27 +52,18 @@ class CaptureCase(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 
-    def api(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
-
     def log(self) -> Dict[str, Any]:
         return self.api("backups")["changes"]
 
     def alerts(self) -> List[Tuple[str, str]]:
         return [(each["rule"], each["state"]) for each in self.api("alerts")["alerts"]]
 
-    def monitor_log(self) -> str:
-        return (self.folder / "monitor.log").read_text()
-
     def metric(self, name: str) -> float:
         page = Http("127.0.0.1", self.port).get("/metrics")[1].decode()
         return float((re.findall(rf'\netcdmon_cluster_change_log_{name}{{cluster="prod"}} (\S+)', page) or ["nan"])[0])
 
-    def wait(self, what: str, holds: Callable[[], Any]) -> None:
-        try:
-            wait_for(holds, PATIENCE, what, pause=0.1)
-        except TimeoutError as error:
-            self.fail(f"{error}\n{self.monitor_log()}\n{self.log()}")
+    def evidence(self) -> str:
+        return f"{self.monitor_log()}\n{self.log()}"
 
     def await_covered(self, revision: int, gaps: int = 0) -> None:
         def is_covered() -> bool:
@@ -137,7 +112,7 @@ class Restarts(CaptureCase):
         self.await_covered(self.put("after the kill"))
         # As during a failover, two captures store the same revisions.
         with Program([MONITOR, "backup", "capture", f"--config={self.config}"], self.folder / "second.log", read_stdout=True) as second:
-            self.assertTrue(second.wait_line(lambda line: '"capturing"' in line, 0, PATIENCE))
+            self.assertTrue(second.wait_line(lambda line: '"capturing"' in line, 0, self.patience))
             both = self.put("both")
             self.wait("the warning", lambda: self.put("both") and "another monitor stores changes" in self.monitor_log())
         self.await_covered(both)

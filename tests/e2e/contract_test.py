@@ -5,14 +5,12 @@ import base64
 import hashlib
 import hmac
 import http.client
-import http.server
 import json
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 import unittest
 import urllib.parse
@@ -22,7 +20,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple
 import jsonschema
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Program, etcds, free_port, wait_for  # noqa: E402
+from harness import Monitor, Receiver, etcds, wait_for  # noqa: E402
 
 MONITOR, NODE_TOOLS = sys.argv[1:3]
 del sys.argv[1:3]
@@ -33,18 +31,6 @@ LOGIN_ROUTES = ("/auth/login", "/auth/callback", "/auth/logout")
 REPAIR_ROUTES = ("/api/v1/repairs/{id}/approve", "/api/v1/repairs/{id}/reject")
 # Neither repairs nor backups are configured, so none can be started.
 TURNED_OFF = ("/api/v1/repairs", "/api/v1/backups")
-
-
-class Receiver(http.server.BaseHTTPRequestHandler):
-    """Accepts messages at /accepted, and refuses those at /refused."""
-
-    def do_POST(self) -> None:
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.send_response(200 if self.path == "/accepted" else 404)
-        self.end_headers()
-
-    def log_message(self, *_: Any) -> None:
-        pass
 
 
 def configuration(folder: Path, etcd: str, receiver: str) -> Dict:
@@ -71,17 +57,14 @@ def closed(schema: Any) -> Any:
     return copy
 
 
-class MonitorCase(unittest.TestCase):
+class ContractCase(unittest.TestCase):
     """A monitor for all tests of a class, and its contract."""
 
     @classmethod
     def start(cls, configuration: Dict) -> None:
         config = cls.folder / "config.yaml"
         config.write_text(json.dumps(configuration))
-        cls.port = free_port()
-        monitor = Program([MONITOR, f"--config={config}", "--api-host=127.0.0.1", f"--api-port={cls.port}"],
-                          cls.folder / "monitor.log")
-        cls.addClassCleanup(monitor.stop)
+        cls.port = cls.enterClassContext(Monitor([MONITOR, f"--config={config}"], cls.folder / "monitor.log")).port
         wait_for(lambda: cls.ask("get", "/health")[0] == 200, 20, "the monitor to answer")
         cls.document = json.loads(cls.ask("get", "/openapi.json")[2])
         cls.schemas = closed(cls.document)
@@ -132,17 +115,15 @@ class MonitorCase(unittest.TestCase):
             self.fail(f"{'/'.join(map(str, error.path))}: {error.message}")
 
 
-class Contract(MonitorCase):
+class Contract(ContractCase):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        receiver = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver)
-        threading.Thread(target=receiver.serve_forever, daemon=True).start()
-        cls.addClassCleanup(receiver.shutdown)
+        receiver = cls.enterClassContext(Receiver(lambda request: (200 if request.path == "/accepted" else 404, b"")))
         cluster = etcds.Cluster(etcds.versions()[-1], cls.folder, members=1)
         cls.addClassCleanup(cluster.__exit__)
         cluster.__enter__()
-        cls.start(configuration(cls.folder, cluster.url("m1"), f"http://127.0.0.1:{receiver.server_port}"))
+        cls.start(configuration(cls.folder, cluster.url("m1"), receiver.url))
         wait_for(lambda: cls.ask("get", "/health?ready")[0] == 200, 20, "the monitor to be ready")
         cls.made: Dict[str, str] = {}
 
@@ -262,7 +243,7 @@ class Contract(MonitorCase):
         self.assertNotIn("warning", done.stderr, done.stderr)
 
 
-class LoginContract(MonitorCase):
+class LoginContract(ContractCase):
     """Logins, and tokens as issuers write them."""
 
     SECRET = "s" * 40

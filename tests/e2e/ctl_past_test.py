@@ -18,7 +18,7 @@ from typing import Any, Dict, List, Optional
 
 import ctl_files_test as files
 from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, WIDGET, encoded, stored
-from harness import ROOT, Program, etcds, free_port, processes, wait_for
+from harness import ROOT, Monitor, etcds, free_port, processes, wait_for
 from harness.s3_service import REGION, S3Service
 
 # LongLog checks the search on the generated change log that `make perf` measures.
@@ -46,12 +46,12 @@ class PastCase(files.CtlCase):
 
     def start_monitor(self, **backup: Any) -> None:
         """Returns when the first backup exists."""
+        port = free_port()
         backup = {"changes": {"interval": "1s"}, "verify": {"enabled": False}} | (backup or {"directory": str(self.folder / "backups")})
         (self.folder / "monitor.yaml").write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "api": {"host": "127.0.0.1", "port": free_port()},
+            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "api": {"host": "127.0.0.1", "port": port},
             "storage": {"directory": str(self.folder / "state")}, "backup": backup}))
-        self.monitor = Program([MONITOR, f"--config={self.folder}/monitor.yaml"], self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
+        self.monitor = self.enterContext(Monitor([MONITOR, f"--config={self.folder}/monitor.yaml"], self.folder / "monitor.log", port))
         self.wait("the first backup", lambda: "prod-" in subprocess.run([MONITOR, "backup", "list", CONFIG], env=self.environment, cwd=self.folder,
                                                                         capture_output=True, text=True).stdout)
 

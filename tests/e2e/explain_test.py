@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, certificates, etcds, free_port, run, wait_for  # noqa: E402
+from harness import Monitor, Program, api_flags, certificates, etcds, free_port, get_json, run, wait_for  # noqa: E402
 
 IN_OWN_NETWORK = "EXPLAIN_TEST_NETWORK"
 BATCH = 4  # clusters at the same time
@@ -180,11 +180,10 @@ class Incident:
         if self.cluster.tls:
             cluster["tls"] = {"ca_file": self.cluster.tls["ca"]}
         config.write_text(json.dumps({"clusters": [cluster], "storage": {"directory": str(self.folder / "state")}}))
-        self.programs.append(Program([self.monitor_program, f"--config={config}", "--api-host=127.0.0.1",
-                                      f"--api-port={self.port}"], self.folder / "monitor.log"))
+        self.programs.append(Monitor([self.monitor_program, f"--config={config}", *api_flags(self.port)], self.folder / "monitor.log", self.port))
 
     def get(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(path)
+        return get_json(self.port, path)
 
     def stage(self) -> None:
         self.cluster = self.make_cluster()

@@ -4,7 +4,6 @@
 Blocks that begin with ```bash demo are typed beside the demo, those with ```bash cluster beside a cluster with mutual TLS and a login.
 A line must exit with 0 unless its comment says "exit code N", and must print what its comment has in quotes."""
 
-import http.server
 import json
 import os
 import re
@@ -13,16 +12,14 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import threading
 import time
 import unittest
-import urllib.request
 from pathlib import Path
 from typing import Any, Dict, List
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
-from harness import etcds, free_port, wait_for  # noqa: E402
+from harness import Receiver, etcds, free_port, get_json, wait_for  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
@@ -86,8 +83,7 @@ class Terminal(unittest.TestCase):
         return process
 
     def api(self, path: str) -> Any:
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/api/v1/{path}", timeout=10) as answer:
-            return json.load(answer)
+        return get_json(self.port, f"/api/v1/{path}")
 
 
 class Demo(Terminal):
@@ -155,18 +151,6 @@ class Demo(Terminal):
         self.type(f"etcd-monitor demo log m3 --api-port={self.port}")
 
 
-class Slack(http.server.BaseHTTPRequestHandler):
-    def do_POST(self) -> None:
-        self.server.messages.append(self.rfile.read(int(self.headers["Content-Length"])).decode())  # type: ignore[attr-defined]
-        self.send_response(200)
-        self.send_header("Content-Length", "2")
-        self.end_headers()
-        self.wfile.write(b"ok")
-
-    def log_message(self, *_: Any) -> None:
-        pass
-
-
 class Secured(Terminal):
     """As the deployment `secured` of the matrix. The user is created by the commands of docs/reference/permissions.md."""
 
@@ -190,13 +174,8 @@ class Secured(Terminal):
         for line in lines_of("docs/reference/permissions.md", "role"):
             line = line.replace("etcdctl --endpoints=$ONE --user=root", self.root).replace("user add", "user add --interactive=false")
             self.type(line, stdin="planted-password\n")
-        self.slack = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Slack)
-        self.messages: List[str] = []
-        self.slack.messages = self.messages  # type: ignore[attr-defined]
-        threading.Thread(target=self.slack.serve_forever, daemon=True).start()
-        self.addCleanup(self.slack.server_close)
-        self.addCleanup(self.slack.shutdown)
-        self.webhook = f"http://127.0.0.1:{self.slack.server_port}/planted-webhook"
+        self.slack = self.enterContext(Receiver(lambda _: (200, b"ok")))
+        self.webhook = f"{self.slack.url}/planted-webhook"
 
     def follow(self, page: str) -> None:
         """Replaces what the reader would: the addresses of etcd and Slack."""
@@ -210,7 +189,7 @@ class Secured(Terminal):
 
     def test_readme_and_quick_start(self) -> None:
         self.follow("README.md")
-        self.assertEqual(len(self.messages), 1)
+        self.assertEqual(len(self.slack.requests), 1)
         self.monitor.terminate()
         self.monitor.wait(20)
         configuration = self.folder / "config.yaml"
@@ -222,7 +201,7 @@ class Secured(Terminal):
         self.type('etcd-monitor config check  # "warning: alerts.slack is configured but not enabled"')
         configuration.unlink()
         self.follow("docs/QUICKSTART.md")
-        self.assertEqual(len(self.messages), 2)
+        self.assertEqual(len(self.slack.requests), 2)
 
     def test_errors_name_the_flag(self) -> None:
         other = self.folder / "other"

@@ -1,13 +1,8 @@
 """fleet_case.py: PostgreSQL, an etcd, a receiver of messages, and several monitors, for the tests of the fleet."""
 
 import contextlib
-import copy
 import http.client
-import http.server
 import json
-import os
-import shutil
-import signal
 import socket
 import subprocess
 import sys
@@ -22,65 +17,10 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import Http, Program, Receiver, api_flags, etcds, free_port, get_json, wait_for  # noqa: E402
+from harness.postgres import Postgres  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
-
-
-class Postgres:
-    """A server that a test can stop and start again. It refuses to run as root."""
-
-    def __init__(self, folder: Path):
-        self.programs = sorted(Path("/usr/lib/postgresql").glob("*/bin"))[-1]
-        self.become = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--"] if os.geteuid() == 0 else []
-        folder.mkdir()
-        if self.become:
-            shutil.chown(folder, "postgres")
-        self.log, self.data, self.port = folder.with_suffix(".log"), folder / "data", free_port()
-        subprocess.run([*self.become, self.programs / "initdb", "-D", self.data, "-U", "postgres", "--auth=trust", "--no-sync"],
-                       check=True, stdout=subprocess.DEVNULL)
-        self.url = f"postgresql://postgres@127.0.0.1:{self.port}/postgres"
-        self.start()
-
-    def start(self) -> None:
-        self.server = Program([*self.become, str(self.programs / "postgres"), "-D", str(self.data), "-p", str(self.port),
-                               "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "fsync=off"], self.log)
-        wait_for(lambda: subprocess.run([self.programs / "pg_isready", "-q", "-h", "127.0.0.1", "-p", str(self.port)]).returncode == 0,
-                 20, "PostgreSQL")
-
-    def replicate(self, folder: Path, port: int) -> "Postgres":
-        """Starts a replica, which reads this server's writes at `port`."""
-        replica = copy.copy(self)
-        folder.mkdir()
-        if self.become:
-            shutil.chown(folder, "postgres")
-        replica.log, replica.data, replica.port = folder.with_suffix(".log"), folder / "data", free_port()
-        replica.url = self.url.replace(str(self.port), str(replica.port))
-        subprocess.run([*self.become, self.programs / "pg_basebackup", "-D", replica.data, "-R", "-c", "fast", "--no-sync",
-                        "-d", self.url.replace(str(self.port), str(port))], check=True)
-        replica.start()
-        return replica
-
-    def stop(self, number: int = signal.SIGINT) -> None:
-        if self.server.alive():
-            self.server.signal(number)
-            self.server.process.wait(20)
-
-    def sql(self, statement: str) -> str:
-        return subprocess.run([self.programs / "psql", "-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", self.url, "-c", statement],
-                              check=True, capture_output=True, text=True).stdout.strip()
-
-
-    def dump(self) -> str:
-        """The tables of the fleet, as a replica has them that is behind."""
-        return subprocess.run([self.programs / "pg_dump", "--data-only", "--inserts", "-t", "etcd_monitor.fleet_*", self.url],
-                              check=True, capture_output=True, text=True).stdout
-
-    def restore(self, dump: str) -> None:
-        """In one transaction, as if that replica was promoted."""
-        tables = "etcd_monitor.fleet_owner, etcd_monitor.fleet_state, etcd_monitor.fleet_monitor"
-        subprocess.run([self.programs / "psql", "-X", "-q", "-1", "-v", "ON_ERROR_STOP=1", self.url],
-                       input=f"TRUNCATE {tables};\n{dump}", check=True, capture_output=True, text=True)
 
 
 class Gate:
@@ -154,38 +94,20 @@ class Events:
         self.connection.close()
 
 
-class Receiver:
+class Pager(Receiver):
     """Counts the messages of the channel `webhook`."""
 
     def __init__(self) -> None:
-        self.messages: List[Tuple[float, Dict[str, Any]]] = []
-        receiver = self
+        super().__init__(keep_alive=True)
 
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def do_POST(self) -> None:
-                body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                receiver.messages.append((time.monotonic(), body))
-                with contextlib.suppress(OSError):  # the monitor may be killed
-                    self.send_response(200)
-                    self.send_header("Content-Length", "0")
-                    self.end_headers()
-
-            def log_message(self, *_: Any) -> None:
-                pass
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}/"
-        threading.Thread(target=self.server.serve_forever, daemon=True).start()
-
-    def stop(self) -> None:
-        self.server.shutdown()
-        self.server.server_close()
+    @property
+    def messages(self) -> List[Tuple[float, Dict[str, Any]]]:
+        return [(request.at, request.body) for request in self.requests]
 
     def pages(self, status: str = "firing") -> Dict[str, List[float]]:
         """The times of the messages about each alert, by its rule."""
         found: Dict[str, List[float]] = defaultdict(list)
-        for at, body in list(self.messages):
+        for at, body in self.messages:
             if body["status"] == status:
                 found[body["alerts"][0]["rule"]].append(at)
         return found
@@ -203,8 +125,8 @@ class Monitor:
         return self.folder.with_suffix(".log").read_text()
 
     def start(self) -> None:
-        self.program = Program([self.binary, f"--config={self.config}", f"--storage-directory={self.folder}",
-                                "--api-host=127.0.0.1", f"--api-port={self.port}"], self.folder.with_suffix(".log"), env=self.environment)
+        self.program = Program([self.binary, f"--config={self.config}", f"--storage-directory={self.folder}", *api_flags(self.port)],
+                               self.folder.with_suffix(".log"), env=self.environment)
 
     def kill(self) -> float:
         self.program.process.kill()
@@ -227,7 +149,7 @@ class Monitor:
         return health["status"] == "standby" and health["ready"]
 
     def get(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(path)
+        return get_json(self.port, path)
 
     def send(self, method: str, path: str, body: Optional[str] = None, **headers: str) -> Tuple[int, http.client.HTTPMessage, bytes]:
         """One request, whatever the response is. `content_type` is the header Content-Type."""
@@ -270,8 +192,7 @@ class FleetCase(unittest.TestCase):
         self.cluster = etcds.Cluster(etcds.versions()[-1], self.folder, members=self.members)
         self.addCleanup(self.cluster.__exit__)
         self.cluster.__enter__()
-        self.receiver = Receiver()
-        self.addCleanup(self.receiver.stop)
+        self.receiver = self.enterContext(Pager())
         self.config = self.configure()
         self.a, self.b = (self.monitor(name) for name in "ab")
 

@@ -12,7 +12,8 @@ from typing import Any, Callable, Dict, List, Tuple
 from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
-from fleet_case import FleetCase, Gate, Monitor, Program, free_port
+from fleet_case import FleetCase, Gate, Monitor
+from harness import Program, free_port
 
 MIB = 1 << 20
 

@@ -7,7 +7,8 @@ import time
 import unittest
 from typing import Any, List
 
-from fleet_case import MONITOR, FleetCase, Gate, Monitor, free_port
+from fleet_case import MONITOR, FleetCase, Gate, Monitor
+from harness import free_port
 
 SILENCE = json.dumps({"matchers": ["alertname=NoLeader"], "for": "1h", "created_by": "ann"})
 

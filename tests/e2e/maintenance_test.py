@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """maintenance_test.py ETCD_MONITOR [-k TEST]: planned work on a real cluster, with a client that writes all the time."""
 
-import contextlib
-import http.server
 import json
 import signal
 import subprocess
@@ -11,8 +9,8 @@ import time
 import unittest
 from typing import Any, Dict, List
 
-from repair_case import MONITOR, RepairCase, etcds
-from harness import Http, Program, free_port
+from repair_case import MONITOR, RepairCase
+from harness import Receiver, etcds
 
 # An election takes one to two seconds, and longer while other tests use the processors.
 LONGEST_PAUSE = 8.0
@@ -55,37 +53,15 @@ class Maintenance(RepairCase):
     def setUp(self) -> None:
         super().setUp()
         self.start_cluster()
-        self.messages: List[Dict[str, Any]] = []
-        messages = self.messages
-
-        class Receiver(http.server.BaseHTTPRequestHandler):
-            def do_POST(self) -> None:
-                messages.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-                self.send_response(200)
-                self.end_headers()
-
-            def log_message(self, *_: Any) -> None:
-                pass
-        receiver = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver)
-        self.addCleanup(receiver.server_close)
-        self.addCleanup(receiver.shutdown)
-        threading.Thread(target=receiver.serve_forever, daemon=True).start()
-        self.receiver = f"http://127.0.0.1:{receiver.server_port}/"
-        self.port = free_port()
+        self.receiver = self.enterContext(Receiver())
+        self.configure(monitoring={"pulse_interval": "500ms", "health_check_interval": "2s", "metrics_interval": "1s"},
+                       alerts={"webhook": {"enabled": True, "url": self.receiver.url},
+                               "routing": {"dedup_window": "1s"},
+                               "rules": [{"name": "QuorumAtRisk", "for": "1s", "keep_firing_for": "1s"}]})
         self.start()
 
     def start(self) -> None:
-        config = self.folder / "monitor.yaml"
-        config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(",")}],
-            "monitoring": {"pulse_interval": "500ms", "health_check_interval": "2s", "metrics_interval": "1s"},
-            "alerts": {"webhook": {"enabled": True, "url": self.receiver},
-                       "routing": {"dedup_window": "1s"},
-                       "rules": [{"name": "QuorumAtRisk", "for": "1s", "keep_firing_for": "1s"}]},
-            "storage": {"directory": str(self.folder / "state")}}))
-        self.monitor = Program([MONITOR, f"--config={config}", "--api-host=127.0.0.1", f"--api-port={self.port}"],
-                               self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
+        self.start_monitor()
         self.wait("the first check", self.is_ready)
 
     def is_ready(self) -> bool:
@@ -94,12 +70,8 @@ class Maintenance(RepairCase):
         except (OSError, ValueError, KeyError):
             return False
 
-    def page(self, path: str) -> Any:
-        with contextlib.closing(Http("127.0.0.1", self.port)) as monitor:
-            return monitor.json(path)
-
     def status(self) -> Dict[str, Any]:
-        return self.page("/api/v1/cluster/status")
+        return self.api("cluster/status")
 
     def maintenance(self, *arguments: str, code: int = 0) -> Dict[str, Any]:
         ran = self.command("maintenance", *arguments, "-w", "json", timeout=100)
@@ -111,9 +83,6 @@ class Maintenance(RepairCase):
 
     def start_member(self, name: str) -> None:
         self.cluster.start(name)
-
-    def firing(self) -> List[str]:
-        return [alert["rule"] for message in self.messages for alert in message.get("alerts", [])]
 
     def test_a_rolling_restart_sends_nothing_and_keeps_writes(self) -> None:
         writer = Writer(self)
@@ -130,7 +99,7 @@ class Maintenance(RepairCase):
             self.stop_member(name)
             stopped.append(name)
             self.wait("the alert", lambda: any(alert["state"] == "firing" and alert["rule"] == "QuorumAtRisk"
-                                               for alert in self.page("/api/v1/alerts")["alerts"]))
+                                               for alert in self.api("alerts")["alerts"]))
             self.assertEqual(self.status()["headline"]["text"], "Do not stop any other member.")
             self.maintenance("status", "--wait-safe", "--wait-timeout=0", code=3)
             if turn == 0:
@@ -148,7 +117,7 @@ class Maintenance(RepairCase):
         self.assertLess(ended["longest_write_pause_seconds"] or 0, LONGEST_PAUSE)
         self.assertGreater(writer.writes, 100)
         self.assertLess(writer.longest, LONGEST_PAUSE)
-        self.assertEqual(self.firing(), [])
+        self.assertEqual(self.receiver.rules(), [])
         self.assertEqual(self.maintenance("end"), {})
 
     def test_other_losses_and_the_end_are_reported(self) -> None:
@@ -163,14 +132,14 @@ class Maintenance(RepairCase):
         self.assertEqual(waiting.wait(10), 130)
         waiting.stderr.close()
         time.sleep(3)
-        self.assertEqual(self.firing(), [])
+        self.assertEqual(self.receiver.rules(), [])
         self.maintenance("end")
-        self.wait("the message after the end", lambda: self.firing() == ["QuorumAtRisk"], 30)
+        self.wait("the message after the end", lambda: self.receiver.rules() == ["QuorumAtRisk"], 30)
         self.start_member(chosen)
-        self.wait("the resolved message", lambda: len(self.firing()) == 2, 60)
+        self.wait("the resolved message", lambda: len(self.receiver.rules()) == 2, 60)
         self.maintenance("start", f"--member={chosen}", "--for=10m")
         self.stop_member(other)
-        self.wait("the message about a member that was not chosen", lambda: len(self.firing()) == 3, 30)
+        self.wait("the message about a member that was not chosen", lambda: len(self.receiver.rules()) == 3, 30)
 
 
 if __name__ == "__main__":

@@ -7,37 +7,25 @@ import re
 import signal
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 from typing import Any, Dict, List
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import MonitorCase  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
-PATIENCE = 60
 DEFINITIONS = "/registry/apiextensions.k8s.io/customresourcedefinitions/"
 
 
-class DeletionCase(unittest.TestCase):
+class DeletionCase(MonitorCase):
+    program = MONITOR
+    patience = 60
+
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         (self.folder / "etcd-monitor").symlink_to(MONITOR)
-        self.version = etcds.versions()[-1]
-        self.port = free_port()
-
-    def start_cluster(self, **options: Any) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, **{"members": 1, **options})
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
-        self.etcdctl = [self.version.etcdctl, f"--endpoints={self.cluster.urls}", "--command-timeout=30s", "--dial-timeout=30s"]
-
-    def ctl(self, *words: str, stdin: str = "") -> str:
-        return subprocess.run([*self.etcdctl, *words], input=stdin, stdout=subprocess.PIPE, text=True, check=True).stdout
 
     def put_keys(self, pattern: str, count: int, flags: str = "") -> None:
         self.ctl("txn", stdin="\n" + "".join(f"put {flags} {pattern.format(number)} paid\n" for number in range(count)) + "\n\n")
@@ -45,23 +33,9 @@ class DeletionCase(unittest.TestCase):
     def compact(self) -> None:
         self.ctl("compaction", "--physical", str(json.loads(self.ctl("put", "tick", "1", "-w=json"))["header"]["revision"]))
 
-    def start_monitor(self, access: Dict[str, Any], *flags: str, **backup: Any) -> None:
-        config = self.folder / "config.yaml"
-        config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **access}],
-            "monitoring": {"metrics_interval": "1s"}, "backup": backup,
-            "api": {"host": "127.0.0.1", "port": self.port}, "storage": {"directory": str(self.folder / "state")}}))
-        self.monitor = Program([str(MONITOR), f"--config={config}", *flags], self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
-
-    def api(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
-
-    def wait(self, what: str, holds: Any) -> None:
-        try:
-            wait_for(holds, PATIENCE, what, pause=0.2)
-        except TimeoutError as error:
-            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
+    def watch(self, access: Dict[str, Any], *flags: str, **backup: Any) -> None:
+        self.configure(access, monitoring={"metrics_interval": "1s"}, backup=backup)
+        self.start_monitor(*flags)
 
     def wait_for_keys(self, count: int) -> None:
         """Also waits for two more scrapes, so that the next change is a separate one."""
@@ -103,7 +77,7 @@ class Secured(DeletionCase):
                   "privileged": {"user": "root", "password": "secret"}}
         backup = {"directory": str(self.folder / "backups"), "keep_count": 1, "on_deletion": {"enabled": True},
                   "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}}
-        self.start_monitor(access, **backup)
+        self.watch(access, **backup)
         self.wait("the scheduled backup", lambda: self.api("backups")["backups"])
         self.ctl("put", "/shop/orders/late", "newer than the backup")
         self.wait_for_keys(101)
@@ -116,7 +90,7 @@ class Secured(DeletionCase):
         self.compact()
         self.ctl("defrag")
         self.monitor.stop()
-        self.start_monitor(access, **backup)
+        self.watch(access, **backup)
         self.wait("the deletion after a restart", lambda: self.deletions()[0]["backup"])
         self.assertRegex(self.type("etcd-monitor backup restore-plan --config=config.yaml"), r"taken[\s#]+after[\s#]+a[\s#]+deletion")
         self.wait("the command", lambda: self.alert()["next"]["command"])
@@ -136,9 +110,9 @@ class Flags(DeletionCase):
             self.ctl(*line.split())
         self.etcdctl.append("--user=root:hunter2")
         (self.folder / "password").write_text("hunter2")
-        self.start_monitor({"tls": {"ca_file": str(authority.certificate), "cert_file": f"{self.folder}/server.crt"}},
-                           f"--key={self.folder}/server.key", "--user=root", f"--password-file={self.folder}/password",
-                           f"--backup-directory={self.folder}/backups", verify={"etcd_dir": [os.path.dirname(self.version.etcd)]})
+        self.watch({"tls": {"ca_file": str(authority.certificate), "cert_file": f"{self.folder}/server.crt"}},
+                   f"--key={self.folder}/server.key", "--user=root", f"--password-file={self.folder}/password",
+                   f"--backup-directory={self.folder}/backups", verify={"etcd_dir": [os.path.dirname(self.version.etcd)]})
         self.wait("a verified backup", lambda: self.api("backups")["rto_seconds"])
         self.assertIn("restore.sh", self.type(self.api("backups")["restore_command"]))
         self.wait_for_keys(100)
@@ -161,7 +135,7 @@ class Expected(DeletionCase):
         self.put_keys("/sessions/{}/token", 120, f"--lease={lease}")
         for pattern in ("/registry/events/shop/{}", "/etcd-monitor/bench/{}", "/shop/orders/{}"):
             self.put_keys(pattern, 100)
-        self.start_monitor({})
+        self.watch({})
         self.wait_for_keys(420)
         for line, left in ((f"lease revoke {lease}", 300), ("del --prefix /registry/events/", 200), ("del --prefix /etcd-monitor/", 100),
                            ("del --prefix /shop/", 0)):
@@ -182,7 +156,7 @@ class Shares(DeletionCase):
         lease = self.ctl("lease", "grant", "900").split()[1]
         self.put_keys("/service/pg/config{}", 8)
         self.put_keys("/service/pg/members/{}", 8, f"--lease={lease}")
-        self.start_monitor({})
+        self.watch({})
         self.wait_for_keys(16)
         self.ctl("lease", "revoke", lease)
         self.wait_for_keys(8)
@@ -197,7 +171,7 @@ class Shares(DeletionCase):
         lease = self.ctl("lease", "grant", "900").split()[1]
         self.put_keys("/app/shop/config/{}", 30)
         self.put_keys("/app/shop/sessions/{}", 120, f"--lease={lease}")
-        self.start_monitor({})
+        self.watch({})
         self.wait_for_keys(150)
         self.ctl("lease", "revoke", lease)
         self.wait_for_keys(30)
@@ -216,7 +190,7 @@ class Shares(DeletionCase):
         api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
         self.addCleanup(api_server.kill)
         api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
-        self.start_monitor({})
+        self.watch({})
         self.wait("the watches of the monitor", lambda: self.watchers("m1") == 22)
         self.wait_for_keys(543)
         self.ctl("del", "/clusters/a/events/a", "/clusters/a/events/c")
@@ -243,8 +217,8 @@ class Objects(DeletionCase):
         api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
         self.addCleanup(api_server.kill)
         api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
-        self.start_monitor({}, directory=str(self.folder / "backups"), interval=0, verify={"enabled": False}, on_deletion={"max_per_hour": 1},
-                           changes={"enabled": False})
+        self.watch({}, directory=str(self.folder / "backups"), interval=0, verify={"enabled": False}, on_deletion={"max_per_hour": 1},
+                   changes={"enabled": False})
         self.wait("two watches", lambda: sum(map(self.watchers, followers)) == 2)
 
         begun = self.put_object("/registry/namespaces/shop", deletionTimestamp="2026-01-01T00:00:00Z")

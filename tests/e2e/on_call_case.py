@@ -1,7 +1,6 @@
 """Three real clusters, a monitor, and the services that it notifies, for on_call_test.py."""
 
 import base64
-import http.server
 import json
 import os
 import signal
@@ -16,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Program, etcds, free_port, run, wait_for  # noqa: E402
+from harness import Monitor, Receiver, etcds, free_port, run, wait_for  # noqa: E402
 
 QUOTA = 64 << 20
 
@@ -131,29 +130,15 @@ class OnCallCase(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="on-call-")))
         self.clusters = [self.enterContext(Cluster(name, self.folder)) for name in ("shop", "users", "ledger")]
         self.messages, self.pager_status, self.began, self.port = [], 202, time.time(), free_port()
-        self.services = f"http://127.0.0.1:{self._receive()}"
+        self.services = self.enterContext(Receiver(self._answer)).url
         self.addCleanup(self.print_messages)
 
-    def _receive(self):
-        case = self
-
-        class Service(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                channel, body = self.path.split("/")[1], json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                status = case.pager_status if channel == "pagerduty" else 200
-                if status < 300:
-                    case.messages.append(Message(time.time() - case.began, channel, body))
-                self.send_response(status)
-                self.end_headers()
-                self.wfile.write(b'{"status": "success"}' if channel == "pagerduty" else b"ok")
-
-            def log_message(self, *_):
-                pass
-
-        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Service))
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.shutdown)
-        return server.server_port
+    def _answer(self, request):
+        channel = request.path.split("/")[1]
+        status = self.pager_status if channel == "pagerduty" else 200
+        if status < 300:
+            self.messages.append(Message(time.time() - self.began, channel, request.body))
+        return status, b'{"status": "success"}' if channel == "pagerduty" else b"ok"
 
     def configure(self, **alerts):
         channels = {"slack": {"webhook_url": f"{self.services}/slack"},
@@ -169,12 +154,9 @@ class OnCallCase(unittest.TestCase):
         config = f"--config={self.folder}/config.yaml"
         checked = run([program, "config", "check", config])
         self.assertEqual(checked.code, 0, checked.out + checked.err)
-        monitor = self.enterContext(Program([program, config, f"--api-port={self.port}"], self.folder / "monitor.log"))
-        wait_for(lambda: self.api("/api/v1/alerts"), 30, "the monitor", pause=0.2)
+        monitor = self.enterContext(Monitor([program, config, f"--api-port={self.port}"], self.folder / "monitor.log", self.port))
+        wait_for(lambda: monitor.api.json("/api/v1/alerts"), 30, "the monitor", pause=0.2)
         return monitor
-
-    def api(self, path, body=None):
-        return request(f"http://127.0.0.1:{self.port}{path}", body)
 
     def wait_until(self, second):
         time.sleep(max(0, self.began + second - time.time()))

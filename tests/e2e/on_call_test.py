@@ -13,7 +13,8 @@ import time
 import unittest
 from datetime import datetime, timezone
 
-from on_call_case import OnCallCase, wait_for
+from on_call_case import OnCallCase
+from harness import get_json, wait_for
 
 IN_OWN_NETWORK = "ON_CALL_TEST_NETWORK"
 NIGHT = (720, 840)
@@ -31,7 +32,7 @@ class Week(OnCallCase):
 
         self.configure()
         with self.start_monitor(PROGRAM):
-            rules = self.api("/api/v1/rules?cluster=shop")["rules"]
+            rules = get_json(self.port, "/api/v1/rules?cluster=shop")["rules"]
         return [{"name": rule["name"], "for": tenth(rule["for_seconds"]), "keep_firing_for": tenth(rule["keep_firing_for_seconds"])}
                 | ({"for_critical": tenth(rule["for_critical_seconds"])} if (rule["for_critical_seconds"] or 0) > rule["for_seconds"] else {})
                 | ({"for": FIXED_WAITS[rule["name"]]} if rule["name"] in FIXED_WAITS else {})
@@ -56,7 +57,7 @@ class Week(OnCallCase):
         subprocess.run([PROGRAM, *arguments, f"--server=http://127.0.0.1:{self.port}"], check=True)
 
     def acknowledge(self, cluster):
-        incidents = self.api(f"/api/v1/incidents?cluster={cluster}&state=open")["incidents"]
+        incidents = get_json(self.port, f"/api/v1/incidents?cluster={cluster}&state=open")["incidents"]
         self.type("incident", "ack", *(incident["id"] for incident in incidents), "--comment=on it")
 
     def silence(self, cluster):

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Program, etcds, free_port, wait_for  # noqa: E402
+from harness import MonitorCase, etcds, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 NIGHTLY = sys.argv[1:2] == ["--nightly"] and bool(sys.argv.pop(1))
@@ -60,35 +60,23 @@ class Gateway:
         return State(int(answer["header"]["revision"]), answer.get("kvs", []))
 
 
-class ChangeLogCase(unittest.TestCase):
-    version: etcds.Version
+class ChangeLogCase(MonitorCase):
+    program = MONITOR
     maxDiff = 2000
 
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         self.changes = self.folder / "backups/prod/changes"
-        self.config = self.folder / "config.yaml"
 
     def start(self, members: int = 1, keys: Sequence[str] = (), **backup: Any) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, members, flags=FAST_START if members == 1 else [])
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
+        self.start_cluster(members, flags=FAST_START if members == 1 else [])
         self.etcd = Gateway(self.cluster.ports["m1"])
         for key in ("first", *keys):
             self.etcd.put(key)
-        self.config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(",")}],
-            "backup": {"directory": str(self.folder / "backups"), "changes": {"interval": "1s"},
-                       "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}, **backup},
-            "api": {"host": "127.0.0.1", "port": free_port()}, "storage": {"directory": str(self.folder / "state")}}))
+        self.configure(backup={"directory": str(self.folder / "backups"), "changes": {"interval": "1s"},
+                               "verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}, **backup})
         self.start_monitor()
-        self.addCleanup(lambda: self.monitor.stop())
         self.await_restorable()
-
-    def start_monitor(self) -> None:
-        self.monitor = Program([MONITOR, f"--config={self.config}"], self.folder / "monitor.log")
 
     def backup(self, *arguments: str, code: int = 0) -> str:
         done = subprocess.run([MONITOR, "backup", *arguments, f"--config={self.config}"], capture_output=True, text=True, timeout=120, cwd=self.folder)

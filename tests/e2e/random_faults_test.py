@@ -21,7 +21,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Dict, Iterator, List, Optional, Set
 
-from repair_case import MIB, RepairCase, etcds
+from repair_case import MIB, RepairCase
+from harness import etcds
 
 MINUTES = float(os.environ.get("ETCDMON_FAULTS_MINUTES", 5))
 SEED = int(os.environ.get("ETCDMON_FAULTS_SEED", datetime.date.today().toordinal()))
@@ -107,7 +108,7 @@ class RandomFaults(RepairCase):
         self.node_exporter = self.start_node_exporter({"free": 1 << 40})
 
     def start(self) -> None:
-        self.start_monitor(
+        self.start_repairing(
             {"mode": "auto", "only_monitor": True, "cool_down": "1m", "max_per_day": 100,
              "repairs": ["defragment", "recover_space", "compact", "disarm", "move_leader"],
              "compact": {"after": "2m", "keep": "10s", "min_revisions": 100}, "move_leader": {"window": "1m"}},

@@ -4,43 +4,24 @@
 import json
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import MonitorCase  # noqa: E402
 
 MONITOR = str(Path(sys.argv.pop(1)).resolve())
-PATIENCE = 60
 
 
-class RecordedCauses(unittest.TestCase):
+class RecordedCauses(MonitorCase):
+    program = MONITOR
+    patience = 60
+
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
-        self.port = free_port()
-        self.cluster = etcds.Cluster(etcds.versions()[-1], self.folder, members=1)
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
-        (self.folder / "config.yaml").write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(",")}],
-            "api": {"host": "127.0.0.1", "port": self.port}, "storage": {"directory": str(self.folder / "state")}}))
-
-    def start_monitor(self) -> None:
-        self.monitor = Program([MONITOR, f"--config={self.folder / 'config.yaml'}"], self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
-
-    def api(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
-
-    def wait(self, what: str, holds: Any) -> None:
-        try:
-            wait_for(holds, PATIENCE, what, pause=0.2)
-        except TimeoutError as error:
-            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
+        super().setUp()
+        self.start_cluster()
+        self.configure()
 
     def printed(self, *words: str) -> str:
         return subprocess.run([MONITOR, *words, f"--server=http://127.0.0.1:{self.port}"], stdout=subprocess.PIPE, text=True,

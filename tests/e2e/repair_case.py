@@ -7,40 +7,29 @@ import http.server
 import json
 import subprocess
 import sys
-import tempfile
 import threading
 import time
-import unittest
 from pathlib import Path
-from typing import Any, Callable, Dict, Iterator, List, Optional, Sequence
+from typing import Any, Dict, Iterator, List, Optional, Sequence
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import Monitor, MonitorCase, free_port, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 MIB = 1 << 20
 
 
-class RepairCase(unittest.TestCase):
+class RepairCase(MonitorCase):
     """A cluster with much free space in its database files, and a monitor of it."""
 
-    version: etcds.Version
-
-    def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
-        self.port = 0
-        self.monitor: Optional[Program] = None
+    program = MONITOR
 
     def start_cluster(self, *flags: str, members: int = 3, slow_disks: bool = False) -> None:
-        self.cluster = etcds.Cluster(self.version, self.folder, members=members, flags=flags, slow_disks=slow_disks)
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
+        super().start_cluster(members, flags=flags, slow_disks=slow_disks)
 
-    def start_monitor(self, remediation: Dict[str, Any], name: str = "monitor", queue: Optional[Dict[str, Any]] = None,
-                      names: Sequence[str] = ("prod",), backup: Optional[Dict[str, Any]] = None, **cluster: Any) -> None:
-        self.port = free_port()
+    def start_repairing(self, remediation: Dict[str, Any], name: str = "monitor", queue: Optional[Dict[str, Any]] = None,
+                        names: Sequence[str] = ("prod",), backup: Optional[Dict[str, Any]] = None, **cluster: Any) -> None:
+        """Starts a monitor with its own files and port. Later requests go to this one."""
         config = self.folder / f"{name}.yaml"
         config.write_text(json.dumps({
             **({"queue": queue} if queue else {}),
@@ -49,9 +38,8 @@ class RepairCase(unittest.TestCase):
                 "defragment": {"min_size": "1MiB"}, **remediation}} for each in names],
             "monitoring": {"pulse_interval": "500ms", "health_check_interval": "2s", "metrics_interval": "1s"},
             "storage": {"directory": str(self.folder / f"{name}-state")}}))
-        self.monitor = Program([MONITOR, f"--config={config}", "--api-host=127.0.0.1", f"--api-port={self.port}"],
-                               self.folder / f"{name}.log")
-        self.addCleanup(self.monitor.stop)
+        self.monitor = self.enterContext(Monitor([MONITOR, f"--config={config}"], self.folder / f"{name}.log"))
+        self.port = self.monitor.port
 
     def put(self, key: str, size: int, member: str = "") -> int:
         encoded = base64.b64encode(key.encode()).decode(), base64.b64encode(b"x" * size).decode()
@@ -100,23 +88,20 @@ class RepairCase(unittest.TestCase):
 
     def repairs(self) -> Dict[str, Any]:
         try:
-            return Http("127.0.0.1", self.port).json("/api/v1/repairs")
+            return self.api("repairs")
         except OSError:
             return {"clusters": [{"waiting_for": None, "next_steps": []}], "repairs": []}
 
     def alert(self, rule: str) -> Dict[str, Any]:
-        return next((each for each in Http("127.0.0.1", self.port).json("/api/v1/alerts")["alerts"] if each["rule"] == rule), {})
+        return next((each for each in self.api("alerts")["alerts"] if each["rule"] == rule), {})
 
     def newest(self) -> Dict[str, Any]:
         repairs = self.repairs()["repairs"]
         return repairs[0] if repairs else {"state": "none", "steps": []}
 
-    def wait(self, what: str, condition: Callable[[], bool], timeout: float = 90) -> None:
-        try:
-            wait_for(condition, timeout, what, pause=0.2)
-        except TimeoutError:
-            logs = "\n".join(log.read_text()[-20_000:] for log in self.folder.glob("monitor*.log"))
-            self.fail(f"{what}: {json.dumps(self.repairs(), indent=1)}\n{logs}")
+    def evidence(self) -> str:
+        logs = "\n".join(log.read_text()[-20_000:] for log in self.folder.glob("monitor*.log"))
+        return f"{json.dumps(self.repairs(), indent=1)}\n{logs}"
 
     def wait_for_state(self, state: str, timeout: float = 90) -> Dict[str, Any]:
         self.wait(f"a repair that is {state}", lambda: self.newest()["state"] == state, timeout)
@@ -128,7 +113,7 @@ class RepairCase(unittest.TestCase):
     def saved_steps(self) -> List[str]:
         """The kinds of the steps that ended and are in state.db, the newest first."""
         try:
-            entries = Http("127.0.0.1", self.port).json("/api/v1/audit")["entries"]
+            entries = self.api("audit")["entries"]
         except OSError:
             return []
         return [each["what"] for each in entries if each["how"] == "repair"]
@@ -176,7 +161,7 @@ class RepairCase(unittest.TestCase):
                 thread.join()
 
     def is_healthy(self) -> bool:
-        return Http("127.0.0.1", self.port).json("/api/v1/cluster/status")["state"] == "healthy"
+        return self.api("cluster/status")["state"] == "healthy"
 
     def wait_until_healthy(self) -> None:
         self.wait("the first check", self.is_healthy)

@@ -14,8 +14,8 @@ import time
 import unittest
 from typing import Any, Dict, List
 
-from repair_case import MIB, MONITOR, RepairCase, etcds
-from harness import Http, Program, free_port
+from repair_case import MIB, MONITOR, RepairCase
+from harness import Program, etcds, free_port, get_json
 
 ONLY_NEWEST = "--newest" in sys.argv
 if ONLY_NEWEST:
@@ -27,7 +27,7 @@ class Repairs(RepairCase):
         self.start_cluster()
         self.leave_free_space()
         leader = self.cluster.leader()
-        self.start_monitor({"mode": "approve"})
+        self.start_repairing({"mode": "approve"})
         proposed = self.wait_for_state("proposed")
         self.wait("the planned steps", lambda: len(self.repairs()["clusters"][0]["next_steps"]) == 4)
         self.assertEqual(self.repairs()["clusters"][0]["next_steps"][-1], f"defragment {leader}")
@@ -53,7 +53,7 @@ class Repairs(RepairCase):
     def test_a_cluster_with_two_names_is_repaired_under_one(self) -> None:
         self.start_cluster()
         self.leave_free_space()
-        self.start_monitor({"mode": "auto", "only_monitor": True}, names=("prod", "also-prod"))
+        self.start_repairing({"mode": "auto", "only_monitor": True}, names=("prod", "also-prod"))
         self.wait("both names", lambda: len(self.repairs()["clusters"]) == 2)
         for arguments in (["resume"], ["move-leader", self.cluster.names[0]]):
             refused = self.command("repair", *arguments)
@@ -66,7 +66,7 @@ class Repairs(RepairCase):
     def test_nothing_changes_while_it_observes_or_is_off(self) -> None:
         self.start_cluster()
         self.leave_free_space()
-        self.start_monitor({"mode": "observe"})
+        self.start_repairing({"mode": "observe"})
         observed = self.wait_for_state("proposed")
         self.assertNotIn("to approve", self.command("repair", "list").stdout)
         refused = self.command("repair", "approve", observed["id"])
@@ -75,7 +75,7 @@ class Repairs(RepairCase):
         time.sleep(6)
         self.assertEqual(self.newest()["steps"], [])
         self.monitor.stop()
-        self.start_monitor({})
+        self.start_repairing({})
         self.wait("the end of the proposal", lambda: self.newest()["state"] == "cancelled")
         self.assertGreater(min(self.sizes()), 10 * MIB)
 
@@ -84,13 +84,13 @@ class Repairs(RepairCase):
         self.fill()
         # Enough for the 3 MB that the compaction leaves, but not for the 16 MB before it.
         url = self.start_node_exporter({"free": 110 * MIB})
-        self.start_monitor({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
+        self.start_repairing({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
         # A compaction whose end is not saved yet is repeated.
         self.wait("the compaction", lambda: self.saved_steps() == ["compact"])
         self.monitor.process.send_signal(signal.SIGKILL)
         self.monitor.process.wait()
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
-        self.start_monitor({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
+        self.start_repairing({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
         done = self.wait_for_state("done", 120)
         texts = [step["text"] for step in done["steps"]]
         self.assertEqual(texts[-1], "disarm the NOSPACE alarm")
@@ -103,7 +103,7 @@ class Repairs(RepairCase):
         self.leave_free_space()
         disk = {"free": 10 * MIB}
         url = self.start_node_exporter(disk)
-        self.start_monitor({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
+        self.start_repairing({"mode": "auto", "only_monitor": True}, node_exporter_url=url)
         self.wait("the reason", lambda: "10 MB of free space" in (self.repairs()["clusters"][0]["waiting_for"] or ""))
         self.assertIn("10 MB of free space", self.command("repair", "list").stdout)
         self.assertEqual(self.repairs()["repairs"], [])
@@ -115,8 +115,8 @@ class Repairs(RepairCase):
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
         self.fill()
         backups = self.folder / "backups"
-        self.start_monitor({"mode": "auto", "only_monitor": True}, backup={"directory": str(backups), "interval": "0s"},
-                           tls={"insecure_skip_verify": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True}, backup={"directory": str(backups), "interval": "0s"},
+                             tls={"insecure_skip_verify": True})
         done = self.wait_for_state("done", 120)
         self.assertRegex(done["backup"], r"^A backup was taken before the history was deleted\. Warning: cluster prod: server certificates")
         self.assertEqual(len(list(backups.glob("prod/*.db"))), 1)
@@ -126,8 +126,8 @@ class Repairs(RepairCase):
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
         self.fill()
         (self.folder / "file").write_text("")
-        self.start_monitor({"mode": "auto", "only_monitor": True},
-                           backup={"directory": str(self.folder / "file/backups"), "interval": "0s"})
+        self.start_repairing({"mode": "auto", "only_monitor": True},
+                             backup={"directory": str(self.folder / "file/backups"), "interval": "0s"})
         done = self.wait_for_state("done", 120)
         self.assertRegex(done["backup"], "^No backup was taken before the history was deleted: .+")
 
@@ -147,7 +147,7 @@ class Repairs(RepairCase):
         self.assertIn("NOSPACE", self.cluster.ctl("alarm", "list"))
         checked = subprocess.run([MONITOR, "check", f"--endpoints={self.cluster.urls}"], capture_output=True, text=True, timeout=60)
         self.assertIn("Next: /registry/events/payments/ has about 2", checked.stdout)
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         failed = self.wait_for_state("failed", 120)
         self.assertEqual({step["action"] for step in failed["steps"]}, {"compact"})
         self.assertIn("/registry/events/payments/ has about 2", failed["result"])
@@ -155,8 +155,8 @@ class Repairs(RepairCase):
         alert = self.alert("RepairFailed")
         self.assertEqual((alert["cluster"], alert["severity"], alert["state"]), ("prod", "critical", "firing"))
         self.assertEqual(self.command("alerts", "ack", alert["id"], "--by=ann").returncode, 0)
-        self.wait("the next step", lambda: "/registry/events/payments/" in Http("127.0.0.1", self.port).json(
-            "/api/v1/cluster/status")["next"]["text"])
+        self.wait("the next step", lambda: "/registry/events/payments/" in self.api(
+            "cluster/status")["next"]["text"])
         self.assertIn("recover_space until", self.command("repair", "list").stdout)
         self.cluster.ctl("del", "--prefix", "/registry/events/")
         self.assertEqual(self.command("repair", "resume", "--reason=events were deleted").returncode, 0)
@@ -166,7 +166,7 @@ class Repairs(RepairCase):
     def test_all_repairs_are_stopped_also_after_a_restart(self) -> None:
         self.start_cluster()
         self.leave_free_space()
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the first step", lambda: len(self.newest()["steps"]) >= 1)
         for command in ("stop-all", "start-all"):
             refused = self.command("repair", command, "--cluster=prod")
@@ -180,7 +180,7 @@ class Repairs(RepairCase):
         self.assertLess(steps, 4)
         self.monitor.process.send_signal(signal.SIGKILL)
         self.monitor.process.wait()
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the reason", lambda: "stopped all repairs: maintenance" in (self.repairs()["clusters"][0]["waiting_for"] or ""))
         self.assertIn("All repairs were stopped at", self.command("repair", "list").stdout)
         time.sleep(6)
@@ -200,7 +200,7 @@ class Repairs(RepairCase):
         self.addCleanup(bucket.close)
         secret = self.folder / "secret"
         secret.write_text("secret")
-        self.start_monitor({"mode": "approve"}, backup={"s3": {
+        self.start_repairing({"mode": "approve"}, backup={"s3": {
             "bucket": "backups", "endpoint": f"http://127.0.0.1:{bucket.getsockname()[1]}", "access_key": "key",
             "secret_key_file": str(secret)}})
         self.wait_for_state("proposed")
@@ -208,7 +208,7 @@ class Repairs(RepairCase):
     def test_a_member_that_dies_between_two_steps_pauses_the_repair(self) -> None:
         self.start_cluster()
         self.leave_free_space()
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the first step", lambda: len(self.done_steps()) >= 1)
         dead = next(name for name in self.cluster.names if f"defragment {name}" not in self.done_steps())
         self.cluster.kill(dead)
@@ -227,7 +227,7 @@ class Repairs(RepairCase):
         slow = next(name for name in self.cluster.names if name != leader)
         # A defragmentation of a small file takes seconds if its disk does.
         self.cluster.disk(slow).slow_down(1.5)
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the defragmentation of the slow member", lambda: any(
             step["text"] == f"defragment {slow}" and not step["ended_at"] for step in self.newest()["steps"]))
         self.cluster.kill(leader)
@@ -258,20 +258,20 @@ class Repairs(RepairCase):
         self.cluster.ctl("auth", "enable")
         for login, reason in (({}, "does not have the root role"),
                               ({"privileged": {"user": "root", "password": "wrong"}}, "etcd rejects the credentials")):
-            self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret", **login)
+            self.start_repairing({"mode": "auto", "only_monitor": True}, user="mon", password="secret", **login)
             self.wait("the warning", lambda: reason in self.alert("RepairBlocked").get("summary", ""))
             self.assertIn("`privileged`", self.alert("RepairBlocked")["next"]["text"])
             self.assertRegex(self.command("repair", "plan").stdout, f"recover_space: not needed, and could not start anyway: .*{reason}")
             self.assertEqual(self.repairs()["repairs"], [])
             self.monitor.stop()
-        self.start_monitor({"mode": "auto", "only_monitor": True}, user="mon", password="secret",
-                           privileged={"user": "root", "password": "secret"})
+        self.start_repairing({"mode": "auto", "only_monitor": True}, user="mon", password="secret",
+                             privileged={"user": "root", "password": "secret"})
         self.wait("the first step", lambda: len(self.done_steps()) >= 1)
 
     def test_an_operator_disarms_at_the_same_time(self) -> None:
         self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
         self.fill()
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the first defragmentation", lambda: len(self.done_steps()) >= 2)
         self.cluster.ctl("alarm", "disarm")
         done = self.wait_for_state("done", 120)
@@ -280,7 +280,7 @@ class Repairs(RepairCase):
     def test_an_operator_stops_a_repair(self) -> None:
         self.start_cluster()
         self.leave_free_space()
-        self.start_monitor({"mode": "auto", "only_monitor": True})
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         self.wait("the first step", lambda: len(self.newest()["steps"]) >= 1)
         self.assertEqual(self.command("repair", "reject", self.newest()["id"]).returncode, 0)
         rejected = self.wait_for_state("rejected")
@@ -295,7 +295,7 @@ class FullDatabase(RepairCase):
     QUOTA = f"--quota-backend-bytes={16 * MIB}"
 
     def start(self) -> None:
-        self.start_monitor({"mode": "auto", "only_monitor": True, "defragment": {}})
+        self.start_repairing({"mode": "auto", "only_monitor": True, "defragment": {}})
         self.wait_until_healthy()
 
     def next_step(self) -> Dict[str, Any]:
@@ -376,7 +376,7 @@ class OtherRepairs(RepairCase):
     """Repairs that the configuration has to name."""
 
     def start(self, repair: str, **remediation: Any) -> None:
-        self.start_monitor({"mode": "auto", "only_monitor": True, "repairs": [repair], **remediation})
+        self.start_repairing({"mode": "auto", "only_monitor": True, "repairs": [repair], **remediation})
 
     def write_for(self, seconds: float) -> None:
         deadline = time.monotonic() + seconds
@@ -409,7 +409,7 @@ class OtherRepairs(RepairCase):
     def test_the_leader_leaves_a_member_before_its_restart(self) -> None:
         self.start_cluster()
         leader = self.cluster.leader()
-        self.start_monitor({"mode": "approve"})
+        self.start_repairing({"mode": "approve"})
         self.wait_until_healthy()
         moved = self.command("repair", "move-leader", leader, timeout=180)
         self.assertEqual(moved.returncode, 0, moved.stdout + moved.stderr)
@@ -425,7 +425,7 @@ class OtherRepairs(RepairCase):
     def test_an_interrupted_request_is_withdrawn(self) -> None:
         self.start_cluster()
         leader = self.cluster.leader()
-        self.start_monitor({"mode": "approve"})
+        self.start_repairing({"mode": "approve"})
         self.wait_until_healthy()
         self.cluster.kill(next(name for name in self.cluster.names if name != leader))
         for number in (signal.SIGINT, signal.SIGHUP, signal.SIGKILL):
@@ -475,7 +475,7 @@ class OtherRepairs(RepairCase):
         with self.assertRaisesRegex(OSError, "compacted"):
             self.cluster.ctl("get", "small", f"--rev={compacted - 1}")
         self.cluster.ctl("get", "small", f"--rev={compacted}")
-        events = Http("127.0.0.1", self.port).json("/api/v1/events?type=compacted")["events"]
+        events = self.api("events?type=compacted")["events"]
         self.assertEqual(len(events), 1)
 
 
@@ -496,7 +496,7 @@ class TwoMonitors(RepairCase):
 
     def start_both(self, mode: str) -> None:
         for name in ("monitor-a", "monitor-b"):
-            self.start_monitor({"mode": mode}, name, {"type": "redis", "redis": {
+            self.start_repairing({"mode": mode}, name, {"type": "redis", "redis": {
                 "url": f"redis://127.0.0.1:{self.redis_port}", "monitor": name}})
             self.ports[name], self.monitors[name] = self.port, self.monitor
 
@@ -506,7 +506,7 @@ class TwoMonitors(RepairCase):
             found = []
             for port in self.ports.values():
                 try:
-                    found += [each["repaired_by"] for each in Http("127.0.0.1", port).json("/api/v1/repairs")["clusters"]]
+                    found += [each["repaired_by"] for each in get_json(port, "/api/v1/repairs")["clusters"]]
                 except OSError:
                     pass
             return [name for name in found if name]
@@ -524,7 +524,7 @@ class TwoMonitors(RepairCase):
         self.port = self.ports[holder]
 
         def begins() -> bool:
-            steps = Http("127.0.0.1", self.port).json("/api/v1/events?type=repair_step")["events"]
+            steps = self.api("events?type=repair_step")["events"]
             return any(f"defragment {slow}" in step["text"] for step in steps)
         self.wait("the defragmentation of the slow member", begins)
         time.sleep(0.5)
@@ -563,7 +563,7 @@ class TwoMonitors(RepairCase):
         self.assertEqual(len([step for step in done["steps"] if step["action"] == "defragment"]), 3)
 
     def stopped(self, monitor: str) -> bool:
-        return Http("127.0.0.1", self.ports[monitor]).json("/api/v1/repairs")["stopped"] is not None
+        return get_json(self.ports[monitor], "/api/v1/repairs")["stopped"] is not None
 
     def decide_at(self, monitor: str, command: str) -> None:
         self.port = self.ports[monitor]

@@ -6,7 +6,6 @@ import email.policy
 import http.client
 import json
 import sys
-import tempfile
 import time
 import unittest
 from datetime import datetime, timedelta, timezone
@@ -16,7 +15,7 @@ from typing import Any, Dict, List
 from aiosmtpd.controller import Controller
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Program, etcds, free_port, run, wait_for  # noqa: E402
+from harness import MonitorCase, etcds, free_port, run, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 
@@ -32,33 +31,25 @@ class Mailbox:
         return "250 OK"
 
 
-class Report(unittest.TestCase):
+class Report(MonitorCase):
+    program = MONITOR
+
     def setUp(self) -> None:
-        scratch = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         self.mailbox = Mailbox()
         server = Controller(self.mailbox, hostname="127.0.0.1", port=free_port())
         server.start()
         self.addCleanup(server.stop)
-        self.cluster = etcds.Cluster(etcds.versions()[0], self.folder, members=3)
-        self.addCleanup(self.cluster.__exit__)
-        self.cluster.__enter__()
-        self.port = free_port()
+        self.version = etcds.versions()[0]
+        self.start_cluster(3)
         self.sent_at = datetime.now(timezone.utc) + timedelta(minutes=2)
-        self.config = self.folder / "config.yaml"
-        self.config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(",")}],
-            "monitoring": {"health_check_interval": "2s"},
-            "storage": {"directory": str(self.folder / "state")},
-            "reports": {"schedule": "daily", "at": self.sent_at.strftime("%H:%M"), "location": "UTC", "to": ["ann@example.com"]},
-            "alerts": {"email": {"smtp_server": "127.0.0.1", "smtp_port": server.port, "tls": "none", "from": "mon@example.com"}}}))
+        self.configure(monitoring={"health_check_interval": "2s"},
+                       reports={"schedule": "daily", "at": self.sent_at.strftime("%H:%M"), "location": "UTC", "to": ["ann@example.com"]},
+                       alerts={"email": {"smtp_server": "127.0.0.1", "smtp_port": server.port, "tls": "none", "from": "mon@example.com"}})
         self.start()
 
     def start(self) -> None:
-        self.monitor = Program([MONITOR, f"--config={self.config}", "--api-host=127.0.0.1", f"--api-port={self.port}"],
-                               self.folder / "monitor.log")
-        self.addCleanup(self.monitor.stop)
+        self.start_monitor()
         wait_for(lambda: self.ask("GET", "/health?ready")[0] == 200, 30, "the monitor to be ready")
 
     def ask(self, method: str, path: str, body: Any = None) -> Any:

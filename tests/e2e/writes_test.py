@@ -9,29 +9,30 @@ import signal
 import ssl
 import subprocess
 import sys
-import tempfile
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Callable, Dict, List
+from typing import Any, Dict, List
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness import MonitorCase  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
-PATIENCE = 100
 
 
 def encoded(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 
-class WritesCase(unittest.TestCase):
+class WritesCase(MonitorCase):
+    program = MONITOR
+    patience = 100
+    pause = 0.3
+
     def setUp(self) -> None:
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
-        self.port = free_port()
+        super().setUp()
         self.access: Dict[str, Any] = {}
         self.headers: Dict[str, str] = {}
 
@@ -41,7 +42,7 @@ class WritesCase(unittest.TestCase):
             authority = Authority.create(self.folder)
             authority.issue(self.folder / "server")
             tls = {"ca": str(authority.certificate), "server_cert": f"{self.folder}/server.crt", "server_key": f"{self.folder}/server.key"}
-        self.cluster = self.enterContext(etcds.Cluster(etcds.versions()[-1], self.folder, members, tls, ["--bcrypt-cost=4", *flags]))
+        super().start_cluster(members, tls=tls, flags=["--bcrypt-cost=4", *flags])
         if not tls:
             return
         for line in ("user add root:secret", "user grant-role root root", "role add monitor", "user add monitor:secret",
@@ -83,25 +84,13 @@ class WritesCase(unittest.TestCase):
         revision = self.post("kv/range", {"key": encoded("x")})["header"]["revision"]
         self.assertIn("header", self.post("kv/compaction", {"revision": revision, "physical": True}))
 
-    def start_monitor(self, **sections: Any) -> None:
-        config = self.folder / "config.yaml"
-        config.write_text(json.dumps({"clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **self.access}],
-                                      "api": {"host": "127.0.0.1", "port": self.port, "keys": True},
-                                      "storage": {"directory": str(self.folder / "state")}, **sections}))
-        self.monitor = self.enterContext(Program([str(MONITOR), f"--config={config}"], self.folder / "monitor.log"))
+    def watch(self, **sections: Any) -> None:
+        self.configure(self.access, api={"keys": True}, **sections)
+        self.start_monitor()
         self.wait("the first check", lambda: self.writes()["problem"] != "the cluster has not been checked yet" and self.api("cluster/status")["has_leader"])
 
-    def wait(self, what: str, holds: Callable[[], Any]) -> None:
-        try:
-            wait_for(holds, PATIENCE, what, pause=0.3)
-        except TimeoutError as error:
-            self.fail(f"{error}\n{self.printed('history', 'writes')}\n{self.log()}")
-
-    def log(self) -> str:
-        return (self.folder / "monitor.log").read_text()
-
-    def api(self, path: str) -> Any:
-        return Http("127.0.0.1", self.port).json(f"/api/v1/{path}")
+    def evidence(self) -> str:
+        return f"{self.printed('history', 'writes')}\n{self.monitor_log()}"
 
     def writes(self) -> Dict[str, Any]:
         return self.api("writes?from=15m")
@@ -124,22 +113,22 @@ class WritesCase(unittest.TestCase):
 class Sampling(WritesCase):
     def test_a_compacted_storm_is_named_after_a_restart(self) -> None:
         self.start_cluster(1, secured=True)
-        self.start_monitor()
+        self.watch()
         self.wait("a refusal", lambda: self.storm("/early/key", 10, 1) and self.writes()["problem"])
         self.assertIn("is not allowed to read all keys", self.printed("history", "writes"))
         self.storm("/early/key", 10, 2)
-        self.assertEqual(self.log().count("writes are not being sampled"), 1)
+        self.assertEqual(self.monitor_log().count("writes are not being sampled"), 1)
         self.monitor.stop()
 
         self.allow_reading()
-        self.start_monitor()
+        self.watch()
         self.wait("a quiet time", lambda: self.writes()["total"])
         self.wait("a record", lambda: self.storm("/shop/carts/17", 500, 2) and "went to /shop/carts/" in self.printed("explain"))
         self.compact()
         self.monitor.stop()
         self.assertNotIn(b"private", b"".join(file.read_bytes() for file in (self.folder / "state").rglob("*") if file.is_file()))
 
-        self.start_monitor(key_usage={"writes": False})
+        self.watch(key_usage={"writes": False})
         self.wait("the saved history", lambda: "went to /shop/carts/." in self.summary())
         self.assertRegex(self.printed("history", "writes", "/shop/"), r"(?s)\n  key /shop/carts/17 .*Estimated from.*key_usage.writes is false")
         self.assertIn("went to /shop/carts/", self.printed("explain"))
@@ -149,7 +138,7 @@ class HistoryNightly(WritesCase):
     def test_bursts_that_fill_the_database_are_named_instead_of_a_heartbeat(self) -> None:
         self.start_cluster(3, f"--quota-backend-bytes={48 << 20}", secured=True)
         self.allow_reading()
-        self.start_monitor()
+        self.watch()
         self.storm("/service/heartbeat/a", 10, 15, clients=1, pause=0.1)
         while self.storm("/jobs/report/1", 100_000, 1, clients=1):
             self.storm("/service/heartbeat/a", 10, 4, clients=1, pause=0.1)
@@ -167,7 +156,7 @@ class HistoryNightly(WritesCase):
             puts = [{"request_put": {"key": encoded(f"/old/{batch}/{number}")}} for number in range(128)]
             self.post("kv/txn", {"success": puts}, connection := self.connect())
             connection.close()
-        self.start_monitor(storage={})
+        self.watch(storage={})
         self.storm("/app/small/key", 100, 12)
         before = self.sent_bytes()
         written = 1e6 * self.storm("/app/large/key", 1_000_000, 8, clients=2, pause=0.1)
@@ -185,7 +174,7 @@ class HistoryNightly(WritesCase):
 
     def test_a_flood_of_reads_is_not_attributed_to_the_writes(self) -> None:
         self.start_cluster(1)
-        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.watch(monitoring={"metrics_interval": "2s"})
         time.sleep(25)
         time.sleep(60 - time.time() % 60)
         self.wait("the reads", lambda: self.repeat("kv/range", {"key": encoded("x")}, 5) and self.writes()["other_load"])
@@ -212,7 +201,7 @@ class ClientsNightly(WritesCase):
 
     def test_expired_registrations_are_counted_and_named(self) -> None:
         self.start_cluster(3)
-        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.watch(monitoring={"metrics_interval": "2s"})
         search, payments = self.register("search", 10), self.register("payments", 30)
         self.renew(search + payments, 45)
         said = "30 of 40 leases expired in prod, which deleted 30 keys under /services/payments/."
@@ -221,7 +210,7 @@ class ClientsNightly(WritesCase):
 
     def test_leases_that_a_stall_ends_are_part_of_its_impact(self) -> None:
         self.start_cluster(1)
-        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.watch(monitoring={"metrics_interval": "2s"})
         self.renew(self.register("patroni", 3), 45)
         member, = self.cluster.pids
         os.kill(member, signal.SIGSTOP)
@@ -233,7 +222,7 @@ class ClientsNightly(WritesCase):
 
     def test_a_stuck_lock_is_in_the_headline(self) -> None:
         self.start_cluster(1)
-        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.watch(monitoring={"metrics_interval": "2s"})
         holder, waiter = (self.post("lease/grant", {"TTL": 600})["ID"] for _ in range(2))
         self.post("lock/lock", {"name": encoded("/locks/job"), "lease": holder})
 
@@ -250,7 +239,7 @@ class ClientsNightly(WritesCase):
         self.start_cluster(1)
         for number in range(20):
             self.post("kv/put", {"key": encoded(f"/catalog/{number}"), "value": encoded("x" * 50_000)})
-        self.start_monitor(monitoring={"metrics_interval": "2s"})
+        self.watch(monitoring={"metrics_interval": "2s"})
         time.sleep(45)
         everything = {"key": encoded("/catalog/"), "range_end": encoded("/catalog0")}
         self.wait("the rise", lambda: self.repeat("kv/range", everything, 5, clients=1, pause=0.1) and self.api("explain")["next"])

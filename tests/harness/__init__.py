@@ -3,9 +3,12 @@
 The names below need only the standard library, since `make test` imports them on systems without the other packages.
 """
 
-from .api import Http
+from .api import Http, get_json
+from .case import MonitorCase
+from .monitor import Monitor, api_flags
 from .ports import free_port
 from .processes import ROOT, Missing, Program, run, tool
+from .receiver import Receiver
 from .waiting import wait_for
 
-__all__ = ["ROOT", "Http", "Missing", "Program", "free_port", "run", "tool", "wait_for"]
+__all__ = ["ROOT", "Http", "Missing", "Monitor", "MonitorCase", "Program", "Receiver", "api_flags", "free_port", "get_json", "run", "tool", "wait_for"]

@@ -1,8 +1,9 @@
 """An HTTP client for the monitor's API and for etcd's metrics."""
 
+import contextlib
 import http.client
 import json
-from typing import Optional, Tuple
+from typing import Any, Optional, Tuple
 
 
 class Http:
@@ -37,3 +38,9 @@ class Http:
         if self._connection is not None:
             self._connection.close()
         self._connection = None
+
+
+def get_json(port: int, path: str) -> Any:
+    """One request to 127.0.0.1 on a new connection."""
+    with contextlib.closing(Http("127.0.0.1", port)) as client:
+        return client.json(path)

@@ -1,6 +1,5 @@
 """play.py CELL RECORD: plays one cell, given as JSON, and saves its record. run.py starts it in namespaces of its own."""
 
-import http.server
 import json
 import re
 import shutil
@@ -11,6 +10,7 @@ import traceback
 from pathlib import Path
 
 from cells import Cell
+from harness import Receiver
 from oracle import news
 from oracle.record import Processes, Record, Seen, firing, seconds_of
 from rig.clients import Applications, decode, prefix_range
@@ -29,17 +29,11 @@ LATE_HEARTBEAT = re.compile(r'"ts":"([^"]+)".*leader failed to send out heartbea
 
 
 def receive_notifications(record):
-    class Webhook(http.server.BaseHTTPRequestHandler):
-        def do_POST(self):
-            record.messages.append(Seen(time.time(), json.loads(self.rfile.read(int(self.headers["Content-Length"])))))
-            self.send_response(204)
-            self.end_headers()
+    def answer(request):
+        record.messages.append(Seen(time.time(), request.body))
+        return 204, b""
 
-        def log_message(self, *_):
-            pass
-
-    server = http.server.HTTPServer((Network.address, WEBHOOK_PORT), Webhook)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    Receiver(answer, (Network.address, WEBHOOK_PORT))
 
 
 def observe(stage):

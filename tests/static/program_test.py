@@ -18,18 +18,16 @@ import stat
 import subprocess
 import sys
 import tempfile
-import threading
 import unittest
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from aiosmtpd.controller import Controller
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS), str(TESTS / "e2e")]
-from harness import ROOT, Http, Program, certificates, etcds, free_port, wait_for  # noqa: E402
-from fleet_case import MONITOR as ARCHIVE, Postgres  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, Monitor, Program, Receiver, certificates, etcds, free_port, wait_for  # noqa: E402
+from harness.postgres import Postgres  # noqa: E402
 
+ARCHIVE = sys.argv.pop(1)
 EMULATED = "-arm64-" in Path(ARCHIVE).name and platform.machine() != "aarch64"
 PATIENCE = 120
 HOST = "sim.test"  # in the servers' certificate
@@ -49,16 +47,6 @@ def setUpModule():
     logging.getLogger("mail.log").disabled = True  # it reports the handshakes that a test expects to fail
     os.environ.clear()
     os.environ.update(PATH="/usr/sbin:/usr/bin:/sbin:/bin", GOMAXPROCS="1")
-
-
-class Webhook(BaseHTTPRequestHandler):
-    def do_POST(self):
-        self.server.received.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
-        self.send_response(204)
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
 
 
 class Mailbox:
@@ -122,26 +110,19 @@ class RootCase(unittest.TestCase):
             self.fail(f"{error}\n{self.log.read_text()}")
 
     def start_monitor(self, **variables):
-        port = free_port()
-        self.api = Http("127.0.0.1", port)
-        self.addCleanup(self.api.close)
-        self.server = f"--server=http://127.0.0.1:{port}"
-        monitor = self.enterContext(Program([*self.program, self.endpoints, "--api-host=127.0.0.1", f"--api-port={port}"], self.log, env=variables))
+        monitor = self.enterContext(Monitor([*self.program, self.endpoints], self.log, env=variables))
+        self.api, self.server = monitor.api, f"--server={monitor.url}"
         self.expect("a healthy cluster", lambda: not monitor.alive() or self.api.json("/api/v1/cluster/status")["healthy"])
         self.assertTrue(monitor.alive(), self.log.read_text())
         return monitor
 
     def start_channels(self):
         """A webhook and a mail server, both with TLS. Returns their settings."""
-        webhook = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), Webhook))
-        webhook.socket = self.context.wrap_socket(webhook.socket, server_side=True)
-        self.notified = webhook.received = []
-        threading.Thread(target=webhook.serve_forever, daemon=True).start()
-        self.addCleanup(webhook.shutdown)
+        self.webhook = self.enterContext(Receiver(lambda _: (204, b""), tls=self.context))
         mail = Controller(Mailbox(), hostname="127.0.0.1", port=free_port(), tls_context=self.context, require_starttls=True)
         mail.start()
         self.addCleanup(mail.stop)
-        return {"webhook": {"enabled": True, "url": f"https://{HOST}:{webhook.server_port}/"},
+        return {"webhook": {"enabled": True, "url": f"https://{HOST}:{self.webhook.port}/"},
                 "email": {"enabled": True, "smtp_server": HOST, "smtp_port": mail.port, "from": "mon@example.com", "to": ["ann@example.com"]}}
 
     def start_postgres(self):
@@ -176,7 +157,7 @@ class MainJobs:
         monitor = self.start_monitor()
         self.assertIn(b"<script", self.api.get("/ui/")[1])
         self.cluster.kill("m1")
-        self.expect("the notification", lambda: any('"critical"' in body for body in self.notified))
+        self.expect("the notification", lambda: any('"critical"' in request.text for request in self.webhook.requests))
         self.expect("events in PostgreSQL", lambda: self.postgres.sql("SELECT count(*) FROM etcd_monitor.event") != "0")
         if not EMULATED:
             self.assertNotIn(".so", Path(f"/proc/{monitor.pid}/maps").read_text())

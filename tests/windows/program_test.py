@@ -14,19 +14,16 @@ import struct
 import subprocess
 import sys
 import tempfile
-import threading
 import unittest
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from aiosmtpd.controller import Controller
 
-TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS), str(TESTS / "e2e")]
-from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
-from fleet_case import MONITOR, Postgres  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import Http, Program, Receiver, etcds, free_port, wait_for  # noqa: E402
+from harness.postgres import Postgres  # noqa: E402
 
-BUILT = Path(MONITOR).resolve()
+BUILT = Path(sys.argv.pop(1)).resolve()
 EXE = ["wine64", r".\etcd-monitor.exe"]
 PATIENCE = 150
 
@@ -42,16 +39,6 @@ def make_certificate(name):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(f"{name}.pem", f"{name}.key")
     return context
-
-
-class Webhook(BaseHTTPRequestHandler):
-    def do_POST(self):
-        self.server.rules += [alert["rule"] for alert in json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"]]
-        self.send_response(204)
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
 
 
 class Mailbox(list):
@@ -79,13 +66,8 @@ class WindowsCase(unittest.TestCase):
         return self.enterContext(cluster)
 
     def start_webhook(self, tls=None):
-        server = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), Webhook))
-        if tls:
-            server.socket = tls.wrap_socket(server.socket, server_side=True)
-        self.notified = server.rules = []
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.shutdown)
-        return {"enabled": True, "url": f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}/"}
+        self.webhook = self.enterContext(Receiver(lambda _: (204, b""), tls=tls))
+        return {"enabled": True, "url": self.webhook.url + "/"}
 
     def configure(self, **settings):
         Path("config.yaml").write_text(json.dumps(settings, indent=1), encoding="utf-16", newline="\r\n")  # as PowerShell 5 does
@@ -151,7 +133,7 @@ class Monitor(WindowsCase):
         self.assert_private("data/state.db", "data/state.db-wal", "data/history.db")
         self.assertIn("another", self.command("--api-port=8081", code=1))
         cluster.kill("m3")
-        self.expect("the notification", lambda: "MemberUnreachable" in self.notified)
+        self.expect("the notification", lambda: "MemberUnreachable" in self.webhook.rules())
         self.assertIn("refuse", json.dumps(self.api.json("/api/v1/alerts")))
         cluster.start("m3")
         self.press_ctrl_c(monitor)
@@ -170,7 +152,7 @@ class Monitor(WindowsCase):
                        queue={"type": "redis", "redis": {"url": f"redis://127.0.0.1:{port}", "deliver_after": "5m"}})
         monitor = self.start_monitor()
         cluster.kill("m1")
-        self.expect("a notification through Redis", lambda: self.notified)
+        self.expect("a notification through Redis", lambda: self.webhook.rules())
         self.assertIn("etcdmon", output_of("redis-cli", "-p", port, "keys", "*"))
         self.expect("events in PostgreSQL", lambda: postgres.sql("SELECT count(*) FROM etcd_monitor.event") != "0")
         self.press_ctrl_c(monitor)

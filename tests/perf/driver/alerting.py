@@ -1,13 +1,11 @@
 """From the death of a member to the request at a webhook; and the same by Prometheus and Alertmanager."""
 
 import json
-import threading
 import time
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Dict, List, Optional
 
-from harness import Program, etcds, free_port, tool
+from harness import Program, Receiver, etcds, free_port, tool
 from harness.samples import quantile
 
 from .measuring import Spread, round_to, scratch
@@ -23,53 +21,18 @@ SHOWN = {"QuorumAtRisk": "built-in rule, `for: 0s`", "OwnAtOnce": "own rule `etc
          "OwnLater": f"own rule `up == 0`, beyond its `for: {WAIT}s`"}
 
 
-class Listener(ThreadingHTTPServer):
-    # With the 5 that Python allows, one of many messages at once is dropped, and comes a second later.
-    request_queue_size = 128
-    daemon_threads = True
-
-
-class Receiver:
-    """A webhook that keeps when each alert first arrived; the clock is read once the body is there."""
-
-    def __init__(self):
-        self.requests: List[tuple] = []
-        kept = self.requests
-
-        class Handler(BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def do_POST(self):  # noqa: N802: http.server names it
-                body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                now = time.monotonic()
-                for alert in body["alerts"]:
-                    kept.append((now, alert.get("rule") or alert["labels"]["alertname"], alert["status"]))
-                self.send_response(200)
-                self.send_header("Content-Length", "0")
-                self.end_headers()
-
-            def log_message(self, *_):
-                pass
-
-        self._server = Listener(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self._server.server_port}/hook"
-        threading.Thread(target=self._server.serve_forever, daemon=True).start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self._server.shutdown()
-
-    def first(self, rule: str, status: str, since: float, timeout: float) -> Optional[float]:
-        deadline = since + timeout
-        while True:
-            for at, name, what in list(self.requests):
-                if at >= since and name == rule and what == status:
-                    return at
-            if time.monotonic() > deadline:
-                return None
-            time.sleep(0.002)
+def first_arrival(receiver: Receiver, rule: str, status: str, since: float, timeout: float) -> Optional[float]:
+    """Of a message from the monitor or from Alertmanager."""
+    deadline, seen = since + timeout, 0
+    while True:
+        for request in receiver.requests[seen:]:
+            seen += 1
+            if request.at >= since and any((alert.get("rule") or alert["labels"]["alertname"], alert["status"]) == (rule, status)
+                                           for alert in request.body["alerts"]):
+                return request.at
+        if time.monotonic() > deadline:
+            return None
+        time.sleep(0.002)
 
 
 def configuration(path: Path, cluster: etcds.Cluster, receiver: Receiver) -> str:
@@ -114,14 +77,14 @@ def rivals(folder: Path, cluster: etcds.Cluster, receiver: Receiver):
 def trial(cluster: etcds.Cluster, monitor: Monitor, receivers: Dict[str, Receiver], name: str) -> Dict[str, Optional[float]]:
     """Seconds after the kill, or after the `for` that began with it."""
     began = cluster.kill(name)
-    notified = {rule: receivers["ours"].first(rule, "firing", began, 15) for rule in RULES}
-    notified["Rival"] = receivers["theirs"].first("Rival", "firing", began, 15)
+    notified = {rule: first_arrival(receivers["ours"], rule, "firing", began, 15) for rule in RULES}
+    notified["Rival"] = first_arrival(receivers["theirs"], "Rival", "firing", began, 15)
     cluster.start(name)
     cluster.await_healthy(name)
     monitor.await_whole(3)
     for rule in RULES:
-        receivers["ours"].first(rule, "resolved", began, 15)
-    receivers["theirs"].first("Rival", "resolved", began, 15)
+        first_arrival(receivers["ours"], rule, "resolved", began, 15)
+    first_arrival(receivers["theirs"], "Rival", "resolved", began, 15)
     # Long enough for a pulse and the reconnections to be over.
     time.sleep(1.2)
     return {rule: at and at - began - RULES.get(rule, 0) for rule, at in notified.items()}
@@ -138,7 +101,7 @@ def measure(quick: bool) -> Section:
     found: Dict[str, List[float]] = {rule: [] for rule in (*RULES, "Rival")}
     missed = dict.fromkeys(found, 0)
     rows = []
-    with scratch() as top, Receiver() as ours, Receiver() as theirs:
+    with scratch() as top, Receiver(keep_alive=True) as ours, Receiver(keep_alive=True) as theirs:
         for version in etcds.versions():
             folder = Path(top) / version.minor
             folder.mkdir()

@@ -5,9 +5,8 @@ import os
 import time
 from pathlib import Path
 
-from harness import Program, etcds, tool, wait_for
+from harness import Program, Receiver, etcds, tool, wait_for
 
-from .alerting import Receiver
 from .measuring import scratch
 from .monitor import Monitor
 from .report import Section

@@ -1,20 +1,18 @@
-"""The product, as an operator runs it."""
+"""The release build of the monitor, with the requests and configurations that the measurements need."""
 
 import json
 import time
 from pathlib import Path
 from typing import Dict, List, Optional, Sequence
 
-from harness import Http, Program, free_port, tool, wait_for
+import harness
+from harness import tool, wait_for
 
 
-class Monitor(Program):
+class Monitor(harness.Monitor):
     def __init__(self, arguments: Sequence[str], folder: Path, read_stdout: bool = True, name: str = "monitor", program: str = "",
                  env: Optional[Dict[str, str]] = None):
-        self.port = free_port()
-        self.api = Http("127.0.0.1", self.port)
-        argv = [program or tool("etcd-monitor"), "--api-host=127.0.0.1", f"--api-port={self.port}", *arguments]
-        super().__init__(argv, Path(folder) / f"{name}.log", read_stdout=read_stdout, env=env)
+        super().__init__([program or tool("etcd-monitor"), *arguments], Path(folder) / f"{name}.log", read_stdout=read_stdout, env=env)
 
     def status(self, cluster: str = "") -> Dict:
         return self.api.json("/api/v1/cluster/status" + (f"?cluster={cluster}" if cluster else ""))
