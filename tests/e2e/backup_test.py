@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Dict, List, Sequence
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import MonitorCase, etcds, get_json, wait_for  # noqa: E402
+from harness import MonitorCase, api_flags, etcds, get_json, wait_for  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 SUITE = sys.argv.pop(1)
@@ -596,7 +596,7 @@ class Compression(BackupCase):
             (others / name).unlink()
         self.assertIn("has no checksum. To restore it anyway", self.backup("restore-plan").stderr)
         os.utime(others / "rehearsal/member/snap/db", (time.time() - 60,) * 2)
-        self.start_monitor()
+        self.start_monitor(*api_flags(self.port))
         wait_for(lambda: "does not count as a backup" in json.dumps(self.page("/api/v1/cluster/status")), 30, "the scan")
         self.assertIsNone(self.page("/api/v1/cluster/status")["backup"]["last"])
 
