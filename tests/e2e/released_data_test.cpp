@@ -113,6 +113,18 @@ class ReleasedData : public ReleaseTest {
     return start(watching(unreachable_.address()) + kLoginAndRule + more, time_of("state"),
                  {"-u", first_line("state/login.txt")});
   }
+  // Its requests have the token that was recorded with the fleet.
+  Monitor start_in_fleet(const kit::PostgresServer& database) const {
+    const auto name =
+        has("postgres/fleet-name.txt") ? ", name: " + first_line("postgres/fleet-name.txt") : "";
+    return start(watching(unreachable_.address()) + "storage: {type: postgres, postgres: {url: \"" +
+                     database.url() + "\"}}\nfleet: {enabled: true" + name + "}\n" + kLoginAndRule,
+                 time_of("postgres"), {"--oauth2-bearer", first_line("postgres/token.txt")});
+  }
+  static void await_takeover(const Monitor& monitor) {
+    monitor.until([](const nlohmann::json& page) { return page.contains("silences"); }, 30s,
+                  "the take-over", "/api/v1/silences");
+  }
   void copy_backups() const {
     std::filesystem::copy(path("backups"), dir_.file("backups"),
                           std::filesystem::copy_options::recursive);
@@ -273,14 +285,8 @@ TEST_P(ReleasedFleetAndBackups, ANewMonitorContinuesFromTheTablesOfAPair) {
   kit::PostgresServer database;
   database.start();
   database.load(kit::run_checked({"zcat", path("postgres/etcd_monitor.sql.gz").string()}));
-  const auto name =
-      has("postgres/fleet-name.txt") ? ", name: " + first_line("postgres/fleet-name.txt") : "";
-  const auto monitor =
-      start(watching(unreachable_.address()) + "storage: {type: postgres, postgres: {url: \"" +
-                database.url() + "\"}}\nfleet: {enabled: true" + name + "}\n" + kLoginAndRule,
-            time_of("postgres"), {"--oauth2-bearer", first_line("postgres/token.txt")});
-  monitor.until([](const nlohmann::json& page) { return page.contains("silences"); }, 30s,
-                "the take-over", "/api/v1/silences");
+  const auto monitor = start_in_fleet(database);
+  await_takeover(monitor);
   expect_kept(monitor, {"postgres/silences.json", "/api/v1/silences"});
   expect_kept(monitor, incident_in("postgres/incident.json"));
   if (has("postgres/writes.json")) expect_kept(monitor, writes_in("postgres/writes.json"));
@@ -312,6 +318,55 @@ TEST_P(ReleasedFleetAndBackups, ABackupIsListedVerifiedAndPlanned) {
 
 INSTANTIATE_TEST_SUITE_P(Releases, ReleasedFleetAndBackups,
                          testing::ValuesIn(versions_with("backups")), VersionName());
+
+// From release 0.7.0 on: the files of the fleet's active monitor, after PostgreSQL has lost
+// everything.
+class ReleasedLedger : public ReleasedData {
+ protected:
+  void SetUp() override {
+    database_.start();
+    std::filesystem::copy(path("postgres/state"), dir_.file("state"));
+  }
+  // The token, the user, the silence, and the incident's acknowledgement and note.
+  static void expect_what_people_changed(const Monitor& monitor) {
+    await_takeover(monitor);
+    expect_kept(monitor, {"postgres/silences.json", "/api/v1/silences"});
+    EXPECT_EQ(
+        kit::fetch(monitor.url("/api/v1/audit"), {"-u", first_line("state/login.txt")}).status,
+        200);
+
+    const auto recorded = json("postgres/incident.json");
+    auto by_people = nlohmann::json::array();
+    for (const auto& entry : recorded.at("timeline")) {
+      if (!entry.at("by").is_null()) by_people.push_back(entry);
+    }
+    ASSERT_EQ(by_people.size(), 2U);
+    const auto today = monitor.json(incident_in("postgres/incident.json").path);
+    EXPECT_THAT(lost_values(recorded.at("acknowledgement"), today.at("acknowledgement")),
+                IsEmpty());
+    EXPECT_THAT(lost_values(by_people, today.at("timeline")), IsEmpty());
+  }
+
+  kit::PostgresServer database_;
+};
+
+TEST_P(ReleasedLedger, AMonitorContinuesFromItsOwnFiles) {
+  const auto monitor = start_in_fleet(database_);
+  expect_what_people_changed(monitor);
+  // The events of the timeline were in PostgreSQL.
+  auto incident = incident_in("postgres/incident.json");
+  incident.ignored.insert("timeline");
+  expect_kept(monitor, incident);
+}
+
+// state.db has a copy of each entry, so only this test fails if the ledger is not read.
+TEST_P(ReleasedLedger, TheLedgerAloneHasWhatPeopleChanged) {
+  ASSERT_TRUE(std::filesystem::remove(dir_.file("state/state.db")));
+  expect_what_people_changed(start_in_fleet(database_));
+}
+
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedLedger,
+                         testing::ValuesIn(versions_with("postgres/state")), VersionName());
 
 // From release 0.5.0 on: 100 keys under /shop/ were deleted.
 using ReleasedDeletion = ReleasedData;
