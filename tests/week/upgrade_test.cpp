@@ -97,7 +97,8 @@ INSTANTIATE_TEST_SUITE_P(
         SavedIncidents{
             "0.5.0",
             {{"30984ce9de4745e8", "P3"}, {"1301c21cf55cd0ec", "P3"}, {"62690d741d142d8e", "P1"}}},
-        SavedIncidents{"0.6.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
+        SavedIncidents{"0.6.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
+        SavedIncidents{"0.7.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
 
 // An alert that was sent to PagerDuty, as release 0.1.0 saved it.
 json saved_alert(const std::string& subject, WallTime at) {
