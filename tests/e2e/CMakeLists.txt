@@ -113,13 +113,13 @@ add_test(NAME Grafana.Rendering COMMAND /usr/bin/python3 -B ${PROJECT_SOURCE_DIR
 set_tests_properties(Grafana.Rendering PROPERTIES LABELS e2e TIMEOUT 900 PROCESSORS 4)
 
 # The pages for newcomers. Their many single commands run at night.
-foreach(part Pages Blocks Summary)
+foreach(part Pages TaskMaster Summary)
   add_test(NAME Guides.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/guides_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Guides.${part} PROPERTIES LABELS e2e TIMEOUT 120)
 endforeach()
 set_tests_properties(Guides.Summary PROPERTIES LABELS nightly TIMEOUT 600)
 
-# The README and the quick start, typed line by line; the first errors; the bundle.
+# The demo's next steps, the first errors, and the bundle.
 foreach(part Demo Secured)
   add_test(NAME FirstHour.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/first_hour_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(FirstHour.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2 COST 60)

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
-"""first_hour_test.py ETCD_MONITOR [TEST...]: types the README and the quick start, line by line, as a new user does.
+"""first_hour_test.py ETCD_MONITOR [TEST...]: what a new user does beside the pages that tests/guide follows: next steps, mistakes, the bundle.
 
-Blocks that begin with ```bash demo are typed beside the demo, those with ```bash cluster beside a cluster with mutual TLS and a login.
-A line must exit with 0 unless its comment says "exit code N", and must print what its comment has in quotes."""
+A typed line must exit with 0 unless its comment says "exit code N", and must print what its comment has in quotes."""
 
 import json
 import os
@@ -15,7 +14,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
-from typing import Any, Dict, List
+from typing import Any, Dict
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
@@ -26,12 +25,6 @@ MONITOR = Path(sys.argv.pop(1)).resolve()
 PATIENCE = 40
 # A reader takes some seconds between two lines. These commands change nothing, so the test repeats them instead.
 ONLY_READS = re.compile(r"etcd-monitor (check|explain|history|status|\w+ list)\b")
-
-
-def lines_of(page: str, kind: str) -> List[str]:
-    blocks = re.findall(rf"^```bash {kind}\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
-    assert blocks, f"{page} has no block for {kind}"
-    return "".join(blocks).replace("\\\n", "").splitlines()
 
 
 class Terminal(unittest.TestCase):
@@ -89,9 +82,6 @@ class Terminal(unittest.TestCase):
 class Demo(Terminal):
     def setUp(self) -> None:
         super().setUp()
-        # `make demo` builds, links bin/etcd-monitor and runs this; the gate runs `make test`.
-        self.assertEqual([line.split("  # ")[0].strip() for line in lines_of("README.md", "make")], ["make demo", "make test"])
-        self.assertIn("\n\t$(WITH)bin/etcd-monitor demo $(ARGS)\n", (ROOT / "Makefile").read_text())
         self.start("bin/etcd-monitor demo", ready="Ctrl-C")
 
     def next_step(self, part: str) -> str:
@@ -99,21 +89,6 @@ class Demo(Terminal):
             return (self.api("cluster/status")["next"] or {}).get("command") or ""
         wait_for(lambda: part in command(), PATIENCE, f"a next step with {part}", pause=0.2)
         return command()
-
-    def test_quick_start(self) -> None:
-        pages = {"kv?prefix=/shop/orders/": "/shop/orders/000", "kv/prefixes": "/shop/", "backups": '"restored"', "events": "backup_made",
-                 "metrics/history?metric=puts_per_second": '"points": [[', "repairs": '"approve"',
-                 "incidents": "WriteRateHigh", "performance/benchmark": '"finished"'}
-        for path, text in pages.items():
-            wait_for(lambda: text in json.dumps(self.api(path)), 60, f"{text} on {path}", pause=0.2)
-        for line in lines_of("docs/QUICKSTART.md", "demo"):
-            self.type(line)
-        # The guide ends with a full database, and leaves the reader to follow the next step.
-        self.type(self.next_step("repair approve"))
-        wait_for(lambda: self.api("cluster/status")["healthy"], 2 * PATIENCE, "the end of the repair")
-        self.type("etcd-monitor check")
-        self.type("etcd-monitor demo ctl put /shop/config/currency USD")
-        self.assertFalse((self.folder / ".local").exists(), "Ctrl-C removes only the demo's own folder")
 
     def test_restore_and_rollback_work_when_typed(self) -> None:
         self.type('eval "$(bin/etcd-monitor demo env)"')
@@ -152,7 +127,7 @@ class Demo(Terminal):
 
 
 class Secured(Terminal):
-    """As the deployment `secured` of the matrix. The user is created by the commands of docs/reference/permissions.md."""
+    """As the deployment `secured` of the matrix."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -171,27 +146,21 @@ class Secured(Terminal):
         self.type(f"{etcdctl} user add root:planted-root; {etcdctl} user grant-role root root; {etcdctl} auth enable")
         self.root = f"{etcdctl} --user=root:planted-root"
         (self.folder / "password").write_text("planted-password\n")
-        for line in lines_of("docs/reference/permissions.md", "role"):
-            line = line.replace("etcdctl --endpoints=$ONE --user=root", self.root).replace("user add", "user add --interactive=false")
-            self.type(line, stdin="planted-password\n")
+        for arguments in ("role add etcd-monitor", "role grant-permission etcd-monitor read health", "user add etcd-monitor:planted-password",
+                          "user grant-role etcd-monitor etcd-monitor"):
+            self.type(f"{self.root} {arguments}")
         self.slack = self.enterContext(Receiver(lambda _: (200, b"ok")))
         self.webhook = f"{self.slack.url}/planted-webhook"
 
-    def follow(self, page: str) -> None:
-        """Replaces what the reader would: the addresses of etcd and Slack."""
-        for line in lines_of(page, "cluster"):
-            line = re.sub(r"https://hooks\.slack\.com\S*", self.webhook, line.replace("etcd1:2379", self.address))
-            command, _, comment = line.partition("  # ")
-            if command.strip() == "etcd-monitor":
-                self.monitor = self.start(command, ready=re.findall(r'"([^"]+)"', comment)[0].rstrip("."))
-            else:
-                self.type(line)
-
-    def test_readme_and_quick_start(self) -> None:
-        self.follow("README.md")
+    def test_config_init_with_a_login(self) -> None:
+        self.type(f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --user=etcd-monitor --password-file=password "
+                  f"--slack={self.webhook}")
+        self.type("etcd-monitor alerts test slack")
         self.assertEqual(len(self.slack.requests), 1)
-        self.monitor.terminate()
-        self.monitor.wait(20)
+        self.start("etcd-monitor", ready="found default: 3 members")
+        for line in ('status  # "default"', 'check  # "3 of 3 voting members available"', "check --down=m2", "alerts list",
+                     'bundle  # "no secrets, keys or values"'):
+            self.type(f"etcd-monitor {line}")
         configuration = self.folder / "config.yaml"
         self.assertEqual(configuration.stat().st_mode & 0o777, 0o600)
         self.assertNotIn("planted-password", configuration.read_text())
@@ -199,9 +168,6 @@ class Secured(Terminal):
         self.type(f'etcd-monitor config init --endpoints={self.address}  # exit code 1: "config.yaml exists; use --force"')
         configuration.write_text(configuration.read_text().replace("enabled: true", "enabled: false"))
         self.type('etcd-monitor config check  # "warning: alerts.slack is configured but not enabled"')
-        configuration.unlink()
-        self.follow("docs/QUICKSTART.md")
-        self.assertEqual(len(self.slack.requests), 2)
 
     def test_errors_name_the_flag(self) -> None:
         other = self.folder / "other"

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """guides_test.py ETCD_MONITOR [TEST...]: the pages for newcomers. All links lead somewhere, no requirement is missing, and the commands work:
-the blocks that begin with ```bash run, and those in the tables of the implementation summary."""
+those for TaskMaster, and those in the tables of the implementation summary. tests/guide runs the examples of the guide."""
 
 import json
 import os
@@ -17,8 +17,8 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 MONITOR = Path(sys.argv.pop(1)).resolve()
 DOCS = ROOT / "docs"
 SUMMARY = DOCS / "IMPLEMENTATION_SUMMARY.md"
-PAGES = sorted([*DOCS.glob("*.md"), *DOCS.glob("reference/*.md")])
-BLOCK = re.compile(r"^```bash run\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+PAGES = sorted([*DOCS.glob("*.md"), *DOCS.glob("guide/*.md"), *DOCS.glob("reference/*.md")])
+BLOCK = re.compile(r"^```bash[ a-z]*\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
 def tasks(text: str) -> Dict[int, str]:
@@ -63,16 +63,16 @@ class Pages(unittest.TestCase):
         answers = {
             "The cluster has stopped. What now?": "docs/runbooks/QuorumLost.md",
             "Writes fail since the database is full": "docs/runbooks/AlarmNospace.md",
-            "Why did it break at 03:12?": "docs/reference/analysis.md#what-happened-before",
-            "What does this line of the log mean?": "docs/reference/log-messages.md",
-            "The machine of a member is lost": "docs/reference/members.md#replace-a-member",
-            "May I stop this member?": "docs/reference/members.md#before-a-member-goes-down",
-            "How do I restore a backup?": "docs/backups.md#restoring-a-cluster",
-            "Why did no message arrive?": "docs/troubleshooting.md#a-notification-did-not-arrive",
-            "What must a configuration for production have?": "docs/reference/settings.md#a-production-configuration",
-            "What does the monitor cost etcd?": "docs/reference/permissions.md#requests-and-their-cost",
-            "How does the monitor log in to etcd?": "docs/reference/permissions.md#a-role-with-the-least-privilege",
-            "Who may see and change what?": "docs/reference/security.md",
+            "Why did it break at 03:12?": "docs/guide/incidents.md#what-happened",
+            "What does this line of the log mean?": "docs/guide/incidents.md#what-does-this-log-line-mean",
+            "The machine of a member is lost": "docs/guide/members.md#replace-a-member",
+            "May I stop this member?": "docs/guide/members.md#can-i-stop-this-member",
+            "How do I restore a backup?": "docs/guide/recovery.md#the-cluster-is-lost",
+            "Why did no message arrive?": "docs/guide/troubleshooting.md#a-notification-did-not-arrive",
+            "What must a configuration for production have?": "docs/guide/production.md#configuration",
+            "What does the monitor cost etcd?": "docs/guide/security.md#load-on-etcd",
+            "How does the monitor log in to etcd?": "docs/guide/security.md#create-a-user-in-etcd",
+            "Who may see and change what?": "docs/guide/security.md#protect-the-dashboard-and-the-api",
         }
         first = links_of(ROOT / "README.md")
         second = first.union(*(links_of(ROOT / link.partition("#")[0]) for link in first if link.endswith(".md")))
@@ -118,10 +118,8 @@ class Pages(unittest.TestCase):
                 self.assertLessEqual(set(pattern.findall(path.read_text(encoding="utf-8"))), {version})
 
 
-class WithDemo(unittest.TestCase):
-    """Commands run in a folder that looks like a checkout, beside a demo that has been started as the pages say."""
-
-    FLAGS: List[str] = []
+class InCheckout(unittest.TestCase):
+    """Commands run in a folder that looks like a checkout."""
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -135,7 +133,25 @@ class WithDemo(unittest.TestCase):
         (cls.folder / "path/etcd-monitor").symlink_to(MONITOR)
         cls.environment = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD", "MAKE", "MFLAGS"))}
         cls.environment |= {"PATH": f"{cls.folder}/path:{os.environ['PATH']}", "ETCD_MONITOR_API_HOST": "127.0.0.1"}
-        command = ["etcd-monitor", "demo", "--api-port=0", "--metrics-interval=1s", *cls.FLAGS]
+
+    def run_script(self, script: str) -> str:
+        done = subprocess.run(["bash", "-euxo", "pipefail", "-c", script], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, timeout=120)
+        self.assertEqual(done.returncode, 0, f"{done.stdout}{done.stderr}")
+        return done.stdout
+
+
+class TaskMaster(InCheckout):
+    def test_commands_of_the_quick_start(self) -> None:
+        section = (DOCS / "QUICKSTART.md").read_text(encoding="utf-8").partition("\n## The TaskMaster CLI\n")[2]
+        self.assertIn("done", self.run_script(BLOCK.findall(section)[0]))
+
+
+class Summary(InCheckout):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        command = ["etcd-monitor", "demo", "--api-port=0", "--metrics-interval=1s", "--storage-directory=demo"]
         log = cls.folder / "demo.log"
         with log.open("w") as out:
             demo = subprocess.Popen(command, cwd=cls.folder, env=cls.environment, stdout=out, stderr=subprocess.STDOUT)
@@ -148,25 +164,6 @@ class WithDemo(unittest.TestCase):
             time.sleep(0.05)
         cls.address = opened[1]
 
-    def run_script(self, script: str) -> str:
-        script = script.replace("localhost:8080", self.address)
-        done = subprocess.run(["bash", "-euxo", "pipefail", "-c", script], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=120)
-        self.assertEqual(done.returncode, 0, f"{done.stdout}{done.stderr}")
-        return done.stdout
-
-
-class Blocks(WithDemo):
-    def test_work(self) -> None:
-        for page in PAGES:
-            if blocks := BLOCK.findall(page.read_text(encoding="utf-8")):
-                with self.subTest(page=page.name):
-                    self.run_script("\n".join(blocks))
-
-
-class Summary(WithDemo):
-    FLAGS = ["--storage-directory=demo"]
-
     def test_each_row_shows_something(self) -> None:
         text = SUMMARY.read_text(encoding="utf-8")
         first = "\n".join(BLOCK.findall(text))
@@ -176,7 +173,7 @@ class Summary(WithDemo):
             if command and not command[1].startswith("tests/"):
                 tried += 1
                 with self.subTest(requirement=requirement):
-                    shown = self.run_script(f"{first}\n{command[1]}")
+                    shown = self.run_script(f"{first}\n{command[1]}".replace("localhost:8080", self.address))
                     self.assertNotIn(shown.strip(), ("", "null"))
         self.assertGreater(tried, 40)
 

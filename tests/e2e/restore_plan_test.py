@@ -234,10 +234,10 @@ class PlanCase(unittest.TestCase):
 
     def documented(self, heading: str, block: int = 0) -> str:
         """The commands below a heading of the manual, for this cluster."""
-        section = (Path(__file__).parents[2] / "docs/backups.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+        section = (Path(__file__).parents[2] / "docs/guide/recovery.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
         self.assertLess(len(section.splitlines()), 30, "the answer fits on one screen")
         commands = re.findall(r"```bash\n(.*?)\n```", section, re.DOTALL)[block]
-        return f"set -e; cd {self.folder}\n" + commands.replace("/etc/etcd-monitor/config.yaml", str(self.config))
+        return f"set -e; cd {self.folder}\n" + commands.replace("/etc/etcd-monitor/config.yaml", str(self.config)).replace("etcd2", "m2")
 
     def scripts(self, *arguments: str) -> Dict[str, str]:
         return self.backup("restore-plan", *arguments, "--run-with=env ssh", f"--scripts={self.folder}/scripts of {time.time_ns()}")["scripts"]
@@ -415,14 +415,14 @@ class Scripts(PlanCase):
     def test_everything_is_lost(self) -> None:
         self.start_with_backup()
         self.lose_disks()
-        output = self.execute(["bash", "-c", f"echo y | ({self.documented('Everything is lost')})"])
+        output = self.execute(["bash", "-c", f"echo y | ({self.documented('The cluster is lost')})"])
         self.assertIn("Every member's hash matches the backup.", output)
         self.assertEqual(self.values("a"), ["old"] * 3)
         self.assertEqual([each.run("ls -A /var/lib/etcd; ls -A /var/tmp") for each in self.members], ["member\n"] * 3)
         self.ctl("put", "a", "newer")
         self.finish(f"{self.folder}/restore/restore.sh")
-        self.assertIn("a rollback is not possible", self.failure_of(["bash", "-c", self.documented("Everything is lost", 1)]))
-        self.assertIn("is not an empty directory", self.failure_of(["bash", "-c", self.documented("Everything is lost")]))
+        self.assertIn("a rollback is not possible", self.failure_of(["bash", "-c", self.documented("The cluster is lost", 1)]))
+        self.assertIn("is not an empty directory", self.failure_of(["bash", "-c", self.documented("The cluster is lost")]))
         self.assertEqual(self.values("a"), ["newer"] * 3)
 
     def test_the_first_screen_restores_the_machine_itself(self) -> None:
@@ -693,7 +693,7 @@ class PointInTimeNightly(SecuredCase):
         self.assertIn("AGE_KEY_FILE", self.failure_of(self.backup_command("restore-plan", at)))
         self.assertIn("unknown whether they include a mass deletion", "".join(self.backup("restore-plan")["later_changes"]))
         self.environment["AGE_KEY_FILE"] = key
-        command = self.documented("Restoring to a point in time").splitlines()[:2]
+        command = self.documented("Restore to a point in time").splitlines()[:2]
         printed = self.execute(["bash", "-c", "\n".join(command).replace("--at=10m --scripts=restore", f"{at} --run-with='env ssh' --scripts=restore")])
         self.finish(re.findall(r"prompts before stopping etcd\):\n  (.*)", printed)[0])
 
@@ -734,7 +734,7 @@ class EverythingIsLostNightly(SecuredCase):
         self.lose_disks()
 
         self.environment["AGE_KEY_FILE"] = key
-        self.execute(["bash", "-c", f"echo y | ({self.documented('Everything is lost')})"])
+        self.execute(["bash", "-c", f"echo y | ({self.documented('The cluster is lost')})"])
         restored = len(self.ctl("get", "/", "--prefix", "--keys-only").split())
         print(f"{restored} keys were restored, and {acknowledged} writes had been acknowledged", file=sys.stderr)
         self.assertGreater(restored, acknowledged - 10)

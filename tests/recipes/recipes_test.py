@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""recipes_test.py ETCD_MONITOR [Hosts|Compose|Kubernetes]...: types the commands of the recipes in docs/where-etcd-runs.md.
+"""recipes_test.py ETCD_MONITOR [Hosts|Compose|Kubernetes]...: types the commands of docs/guide/deploy-*.md.
 
 There is no registry and no GitHub here: the images and the release of etcd are made from the programs of this machine.
 It needs root, and the programs of scripts/get-hosts.sh and scripts/fetch/get-kubernetes.sh.
@@ -43,7 +43,7 @@ http.server.HTTPServer(("", 8099), Slack).serve_forever()
 
 def blocks(page, language="bash", section=""):
     """The code blocks of a page, or those between a heading and the next one."""
-    text = (ROOT / "docs" / page).read_text()
+    text = (ROOT / "docs/guide" / page).read_text()
     if section:
         text = re.split(r"^##+ ", text.partition(f"# {section}\n")[2], flags=re.MULTILINE)[0]
     return [code for kind, code in re.findall(r"^```(\w*)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL) if kind == language]
@@ -117,7 +117,8 @@ class Hosts(Recipe, unittest.TestCase):
         self.machine.write("/usr/local/bin/curl", f"#!/bin/sh\ntar -cC {CELL.etcd.folder} --transform='s|^|etcd-release/|' {names} | gzip -1\n", 0o755)
 
     def follow_recipe(self, found, has_programs=False, flags=""):
-        configure, download, start, verify = blocks("recipe-host.md")
+        configure, download, start = blocks("deploy-host.md")
+        verify = "".join(re.findall(r"^\$ (.*\n)", blocks("deploy-host.md", "console")[0], re.MULTILINE))
         if has_programs:
             self.machine.install(*CELL.etcd.programs)
         else:
@@ -194,10 +195,10 @@ class Compose(Recipe, installations.Compose):
         self.start(3)
         self.make_images()
         self.start_slack("192.0.2.1")
-        build, configure, verify, fetch = blocks("recipe-compose.md")
+        build, configure, verify, fetch = blocks("deploy-compose.md")
         self.type(f"docker tag images.test/etcd {re.search(r'--from=([^ ]+)', build)[1]}")
         self.follow_blocks(build, configure)
-        project, addition = json.loads(self.type("cat compose.yaml")), yaml.safe_load(blocks("recipe-compose.md", "yaml")[0])
+        project, addition = json.loads(self.type("cat compose.yaml")), yaml.safe_load(blocks("deploy-compose.md", "yaml")[0])
         addition["services"]["etcd-monitor"]["extra_hosts"] = self.services["etcd1"]["extra_hosts"]
         self.machine.write("compose.yaml", json.dumps(project | {part: project[part] | addition[part] for part in addition}))
         self.expect_message_and_backup(self.follow_blocks(verify), fetch)
@@ -257,7 +258,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         self.install_etcd()
         self.wait_for("etcdctl --endpoints=milvus-etcd-headless.milvus.svc.cluster.local:2379 put /kept value")
         # Compose.test_recipe builds the image.
-        output = self.follow_blocks(*blocks("recipe-statefulset.md")[1:])
+        output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="An etcd in a StatefulSet"))
         self.assertIn("3 of 3 voting members available", output)
         self.expect_message_and_backup(output, "kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
 
@@ -265,11 +266,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         self.add_volume("monitoring", "etcd-monitor")
         self.network.dns.set("etcd-monitor-etcd.kube-system.svc.cluster.local", self.machine.address)
         self.type(f"{installations.KubeadmNode.etcdctl} --endpoints=https://127.0.0.1:2379 put /kept value")
-        _, secret, install = blocks("reference/kubernetes.md", "", "Installation with Helm")
-        self.follow_blocks(secret)
-        # Without kube-proxy, `helm test` cannot reach the Service.
-        self.follow_blocks(install.splitlines()[0])
-        output = self.follow_blocks(*blocks("reference/kubernetes.md", "bash", "A first message and a verified backup"))
+        output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="The etcd of Kubernetes"))
         self.expect_message_and_backup(output, "kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
 
     def test_recipes(self):
