@@ -22,12 +22,12 @@ monitoring:
     #min_available_nodes: 2          # or the quorum, if that is larger
     #max_leader_changes: 3           # within an hour
 
-# The API and the dashboard. Anyone who can reach the port can read them, until you add TLS and logins: docs/reference/security.md.
+# The API and the dashboard. Anyone who can reach the port can read them, until you add TLS and logins: docs/guide/security.md.
 api:
   #host: 0.0.0.0
   #port: 8080
 
-# Until a channel is enabled, alerts are only printed. Test one with `etcd-monitor alerts test slack`. More: docs/reference/channels.md.
+# Until a channel is enabled, alerts are only printed. Test one with `etcd-monitor alerts test slack`. More: docs/guide/channels.md.
 alerts:
   slack:
     #enabled: true
@@ -49,7 +49,7 @@ alerts:
 storage:
   #directory: /var/lib/etcd-monitor
 
-# The monitor takes and verifies backups if they have a directory or a bucket: docs/reference/backups.md.
+# The monitor takes and verifies backups if they have a directory or a bucket: docs/guide/backups.md.
 backup:
   #directory: /var/lib/etcd-monitor/backups
 

@@ -5,7 +5,7 @@ body:
   - type: markdown
     attributes:
       value: |
-        Vulnerabilities: see SECURITY.md. Known symptoms and their causes: docs/troubleshooting.md.
+        Vulnerabilities: see SECURITY.md. Known symptoms and their causes: docs/guide/troubleshooting.md.
   - type: textarea
     id: what
     attributes:
