@@ -289,6 +289,18 @@ class Case(unittest.TestCase):
         for part in ("prod: Healthy", "full: " + served["headline"]["text"], served["next"]["text"], "alerts list --cluster=full"):
             self.assertIn(part, text)
 
+    def test_status_ends_with_a_command_that_goes_deeper(self):
+        server, no_file = f"--server=127.0.0.1:{json.loads(self.config.read_text())['api']['port']}", {"ETCD_MONITOR_CONFIG": ""}
+        for flags, code, command, answer in (("", 1, "incident show ", "The database is full."), ("--cluster=prod", 0, "incident list ", "full")):
+            last = self.output(f"status {server} {flags}", code, **no_file).splitlines()[-1]
+            self.assertTrue(last.startswith("  etcd-monitor " + command) and last.endswith(server), last)
+            self.assertIn(answer, self.output(last.removeprefix("  etcd-monitor "), **no_file))
+        endpoints = f"--endpoints={self.urls['prod']}"
+        self.assertEqual(self.output(f"status {endpoints}", **no_file).splitlines()[-1], f"  etcd-monitor run {endpoints}")
+        config = f"--config={self.write_config('absent')[0]}"
+        self.assertEqual(self.output(f"status {config} --cluster=prod").splitlines()[-1], f"  etcd-monitor run {config}")
+        self.assertTrue(self.output("check --cluster=prod").endswith("etcd-monitor status\n"))
+
     def test_status_and_member_list_ask_etcd_if_no_monitor_runs(self):
         config, port = self.write_config("absent")
         checked = self.run_line(f"status --config={config} --cluster=prod -ojson")

@@ -31,7 +31,7 @@ TEST(HealthCommand, AsksTheMonitorAndNotEtcd) {
   const auto works = health({"--server=" + monitor.url()});
   EXPECT_EQ(works.status.code, 0) << works.err;
   EXPECT_EQ(works.out, "ok\n");
-  EXPECT_THAT(works.err, HasSubstr("To check etcd, run `etcd-monitor check`"));
+  EXPECT_THAT(works.err, HasSubstr("To check etcd, run `etcd-monitor status`"));
 
   folder.write("config.yaml", "nonsense: [");
   const auto edited = health({"--config=" + file, "--api-port=" + port});

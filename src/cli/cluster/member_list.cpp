@@ -75,12 +75,12 @@ Result<Exit> print_member_pages(const top::FetchPage& fetch,
 
 Result<Exit> list_members_of_monitor(const MonitorClient& monitor,
                                      const std::vector<std::string>& clusters,
-                                     const OutputFlag& output) {
+                                     const EitherQueryOptions& options) {
   const top::FetchPage fetch = [&monitor](const top::PageRequest& request) {
     return monitor.get(
         fmt::format("/api/v1/{}?cluster={}", request.page, url_escape(request.cluster)));
   };
-  return print_member_pages(fetch, clusters, output);
+  return print_member_pages(fetch, clusters, options.output);
 }
 
 void await_first_health_check(const top::FetchPage& fetch, const std::string& cluster,

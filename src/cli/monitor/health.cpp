@@ -69,7 +69,7 @@ Result<Exit> report_health(const HealthOptions& options) {
 // People type `health` to check etcd. The note is on standard error, since scripts read the output.
 Result<Exit> report_health_with_note(const HealthOptions& options) {
   constexpr std::string_view kNote =
-      "this command checks the monitor itself. To check etcd, run `etcd-monitor check`";
+      "this command checks the monitor itself. To check etcd, run `etcd-monitor status`";
   auto exit = report_health(options);
   if (options.output.is_json()) return exit;
   if (!exit) {
@@ -101,7 +101,7 @@ Command health_command() {
           .action = report_health_with_note,
           .about =
               "Checks that the monitor is running, for container probes. It does not check the "
-              "health of etcd: for that, see `etcd-monitor check`.\n\nExit code 0: the monitor "
+              "health of etcd: for that, see `etcd-monitor status`.\n\nExit code 0: the monitor "
               "responds; 1: it does not; 2: invalid flags.",
           .examples =
               "  etcd-monitor health\n"

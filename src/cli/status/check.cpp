@@ -17,6 +17,7 @@
 #include "base/units.hpp"
 #include "cli/commands.hpp"
 #include "cli/status/check_result.hpp"
+#include "cli/status/follow_up.hpp"
 #include "cli/status/hosts/check_hosts.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "config/list.hpp"
@@ -256,8 +257,19 @@ Exit print_outlooks(const std::vector<const CheckResult*>& results, const Words&
   return code;
 }
 
+// Without a monitor, `status` runs this check.
+std::string last_lines_of_check(const std::vector<const CheckResult*>& results,
+                                const CheckOptions& options) {
+  if (options.command != "status")
+    return "  For more, ask a running monitor: etcd-monitor status\n";
+  std::vector<const model::ClusterView*> views;
+  for (const auto* const result : results) views.push_back(&result->view);
+  return follow_up_text(choose_follow_up(views, *invocations_of_check(options.start)));
+}
+
 Exit print_check_results(const std::vector<const CheckResult*>& results,
-                         const CheckRequest& request, const OutputFlag& output) {
+                         const CheckRequest& request, const CheckOptions& options) {
+  const auto& output = options.output;
   if (output.text() == kPluginFormat) {
     const auto plugin = check_as_plugin(results);
     fmt::print("{}", plugin.line);
@@ -277,6 +289,7 @@ Exit print_check_results(const std::vector<const CheckResult*>& results,
     }
   }
   print_one_or_all(all);
+  if (!output.is_json()) fmt::print("{}", last_lines_of_check(results, options));
   return code;
 }
 
@@ -309,7 +322,7 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   std::vector<const CheckResult*> results;
   for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);
   if (!request.down.empty()) return print_outlooks(results, request.down, options.output);
-  return print_check_results(results, request, options.output);
+  return print_check_results(results, request, options);
 }
 
 // A cluster with the wrong data is not called healthy.

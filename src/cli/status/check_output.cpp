@@ -75,9 +75,8 @@ std::string not_checked_lines(const CheckResult& result) {
   std::vector<std::string> texts;
   for (auto& part : unchecked_parts(result)) texts.push_back(std::move(part.text));
   if (texts.empty()) return {};
-  return fmt::format(
-      "\n  Not checked: {}.\n  For more, ask a running monitor: etcd-monitor status\n",
-      printable_line(fmt::to_string(fmt::join(texts, "; "))));
+  return fmt::format("\n  Not checked: {}.\n",
+                     printable_line(fmt::to_string(fmt::join(texts, "; "))));
 }
 
 json verdict_json(const model::Verdict& verdict) {

@@ -7,6 +7,7 @@
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/status_text.hpp"
+#include "cli/status/follow_up.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 
 namespace etcdmon::cli {
@@ -19,18 +20,19 @@ Exit exit_code_of_status(const openapi::ClusterStatus& status) {
 }
 
 // Alerts about trends and backups also fire while a cluster is healthy.
-void print_firing_count(const openapi::Clusters& summaries, const std::string& cluster) {
+void print_firing_count(const openapi::Clusters& summaries, const std::string& cluster,
+                        const std::string& flags) {
   for (const auto& summary : summaries.clusters) {
     const auto count = summary.alerts_firing.value_or(0);
     if (summary.name != cluster || count == 0) continue;
-    fmt::print("\n  {} {} firing: etcd-monitor alerts list --cluster={}\n", count,
-               count == 1 ? "alert is" : "alerts are", shell_word(cluster));
+    fmt::print("\n  {} {} firing: etcd-monitor alerts list --cluster={}{}\n", count,
+               count == 1 ? "alert is" : "alerts are", shell_word(cluster), flags);
   }
 }
 
 Result<Exit> print_monitor_status(const MonitorClient& monitor,
                                   const std::vector<std::string>& clusters,
-                                  const OutputFlag& output) {
+                                  const EitherQueryOptions& options) {
   auto code = Exit::kOk;
   std::vector<openapi::ClusterStatus> all;
   for (const auto& cluster : clusters) {
@@ -39,11 +41,12 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
     code = std::max(code, exit_code_of_status(status));
     all.push_back(std::move(status));
   }
-  if (output.is_json()) {
+  if (options.output.is_json()) {
     print_as_json(all.size() == 1 ? all[0].document() : openapi::documents_of(all));
     return code;
   }
   ETCDMON_TRY(const auto summaries, monitor.get<openapi::Clusters>("/api/v1/clusters"));
+  const auto flags = flags_to_reach_monitor(options.given);
   for (const auto& status : all) {
     fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall));
     const auto query = "?cluster=" + url_escape(status.cluster);
@@ -52,33 +55,45 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
     ETCDMON_TRY(const auto metrics,
                 monitor.get<openapi::CurrentMetrics>("/api/v1/metrics/current" + query));
     fmt::print("{}", member_load_text(members, metrics));
-    print_firing_count(summaries, status.cluster);
+    print_firing_count(summaries, status.cluster, flags);
     fmt::print("\n");
   }
   fmt::print("Monitor: {}\n", monitor.shown_url());
+  // The state is printed, so a failure here must not change the exit code.
+  const auto open = monitor.get<openapi::Incidents>("/api/v1/incidents?state=open")
+                        .value_or(openapi::Incidents());
+  fmt::print("{}", follow_up_text(choose_follow_up(all, open.incidents, flags)));
   return code;
 }
 
+Command direct_status_command() {
+  auto command = status_command();
+  command.action = check_command().action;
+  command.skips_destructors = true;
+  return command;
+}
+
 Result<Exit> print_status(const EitherQueryOptions& options) {
-  return ask_either(options, print_monitor_status, check_command());
+  return ask_either(options, print_monitor_status, direct_status_command());
 }
 
 }  // namespace
 
 Command status_command() {
   return {.name = "status",
-          .summary = "print the state, its cause and the next step",
+          .summary = "start here: print the state, its cause and the next step",
           .action = print_status,
           .about =
-              "Prints each cluster's state, cause, next step and members, as a running monitor "
-              "sees them.\nWith --endpoints, or if no monitor is specified and none is running on "
-              "this machine, it runs `check` instead\nand takes the flags of `check`.\n\nExit code "
-              "0: healthy; 1: unhealthy; 2: unknown, or invalid flags.",
+              "Start here. Prints each cluster's state, cause, next step and members, and ends "
+              "with the command that goes deeper.\n"
+              "It asks a running monitor. With --endpoints, or if no monitor is specified and none "
+              "is running on this machine, it checks etcd directly and takes the flags of "
+              "`check`.\n\nExit code 0: healthy; 1: unhealthy; 2: unknown, or invalid flags.",
           .examples =
               "  etcd-monitor status\n"
               "  etcd-monitor status --cluster=prod -o json\n"
               "  etcd-monitor status --endpoints=localhost:2379\n",
-          .variant = with_endpoints<check_command>,
+          .variant = with_endpoints<direct_status_command>,
           .on_error = Exit::kUnknown};
 }
 

@@ -54,9 +54,9 @@ Result<Exit> ask_either(const EitherQueryOptions& options, AskMonitor ask_monito
   }
   if (!names) return names.error();
   const auto* const wanted = options.chosen_cluster();
-  if (wanted == nullptr && !names->empty()) return ask_monitor(monitor, *names, options.output);
+  if (wanted == nullptr && !names->empty()) return ask_monitor(monitor, *names, options);
   ETCDMON_TRY(const auto index, select_cluster(*names, wanted));
-  return ask_monitor(monitor, {(*names)[index]}, options.output);
+  return ask_monitor(monitor, {(*names)[index]}, options);
 }
 
 }  // namespace etcdmon::cli

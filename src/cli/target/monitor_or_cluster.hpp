@@ -31,7 +31,7 @@ std::optional<Command> with_endpoints(const config::ParsedFlags& given) {
 
 /// `clusters`: the one of --cluster, or all.
 using AskMonitor = Result<Exit> (*)(const MonitorClient& monitor, const Words& clusters,
-                                    const OutputFlag& output);
+                                    const EitherQueryOptions& options);
 
 /// Runs `direct` instead if no monitor is named, and none runs on this machine.
 Result<Exit> ask_either(const EitherQueryOptions& options, AskMonitor ask_monitor,

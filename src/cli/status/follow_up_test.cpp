@@ -1,0 +1,75 @@
+#include "cli/status/follow_up.hpp"
+
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+namespace etcdmon::cli {
+namespace {
+
+TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
+  const auto cluster = [](const char* name, const char* state, const char* tone) {
+    return openapi::read<openapi::ClusterStatus>(
+        nlohmann::json{{"cluster", name}, {"state", state}, {"headline", {{"tone", tone}}}});
+  };
+  const auto incident = [](const char* id, const char* name, const char* severity) {
+    return openapi::read<openapi::Incident>(
+        nlohmann::json{{"id", id}, {"cluster", name}, {"severity", severity}});
+  };
+  const auto good = cluster("a", "healthy", "ok");
+  const auto lost = cluster("b c", "unhealthy", "critical");
+  const struct {
+    std::vector<openapi::ClusterStatus> clusters;
+    std::vector<openapi::Incident> incidents;
+    std::string command;
+  } table[] = {
+      {{good}, {}, "incident list"},
+      {{good}, {incident("1", "a", "info"), incident("2", "other", "critical")}, "incident list"},
+      {{good}, {incident("1", "a", "warning")}, "incident show 1"},
+      {{cluster("a", "healthy", "warning")}, {}, "explain --cluster=a"},
+      {{cluster("a", "unknown", "unknown")}, {}, "explain --cluster=a"},
+      {{good, lost}, {incident("1", "a", "warning")}, "explain --cluster='b c'"},
+      {{good, lost},
+       {incident("1", "b c", "warning"), incident("2", "b c", "critical")},
+       "incident show 2"}};
+  for (const auto& [clusters, incidents, command] : table)
+    EXPECT_EQ(choose_follow_up(clusters, incidents, " --x").command,
+              "etcd-monitor " + command + " --x");
+}
+
+TEST(FollowUp, RepeatsTheFlagsForTheMonitorWithoutSecrets) {
+  const config::ParsedFlags given{.values = {{"server", "https://ann:secret@monitor/etcd"},
+                                             {"token", "secret"},
+                                             {"cluster", "a"},
+                                             {"cacert", "my ca.pem"},
+                                             {"api-port", "1"}},
+                                  .arguments = {},
+                                  .issues = {}};
+  EXPECT_EQ(flags_to_reach_monitor(given),
+            " --server=https://USER:PASSWORD@monitor/etcd --token=TOKEN --cacert='my ca.pem'"
+            " --api-port=1");
+}
+
+TEST(FollowUp, WithoutAMonitorDependsOnTheMembers) {
+  using model::Contact;
+  using model::State;
+  const model::MemberState serving{.kind = State::kServing, .contact = Contact::kFull};
+  const struct {
+    std::vector<model::MemberState> members;
+    std::string command;
+  } table[] = {{{serving}, "run --endpoints=e:1"},
+               {{serving, {.kind = State::kOutOfReach}}, "run --endpoints=e:1"},
+               {{serving, {.kind = State::kDown}}, "check --hosts --endpoints=e:1 --cluster=prod"},
+               {{{.kind = State::kStarting}}, "check --hosts --endpoints=e:1 --cluster=prod"},
+               {{{.kind = State::kUnknown}}, "help flags"}};
+  for (const auto& [members, command] : table) {
+    model::ClusterView view;
+    view.cluster = "prod";
+    for (const auto& state : members) view.assessment.members.emplace_back().state = state;
+    const std::vector<const model::ClusterView*> views{&view};
+    EXPECT_EQ(choose_follow_up(views, {.cluster = {.flags = " --endpoints=e:1"}}).command,
+              "etcd-monitor " + command);
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::cli
