@@ -60,22 +60,22 @@ def help_page(text):
 
 def command_page(program: str, command: str) -> list[str]:
     """The page of a command, with what the help of each subcommand adds to it."""
-    text = output(program, "help", command)
+    text = output(program, command, "--help-all")
     out: list[str] = help_page(text)
     listed = text.partition("\nCommands:\n")[2].split("\n\n")[0]
     for name in re.findall(r"^  ([a-z-]+(?: [a-z-]+)*) ", listed, re.M):
-        own = [part for part in output(program, "help", command, *name.split()).split("\n\n") if part not in text]
+        own = [part for part in output(program, command, *name.split(), "--help-all").split("\n\n") if part not in text]
         out += [f".SH {roff(name.upper())}", *(".PP" if line.startswith(".SH") else line for line in help_page("\n\n".join(own)))]
     return out
 
 
 def ctl_page(program):
     """The page of `ctl`, with the help of each of its commands."""
-    title, usage, text = output(program, "ctl", "--help").split("\n\n", 2)
+    title, usage, text, global_flags = output(program, "ctl", "--help-all").split("\n\n", 3)
     out = help_page("\n\n".join([usage, title, text])) + [".SH COMMANDS IN DETAIL"]
     for name in re.findall(r"^  (\S+(?: \S+)*)  ", text, re.M):
         out += [f".SS {roff(name)}", *verbatim(output(program, "ctl", "help", *name.split()).strip().split("\n")[2:])[1:]]
-    return out + [".SH OPTIONS OF ALL COMMANDS", *verbatim(output(program, "ctl", "options").strip().split("\n"))[1:]]
+    return out + [".SH OPTIONS OF ALL COMMANDS", *verbatim(global_flags.strip().split("\n"))[1:]]
 
 
 def configuration_page(reference):

@@ -70,5 +70,7 @@ Result<const Command*> command_named(std::string_view name, std::string_view nex
 
 /// `etcd-monitor --help`: at most 24 lines of 80 columns.
 std::string program_overview();
+/// `etcd-monitor --help-all`, in Markdown: the contents of docs/reference/commands.md.
+std::string command_reference();
 
 }  // namespace etcdmon::cli

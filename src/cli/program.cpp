@@ -32,8 +32,9 @@ Exit report_exception(const std::exception& error) {
 }
 
 Exit run_words(Words words) {
-  if (words == Words{"--help"} || words == Words{"-help"} || words == Words{"-h"}) {
-    fmt::print("{}", program_overview());
+  const bool wants_all = words == Words{"--help-all"};
+  if (wants_all || words == Words{"--help"} || words == Words{"-help"} || words == Words{"-h"}) {
+    fmt::print("{}", wants_all ? command_reference() : program_overview());
     return Exit::kOk;
   }
   std::string name;

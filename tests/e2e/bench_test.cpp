@@ -298,7 +298,7 @@ TEST(BenchRefuses, AllWrongFlagsAtOnce) {
   EXPECT_EQ(
       kit::run_command({kit::monitor_binary(), "bench", "compare", "/nowhere.json"}).status.code,
       2);
-  EXPECT_THAT(kit::run_command({kit::monitor_binary(), "bench", "--help"}).out,
+  EXPECT_THAT(kit::run_command({kit::monitor_binary(), "bench", "--help-all"}).out,
               AllOf(HasSubstr("Exit code"), HasSubstr("--abort-p99"), HasSubstr("compare")));
 }
 

@@ -209,6 +209,15 @@ class Case(unittest.TestCase):
             self.assertEqual(self.output(f"{command} -h"), self.output(f"{command} --help"))
         self.assertCountEqual(re.findall(r"^  ([a-z-]+)  +\S", self.output("help").split("Examples:")[0], re.M), self.commands())
 
+    def test_the_overview_begins_with_commands_that_exist(self):
+        lines = re.findall(r"(?m)^\S.*[?.]  +etcd-monitor (.*)$", self.output("--help").split("\n\n")[0])
+        self.assertEqual(len(lines), 5)
+        for line in lines:
+            # Without a readable file, a command stops before it connects to anything.
+            error = self.run_line(line.replace("FILE", "missing.yaml"), ETCD_MONITOR_CONFIG="missing.yaml").stderr
+            self.assertIn("missing.yaml", error)
+            self.assertNotRegex(error, "unknown|has no effect|unexpected")
+
     def test_every_subcommand_has_its_own_help(self):
         documented = re.findall(r"^\| (\d+) \|", (Path(__file__).parents[2] / "docs/reference/cli.md").read_text(), re.M)
         for path in self.paths():
@@ -218,9 +227,14 @@ class Case(unittest.TestCase):
                 text = self.output(f"{path} --help")
                 self.assertTrue(text.startswith(f"Usage: etcd-monitor {path} "), text)
                 self.assertEqual(self.output(f"help {path}"), text)
+        # The reference has all help texts, also what only --help-all prints.
+        for path, text in re.findall(r"^#+ ([^\n]*)\n\n```text\n(.*?)^```", self.output("--help-all"), re.M | re.S):
+            if path.split()[0] == "ctl":
+                continue
+            with self.subTest(path):
                 self.assertNotRegex(re.sub(r"curl .*", "", text), INTERNALS)
                 self.assertNotRegex(text, r"(?m)^  --(w|write-out|reason) ")
-                for codes in re.findall(r"Exit code (.*?)\n\n", text, re.S):
+                for codes in re.findall(r"Exit code (.*?)(?:\n\n|\Z)", text, re.S):
                     self.assertLessEqual(set(re.findall(r"(?:^|;\s)(\d+)\b", codes)), set(documented))
 
     def test_every_command_prints_json_and_readable_text(self):

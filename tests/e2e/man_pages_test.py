@@ -25,7 +25,8 @@ class ManPages(unittest.TestCase):
         commands = re.findall(r"^  (\S+) ", output("help").split("Examples:\n")[0], re.M)
         self.assertIn("check", commands)
         for command in set(commands) - {"help", "version", "ctl"}:
-            flags = re.findall(r"^  (--\S+)", output("help", command), re.M)
+            flags = re.findall(r"^  (--\S+)", output(command, "--help-all"), re.M)
+            self.assertIn("--help", flags)
             for flag in flags:
                 self.assertIn(rf"\fB{flag}\fR", self.pages[f"etcd-monitor-{command}.1"])
 

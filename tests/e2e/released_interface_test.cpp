@@ -92,10 +92,24 @@ Names listed_commands(const std::string& help) {
 
 TEST_P(ReleasedInterface, HasEveryCommand) {
   for (const auto& [command, help] : help_texts()) {
-    auto arguments = words_of("help " + command);
+    auto arguments = words_of(command.empty() ? "help" : "help " + command + " --help-all");
     const auto missing =
         without(listed_commands(help), listed_commands(output_of(std::move(arguments))));
     EXPECT_THAT(missing, IsEmpty()) << "missing in: etcd-monitor help " << command;
+  }
+}
+
+TEST_P(ReleasedInterface, IsInTheReference) {
+  const auto reference = output_of({"--help-all"});
+  auto today = found_in(reference, "^ +(?:-[a-zA-Z], )?(--[a-z0-9-]+)");
+  // These follow the description of the flag that they stand for.
+  if (reference.find("Also -w, --write-out.") != std::string::npos)
+    today.insert({"--w", "--write-out"});
+  if (reference.find("Also --reason.") != std::string::npos) today.insert("--reason");
+  for (const auto& [command, help] : help_texts()) {
+    EXPECT_THAT(without(found_in(help, "^  (--[a-z0-9-]+)"), today), IsEmpty()) << command;
+    if (command.empty()) continue;
+    EXPECT_NE(reference.find("# " + command + "\n"), std::string::npos) << command;
   }
 }
 

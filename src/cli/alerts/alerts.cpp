@@ -130,11 +130,14 @@ Result<Exit> acknowledge_alerts(const MonitorClient& monitor, const HandlingOpti
   return acknowledge_each(monitor, options, "alerts");
 }
 
-// Released names of the subcommands of `incident`.
-Command incident_subcommand(std::string_view own_name, std::string name) {
-  auto command = *find_command(incident_command().subcommands, own_name);
-  command.name = std::move(name);
-  return command;
+// Released spellings of `incident` and `silence`.
+std::vector<Command> other_spellings_below_alerts() {
+  const auto incident = incident_command().subcommands;
+  return {other_spelling(*find_command(incident, "list"), "incidents", "incident list"),
+          other_spelling(*find_command(incident, "show"), "incident", "incident show"),
+          other_spelling(*find_command(incident, "note"), "note", "incident note"),
+          other_spelling({.name = "silence", .subcommands = silence_command().subcommands},
+                         "silence", "silence")};
 }
 
 }  // namespace
@@ -159,14 +162,9 @@ Command alerts_command() {
            on_monitor(show_alerts)},
           {"ack", "ID...", "acknowledge alerts to stop reminders and escalation",
            on_monitor(acknowledge_alerts)},
-          {"acks", "", "list acknowledgements", on_monitor(list_acknowledgements)},
-          incident_subcommand("list", "incidents"),
-          incident_subcommand("show", "incident"),
-          incident_subcommand("note", "note"),
-          {.name = "silence",
-           .summary = "mute alerts",
-           .subcommands = silence_command().subcommands}}};
+          {"acks", "", "list acknowledgements", on_monitor(list_acknowledgements)}}};
   std::ranges::move(notification_commands(), std::back_inserter(command.subcommands));
+  std::ranges::move(other_spellings_below_alerts(), std::back_inserter(command.subcommands));
   return command;
 }
 

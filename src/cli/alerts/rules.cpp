@@ -121,7 +121,7 @@ Command rules_command() {
           "  etcd-monitor rules show QuorumLost --distribution=kubeadm\n"
           "  etcd-monitor rules docs\n"
           "  etcd-monitor rules test tests/*.yml\n"
-          "  etcd-monitor rules test own_rules.yml -w json\n",
+          "  etcd-monitor rules test own_rules.yml -o json\n",
       .subcommands = {
           {"list", "",
            "print each rule's state, worst value and threshold, and whether it has data",

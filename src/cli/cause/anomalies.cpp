@@ -114,7 +114,7 @@ Command anomalies_command() {
           "  etcd-monitor anomalies mute wal_fsync_p99_seconds --member=m2 --for=7d\n"
           "  etcd-monitor anomalies test latency.csv\n"
           "  etcd-monitor anomalies test latency.csv | grep ',1$'\n"
-          "  etcd-monitor anomalies test requests.csv errors.csv --threshold=8 -w json\n"
+          "  etcd-monitor anomalies test requests.csv errors.csv --threshold=8 -o json\n"
           "  etcd-monitor history export wal_fsync_p99_seconds --member=m1 --from=30d "
           "--step=5m > fsync.csv\n"
           "  etcd-monitor anomalies test fsync.csv\n",

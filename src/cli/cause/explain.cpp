@@ -77,7 +77,7 @@ Command explain_command() {
           .examples =
               "  etcd-monitor explain --at=03:12\n"
               "  etcd-monitor explain --at=2026-12-20T03:12Z --cluster=prod\n"
-              "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -w json\n"};
+              "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -o json\n"};
 }
 
 }  // namespace etcdmon::cli

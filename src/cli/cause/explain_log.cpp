@@ -173,7 +173,7 @@ Command explain_log_command() {
               "  kubectl logs -n kube-system -l component=etcd --prefix --tail=-1 | etcd-monitor "
               "explain-log -\n"
               "  etcd-monitor explain-log m1/etcd.log m2/etcd.log m2/etcd.log.1.gz\n"
-              "  etcd-monitor explain-log /var/log/pods/kube-system_etcd-*/etcd/*.log -w json\n"};
+              "  etcd-monitor explain-log /var/log/pods/kube-system_etcd-*/etcd/*.log -o json\n"};
 }
 
 }  // namespace etcdmon::cli

@@ -223,12 +223,12 @@ Command history_command() {
       .notes = "Exit code 0: done; 1: failed; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor history events --from=2026-03-03T03:10:00Z --to=2026-03-03T03:15:00Z\n"
-          "  etcd-monitor history events --from=24h --type=leader_changed,member_down -w csv\n"
+          "  etcd-monitor history events --from=24h --type=leader_changed,member_down -o csv\n"
           "  etcd-monitor history export db_size_bytes wal_fsync_p99_seconds --from=24h --step=10s "
           "> day.csv\n"
           "  etcd-monitor history prefixes --from=7d\n"
           "  etcd-monitor history writes --from=03:10 --to=03:30\n"
-          "  etcd-monitor history writes /registry/ --from=24h -w json\n",
+          "  etcd-monitor history writes /registry/ --from=24h -o json\n",
       .subcommands = {
           {"events", "",
            "print elections, restarts, alarms, alerts, notifications and benchmarks, newest first",

@@ -115,7 +115,7 @@ std::string prefixes_text(const openapi::KeyUsage& page, const std::string& form
   out += "\n" + columns(std::move(table));
   if (rows.size() > kShownPrefixes)
     out +=
-        fmt::format("\n{} more prefixes with less growth are not shown; -w csv prints them all.\n",
+        fmt::format("\n{} more prefixes with less growth are not shown; -o csv prints them all.\n",
                     rows.size() - kShownPrefixes);
   return out;
 }

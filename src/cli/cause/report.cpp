@@ -84,19 +84,18 @@ Result<Exit> write_report(const MonitorClient& monitor, const ReportOptions& opt
 }  // namespace
 
 Command report_command() {
-  return {
-      .name = "report",
-      .summary = "print a report on objectives, incidents and capacity",
-      .action = on_monitor(write_report),
-      .about =
-          "Prints a report on the clusters of a running monitor: objectives and error budgets, "
-          "incidents with their times to\ndetect, acknowledge and resolve, noisy rules with "
-          "suggested settings, capacity, and what needs attention.\n\nTo send it by email, "
-          "configure `reports`.\n\nExit code 0: done; 1: failed; 2: invalid flags.",
-      .examples =
-          "  etcd-monitor report --from=30d\n"
-          "  etcd-monitor report --from=7d --cluster=prod --output=week.html\n"
-          "  etcd-monitor report --from=2026-11-01 --to=2026-12-01 --format=json | jq .summary\n"};
+  return {.name = "report",
+          .summary = "print a report on objectives, incidents and capacity",
+          .action = on_monitor(write_report),
+          .about =
+              "Prints a report on the clusters of a running monitor: objectives and error budgets, "
+              "incidents with their times to\ndetect, acknowledge and resolve, noisy rules with "
+              "suggested settings, capacity, and what needs attention.\n\nTo send it by email, "
+              "configure `reports`.\n\nExit code 0: done; 1: failed; 2: invalid flags.",
+          .examples =
+              "  etcd-monitor report --from=30d\n"
+              "  etcd-monitor report --from=7d --cluster=prod --output=week.html\n"
+              "  etcd-monitor report --from=2026-11-01 --to=2026-12-01 -o json | jq .summary\n"};
 }
 
 }  // namespace etcdmon::cli

@@ -41,6 +41,10 @@ struct BenchOptions : OutputOptions {
     return specs;
   }
 
+  Words main_flags() const override {
+    return {"duration", "clients", "rate", "save", "baseline", "w"};
+  }
+
   void check(Issues& issues) override {
     if (command != "bench") {
       workload = command;
@@ -178,7 +182,9 @@ Command bench_command() {
       .notes =
           "Refuses to run if the cluster is unhealthy, near its quota or busy, unless --force is "
           "given. All keys are under\n--prefix and are deleted afterwards. Ctrl-C stops the run, "
-          "deletes the keys and prints the results so far.\n\nExit code 0: done; 1: a configured "
+          "deletes the keys and prints the results so far.",
+      .details =
+          "Exit code 0: done; 1: a configured "
           "SLO was missed, a preset failed, or the result is worse than the baseline; 2: "
           "invalid\nflags; 3: refused, or could not start; 4: stopped by an abort limit; 130: "
           "interrupted.",
@@ -195,11 +201,13 @@ Command bench_command() {
           "  etcd-monitor bench write --duration=60s --baseline=before.json       (exit code 1 if "
           "worse)\n",
       .skips_destructors = true};
+  constexpr std::size_t kMainWorkloads = 3;
   for (const auto& workload : bench::workloads())
     command.subcommands.push_back({.name = std::string(workload.name),
                                    .summary = std::string(workload.about),
                                    .action = run_bench,
-                                   .skips_destructors = true});
+                                   .skips_destructors = true,
+                                   .is_minor = command.subcommands.size() >= kMainWorkloads});
   command.subcommands.push_back(bench_compare_command());
   return command;
 }

@@ -12,6 +12,7 @@
 #include "cli/commands.hpp"
 #include "cli/target/default_endpoint.hpp"
 #include "config/loader.hpp"
+#include "ctl/command_line/command_line.hpp"
 #include "os/process.hpp"
 
 namespace etcdmon::cli {
@@ -63,13 +64,19 @@ Result<Exit> run_ctl(const Options& options) {
   return Exit{code};
 }
 
+std::string full_help_of_ctl() {
+  return fmt::format("{}\n{}{}", ctl::list_all_commands(), ctl::help_for(Words{"options"}).value(),
+                     kCtlClusterHelp);
+}
+
 }  // namespace
 
 Command ctl_command() {
   return {.name = "ctl",
           .summary = "etcdctl's commands, flags, outputs and exit codes",
           .action = run_ctl,
-          .takes_rest = true};
+          .takes_rest = true,
+          .full_help = full_help_of_ctl};
 }
 
 }  // namespace etcdmon::cli

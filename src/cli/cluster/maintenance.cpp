@@ -380,10 +380,10 @@ Command maintenance_command() {
           "done, or safe; 1: failed; 2: invalid flags or arguments; 3: not safe within "
           "--wait-timeout.",
       .examples =
-          "  etcd-monitor maintenance start --for=1h --reason='etcd 3.6.13'\n"
+          "  etcd-monitor maintenance start --for=1h --comment='etcd 3.6.13'\n"
           "  etcd-monitor maintenance start --member=m1 --for=20m --dry-run\n"
           "  etcd-monitor maintenance status --wait-safe && ssh m2 systemctl restart etcd\n"
-          "  etcd-monitor maintenance status --cluster=prod -w json\n"
+          "  etcd-monitor maintenance status --cluster=prod -o json\n"
           "  etcd-monitor maintenance extend --for=30m\n"
           "  etcd-monitor maintenance end --wait-safe --after=m3\n",
       .subcommands = {

@@ -318,12 +318,12 @@ Command repair_command() {
           "code 0: done; 1: failed; 2: invalid flags or arguments; 130: interrupted.",
       .examples =
           "  etcd-monitor repair list\n"
-          "  etcd-monitor repair list --cluster=prod -w json\n"
+          "  etcd-monitor repair list --cluster=prod -o json\n"
           "  etcd-monitor repair plan --cluster=prod\n"
           "  etcd-monitor repair approve 5f3b9a10\n"
-          "  etcd-monitor repair reject 5f3b9a10 --reason='a backup is running until 04:00'\n"
-          "  etcd-monitor repair resume --cluster=prod --reason='keys were deleted'\n"
-          "  etcd-monitor repair stop-all --reason='network maintenance'\n"
+          "  etcd-monitor repair reject 5f3b9a10 --comment='a backup is running until 04:00'\n"
+          "  etcd-monitor repair resume --cluster=prod --comment='keys were deleted'\n"
+          "  etcd-monitor repair stop-all --comment='network maintenance'\n"
           "  etcd-monitor repair move-leader m1 && systemctl restart etcd\n",
       .subcommands = {
           {"list", "", "print the repairs with their steps, and what each cluster is waiting for",

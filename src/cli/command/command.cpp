@@ -1,6 +1,9 @@
 #include "cli/command/command.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
 
 namespace etcdmon::cli {
 
@@ -9,6 +12,15 @@ const Command* find_command(const std::vector<Command>& commands, std::string_vi
     return each.name == word || std::ranges::count(each.aliases, word) > 0;
   });
   return found == commands.end() ? nullptr : &*found;
+}
+
+Command other_spelling(Command command, std::string name, const std::string& usual) {
+  command.name = std::move(name);
+  command.summary = fmt::format("the same as `{}`", usual);
+  command.same_as = usual;
+  for (auto& each : command.subcommands)
+    each = other_spelling(each, each.name, fmt::format("{} {}", usual, each.name));
+  return command;
 }
 
 CommandPath find_path(const Command& command, const Words& words) {

@@ -35,16 +35,28 @@ struct Command {
   std::string summary{};  ///< one line for lists; empty: not listed
   Action action{};
   Words aliases{};
-  std::string about{};     ///< for its help, instead of the summary
-  std::string notes{};     ///< also for subcommands without their own
-  std::string examples{};  ///< indented lines; a subcommand shows those that name it
+  std::string about{};    ///< for its help, instead of the summary
+  std::string notes{};    ///< also for subcommands without their own
+  std::string details{};  ///< follows the notes, but only in the full help
+  /// Indented lines, the most useful first. A subcommand shows those that name it.
+  std::string examples{};
   std::vector<Command> subcommands{};
   /// Another command to run instead, if these flags ask for it.
   std::optional<Command> (*variant)(const config::ParsedFlags& given) = nullptr;
   Exit on_error = Exit::kFailed;   ///< see exit_of()
   bool takes_rest = false;         ///< all words after its name are arguments, flags too
   bool skips_destructors = false;  ///< it leaves threads or calls running, so it ends the process
+  /// "silence add": this is only another released spelling of that command. It works, but the
+  /// short help and messages use the other one.
+  std::string same_as{};
+  bool is_minor = false;            ///< the short help of its parent lists only its name
+  bool has_only_full_help = false;  ///< --help is the same as --help-all
+  /// Of a command that parses its own flags, instead of the help from this declaration.
+  std::string (*full_help)() = nullptr;
 };
+
+/// `command`, to be added below another parent. `usual`: "incident list".
+Command other_spelling(Command command, std::string name, const std::string& usual);
 
 /// By name or alias; null if there is none.
 const Command* find_command(const std::vector<Command>& commands, std::string_view word);

@@ -32,6 +32,7 @@ Command tea_command() {
   return {.name = "tea",
           .summary = "make tea",
           .notes = "Exit code 0: done.",
+          .details = "It is hot.",
           .examples = "  etcd-monitor tea pour green\n  etcd-monitor tea boil\n",
           .subcommands = {{.name = "pour",
                            .arguments = "KIND [KIND]",
@@ -79,14 +80,22 @@ TEST(Command, GetsTypedOptionsOrDoesNotRun) {
 
 TEST(Command, HasHelpForEachSubcommand) {
   const auto tea = tea_command();
+  EXPECT_EQ(short_help(find_path(tea, {"pour", "green"})),
+            "Usage: etcd-monitor tea pour KIND [KIND] [flags]\n\nFill cups.\n\n"
+            "Exit code 0: done.\n\nExamples:\n  etcd-monitor tea pour green\n\nFlags:\n"
+            "  --output, -o <format>  Output format: simple or json. Default: simple.\n"
+            "  --cups <number>        How many. Default: 2.\n"
+            "  --milk                 With milk.\n\n"
+            "All flags and details: etcd-monitor tea pour --help-all\n");
   EXPECT_THAT(
-      help_text(find_path(tea, {"pour", "green"})),
+      full_help(find_path(tea, {"pour", "green"})),
       testing::StartsWith(
-          "Usage: etcd-monitor tea pour KIND [KIND] [flags]\n\nFill cups.\n\nExit code 0: done.\n\n"
+          "Usage: etcd-monitor tea pour KIND [KIND] [flags]\n\nFill cups.\n\n"
+          "Instead of `pour`, you can also write `serve`.\n\nExit code 0: done.\n\nIt is hot.\n\n"
           "Examples:\n  etcd-monitor tea pour green\n\nFlags:\n  --output, -o <format>\n"
           "        Output format: simple or json. Also -w, --write-out. Default: simple.\n"
           "  --cups <number>\n        How many. Default: 2.\n"));
-  EXPECT_THAT(help_text({&tea}), testing::HasSubstr("  boil              heat the water\n"));
+  EXPECT_THAT(short_help({&tea}), testing::HasSubstr("  boil              heat the water\n"));
 }
 
 TEST(Commands, DeclareEachFlagOnceAndHaveExamples) {

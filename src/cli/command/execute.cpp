@@ -45,7 +45,7 @@ void end_flags_before_rest(const Command& command, Words& words) {
     const auto name = std::ranges::find(words, each.name);
     if (!each.takes_rest || name == words.end()) continue;
     const auto rest = std::next(name);
-    if (rest != words.end() && *rest != "--help") words.insert(rest, "--");
+    if (rest != words.end() && *rest != "--help" && *rest != "--help-all") words.insert(rest, "--");
   }
 }
 
@@ -65,6 +65,7 @@ config::ParsedFlags parse_for(const CommandPath& path, const Words& words) {
 std::string describe_unused_flag(const CommandPath& path, const std::string& flag) {
   Words users;
   for (const auto& [parents, each] : runnable_below(*path.front())) {
+    if (!each->same_as.empty() && path.back()->same_as.empty()) continue;
     if (each->name != path.back()->name && has_flag(each->action.make_options()->flags(), flag))
       users.push_back(parents + each->name);
   }
@@ -79,7 +80,8 @@ std::string describe_wrong_subcommand(const CommandPath& path, const Words& argu
   const bool runs = command.action.run && (arguments.empty() || !command.arguments.empty());
   if (runs || command.subcommands.empty()) return {};
   Words forms;
-  for (const auto& each : command.subcommands) forms.push_back(form_of(each));
+  for (const auto& each : command.subcommands)
+    if (each.same_as.empty() || !command.same_as.empty()) forms.push_back(form_of(each));
   if (arguments.empty()) return fmt::format("a subcommand is required: {}", fmt::join(forms, ", "));
   const auto name = full_name(path);
   const auto meant =
@@ -159,9 +161,20 @@ Exit run_action(const Command& command, Options& options) {
   return exit;
 }
 
+// Empty: the command is to be run.
+std::string requested_text(const CommandPath& path, const config::ParsedFlags& given) {
+  if (given.is_on("help-all")) return full_help(path);
+  if (given.is_on("help")) return short_help(path);
+  return given.is_on("version") ? version_text() : std::string();
+}
+
 }  // namespace
 
 Exit execute(const Command& command, Words words) {
+  if (command.full_help != nullptr && words == Words{"--help-all"}) {
+    fmt::print("{}", command.full_help());
+    return Exit::kOk;
+  }
   if (command.takes_rest) {
     const auto options = command.action.make_options();
     options->arguments = std::move(words);
@@ -175,8 +188,8 @@ Exit execute(const Command& command, Words words) {
     path.back() = &*variant;
     given = parse_for(path, words);
   }
-  if (given.is_on("help") || given.is_on("version")) {
-    fmt::print("{}", given.is_on("help") ? help_text(path) : version_text());
+  if (const auto text = requested_text(path, given); !text.empty()) {
+    fmt::print("{}", text);
     return Exit::kOk;
   }
 

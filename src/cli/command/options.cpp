@@ -9,6 +9,13 @@ bool has_flag(const std::vector<config::FlagSpec>& flags, std::string_view name)
   return std::ranges::find(flags, name, &config::FlagSpec::name) != flags.end();
 }
 
+std::vector<config::FlagSpec> settings_and_general_flags() {
+  auto flags = app::settings_flags();
+  flags.push_back(
+      {"help-all", "", "Print the help with all flags and details, and exit.", "", "", "General"});
+  return flags;
+}
+
 bool Options::uses(std::string_view settings) const {
   return std::ranges::find(settings_, settings) != settings_.end();
 }
@@ -32,7 +39,7 @@ std::vector<config::FlagSpec> Options::settings_flags() const {
     return uses(kAllSettings) || uses(flag.name) ||
            (uses(flag.group) && flag.name != "run-benchmark");
   };
-  auto specs = app::settings_flags();
+  auto specs = settings_and_general_flags();
   std::erase_if(specs, std::not_fn(is_used));
   return specs;
 }
@@ -43,13 +50,22 @@ std::vector<config::FlagSpec> Options::flags() const {
   return specs;
 }
 
+Words Options::main_flags() const {
+  Words names;
+  for (const auto& flag : own_flags())
+    if (flag.group != kServerFlags && flag.group != kOtherSpellings) names.push_back(flag.name);
+  for (const auto& flag : settings_flags())
+    if (uses(flag.name)) names.push_back(flag.name);
+  return names;
+}
+
 Issues Options::read(config::Environment environment) {
   Issues issues;
   start.request.environment = std::move(environment);
   if (!settings_.empty()) {
     const auto used = settings_flags();
     for (const auto& [name, value] : given.values)
-      if (has_flag(used, name))
+      if (name != "help-all" && has_flag(used, name))
         start.request.arguments.push_back(fmt::format("--{}={}", name, value));
     adjust(start.request);
     start.loaded = app::load_settings(start.request);

@@ -43,6 +43,9 @@ class Options {
 
   /// The command's own flags, then those of the settings that it uses.
   std::vector<config::FlagSpec> flags() const;
+  /// The names of the flags that the short help describes. By default, these are the flags that
+  /// are not shared, and the settings that a SettingsFlags member names individually.
+  virtual Words main_flags() const;
   /// Whether a SettingsFlags member has this name.
   bool uses(std::string_view settings) const;
   /// Whether -o takes this value.
@@ -69,6 +72,11 @@ class Options {
   std::vector<AnyFlag*> flags_;
   Words settings_;
 };
+
+/// The group of the flags with which commands reach the monitor.
+inline constexpr const char* kServerFlags = "Server";
+/// The group of released flags that do the same as another flag of the command.
+inline constexpr const char* kOtherSpellings = "Other spellings";
 
 inline constexpr const char* kAllSettings = "*";
 /// For Options::adjust(): keeps the loader from reading a configuration file.
@@ -155,6 +163,9 @@ struct ClusterFlag : TextFlag {
 struct PrintOptions : Options {
   OutputFlag output{*this};
 };
+
+/// The flags of the settings, and those that every command has.
+std::vector<config::FlagSpec> settings_and_general_flags();
 
 bool has_flag(const std::vector<config::FlagSpec>& flags, std::string_view name);
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <sstream>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -27,7 +29,7 @@ const std::vector<Synonyms>& command_synonyms() {
        {"run", "maintenance start", "demo start"}},
       {{"setup"}, {"config init"}},
       {{"validate", "lint"}, {"config check"}},
-      {{"doctor", "diagnose"}, {"check", "explain"}},
+      {{"doctor", "diagnose"}, {"status", "explain"}},
       {{"info"}, {"status"}},
       {{"dashboard", "ui"}, {"run", "top"}},
       {{"log", "logs"}, {"explain-log", "demo log"}},
@@ -68,6 +70,18 @@ Words every_command(std::span<const Command* const> commands) {
     }
   }
   return all;
+}
+
+// "silence add" for "alerts silence add".
+std::string usual_spelling(std::span<const Command* const> commands, const std::string& name) {
+  std::istringstream in(name);
+  const Words words(std::istream_iterator<std::string>(in), {});
+  for (const auto* const command : commands) {
+    if (words.empty() || command->name != words.front()) continue;
+    const auto& same_as = find_path(*command, {words.begin() + 1, words.end()}).back()->same_as;
+    if (!same_as.empty()) return same_as;
+  }
+  return name;
 }
 
 // Of the commands whose last word fits, those with the fewest words.
@@ -145,6 +159,13 @@ std::string suggest_command(std::span<const Command* const> commands, const Unkn
   });
   if (has_next != meant.end()) meant = {command_below(*has_next, typed.next)};
   if (meant.empty()) return {};
+  // Below another spelling, the user only needs the next word.
+  if (usual_spelling(commands, typed.parent) == typed.parent) {
+    for (const auto& command : std::exchange(meant, {})) {
+      auto usual = usual_spelling(commands, command);
+      if (std::ranges::count(meant, usual) == 0) meant.push_back(std::move(usual));
+    }
+  }
   meant.resize(std::min(meant.size(), kMaxSuggestions));
   const auto prefix = command_below(typed.parent, "");
   for (auto& command : meant) {

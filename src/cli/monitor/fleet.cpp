@@ -215,7 +215,7 @@ Command fleet_command() {
           "otherwise; 2: invalid flags or arguments.",
       .examples =
           "  etcd-monitor fleet status --config=/etc/etcd-monitor/config.yaml\n"
-          "  etcd-monitor fleet status -w json\n"
+          "  etcd-monitor fleet status -o json\n"
           "  etcd-monitor fleet hand-over\n",
       .subcommands = {
           {"status", "", "print which monitor is active, and which ones can take over",

@@ -96,7 +96,12 @@ Command completion_command() {
 }
 
 Command complete_command() {
-  return {.name = "complete", .action = print_completions, .takes_rest = true};
+  return {
+      .name = "complete",
+      .arguments = "LINE",
+      .action = print_completions,
+      .about = "Prints the completions of the last word of LINE. The completion scripts run it.",
+      .takes_rest = true};
 }
 
 }  // namespace etcdmon::cli

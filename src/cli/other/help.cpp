@@ -1,6 +1,9 @@
 // `help` and `version`.
 #include "cli/command/help.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include <fmt/ranges.h>
 
 #include "base/version.hpp"
@@ -11,6 +14,19 @@ namespace etcdmon::cli {
 
 namespace {
 
+struct CommonQuestion {
+  std::string_view text;
+  std::string_view command;
+};
+
+constexpr auto kCommonQuestions = std::to_array<CommonQuestion>({
+    {"What is wrong?", "status"},
+    {"Why?", "explain"},
+    {"A member does not start.", "check --hosts --config=FILE"},
+    {"I deleted something.", "ctl deletions --config=FILE"},
+    {"The cluster is lost.", "backup restore-plan --config=FILE"},
+});
+
 constexpr std::string_view kProgramIntroduction =
     "Usage: etcd-monitor [COMMAND] [flags]\n\n"
     "Monitors etcd clusters from the outside, and reports problems and their causes.\n"
@@ -19,27 +35,41 @@ constexpr std::string_view kProgramIntroduction =
 constexpr std::string_view kProgramExamples =
     "Examples:\n"
     "  etcd-monitor --endpoints=localhost:2379\n"
-    "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n"
-    "  etcd-monitor status --cluster=prod -o json\n";
+    "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n";
+
+std::string list_of_commands() {
+  std::string text(kProgramIntroduction);
+  for (const auto& family : command_families()) {
+    text += fmt::format("{}:\n", family.job);
+    for (const auto& command : family.commands)
+      if (!command.summary.empty())
+        text += fmt::format("  {:<12} {}\n", command.name, command.summary);
+    text += "\n";
+  }
+  text += kProgramExamples;
+  for (const auto& [question, command] : kCommonQuestions)
+    text += fmt::format("  etcd-monitor {:<35}# {}\n", command, question);
+  return text + "\nFlags and examples for a command: etcd-monitor COMMAND [SUBCOMMAND] --help\n";
+}
+
+// Empty: `words` name a command.
+std::string help_topic(const Words& words) {
+  if (words.empty() || words[0] == "help") return list_of_commands();
+  if (words[0] == "flags") return shared_flags_help();
+  if (words[0] == "--help-all") return command_reference();
+  return words[0].starts_with('-') ? program_overview() : std::string();
+}
 
 Result<Exit> print_help(const Options& options) {
   auto words = options.arguments;
-  if (!words.empty() && !words[0].starts_with('-') && words[0] != "help") {
-    ETCDMON_TRY(const auto* const command, command_named(words[0]));
-    words.erase(words.begin());
-    words.emplace_back("--help");
-    return execute(*command, std::move(words));
+  if (const auto text = help_topic(words); !text.empty()) {
+    fmt::print("{}", text);
+    return Exit::kOk;
   }
-  fmt::print("{}", kProgramIntroduction);
-  for (const auto& family : command_families()) {
-    fmt::print("{}:\n", family.job);
-    for (const auto& command : family.commands)
-      if (!command.summary.empty()) fmt::print("  {:<12} {}\n", command.name, command.summary);
-    fmt::print("\n");
-  }
-  fmt::print("{}\nFlags and examples for a command: etcd-monitor COMMAND [SUBCOMMAND] --help\n",
-             kProgramExamples);
-  return Exit::kOk;
+  ETCDMON_TRY(const auto* const command, command_named(words[0]));
+  words.erase(words.begin());
+  if (std::ranges::count(words, "--help-all") == 0) words.emplace_back("--help");
+  return execute(*command, std::move(words));
 }
 
 Result<Exit> print_version(const PrintOptions& options) {
@@ -50,19 +80,33 @@ Result<Exit> print_version(const PrintOptions& options) {
 }  // namespace
 
 std::string program_overview() {
-  std::string text(kProgramIntroduction);
+  std::string text;
+  for (const auto& [question, command] : kCommonQuestions)
+    text += fmt::format("{:<26}etcd-monitor {}\n", question, command);
+  text +=
+      "FILE is the monitor's configuration. Without one, use --endpoints=HOST:2379.\n\n"
+      "Usage: etcd-monitor [COMMAND] [flags]\n"
+      "Monitors etcd clusters from the outside. Without a command, it runs the monitor:\n"
+      "  etcd-monitor --endpoints=localhost:2379\n\n";
   for (const auto& family : command_families())
     text += fmt::format("  {:<20}{}\n", family.job, fmt::join(listed_names(family), ", "));
-  return fmt::format(
-      "{}\n{}\nMore help:\n"
-      "  etcd-monitor help              what each command does\n"
-      "  etcd-monitor COMMAND --help    its subcommands, flags and examples\n"
-      "  etcd-monitor run --help        the flags of the monitor\n",
-      text, kProgramExamples);
+  return text +
+         "\nMore help:\n"
+         "  etcd-monitor help              what each command does\n"
+         "  etcd-monitor COMMAND --help    its purpose, examples and flags\n"
+         "  etcd-monitor run --help        the flags of the monitor\n"
+         "  etcd-monitor --help-all        every command and flag\n";
 }
 
 Command help_command() {
-  return {.name = "help", .summary = "print this help", .action = print_help, .takes_rest = true};
+  return {.name = "help",
+          .arguments = "[COMMAND...|flags]",
+          .summary = "print this list; `help flags` prints the shared flags",
+          .action = print_help,
+          .about =
+              "Lists all commands, or prints the help of one. `help flags` prints the flags that "
+              "many commands take.",
+          .takes_rest = true};
 }
 
 Command version_command() {

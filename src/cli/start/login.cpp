@@ -25,6 +25,8 @@ constexpr std::size_t kLongestLoginToken = 16'384;
 
 struct LoginOptions : CredentialOptions {
   OutputFlag output{*this};
+
+  Words main_flags() const override { return {"token", "cacert", "cert", "key", "w"}; }
 };
 
 Task<Result<Secret>> read_login_token(ctl::Terminal& terminal) {

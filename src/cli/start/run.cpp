@@ -154,7 +154,8 @@ Command run_command() {
           "--key=client-key.pem\n"
           "  etcd-monitor --config=/etc/etcd-monitor/config.yaml\n"
           "  curl -s localhost:8080/api/v1/cluster/status\n",
-      .variant = benchmark_instead};
+      .variant = benchmark_instead,
+      .has_only_full_help = true};
 }
 
 }  // namespace etcdmon::cli

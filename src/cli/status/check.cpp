@@ -416,9 +416,9 @@ Command check_command() {
           "the state, the next step and what needs a running monitor (\"Not checked\").",
       .notes =
           "Exit code 0: the cluster works, also with warnings; 1: it is unhealthy, a limit on the\n"
-          "command line is exceeded, or --fail-on found an alert; 2: unknown.\n"
-          "With --down, 0 means that writes would work; for permissions, that all are allowed;\n"
-          "for upgrade, that the cluster is ready.\n"
+          "command line is exceeded, or --fail-on found an alert; 2: unknown.",
+      .details =
+          "With --down, 0 means that writes would work.\n"
           "With -o nagios: 0 OK, 1 WARNING (such as one lost member), 2 CRITICAL (such as lost\n"
           "quorum), 3 UNKNOWN (also for invalid flags).\n"
           "With --hosts, 0 means that all members serve requests.\n"
@@ -426,27 +426,27 @@ Command check_command() {
           "or longer with an --election-timeout above 1s. --hosts waits 45s for each host.",
       .examples =
           "  etcd-monitor check --endpoints=localhost:2379\n"
-          "  etcd-monitor check --endpoints=localhost:2379 --fail-on=warning\n"
-          "  etcd-monitor check --endpoints=localhost:2379 --max-db-size-mb=1024 "
-          "--max-latency-ms=50\n"
-          "  etcd-monitor check --endpoints=localhost:2379 -w json\n"
+          "  etcd-monitor check --endpoints=localhost:2379 --fail-on=warning "
+          "--max-db-size-mb=1024\n"
           "  etcd-monitor check --endpoints=localhost:2379 -o nagios\n"
-          "  etcd-monitor check --endpoints=localhost:2379 --quiet\n"
           "  etcd-monitor check --endpoints=localhost:2379 --down=m2,m3\n"
           "  etcd-monitor check --hosts --endpoints=etcd1:2379,etcd2:2379,etcd3:2379\n"
           "  etcd-monitor check --hosts --distribution=statefulset --host=milvus/etcd-0\n"
+          "  etcd-monitor check --endpoints=localhost:2379 --max-latency-ms=50 --quiet\n"
           "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
           "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
           "--password-file=/run/secret\n",
-      .subcommands = {{"permissions", "",
-                       "print which of the monitor's RPCs its etcd users may call, and "
-                       "how to allow the others",
-                       check_logins},
-                      {"restore", "",
-                       "wait for all members, compare the revision and keys with the "
-                       "backup, then check as usual",
-                       check_restored_cluster},
-                      check_upgrade_command()},
+      .subcommands =
+          {{.name = "permissions",
+            .summary =
+                "print which RPCs the monitor's etcd users may call, and how to allow the others",
+            .action = check_logins,
+            .notes = "Exit code 0: all are allowed; 1: some are not; 2: unknown."},
+           {"restore", "",
+            "wait for all members, compare the revision and keys with the "
+            "backup, then check",
+            check_restored_cluster},
+           check_upgrade_command()},
       .on_error = Exit::kUnknown,
       .skips_destructors = true};
   for (auto& each : command.subcommands) {

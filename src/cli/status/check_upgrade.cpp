@@ -225,9 +225,11 @@ Result<Exit> check_upgrade(const UpgradeOptions& options) {
 }  // namespace
 
 Command check_upgrade_command() {
-  return {"upgrade", "",
-          "print anything that blocks an etcd upgrade or puts it at risk, and how to fix it",
-          check_upgrade};
+  return {
+      .name = "upgrade",
+      .summary = "print anything that blocks an etcd upgrade or puts it at risk, and how to fix it",
+      .action = check_upgrade,
+      .notes = "Exit code 0: the cluster is ready; 1: it is not; 2: unknown."};
 }
 
 }  // namespace etcdmon::cli

@@ -14,21 +14,22 @@ struct CredentialOptions : Options {
                  {"token", "token",
                   "API token from `etcd-monitor token create`, if authentication is on. Prefer the "
                   "environment variable: flags are visible to other users of the machine.",
-                  "", std::string(kTokenVariable), "Server"}};
+                  "", std::string(kTokenVariable), kServerFlags}};
   TextFlag cacert{
       *this,
       {"cacert", "file",
        "CA bundle for verifying the monitor's certificate (PEM). Default: the system CAs.", "",
-       std::string(kAuthorityVariable), "Server"}};
-  TextFlag cert{*this,
-                {"cert", "file", "Client certificate for the monitor (PEM).", "", "", "Server"}};
-  TextFlag key{*this,
-               {"key", "file", "Private key of the client certificate (PEM).", "", "", "Server"}};
+       std::string(kAuthorityVariable), kServerFlags}};
+  TextFlag cert{
+      *this, {"cert", "file", "Client certificate for the monitor (PEM).", "", "", kServerFlags}};
+  TextFlag key{
+      *this, {"key", "file", "Private key of the client certificate (PEM).", "", "", kServerFlags}};
   Switch insecure{*this, "insecure-skip-tls-verify",
-                  "Do not verify the monitor's certificate. For testing only.", "Server"};
-  Flag<Duration> timeout{*this,
-                         {"timeout", "duration", "Timeout for each request.", "10s", "", "Server"},
-                         positive_duration};
+                  "Do not verify the monitor's certificate. For testing only.", kServerFlags};
+  Flag<Duration> timeout{
+      *this,
+      {"timeout", "duration", "Timeout for each request.", "10s", "", kServerFlags},
+      positive_duration};
 
   MonitorChoice credentials() const;
 };
@@ -39,7 +40,7 @@ struct MonitorOptions : CredentialOptions {
                   {"server", "URL",
                    "URL of the monitor. Default: the address in the configuration, otherwise the "
                    "one saved by `etcd-monitor login`.",
-                   "", std::string(kServerVariable), "Server"}};
+                   "", std::string(kServerVariable), kServerFlags}};
 
   MonitorChoice choice() const;
   Result<MonitorClient> connect() const;

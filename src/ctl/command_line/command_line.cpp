@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "config/suggest.hpp"
 
@@ -153,25 +154,48 @@ std::string command_help(const CommandSpec& command) {
   return out;
 }
 
-std::string group_help(std::string_view group) {
-  std::string out =
-      group.empty()
-          ? fmt::format(
-                "{}: a replacement for etcdctl, with the same commands, flags and output.\n"
-                "\nUsage: {} command [flags]\n\nCommands:\n",
-                kProgram, kProgram)
-          : fmt::format("Usage: {} {} command [flags]\n\nCommands:\n", kProgram, group);
+std::string introduction_of_ctl() {
+  return fmt::format(
+      "{0}: a replacement for etcdctl, with the same commands, flags and output.\n"
+      "\nUsage: {0} command [flags]\n\nCommands:\n",
+      kProgram);
+}
+
+std::string commands_below(std::string_view group) {
   std::size_t widest = 0;
   for (const auto& command : command_specs()) {
     if (is_below(command, group)) widest = std::max(widest, command.path.size());
   }
+  std::string out;
   for (const auto& command : command_specs()) {
     if (!is_below(command, group)) continue;
     out += fmt::format("  {:<{}}  {}\n", command.path, widest, command.summary);
   }
-  out += fmt::format("\nHelp for a command: {} help {}\nGlobal flags: {} options\n", kProgram,
-                     group.empty() ? "get" : joined(group, choices(group).front()), kProgram);
   return out;
+}
+
+// A group has one line, with the names of its commands.
+std::string overview_of_ctl() {
+  auto out = introduction_of_ctl();
+  for (const auto& name : choices("")) {
+    if (name == "help" || name == "options") continue;  // the last lines name them
+    const auto* const command = find_command_spec(name);
+    out += fmt::format("  {:<11}  {}\n", name,
+                       command != nullptr ? std::string(command->summary)
+                                          : fmt::to_string(fmt::join(choices(name), ", ")));
+  }
+  return out + fmt::format(
+                   "\nHelp for a command: {0} help get (all commands: {0} --help-all)\n"
+                   "Global flags: {0} options\n",
+                   kProgram);
+}
+
+std::string group_help(std::string_view group) {
+  if (group.empty()) return overview_of_ctl();
+  return fmt::format(
+      "Usage: {0} {1} command [flags]\n\nCommands:\n{2}\n"
+      "Help for a command: {0} help {3}\nGlobal flags: {0} options\n",
+      kProgram, group, commands_below(group), joined(group, choices(group).front()));
 }
 
 std::string help_of(const CommandSpec& command) {
@@ -184,6 +208,10 @@ std::string help_of(const CommandSpec& command) {
 }
 
 }  // namespace
+
+std::string list_all_commands() {
+  return introduction_of_ctl() + commands_below("");
+}
 
 Result<std::string> help_for(std::span<const std::string> words) {
   ETCDMON_TRY(const auto found, find_command(words));

@@ -26,7 +26,9 @@ struct CommandLine {
 /// Errors: the message is printed after "Error: "; the exit code is 1.
 Result<CommandLine> parse_command_line(std::span<const std::string> words, Environment environment);
 
-/// `words`: a command, a group of commands, or nothing for the list of all commands.
+/// `words`: a command, a group of commands, or nothing for an overview.
 Result<std::string> help_for(std::span<const std::string> words);
+/// Unlike the overview, it has a line for each command of a group.
+std::string list_all_commands();
 
 }  // namespace etcdmon::ctl

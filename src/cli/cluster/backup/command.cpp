@@ -57,7 +57,8 @@ struct FetchOptions : BackupOptions {
                  "The file to create, instead of writing to standard output. Use it in "
                  "PowerShell, whose redirection can damage the snapshot."},
                 nonempty_text};
-  TextFlag file{*this, {"file", "path", "The same as --output."}, nonempty_text};
+  TextFlag file{
+      *this, {"file", "path", "The same as --output.", "", "", kOtherSpellings}, nonempty_text};
 
   void check(Issues& issues) override {
     if (file.is_given() && names_a_file(path.text()))
@@ -142,7 +143,8 @@ struct ExtractOptions : PointOptions {
                  "The snapshot to create. Default: CLUSTER-TIME-rREVISION.db in the current "
                  "directory."},
                 nonempty_text};
-  TextFlag path{*this, {"output", "path", "The same as --file."}, nonempty_text};
+  TextFlag path{
+      *this, {"output", "path", "The same as --file.", "", "", kOtherSpellings}, nonempty_text};
 
   void check(Issues& issues) override {
     PointOptions::check(issues);
@@ -260,7 +262,7 @@ Command backup_command() {
           "  etcd-monitor backup now --endpoints=localhost:2379 "
           "--backup-directory=/var/backups/etcd\n"
           "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
-          "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -w json\n"
+          "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -o json\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
           "--cluster=prod --at=latest --scripts=restore\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml --at=10m\n"
@@ -305,11 +307,19 @@ Command backup_command() {
                     "Exit code 0: done; 1: the point is not covered, a file is unusable, or the "
                     "snapshot cannot be written; "
                     "2: invalid flags;\n130: interrupted. Only a complete snapshot is written."},
-          {"restore-plan",
-           "[BACKUP]",
-           "print the commands for a restore, or write them as scripts; does not run them",
-           on_backups<print_restore_plan, PlanOptions>,
-           {"restore"}}}};
+          {.name = "restore-plan",
+           .arguments = "[BACKUP]",
+           .summary =
+               "print the commands for a restore, or write them as scripts; does not run them",
+           .action = on_backups<print_restore_plan, PlanOptions>,
+           .aliases = {"restore"},
+           .notes = "BACKUP is a name from `list`, or the path to a snapshot or a member/snap/db "
+                    "file, which may be compressed. If it is omitted, the plan skips damaged "
+                    "backups, and uses one that is still awaiting verification only if there is no "
+                    "other. With --at or --rev, it adds the change log to the newest backup before "
+                    "that point, or to BACKUP. For encrypted backups, set AGE_KEY_FILE to the file "
+                    "with the secret key.\n\n"
+                    "Exit code 0: done; 1: failed; 2: invalid flags; 130: interrupted."}}};
 }
 
 }  // namespace etcdmon::cli
