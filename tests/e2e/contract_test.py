@@ -20,7 +20,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple
 import jsonschema
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Monitor, Receiver, etcds, wait_for  # noqa: E402
+from harness import ROOT, Monitor, Receiver, etcds, wait_for  # noqa: E402
 
 MONITOR, NODE_TOOLS = sys.argv[1:3]
 del sys.argv[1:3]
@@ -229,6 +229,11 @@ class Contract(ContractCase):
         listed = re.findall(r"^(GET|POST|PUT|DELETE|PATCH) +(/\S*) ", self.ask("get", "/")[2], re.MULTILINE)
         self.assertEqual({(method.lower(), path) for method, path in listed},
                          {(method, path) for method, path, _ in self.operations()})
+
+    def test_the_manual_lists_every_endpoint(self) -> None:
+        generator = ROOT / "scripts/generate/api_endpoints.py"
+        page = subprocess.run([sys.executable, generator], input=json.dumps(self.document), capture_output=True, check=True, text=True).stdout
+        self.assertEqual((ROOT / "docs/reference/endpoints.md").read_text(encoding="utf-8").splitlines(), page.splitlines(), f"see {generator}")
 
     def test_redocly_accepts_the_document(self) -> None:
         file = self.folder / "openapi.json"
