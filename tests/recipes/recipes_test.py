@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""recipes_test.py ETCD_MONITOR [Hosts|Compose|Kubernetes]...: types the commands of docs/guide/deploy-*.md.
+"""recipes_test.py ETCD_MONITOR [Hosts|Systemd|Compose|Kubernetes]...: types the commands of docs/guide/deploy-*.md.
 
 There is no registry and no GitHub here: the images and the release of etcd are made from the programs of this machine.
 It needs root, and the programs of scripts/get-hosts.sh and scripts/fetch/get-kubernetes.sh.
@@ -129,7 +129,7 @@ class Hosts(Recipe, unittest.TestCase):
         self.assertNotIn("cannot read the metrics", output)
         self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
         self.expect_message_and_backup(output, f"{self.monitor} backup fetch --output=prod.db")
-        self.type(f"for _ in $(seq 60); do ! {self.monitor} status | grep 'Monitor: http' || exit 0; sleep 1; done; cat /var/log/etcd-monitor.log >&2; false")
+        self.type(f"for _ in $(seq 60); do ! {self.monitor} status | grep -z '3 of 3 voting.*Monitor: http' || exit 0; sleep 1; done; cat /var/log/etcd-monitor.log >&2; false")
         self.assertEqual(self.type("find /var/lib/private/etcd-monitor -user root"), "", "the service must own all its files")
         return json.loads(self.type(f"{self.monitor} config show -o json"))
 
@@ -178,6 +178,33 @@ class Hosts(Recipe, unittest.TestCase):
         self.start_members([], [])
         endpoints = ",".join(f"{address}:2379" for address in self.ADDRESSES)
         self.follow_recipe("Wrote /etc/etcd-monitor/config.yaml", has_programs=True, flags=f" --endpoints={endpoints} --distribution=systemd")
+
+
+class Systemd(Recipe, installations.Systemd):
+    """Real systemd hands over the credentials. This host may not mount anything, so the unit gets a fixed user instead of its sandbox."""
+
+    test_package_of_debian_12 = test_package_of_debian_13 = None
+
+    def test_recipe(self):
+        self.machine = self.boot("m1", "3.5", PROGRAM)
+        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365"
+        self.type(f"mkdir -p /etc/pki; cd /etc/pki; {request} -subj /CN=ca -keyout ca.key -out ca.crt; for name in server client; do "
+                  f"{request} -subj /CN=$name -keyout $name.key -out $name.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE "
+                  "-addext subjectAltName=IP:127.0.0.1; done; chown etcd server.key")
+        url = "https://127.0.0.1:2379"
+        self.machine.write("/etc/default/etcd", f"ETCD_LISTEN_CLIENT_URLS={url}\nETCD_ADVERTISE_CLIENT_URLS={url}\nETCD_CLIENT_CERT_AUTH=true\n"
+                           "ETCD_TRUSTED_CA_FILE=/etc/pki/ca.crt\nETCD_CERT_FILE=/etc/pki/server.crt\nETCD_KEY_FILE=/etc/pki/server.key\n")
+        kept = re.findall(r"(?m)^(?:\[|Type|ExecStart|StateDirectory|WorkingDirectory|WantedBy).*\n", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
+        self.machine.write("/etc/systemd/system/etcd-monitor.service", "".join(kept).replace("[Service]", "[Service]\nUser=daemon"))
+        self.addCleanup(lambda: print(self.type("cat /var/log/etcd-monitor.service.log || true")))
+        self.type("systemctl restart etcd")
+        configure, _, start = blocks("deploy-host.md")
+        flags = f"--endpoints={url} --distribution=systemd --cacert=/etc/pki/ca.crt --cert=/etc/pki/client.crt --key=/etc/pki/client.key"
+        self.webhook = "http://127.0.0.1:8099/hook"
+        self.follow_blocks(configure.replace("config init", f"config init {flags}"), start)
+        # The service takes this backup itself, for its change log.
+        self.wait_for("etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml | grep -w restored")
+        self.assertRegex(self.type("etcd-monitor status --config=/etc/etcd-monitor/config.yaml"), r"(?s)1 of 1 voting.*Monitor: http")
 
 
 class Compose(Recipe, installations.Compose):
@@ -279,7 +306,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
 if __name__ == "__main__":
     if os.getpid() == 1:
         unittest.main(argv=[sys.argv[0], sys.argv[2]], warnings="ignore")
-    chosen = sys.argv[2:] or ["Hosts", "Compose", "Kubernetes"]
+    chosen = sys.argv[2:] or ["Hosts", "Systemd", "Compose", "Kubernetes"]
     if "Kubernetes" in chosen:
         installations.Kubeadm.prepare([CELL])
     sys.exit(max(map(installations.run_in_namespaces, chosen)))
