@@ -95,10 +95,16 @@ bool is_controller_entry(const json& entry) {
                                                          "kube-controller-manager",
                                                          "kube-scheduler",
                                                          "kubelet"};
+  // These also scale workloads that no HorizontalPodAutoscaler targets.
+  constexpr std::array<std::string_view, 3> kAutoscalers{"cluster-autoscaler",
+                                                         "cluster-proportional-autoscaler", "keda"};
   const auto manager = text_of(entry, "manager");
   if (manager.starts_with("kubectl")) return false;
-  return !text_of(entry, "subresource").empty() ||
-         std::ranges::find(kControllers, manager) != kControllers.end();
+  if (std::ranges::count(kControllers, manager) > 0) return true;
+  const auto subresource = text_of(entry, "subresource");
+  // People scale with many tools, each of which uses its own name.
+  if (subresource == "scale") return std::ranges::count(kAutoscalers, manager) > 0;
+  return !subresource.empty();
 }
 
 bool is_applier(const json& entry) {

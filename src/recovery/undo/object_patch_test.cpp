@@ -43,6 +43,12 @@ TEST(ObjectPatch, RevertsOnlyWhatUsersMayChange) {
        R"({"manager":"keda","subresource":"scale","fieldsV1":{"f:a":{}}},)"
        R"({"manager":"kubectl","subresource":"scale","fieldsV1":{"f:b":{}}}]}})",
        "b =a"},
+      {"A", R"({"a":1,"b":1,"c":1})",
+       R"({"a":2,"b":2,"c":2,"metadata":{"managedFields":[)"
+       R"({"manager":"k9s","subresource":"scale","fieldsV1":{"f:a":{}}},)"
+       R"({"manager":"kube-controller-manager","subresource":"scale","fieldsV1":{"f:b":{}}},)"
+       R"({"manager":"operator","subresource":"status","fieldsV1":{"f:c":{}}}]}})",
+       "a =b =c"},
       {"A", R"({"a":1,"metadata":{"managedFields":[{"manager":"kubelet","fieldsV1":{"f:a":{}}}]}})",
        "{}", "=a"},
       {"A",
