@@ -49,9 +49,10 @@ std::string obstacle(const model::Observation& seen, const Candidate& candidate)
     return candidate.assessment->reason.empty() ? "is not responding"
                                                 : candidate.assessment->reason;
   }
-  // Before a member has answered, it is not known to be a voter.
-  if (!candidate.assessment->voter) return "is a learner";
-  return {};
+  if (candidate.assessment->voter) return {};
+  return candidate.facts->entry.learner || candidate.facts->status->learner
+             ? "is a learner"
+             : "is not in the known member list, so its role is unknown";
 }
 
 std::string_view caveat_of(const Candidate& source, const Candidate& best,
@@ -67,6 +68,10 @@ std::string_view caveat_of(const Candidate& source, const Candidate& best,
 
 SourceMember source_of(const Candidate& candidate, const model::Observation& seen) {
   const auto& status = *candidate.facts->status;
+  // A list that was read from /metrics has no peer URLs, which a restore needs.
+  auto members = seen.membership.members;
+  if (std::ranges::all_of(members, [](const auto& each) { return each.peer_urls.empty(); }))
+    members.clear();
   return {.name = candidate.assessment->name,
           .endpoint = candidate.facts->endpoint,
           .version = status.version,
@@ -74,7 +79,7 @@ SourceMember source_of(const Candidate& candidate, const model::Observation& see
           .revision = status.revision,
           .cluster_id = status.cluster_id,
           .is_leader = candidate.is_leader(),
-          .members = seen.membership.members};
+          .members = std::move(members)};
 }
 
 }  // namespace

@@ -20,6 +20,7 @@ struct Member {
   std::optional<std::uint64_t> lag = 0;
   bool corrupt = false;
   bool has_leader = true;
+  bool learner = false;
 };
 
 model::ClusterView view_of(const std::vector<Member>& members) {
@@ -31,6 +32,7 @@ model::ClusterView view_of(const std::vector<Member>& members) {
     const MemberId id{++number};
     model::MemberFacts facts;
     facts.entry.id = id;
+    facts.entry.learner = member.learner;
     facts.endpoint = "http://" + member.name + ":2379";
     if (model::usual_state(member.reach).responds()) {
       facts.status.emplace();
@@ -142,13 +144,13 @@ TEST(ChooseSource, SaysWhyNoMemberCan) {
   const auto source =
       choose_sources(view_of({{.name = "a", .reach = Reach::kUnreachable},
                               {.name = "n", .reach = Reach::kUnreachable, .voter = false},
-                              {.name = "b", .voter = false},
-                              {.name = "c", .corrupt = true}}));
+                              {.name = "b", .voter = false, .learner = true},
+                              {.name = "c", .corrupt = true},
+                              {.name = "d", .voter = false}}));
   ASSERT_FALSE(source);
   EXPECT_EQ(source.error().message,
             "no member of prod can send a snapshot: a: refused; n: refused; b: is a learner; c: "
-            "has a CORRUPT "
-            "alarm");
+            "has a CORRUPT alarm; d: is not in the known member list, so its role is unknown");
 }
 
 }  // namespace

@@ -39,12 +39,10 @@ Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::ato
   co_return view;
 }
 
-}  // namespace
-
-Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
-                                              const app::ClusterSettings& cluster,
-                                              const std::atomic<bool>& stop,
-                                              std::vector<std::string>& warnings) {
+Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
+                                           const app::ClusterSettings& cluster,
+                                           const std::atomic<bool>& stop,
+                                           std::vector<std::string>& warnings) {
   ETCDMON_TRY(auto options, cluster_options(settings, cluster, warnings));
   options.collect.monitoring.pulse_interval = kScrapeInterval;
   options.collect.monitoring.metrics_interval = kScrapeInterval;
@@ -62,6 +60,23 @@ Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
   auto view = run_on(loop, observe(context, stop));
   if (stop) return Error{ErrorCode::kCancelled, "interrupted"};
   return view;
+}
+
+}  // namespace
+
+Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
+                                              const app::ClusterSettings& cluster,
+                                              const std::atomic<bool>& stop,
+                                              std::vector<std::string>& warnings) {
+  auto view = inspect_once(settings, cluster, stop, warnings);
+  if (!view || cluster.known.members.empty() || !(*view)->observation.membership.members.empty())
+    return view;
+  // A restored cluster has answered, so the remembered members were discarded. The first health
+  // check was spent on them, and the next one, which lists the new members, would come too late.
+  auto restored = cluster;
+  restored.known = {};
+  std::vector<std::string> repeated;
+  return inspect_once(settings, restored, stop, repeated);
 }
 
 Result<void> set_connection(bench::RunSpec& spec, const app::ClusterSettings& cluster,
