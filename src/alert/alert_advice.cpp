@@ -34,10 +34,14 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);
   if (input.circumstances != nullptr && !input.circumstances->retained_writes.sentence.empty())
     facts.filling.last_writes = input.circumstances->retained_writes.sentence;
-  if (facts.recovery && input.reported != nullptr) {
+  const auto& verdicts = input.assessment.verdicts;
+  if (input.reported != nullptr &&
+      std::ranges::count(verdicts, model::Check::kDataRolledBack, &model::Verdict::check) > 0) {
     const auto found = input.reported->find(kDataLost);
-    if (found != input.reported->end() && !found->second.empty() && found->second.front().next)
-      facts.recovery = found->second.front().next;
+    if (found != input.reported->end() && !found->second.empty()) {
+      const auto& next = found->second.front().next;
+      if (next && !next->text.empty()) facts.recovery = next;
+    }
   }
   facts.cause = diagnose_requests(symptoms);
   facts.cause.evidence.clear();

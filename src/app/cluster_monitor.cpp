@@ -81,6 +81,11 @@ Duration longest_wait(const collect::MonitoringOptions& monitoring) {
   return std::max<Duration>(round, std::chrono::seconds(1)) + kSlack;
 }
 
+bool has_older_data(const model::Assessment& assessment) {
+  return std::ranges::count(assessment.verdicts, model::Check::kDataRolledBack,
+                            &model::Verdict::check) > 0;
+}
+
 }  // namespace
 
 ClusterMonitor::ClusterMonitor(Executor executor, net::Resolver& resolver,
@@ -213,7 +218,7 @@ std::optional<collect::DataLoss> ClusterMonitor::data_loss() const {
 
 // In the step that finds the loss, so that the first notification names the backup.
 void ClusterMonitor::update_recovery() {
-  if (!listener_.find_recovery || !data_loss()) return;
+  if (!listener_.find_recovery) return;
   auto& findings = reports_.findings[std::string(alert::kDataLost)];
   findings.resize(1);
   findings.front().next = listener_.find_recovery();
@@ -303,7 +308,7 @@ void ClusterMonitor::step() {
   view->metrics.windows = collect::now_windows_of(options_.collect.monitoring);
   view->circumstances = reports_.circumstances;
   const auto cause = alert::diagnose(alert::symptoms_of(*view));
-  update_recovery();
+  if (data_loss() || has_older_data(view->assessment)) update_recovery();
   const alert::RuleInput input{.seen = view->observation,
                                .assessment = view->assessment,
                                .members = view->members,

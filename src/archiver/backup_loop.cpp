@@ -185,8 +185,17 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
 
 model::Advice BackupLoop::restore_step(const std::string& name) const {
   const auto loss = host_.loss(name);
-  if (!loss) return {};
   const auto own = state(name);
+  if (!loss) {
+    const auto found = clusters_.find(name);
+    if (found == clusters_.end()) return {};
+    const auto& capture = *found->second.capture;
+    const auto& report = capture.tracker().report();
+    return step_after_rollback(
+        *host_.access(name),
+        report.listed_at == WallTime() ? found->second.page.changes : report.log,
+        capture.leader_revision());
+  }
   return step_after_loss(*host_.access(name), *loss,
                          {.own = own.records,
                           .is_listed = own.is_listed || !own.settings.is_configured(),
@@ -302,7 +311,8 @@ Task<WallTime> BackupLoop::step(std::string name) {
   const auto needed = cluster.capture->tracker().backup_due();
   std::optional<WallTime> needed_at;
   if (needed) needed_at = now.wall + (*needed - now.steady);
-  const auto due = backup::due_backup(cluster.schedule, interval, needed_at, now.wall);
+  const auto due = backup::due_backup(cluster.schedule, interval, needed_at, now.wall,
+                                      cluster.capture->tracker().lacks_base());
   cluster.page.next = due ? std::optional(due->at) : std::nullopt;
   if (!due || due->at > now.wall) {
     // It may take long, and the change log is without a backup meanwhile.
@@ -531,6 +541,9 @@ void BackupLoop::report_failures(const std::string& name, const backup::Failures
         failures.count == 1 ? fmt::format("The last backup of {} failed: {}.", name, failures.why)
                             : fmt::format("The last {} backups of {} failed: {}.", failures.count,
                                           name, failures.why));
+    const auto& capture = clusters_.at(name).capture;
+    if (capture && capture->tracker().lacks_base())
+      finding.summary += " Until one succeeds, new changes cannot be restored.";
     finding.value = failures.count;
     finding.stays_pending = failures.count == 1;
   }

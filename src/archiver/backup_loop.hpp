@@ -57,7 +57,7 @@ class BackupLoop : public api::BackupService {
   /// Has the capture store what it has received, without waiting for its interval.
   void store_changes(const std::string& name);
   recovery::BackupState state(const std::string& name) const;
-  /// No text: the cluster has not lost its data.
+  /// For a cluster that has lost its data, or has older data than before. No text: there is none.
   model::Advice restore_step(const std::string& name) const;
   /// Whether a backup is being made or verified.
   bool is_running(const std::string& cluster) const {

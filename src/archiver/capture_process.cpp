@@ -29,7 +29,7 @@ constexpr Duration kFirstRestart = 1s;
 constexpr Duration kLongestRestart = 1min;
 constexpr auto kBasisNote = backup::BackupTracker::Note::kBacklogBasis;
 
-std::optional<std::int64_t> leader_revision(const model::ClusterViewPtr& view) {
+std::optional<std::int64_t> revision_of_leader(const model::ClusterViewPtr& view) {
   if (!view) return std::nullopt;
   for (const auto& member : view->observation.members) {
     if (member.entry.id == view->assessment.leader.leader && member.missed == 0 && member.status)
@@ -139,7 +139,7 @@ Task<std::string> CaptureProcess::run() {
     reload_.reset();
     const auto now = steady_clock::now();
     if (const auto view = parts_.host.view(parts_.cluster);
-        view && tracker_.add_pulse(view->observation, leader_revision(view), now))
+        view && tracker_.add_pulse(view->observation, revision_of_leader(view), now))
       refresh();
     if (tracker_.is_stuck(now)) {
       why = fmt::format("{} does not send the latest changes", tracker_.report().log.member);
@@ -205,7 +205,7 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   const auto& listed = tracker_.report().listing;
   const bool has_other_backups = !listed.empty() && report.listing != listed;
   const bool needed_backup = tracker_.backup_due().has_value();
-  tracker_.add(std::move(report), leader_revision(parts_.host.view(parts_.cluster)), now);
+  tracker_.add(std::move(report), leader_revision(), now);
   log_changes(before);
   publish();
   reported_.set();
@@ -231,6 +231,10 @@ void CaptureProcess::log_changes(const backup::ChangeLogStatus& before) {
                                            {"why", log.open_gap->why}});
 }
 
+std::optional<std::int64_t> CaptureProcess::leader_revision() const {
+  return revision_of_leader(parts_.host.view(parts_.cluster));
+}
+
 void CaptureProcess::publish() {
   auto& host = parts_.host;
   const auto now = SystemClock{}.now();
@@ -238,7 +242,7 @@ void CaptureProcess::publish() {
   std::optional<model::ChangeLogFacts> facts;
   if (is_on()) {
     facts = tracker_.facts(now.wall);
-    const bool has_leader = leader_revision(host.view(parts_.cluster)).has_value();
+    const bool has_leader = leader_revision().has_value();
     if (auto finding = tracker_.finding(parts_.cluster, has_leader, now.steady))
       findings.push_back(*std::move(finding));
   }

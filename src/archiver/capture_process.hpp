@@ -51,6 +51,8 @@ class CaptureProcess {
   /// True once if the first listing had no segments.
   bool take_first_start() { return is_new_.has_value() && std::exchange(*is_new_, false); }
   bool is_on() const { return parts_.host.settings().logs_changes(); }
+  /// At the last pulse; nullopt: no leader answers.
+  std::optional<std::int64_t> leader_revision() const;
   CaptureTracker& tracker() { return tracker_; }
   const CaptureTracker& tracker() const { return tracker_; }
 

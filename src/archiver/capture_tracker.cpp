@@ -23,6 +23,11 @@ constexpr Duration kFirstBackupWait = 10s;
 constexpr std::size_t kMaxWaitDoublings = 8;
 // A member spends at most a tenth of its time on extra snapshots.
 constexpr int kRestPerBackup = 10;
+constexpr Duration kFirstRetry = 2s;
+constexpr Duration kLongestRetry = 1min;
+constexpr unsigned kMaxRetryDoublings = 5;
+// An attempt that fails within this time has hardly loaded a member.
+constexpr Duration kTimeBeforeSnapshot = 10s;
 
 bool is_watching(const backup::ChangeLogStatus& log) {
   return log.state == CaptureState::kCapturing || log.state == CaptureState::kCatchingUp ||
@@ -104,12 +109,20 @@ bool CaptureTracker::add_pulse(const model::Observation& seen,
 
 void CaptureTracker::note_backup(const Now& began, const Now& ended, bool was_extra,
                                  bool has_succeeded) {
-  if (has_succeeded) backup_ended_ = std::chrono::floor<std::chrono::milliseconds>(ended.wall);
+  const Duration took = ended.steady - began.steady;
+  if (!has_succeeded) {
+    const Duration wait = kFirstRetry * (1U << std::min(failed_backups_++, kMaxRetryDoublings));
+    const auto rest = std::min<Duration>(kRestPerBackup * (took - kTimeBeforeSnapshot), 5min);
+    next_extra_backup_ = ended.steady + std::max(std::min(wait, kLongestRetry), rest);
+    return;
+  }
+  failed_backups_ = 0;
+  backup_ended_ = std::chrono::floor<std::chrono::milliseconds>(ended.wall);
   if (!was_extra) return;
   std::erase_if(extra_backups_, [&ended](SteadyTime at) { return ended.steady - at > 1h; });
   const auto wait = kFirstBackupWait * (1U << std::min(extra_backups_.size(), kMaxWaitDoublings));
-  const Duration rest = std::min<Duration>(kRestPerBackup * (ended.steady - began.steady), 1h);
-  next_extra_backup_ = ended.steady + (has_succeeded ? std::max(wait, rest) : wait);
+  const Duration rest = std::min<Duration>(kRestPerBackup * took, 1h);
+  next_extra_backup_ = ended.steady + std::max(wait, rest);
   extra_backups_.push_back(ended.steady);
 }
 
@@ -166,7 +179,7 @@ std::optional<alert::Finding> CaptureTracker::finding(const std::string& cluster
   if (why.empty() && log.state == CaptureState::kStalled && (has_leader || !report_.lacks_cluster))
     why = log.why;
   // Otherwise the backup is running, or BackupFailing reports it.
-  if (why.empty() && report_.need == backup::BackupNeed::kBase && now < next_extra_backup_) {
+  if (why.empty() && lacks_base() && failed_backups_ == 0 && now < next_extra_backup_) {
     why = fmt::format("it waits for a backup to continue, and has needed {} in the last hour",
                       extra_backups_.size());
   }

@@ -41,8 +41,11 @@ class CaptureTracker {
   /// After each attempt to take a backup. `was_extra`: it was taken only for the change log.
   void note_backup(const Now& began, const Now& ended, bool was_extra, bool has_succeeded);
   /// When to take the backup that the log needs; nullopt: it needs none. The wait doubles with each
-  /// extra backup of the last hour, since a snapshot loads its member.
+  /// extra backup of the last hour, since a snapshot loads its member. After a failure, it begins
+  /// at 2 seconds and doubles up to a minute.
   std::optional<SteadyTime> backup_due() const;
+  /// The changes that are stored now continue no backup, so they cannot be restored.
+  bool lacks_base() const { return report_.need == backup::BackupNeed::kBase; }
 
   const backup::CaptureReport& report() const { return report_; }
   /// Changes are being stored, and they continue a backup.
@@ -87,6 +90,7 @@ class CaptureTracker {
   WallTime backup_ended_{};
   std::vector<SteadyTime> extra_backups_;
   SteadyTime next_extra_backup_{};
+  unsigned failed_backups_ = 0;  ///< in a row
 };
 
 }  // namespace etcdmon::archiver

@@ -67,6 +67,23 @@ TEST(CaptureTracker, TheLagCountsFromWhenEverythingWasStored) {
   EXPECT_EQ(capture.lag(), 2s);
 }
 
+TEST(CaptureTracker, RetriesAFailedBackupWithinSeconds) {
+  TrackedCapture capture;
+  capture.report.need = backup::BackupNeed::kBase;
+  capture.send();
+  const auto wait_after_failure = [&capture](Duration took) {
+    const auto began = capture.now;
+    capture.wait(took);
+    capture.tracker.note_backup(began, capture.now, true, false);
+    return capture.tracker.backup_due().value() - capture.now.steady;
+  };
+  for (const Duration wait : {2s, 4s, 8s, 16s, 32s, 60s, 60s})
+    EXPECT_EQ(wait_after_failure(5s), wait);
+  EXPECT_EQ(wait_after_failure(30s), 200s) << "a long snapshot has loaded its member";
+  EXPECT_EQ(capture.back_up(1s), 10s) << "failures do not count as extra backups";
+  EXPECT_EQ(wait_after_failure(1s), 2s);
+}
+
 TEST(CaptureTracker, NoticesAMemberThatFallsBehindTheLeader) {
   TrackedCapture capture;
   for (int step = 0; step < 10; ++step) {

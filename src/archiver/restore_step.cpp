@@ -1,5 +1,6 @@
 #include "archiver/restore_step.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -43,6 +44,22 @@ model::Advice plan_restore_of(const alert::EtcdAccess& access, std::string_view 
       .host = alert::own_command_host(access),
       .command = restore_command(access, backup),
       .touches = "nothing in the cluster"};
+}
+
+// The end of the log from before the last restore.
+std::optional<backup::CoveredTime> rolled_back_stretch(const backup::ChangeLogStatus& log,
+                                                       std::optional<std::int64_t> revision) {
+  const auto stretches = stored_stretches(log);
+  if (stretches.empty()) return std::nullopt;
+  // The capture may not have stored anything of the restored cluster yet.
+  if (log.open_gap || (revision && stretches.back().last_revision > *revision))
+    return stretches.back();
+  const auto why = explanation_of(backup::ChainCause::kRestored);
+  const auto gap = std::find_if(log.gaps.rbegin(), log.gaps.rend(),
+                                [why](const backup::ChangeGap& each) { return each.why == why; });
+  if (gap == log.gaps.rend()) return std::nullopt;
+  const auto found = std::ranges::find(stretches, gap->from, &backup::CoveredTime::until);
+  return found == stretches.end() ? std::nullopt : std::optional(*found);
 }
 
 }  // namespace
@@ -105,6 +122,21 @@ model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss
       .host = alert::own_command_host(access),
       .command = restore_command(access, "FILE"),
       .touches = "nothing in the cluster"};
+}
+
+model::Advice step_after_rollback(const alert::EtcdAccess& access,
+                                  const backup::ChangeLogStatus& log,
+                                  std::optional<std::int64_t> revision) {
+  const auto newer = rolled_back_stretch(log, revision);
+  if (!newer) return {};
+  return {.text = fmt::format(
+              "Restart the clients that watch or cache keys, such as Kubernetes API servers. The "
+              "change log still has the newer data, up to revision {}. `ctl undelete PREFIX` "
+              "brings back missing keys, and this command plans the restore of all data.",
+              newer->last_revision),
+          .host = alert::own_command_host(access),
+          .command = restore_plan_command(access, "--at=" + to_rfc3339(newer->until)),
+          .touches = "nothing in the cluster"};
 }
 
 }  // namespace etcdmon::archiver

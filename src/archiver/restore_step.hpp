@@ -1,4 +1,4 @@
-// archiver/restore_step.hpp: the next step after a cluster has lost its data.
+// archiver/restore_step.hpp: the next step after a cluster has lost some or all of its data.
 #pragma once
 
 #include <cstdint>
@@ -41,5 +41,11 @@ backup::PointInTimeCommands point_in_time_commands(const alert::EtcdAccess& acce
 
 model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss& loss,
                               const KnownBackups& backups);
+
+/// For a cluster that has older data than before, and is now at `revision`. No text: the change log
+/// does not have the newer data.
+model::Advice step_after_rollback(const alert::EtcdAccess& access,
+                                  const backup::ChangeLogStatus& log,
+                                  std::optional<std::int64_t> revision);
 
 }  // namespace etcdmon::archiver

@@ -31,16 +31,20 @@ bool lacks_recipient(const BackupRecord& backup, const EncryptionSettings& encry
 }
 
 std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,
-                                    std::optional<WallTime> needed, WallTime now) {
+                                    std::optional<WallTime> needed, WallTime now, bool lacks_base) {
   std::optional<DueBackup> scheduled;
   if (interval > Duration(0)) scheduled = DueBackup{next_backup(state, interval, now)};
   if (!needed) return scheduled;
-  auto failures = state;
-  failures.newest.reset();
+  const auto failures = lacks_base ? ScheduleState()
+                                   : ScheduleState{.failures = state.failures,
+                                                   .last_failure = state.last_failure,
+                                                   .retries_at_once = state.retries_at_once};
   const auto at =
       std::max(next_backup(failures, scheduled ? interval : Duration(1h), now), *needed);
   if (scheduled && scheduled->at <= at) return scheduled;
-  return DueBackup{at, Reason::kChangeLog};
+  // An extra backup would be followed by the overdue one at once.
+  const bool is_overdue = scheduled && next_backup({.newest = state.newest}, interval, now) <= at;
+  return DueBackup{at, is_overdue ? Reason::kNone : Reason::kChangeLog};
 }
 
 Failures failures_in_a_row(const ScheduleState& state, const std::vector<BackupRecord>& backups) {

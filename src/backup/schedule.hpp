@@ -43,9 +43,11 @@ struct DueBackup {
   bool operator==(const DueBackup&) const = default;
 };
 /// The earlier of the scheduled backup and the one that the change log needs at `needed`. Failures
-/// delay both. `interval` 0: there is no schedule. nullopt: neither is due.
+/// delay both, unless the log `lacks_base`: no new change can be restored then, so `needed` alone
+/// decides. `interval` 0: there is no schedule. nullopt: neither is due.
 std::optional<DueBackup> due_backup(const ScheduleState& state, Duration interval,
-                                    std::optional<WallTime> needed, WallTime now);
+                                    std::optional<WallTime> needed, WallTime now,
+                                    bool lacks_base = false);
 
 /// The older good backup whose last verification is the longest ago, without those in `tried`.
 /// nullptr: none is as old as `interval`, or one was verified again within it. `backups`: the

@@ -123,6 +123,14 @@ TEST(DueBackup, IsTheEarlierOfTheScheduledOneAndThatForTheLog) {
     EXPECT_EQ(due_backup(row.state, row.interval, row.needed, kAt), row.due) << &row - table;
 }
 
+TEST(DueBackup, IsNotDelayedByFailuresWhileNothingIsCovered) {
+  ScheduleState failed{.newest = kNoon - 5h, .failures = 3, .last_failure = kNoon};
+  EXPECT_EQ(due_backup(failed, 6h, kNoon + 2s, kNoon, true),
+            (DueBackup{kNoon + 2s, Reason::kChangeLog}));
+  failed.newest.reset();
+  EXPECT_EQ(due_backup(failed, 6h, kNoon + 2s, kNoon, true), DueBackup{kNoon + 2s});
+}
+
 TEST(Schedule, OnlyAKeyThatCannotDecryptTheBackupIsNew) {
   const BackupRecord encrypted{.encryption = Encryption{.recipients = {"old", "spare"}}};
   EXPECT_FALSE(lacks_recipient(encrypted, {.enabled = true, .recipients = {"spare"}}));

@@ -108,8 +108,8 @@ void report_restore(const CheckContext& context, std::int64_t before, std::int64
   cluster.loss.reset();
   cluster.rolled_back = ReportedChange{
       since,
-      fmt::format("The cluster {} has older data than before: its {}{} to {}, so the changes since "
-                  "then are lost.",
+      fmt::format("The cluster {} has older data than before: its {}{} to {}, so it lacks the "
+                  "changes since then.",
                   context.input.cluster(), kDroppedFrom, before, now),
       "It was restored from a snapshot, or its disks were rolled back. Clients that watch or cache "
       "keys do not notice it."};

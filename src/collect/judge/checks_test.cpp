@@ -165,9 +165,8 @@ const CheckCase kCheckCases[] = {
        c.run(1);
      }},
     {Check::kDataRolledBack, "", kWarning,
-     "The cluster test has older data than before: its revision dropped from 50 to 6, so the "
-     "changes "
-     "since then are lost.",
+     "The cluster test has older data than before: its revision dropped from 50 to 6, so it lacks "
+     "the changes since then.",
      [](TestCluster& c) {
        for (const auto* name : {"a", "b", "c"}) c[name].revision = 6;
        c["a"].watchers = 1;
