@@ -54,7 +54,23 @@ std::string doubt_about_last_writer(const Coverage& coverage, const ClusterIdent
       to_rfc3339(other->chain.began));
 }
 
+// Only the revision shows a restore if the capture has blamed a compaction.
+bool is_restored_between(const Stretch& before, const Stretch& after) {
+  return after.chain != before.chain &&
+         (after.chain.cause == ChainCause::kRestored ||
+          after.chain.cluster != before.chain.cluster ||
+          (after.first < before.last && after.chain.began > before.until));
+}
+
 }  // namespace
+
+bool Timeline::has(const Stretch& stretch) const {
+  return std::ranges::count(chains, stretch.chain) > 0;
+}
+
+bool Timeline::has(WallTime time) const {
+  return from <= time && !is_after_log(time, until);
+}
 
 Error Verdict::error() const {
   const auto code = kind == Kind::kMissing   ? ErrorCode::kOutOfRange
@@ -147,6 +163,32 @@ bool Catalogue::precedes_restore(const Stretch& stretch) const {
            return has_fallen || (each.taken_at > stretch.until && each.cluster_id &&
                                  *each.cluster_id != stretch.chain.cluster);
          });
+}
+
+std::vector<Timeline> Catalogue::earlier_timelines() const {
+  std::vector<Timeline> timelines;
+  const Stretch* before = nullptr;  // of the timeline that is being collected
+  for (const auto& stretch : coverage_.stretches) {
+    const bool is_earlier = precedes_restore(stretch);
+    if (before != nullptr && (!is_earlier || is_restored_between(*before, stretch))) {
+      timelines.back().next_revision = stretch.first;
+      before = nullptr;
+    }
+    if (!is_earlier) continue;
+    if (before == nullptr)
+      timelines.push_back({.is_related = std::ranges::count(present_, stretch.chain.cluster) > 0});
+    before = &stretch;
+    auto& timeline = timelines.back();
+    timeline.chains.push_back(stretch.chain);
+    if (!stretch.is_restorable()) continue;
+    if (timeline.last_backup.empty()) timeline.from = stretch.from();
+    timeline.until = stretch.until;
+    timeline.last_revision = stretch.last;
+    timeline.last_backup = stretch.backups.back().name;
+  }
+  std::erase_if(timelines, [](const Timeline& each) { return each.last_backup.empty(); });
+  std::ranges::reverse(timelines);
+  return timelines;
 }
 
 Verdict Catalogue::judge_uncovered(const PointInTime& point, const Error& error) const {

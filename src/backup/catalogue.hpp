@@ -38,6 +38,21 @@ struct History {
   bool is_foreign = false;
 };
 
+/// The life of a cluster between two restores. A revision has one meaning within a timeline, and
+/// may have another one in the next. Users read of it as "the history before a restore".
+struct Timeline {
+  std::vector<Chain> chains{};
+  WallTime from{};  ///< the first and the last state that can be restored
+  WallTime until{};
+  std::int64_t last_revision = 0;
+  std::string last_backup{};       ///< which the changes up to `last_revision` continue
+  std::int64_t next_revision = 0;  ///< at which the next timeline was first seen; 0: unknown
+  bool is_related = true;          ///< false: nothing shows that the present cluster continues it
+
+  bool has(const Stretch& stretch) const;
+  bool has(WallTime time) const;
+};
+
 /// Whether the state of a moment is known.
 struct Verdict {
   /// If several apply, the later one is given, and `text` describes them all.
@@ -101,6 +116,8 @@ class Catalogue {
   Verdict judge_changes(const Stretch& stretch, std::int64_t first, std::int64_t last) const;
   /// Whether the revisions of `stretch` may now stand for other changes.
   bool precedes_restore(const Stretch& stretch) const;
+  /// Those that a restore has ended and that have a backup, the newest first.
+  std::vector<Timeline> earlier_timelines() const;
 
   /// From now on, only the states that follow this backup are covered.
   void start_from(const std::string& backup);

@@ -41,6 +41,28 @@ StoredFiles files_of(const std::vector<ClusterRun>& runs) {
   return files;
 }
 
+TEST(Catalogue, EachRestoreEndsATimeline) {
+  const struct {
+    std::vector<ClusterRun> runs;
+    const char* text;  // the last backup and revision of each, and where the next one began
+  } table[] = {
+      {{{1, "a", 0, 5}}, ""},
+      {{{1, "a", 0, 5}, {1, "a", 6, 9, 104}}, "1.db 109 104;"},
+      {{{1, "a", 0, 5}, {2, "a", 6, 7, 109}, {3, "a", 8, 9, 110}}, "2.db 118 110;1.db 109 109;"},
+      {{{1, "a", 0, 5}, {2, "a", 6, 9, 1, 0}}, "1.db 109 1 unrelated;"},
+  };
+  for (const auto& row : table) {
+    std::string text;
+    for (const auto& each : Catalogue(files_of(row.runs)).earlier_timelines()) {
+      text += fmt::format("{} {} {}{};", each.last_backup, each.last_revision, each.next_revision,
+                          each.is_related ? "" : " unrelated");
+      EXPECT_TRUE(each.has(each.from) && each.has(each.until + std::chrono::microseconds(999)));
+      EXPECT_FALSE(each.has(each.until + std::chrono::milliseconds(1)));
+    }
+    EXPECT_EQ(text, row.text);
+  }
+}
+
 TEST(Catalogue, TellsARestoreFromAnotherCluster) {
   const ClusterIdentity first{ClusterId{1}};
   const ClusterIdentity second{ClusterId{2}};

@@ -91,6 +91,10 @@ std::string why_interrupted(const Stretch& before, const Stretch& next) {
 
 }  // namespace
 
+bool is_after_log(WallTime time, WallTime until) {
+  return std::chrono::floor<std::chrono::milliseconds>(time) > until;
+}
+
 WallTime Stretch::from() const {
   return std::max(chain.began, backups.front().taken_at);
 }
@@ -98,6 +102,12 @@ WallTime Stretch::from() const {
 const BackupRecord* Stretch::base_of(std::int64_t revision) const {
   const auto after = std::ranges::upper_bound(backups, revision, {}, &BackupRecord::revision);
   return after == backups.begin() ? nullptr : &*std::prev(after);
+}
+
+const BackupRecord* Stretch::base_of(std::int64_t revision, WallTime time) const {
+  const auto* base = base_of(revision);
+  while (base != nullptr && base != &backups.front() && base->taken_at > time) --base;
+  return base;
 }
 
 std::vector<StoredSegment> Stretch::segments_of(std::int64_t oldest, std::int64_t newest) const {
@@ -111,7 +121,7 @@ std::vector<StoredSegment> Stretch::segments_of(std::int64_t oldest, std::int64_
 
 const Stretch* Coverage::at(WallTime time) const {
   const auto found = std::find_if(stretches.rbegin(), stretches.rend(), [time](const auto& each) {
-    return each.is_restorable() && each.from() <= time && time <= each.until;
+    return each.is_restorable() && each.from() <= time && !is_after_log(time, each.until);
   });
   return found == stretches.rend() ? nullptr : &*found;
 }

@@ -13,6 +13,9 @@
 
 namespace etcdmon::backup {
 
+/// The `until` of a segment is rounded down to a millisecond, but its changes have microseconds.
+bool is_after_log(WallTime time, WallTime until);
+
 /// Changes that arrived late cover their revisions, but not their times.
 struct LateSpan {
   WallTime from{};  ///< the states at both ends are known
@@ -42,6 +45,9 @@ struct Stretch {
   WallTime from() const;
   /// The newest of `backups` that is not after `revision`; null: there is none.
   const BackupRecord* base_of(std::int64_t revision) const;
+  /// The same, but not taken after `time` unless all are. Users and roles change without a new
+  /// revision, so a later backup with the same revision may have others.
+  const BackupRecord* base_of(std::int64_t revision, WallTime time) const;
   /// The segments that have any of the revisions from `oldest` to `newest`, in order.
   std::vector<StoredSegment> segments_of(std::int64_t oldest, std::int64_t newest) const;
 };

@@ -25,8 +25,9 @@ bool have_same_members(const BackupRecord& one, const BackupRecord& other) {
 // Whether users, roles or members may have changed between `base` and a later revision.
 bool may_have_other_access(const Stretch& stretch, const BackupRecord& base,
                            std::int64_t revision) {
-  const auto next =
-      std::ranges::lower_bound(stretch.backups, revision, {}, &BackupRecord::revision);
+  const auto next = std::ranges::find_if(stretch.backups, [&](const BackupRecord& each) {
+    return each.revision >= revision && each.taken_at > base.taken_at;
+  });
   if (next == stretch.backups.end()) return base.has_authentication;
   if (base.has_authentication != next->has_authentication || !have_same_members(base, *next))
     return true;
@@ -51,7 +52,9 @@ class Extractor {
       ETCDMON_TRY(const auto verdict, resolve(catalogue_, files_, point));
       if (!verdict.is_readable()) return verdict.error();
       const auto& stretch = *verdict.stretch;
-      const auto base = backup.empty() ? *stretch.base_of(verdict.revision) : stretch.backups[0];
+      const auto base =
+          backup.empty() ? *stretch.base_of(verdict.revision, point.time.value_or(WallTime::max()))
+                         : stretch.backups[0];
       const auto known_faults = catalogue_.faults().size();
       auto result =
           attempt(base, verdict.revision, parts_of(stretch, base.revision + 1, verdict.revision));
@@ -156,8 +159,8 @@ class Extractor {
                                   counted(leases), leases == 1 ? "" : "s",
                                   snapshot::kUnknownLeaseSeconds));
     }
-    if (result.changes == 0 || !may_have_other_access(stretch, result.base, result.revision))
-      return;
+    const bool is_later = result.changes > 0 || (point.time && *point.time > result.base.taken_at);
+    if (!is_later || !may_have_other_access(stretch, result.base, result.revision)) return;
     notes.push_back(fmt::format(
         "Users, roles and members are those of the backup from {}, since the change log has only "
         "keys and their leases.",

@@ -192,6 +192,34 @@ Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
   return latest;
 }
 
+LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
+                                      const Wording& wording) {
+  constexpr std::size_t kMostNamed = 3;
+  auto timelines = catalogue.earlier_timelines();
+  std::erase_if(timelines,
+                [time](const Timeline& each) { return !is_after_log(time, each.until); });
+  timelines.resize(std::min(timelines.size(), kMostNamed));
+  LaterChanges changes;
+  for (const auto& each : timelines) {
+    const auto end =
+        fmt::format("up to revision {} at {}", each.last_revision, wording.format_time(each.until));
+    const bool has_gone_back = each.next_revision != 0 && each.next_revision < each.last_revision;
+    if (has_gone_back && changes.left_out.empty())
+      changes.left_out = fmt::format("This leaves out data that a restore rolled back, {}.", end);
+    changes.offer.push_back(
+        has_gone_back
+            ? fmt::format("An earlier restore went back to older data. The newer data is still "
+                          "stored, {}. To get that state instead:",
+                          end)
+            : fmt::format("The data from before an earlier restore is stored too, {}. If that "
+                          "restore left out changes that you need, get that state instead:",
+                          end));
+    changes.offer.push_back(fmt::format("  {} {} --rev={}", wording.next_command,
+                                        shell_word(each.last_backup), each.last_revision));
+  }
+  return changes;
+}
+
 std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,
                                                  HistoryFiles& files, const BackupRecord& backup) {
   const auto usual = std::find_if(

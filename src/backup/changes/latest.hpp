@@ -19,6 +19,7 @@ using FormatTime = std::function<std::string(WallTime)>;
 struct Wording {
   std::string command{};  ///< the user's, without a backup, --at and --rev
   FormatTime format_time{};
+  std::string next_command{};  ///< also without the output, which exists once this one succeeds
 };
 
 struct LatestState {
@@ -45,6 +46,11 @@ struct LaterChanges {
 /// For a restore from `source`: a stored backup, or any database with the same members.
 LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,
                                 const BackupRecord& source, const Wording& wording);
+
+/// For a restore of the state at `time`: the ends of the timelines before it. A restore may have
+/// gone back, so the latest state need not have the newest data.
+LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
+                                      const Wording& wording);
 
 /// The mass deletion for which `backup` was taken; nullopt: the log does not show it.
 std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,

@@ -92,8 +92,10 @@ const StoredSegment* TimeSearch::next() const {
 }
 
 void TimeSearch::add(const snapshot::Segment& segment) {
+  // The time that is printed as the end of a segment selects that end.
+  const bool is_end = next()->name.until == time_;
   for (const auto& [stamp, records] : segment.revisions()) {
-    if (stamp.time <= time_) {
+    if (is_end ? !is_after_log(stamp.time, time_) : stamp.time <= time_) {
       revision_ = std::max(revision_, stamp.revision);
     } else if (stamp.revision > revision_) {
       if (!following_ || following_->revision <= revision_ ||

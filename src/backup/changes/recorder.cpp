@@ -127,11 +127,14 @@ bool Recorder::add(const ChangeBatch& batch, const Now& now) {
   note_running(now.steady);
   if (batch.changes.front().revision < batch.member_revision)
     watch_.late_until = std::max(watch_.late_until, batch.member_revision);
+  auto arrival = now;
   for (std::span rest(batch.changes); !rest.empty();) {
     const auto next = std::ranges::find_if(
         rest, [&rest](const auto& change) { return change.revision != rest.front().revision; });
-    if (!add_revision({rest.begin(), next}, now)) return false;
+    if (!add_revision({rest.begin(), next}, arrival)) return false;
     rest = {next, rest.end()};
+    // Each revision with an exact time gets one of its own, so that the time can select it.
+    if (position_ > watch_.late_until) arrival.wall += std::chrono::microseconds(1);
   }
   if (backlog_.is_too_large(batch.member_revision - position_)) end_chain(ChainCause::kBehind);
   return !end_;

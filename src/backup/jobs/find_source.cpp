@@ -235,6 +235,14 @@ Result<void> require_known_state(Archive& archive, Catalogue& catalogue, const S
   return Error{ErrorCode::kFailedPrecondition, std::move(text)};
 }
 
+void add_rolled_back_changes(const Catalogue& catalogue, const Wording& wording,
+                             RestoreSource& source) {
+  const auto earlier =
+      find_rolled_back_changes(catalogue, source.contents.record.taken_at, wording);
+  source.offer.insert(source.offer.end(), earlier.offer.begin(), earlier.offer.end());
+  if (source.left_out.empty()) source.left_out = earlier.left_out;
+}
+
 Result<RestoreSource> use_point(Archive& archive, const SourceOrder& order) {
   ETCDMON_TRY(auto catalogue, archive.read_catalogue_for(*order.point, order.backup));
   ExtractOrder extract_order{*order.point, order.backup};
@@ -246,7 +254,10 @@ Result<RestoreSource> use_point(Archive& archive, const SourceOrder& order) {
     return known.error();
   auto source = latest.is_backup ? use_stored(archive, latest.backup, order.directory)
                                  : use_extraction(archive, catalogue, order, extract_order);
-  if (source) source->notes.insert(source->notes.end(), latest.notes.begin(), latest.notes.end());
+  if (!source) return source;
+  source->notes.insert(source->notes.end(), latest.notes.begin(), latest.notes.end());
+  if (order.point->is_latest && order.backup.empty())
+    add_rolled_back_changes(catalogue, order.wording, *source);
   return source;
 }
 
@@ -323,6 +334,7 @@ void add_later_changes(Archive& archive, const SourceOrder& order, RestoreSource
   auto later = find_later_changes(*catalogue, reader, source.contents.record, order.wording);
   source.offer = std::move(later.offer);
   source.left_out = std::move(later.left_out);
+  if (order.backup.empty()) add_rolled_back_changes(*catalogue, order.wording, source);
 }
 
 }  // namespace

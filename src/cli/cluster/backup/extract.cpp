@@ -46,20 +46,28 @@ Result<Exit> extract_one(const BackupRequest& request, backup::Job& job,
   backup::ExtractOrder order{*request.point, request.backup, directory.empty() ? "." : directory,
                              request.file};
   backup::LatestState latest;
+  const backup::Wording wording{
+      repeat_command(request, job.cluster(), {}, {"at"}).text,
+      [](WallTime time) { return exact_time(time); },
+      repeat_command(request, job.cluster(), {}, {"at", "file", "output"}).text};
   if (request.point->is_latest) {
-    const backup::Wording wording{repeat_command(request, job.cluster(), {}, {"at"}).text,
-                                  [](WallTime time) { return exact_time(time); }};
     ETCDMON_TRY(latest, backup::resolve_latest(archive, catalogue, wording, order));
   }
   ETCDMON_TRY(auto file, backup::extract_to_file(archive, catalogue, order));
-  for (auto& note : latest.notes) file.extraction.notes.push_back(std::move(note));
+  auto& notes = file.extraction.notes;
+  notes.insert(notes.end(), latest.notes.begin(), latest.notes.end());
+  if (request.point->is_latest && request.backup.empty()) {
+    const auto earlier = find_rolled_back_changes(catalogue, file.extraction.time, wording);
+    notes.insert(notes.end(), earlier.offer.begin(), earlier.offer.end());
+  }
   all.push_back(extraction_json(job.cluster(), file));
   if (request.json) return Exit::kOk;
   const auto& extraction = file.extraction;
   fmt::print("{}: wrote {} ({}, {} key{}, not encrypted)\n  {}\n", job.cluster(), file.path,
              human_bytes(file.bytes), human_number(static_cast<double>(extraction.keys)),
              extraction.keys == 1 ? "" : "s", describe_extraction(extraction));
-  for (const auto& note : extraction.notes) fmt::print("- {}\n", printable_line(note));
+  for (const auto& note : notes)
+    fmt::print("{}{}\n", note.starts_with(' ') ? "" : "- ", printable_line(note));
   return Exit::kOk;
 }
 
