@@ -9,6 +9,7 @@
 
 #include "backup/distribution/common_steps.hpp"
 #include "backup/restored_members.hpp"
+#include "base/printable_text.hpp"
 #include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
 #include "net/endpoint.hpp"
@@ -167,6 +168,66 @@ void locate_single_member(const std::vector<std::string>& endpoints, PlanFacts& 
   if (remote != endpoints.end()) member.client_urls = {*remote};
 }
 
+// A database file may lack the client URLs. They are then guessed from the peer URLs, unless the
+// user's flags tell more.
+std::vector<std::string> correct_guessed_urls(std::vector<std::string> urls,
+                                              const RestorePlanOptions& options) {
+  const auto& tls = options.check.tls;
+  for (auto& url : urls) {
+    auto guess = net::parse_endpoint(url);
+    if (!guess) continue;
+    guess->tls = guess->tls || !tls.ca_file.empty() || tls.insecure_skip_verify;
+    for (const auto& each : options.endpoints) {
+      const auto given = net::parse_endpoint(each);
+      if (!given || given->host != guess->host ||
+          (urls.size() > 1 && net::is_loopback(given->host)))
+        continue;
+      guess->port = given->port;
+      if (given->scheme_given) guess->tls = given->tls;
+    }
+    url = guess->url();
+  }
+  return urls;
+}
+
+// The data is switched before the check connects, so what it lacks must be known now.
+void require_access(const BackupRecord& backup, const CheckAccess& access,
+                    const std::vector<std::string>& urls, PlanFacts& facts, RestorePlan& plan) {
+  const auto& tls = access.tls;
+  const auto secure = std::ranges::find_if(
+      urls, [](const std::string& url) { return url.starts_with("https://"); });
+  // The monitor has used the settings of its file, even if they rely on the system's authorities.
+  const bool is_untried =
+      secure != urls.end() && access.config_flags.empty() && !access.is_tls_proven;
+  facts.lacks_certificate = is_untried && tls.cert_file.empty();
+  facts.lacks_tls = secure == urls.end() && access.config_flags.empty();
+  std::vector<std::string> missing;
+  if (is_untried && tls.ca_file.empty() && !tls.insecure_skip_verify) {
+    missing.push_back(printable_line(
+        fmt::format("the CA certificate of {}: add --cacert, and also --cert and --key if etcd "
+                    "requires a client certificate",
+                    *secure)));
+  }
+  if (backup.has_authentication && access.user.empty() && tls.cert_file.empty())
+    missing.emplace_back("a login: add --user=root, and export ETCD_MONITOR_PASSWORD");
+  if (!missing.empty()) {
+    plan.missing_access = fmt::format(
+        "The last step checks the restored cluster, and needs {}. The monitor's "
+        "--config has these settings too",
+        fmt::join(missing, ". It also needs "));
+  }
+  constexpr std::string_view kWhy = "The check of the restored cluster needs";
+  for (const auto& file : {tls.ca_file, tls.cert_file, tls.key_file, access.password_file}) {
+    if (file.empty()) continue;
+    plan.requirements.push_back(require(fmt::format("[ -r {} ]", shell_word(file)),
+                                        fmt::format("{} {}, which cannot be read.", kWhy, file)));
+  }
+  for (const auto& name : access.variables) {
+    plan.requirements.push_back(require(fmt::format(R"([ -n "${}" ])", name),
+                                        fmt::format("{} {}: export it first.", kWhy, name)));
+  }
+}
+
 void compare_members(const BackupRecord& backup, const RestorePlanOptions& options,
                      const Distribution& distribution, PlanFacts& facts, RestorePlan& plan) {
   const RestoredMembers members(
@@ -174,8 +235,16 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
       facts.voters);
   // The names of services resolve only inside their containers, so the user's ports are kept.
   const bool is_published = distribution.name == "docker" && !options.endpoints.empty();
-  facts.check_flags =
-      check_flags(options.check, is_published ? options.endpoints : members.client_urls());
+  auto urls = is_published ? options.endpoints : members.client_urls();
+  if (!is_published && !members.knows_client_urls() && options.check.config_flags.empty()) {
+    urls = correct_guessed_urls(std::move(urls), options);
+    plan.notes.push_back(printable_line(fmt::format(
+        "The client URLs are unknown, so the last step checks the cluster at {}. For other URLs, "
+        "TLS or a login, print the plan with --config, or with --endpoints, --cacert and --user.",
+        fmt::join(urls, ","))));
+  }
+  facts.check_flags = check_flags(options.check, urls);
+  require_access(backup, options.check, urls, facts, plan);
   if (auto warning = members.about_left_out(); !warning.empty())
     plan.warnings.push_back(fmt::format("{} {}", warning, distribution.keep_stopped));
   const auto endpoints = members.replace_endpoints(options.check.endpoints);

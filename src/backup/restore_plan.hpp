@@ -13,14 +13,16 @@ namespace etcdmon::backup {
 
 /// How `etcd-monitor check` reaches the new cluster.
 struct CheckAccess {
-  /// " --config=FILE" and the flags that complete the file, for a shell. Empty: there is no file,
-  /// and the settings below are used.
+  /// " --config=FILE" and the flags that complete the file, for a shell. Empty: no file describes
+  /// the cluster, and the settings below become flags.
   std::string config_flags{};
   std::string cluster{};                 ///< its name, if the file has several
   std::vector<std::string> endpoints{};  ///< in that file
   net::TlsOptions tls{};
   std::string user{};
   std::string password_file{};
+  std::vector<std::string> variables{};  ///< with the secrets, which no command repeats
+  bool is_tls_proven = false;            ///< a member has just accepted these settings
 };
 
 struct RestorePlanOptions {
@@ -88,6 +90,11 @@ struct RestorePlan {
   bool is_rehearsed = false;            ///< a test runs its commands
   std::vector<std::string> notes{};     ///< to read before the first step
   std::vector<std::string> warnings{};  ///< the notes that a script repeats before the switch
+  /// Sentences about the settings that the last step needs, but was not given. Empty: there are
+  /// none.
+  std::string missing_access{};
+  /// Commands for this machine that fail if the last step would lack a file or a variable.
+  std::vector<std::string> requirements{};
   std::vector<PlanStep> steps{};
   /// Returns to the old data from any point of `steps`. Empty: the distribution's procedure has no
   /// way back and needs a person's judgement, so it cannot run as a script.

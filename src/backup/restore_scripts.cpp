@@ -86,11 +86,11 @@ local_or_ssh() {{ if [ "$1" = "$this_host" ]; then sh -c "$2"; else ssh "$@"; fi
 constexpr std::string_view kSilenceFunctions =
     R"sh(# silence_for DURATION: prints the id. A restore does not need a running monitor.
 silence_for() {{
-  etcd-monitor alerts silence add {matcher} --for="$1" --comment='A restore is in progress.'{flags} -w json 2>/dev/null |
+  etcd-monitor silence add {matcher} --for="$1" --comment='A restore is in progress.'{flags} -o json 2>/dev/null |
     sed -n 's/.*"id": *"\([^"]*\)".*/\1/p'
 }}
 unsilence() {{
-  [ -z "$silence" ] || etcd-monitor alerts silence expire "$silence"{flags} >/dev/null || true
+  [ -z "$silence" ] || etcd-monitor silence expire "$silence"{flags} >/dev/null || true
 }})sh";
 constexpr std::string_view kNoSilences = "silence_for() { :; }\nunsilence() { :; }";
 
@@ -154,11 +154,14 @@ class ScriptWriter {
     std::string warnings;
     for (const auto& warning : plan.warnings) warnings += " " + text_word("Warning: " + warning);
     const auto summary = text_word(options_.summary) + warnings;
+    std::string requirements;
+    for (const auto& line : plan.requirements)
+      requirements += fmt::format("  {{ {}; }} || exit\n", line);
     return start(" To return to the old data, run $here/rollback.sh") +
            "[ ! -e \"$here/.rolling-back\" ] || fail 'This restore was rolled back. Run "
            "restore-plan again for new scripts.'\n" +
            functions("restore", steps) + "\nif [ ! -e \"$here/.verified\" ]; then\n" +
-           main_part(steps, summary, ".switching", ".verified") +
+           requirements + main_part(steps, summary, ".switching", ".verified") +
            fmt::format(
                "fi\nclean_up\nsay '' {} \"If the members had data before, $here/rollback.sh brings "
                "it back.\"{}\n",

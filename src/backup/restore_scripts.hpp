@@ -21,7 +21,7 @@ struct ScriptOptions {
   /// for a host that is the machine on which the script runs.
   std::string run_with{};
   std::string program_directory{};  ///< searched for etcd-monitor after PATH; may be empty
-  /// How `alerts silence` finds the monitor whose alerts are silenced during the switch, for a
+  /// How `silence` finds the monitor whose alerts are silenced during the switch, for a
   /// shell: " --config=FILE". nullopt: no monitor is known.
   std::optional<std::string> monitor_flags{};
 };

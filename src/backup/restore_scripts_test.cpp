@@ -77,9 +77,10 @@ TEST(RestoreScripts, SilenceOnlyTheMonitorOfTheConfigurationFile) {
   const auto text_with = [&plan](const ScriptOptions& options) {
     return restore_scripts(plan, options).value().front().text;
   };
-  EXPECT_THAT(text_with({.cluster = "prod"}), testing::Not(testing::HasSubstr("alerts silence")));
+  EXPECT_THAT(text_with({.cluster = "prod"}),
+              testing::Not(testing::HasSubstr("etcd-monitor silence")));
   EXPECT_THAT(text_with({.cluster = "prod", .monitor_flags = " --config=/c"}),
-              testing::HasSubstr("alerts silence add cluster=prod "));
+              testing::HasSubstr("etcd-monitor silence add cluster=prod "));
 }
 
 }  // namespace

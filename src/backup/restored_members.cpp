@@ -77,6 +77,11 @@ std::string RestoredMembers::client_url(const MemberEntry& member) const {
   return endpoint->url();
 }
 
+bool RestoredMembers::knows_client_urls() const {
+  const auto has_some = [](const MemberEntry& member) { return !member.client_urls.empty(); };
+  return std::ranges::any_of(old_, has_some) || std::ranges::any_of(restored_, has_some);
+}
+
 std::vector<std::string> RestoredMembers::client_urls() const {
   std::vector<std::string> urls;
   for (const auto& member : restored_) urls.push_back(client_url(member));

@@ -20,6 +20,8 @@ class RestoredMembers {
   /// One for each restored member. A new host is assumed to use the scheme and port of the old
   /// ones.
   std::vector<std::string> client_urls() const;
+  /// False: all of them are guessed from the peer URLs.
+  bool knows_client_urls() const;
   /// Adds the new hosts, and drops the endpoints that only lead to the old cluster.
   std::vector<std::string> replace_endpoints(const std::vector<std::string>& configured) const;
 

@@ -264,9 +264,9 @@ class PlanCase(unittest.TestCase):
 
     def start_monitor(self) -> None:
         with open(self.folder / "monitor.log", "w") as log:
-            monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
-        self.addCleanup(monitor.wait)
-        self.addCleanup(monitor.kill)
+            self.monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
+        self.addCleanup(self.monitor.wait)
+        self.addCleanup(self.monitor.kill)
 
     def page(self, path: str, field: str) -> Any:
         try:
@@ -771,7 +771,7 @@ class Secured(SecuredCase):
         self.execute(["etcd-monitor", "backup", "restore-plan", f"--config={partial}", f"--key={files[2]}", f"--scripts={tls}/completed"])
         script = (tls / "completed/restore.sh").read_text()
         self.assertIn("healthy", self.execute(["bash", "-c", re.findall(r"(etcd-monitor check restore .*?) --cluster-id", script)[0]]))
-        silence = re.findall(r"etcd-monitor alerts silence add .* -w json", script)[0]
+        silence = re.findall(r"etcd-monitor silence add .* -o json", script)[0]
         self.assertIn("id", json.loads(self.execute(["bash", "-c", silence, "bash", "1s"])))
         with_password = self.execute(["etcd-monitor", "backup", "restore-plan", f"--endpoints={self.members[0].client_url()}", *self.login,
                                       f"--backup-directory={self.folder}/backups", "--cluster-name=prod"])

@@ -6,6 +6,20 @@ namespace etcdmon::backup {
 
 namespace {
 
+// For the end of the inspection: only the installation shows how clients must connect.
+std::string_view require_usable_check(const PlanFacts& facts) {
+  constexpr std::string_view kTls =
+      R"sh(case $(setting listen-client-urls) in *http://*) ;; *https://*) refuse 'etcd serves )sh"
+      "clients with TLS, so the check of the restored cluster needs certificates. Run restore-plan "
+      "again with --endpoints, --cacert, --cert and --key, or with --config.' ;; esac\n";
+  // etcd requires a client certificate as soon as it has an authority for them.
+  constexpr std::string_view kCertificate =
+      R"sh([ -z "$(flag trusted-ca-file)" ] || refuse 'etcd requires a client certificate, so )sh"
+      "the check of the restored cluster needs one. Run restore-plan again with --cert and "
+      "--key.'\n";
+  return facts.lacks_tls ? kTls : facts.lacks_certificate ? kCertificate : std::string_view();
+}
+
 class HostPlan {
  public:
   HostPlan(const PlanFacts& facts, const HostProcedure& procedure)
@@ -57,8 +71,9 @@ class HostPlan {
 
   // In a subshell, so that an error does not end the shell that it is pasted into.
   PlanStep inspect() const {
-    const auto script = fmt::format("(set -- {} {}{})", data_.inspection_arguments(facts_),
-                                    procedure_.inspected, procedure_.inspection);
+    const auto script =
+        fmt::format("(set -- {} {}{}{})", data_.inspection_arguments(facts_), procedure_.inspected,
+                    procedure_.inspection, require_usable_check(facts_));
     return inspection_step(on_all({script}, data_.is_prepared()));
   }
 

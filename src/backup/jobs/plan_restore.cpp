@@ -26,6 +26,12 @@ Result<PlannedRestore> plan_steps(Job& job, const PlanOrder& order) {
   if (!source.left_out.empty()) planned.summary += " " + source.left_out;
   ETCDMON_TRY(planned.plan, restore_plan(record, complete_options(order.plan, source, current)));
   planned.plan.notes = restore_notes(source, current, planned.plan);
+  if (const auto& missing = planned.plan.missing_access; !missing.empty()) {
+    if (!order.source.directory.empty() && check_scriptable(planned.plan))
+      return Error{ErrorCode::kFailedPrecondition, "no scripts were written. " + missing};
+    planned.plan.notes.insert(planned.plan.notes.begin(),
+                              "Print this plan again first. " + missing + ".");
+  }
   if (!source.doubt.empty()) planned.plan.warnings.push_back(source.doubt);
   planned.source = std::move(source);
   return planned;

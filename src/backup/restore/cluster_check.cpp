@@ -15,6 +15,11 @@ RestoreVerdict not_restored(const std::string& why) {
           fmt::format("The restore has FAILED: {}. Do not start the clients.", why)};
 }
 
+// Other handshakes may fail only because a member is starting.
+bool is_about_certificate(const Error& error) {
+  return error.cause == Cause::kTls && error.message.find("certificate") != std::string::npos;
+}
+
 }  // namespace
 
 void RestoreVerdict::add(const RestoreVerdict& step) {
@@ -113,10 +118,16 @@ RestoreVerdict v2_not_restored() {
 }
 
 bool is_worth_waiting(const Error& error) {
-  return !etcd::is_not_authorised(error);
+  return !etcd::is_not_authorised(error) && !is_about_certificate(error);
 }
 
 RestoreVerdict judge_last_error(const Error& error) {
+  if (is_about_certificate(error)) {
+    return RestoreVerdict{Outcome::kUnknown,
+                          fmt::format("The keys cannot be counted: {}. Run this check again with "
+                                      "the cluster's --cacert, --cert and --key.",
+                                      error.message)};
+  }
   if (!etcd::is_not_authorised(error)) return not_restored(error.message);
   return RestoreVerdict{
       Outcome::kUnknown,

@@ -90,7 +90,8 @@ backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& reque
 /// How other commands get the settings of this one.
 alert::Invocations invocations_like(const StartUp& start);
 /// The configuration file and the flags of this command.
-backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster);
+backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster,
+                                     const backup::CurrentMembers& current);
 /// See backup::ScriptOptions::monitor_flags.
 std::optional<std::string> flags_for_monitor(const StartUp& start);
 

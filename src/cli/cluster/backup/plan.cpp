@@ -51,25 +51,26 @@ backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
   const auto omitted = request.point ? Words{"at"} : Words{"scripts", "run-with"};
   const auto v2 = current.has_answer ? ask_v2_store(cluster) : membership::V2Store::kUnknown;
   return {
-      .source = {.backup = request.backup,
-                 .point = request.point,
-                 .directory = flags.scripts.empty()
-                                  ? ""
-                                  : fs::absolute(flags.scripts).lexically_normal().string(),
-                 .other_backups = cluster.backup_directory,
-                 .current = current,
-                 .access = member_access(cluster),
-                 .wording = {repeat_command(request, cluster.name, {}, omitted).text, plan_time},
-                 .extract_command =
-                     std::bind_front(extract_command, std::cref(request), cluster.name),
-                 .secrets = invocations_like(start).backup.secrets},
+      .source =
+          {.backup = request.backup,
+           .point = request.point,
+           .directory =
+               flags.scripts.empty() ? "" : fs::absolute(flags.scripts).lexically_normal().string(),
+           .other_backups = cluster.backup_directory,
+           .current = current,
+           .access = member_access(cluster),
+           .wording =
+               {repeat_command(request, cluster.name, {}, omitted).text, plan_time,
+                repeat_command(request, cluster.name, {}, {"at", "scripts", "run-with"}).text},
+           .extract_command = std::bind_front(extract_command, std::cref(request), cluster.name),
+           .secrets = invocations_like(start).backup.secrets},
       .plan = {.data_dir = cluster.data_dir,
                .is_data_dir_set = is_data_dir_set(cluster),
                .bump_revision = flags.bump_revision,
                .now = SystemClock{}.now().wall,
                .distribution =
                    flags.distribution.empty() ? current.distribution : flags.distribution,
-               .check = access_for_check(start, cluster),
+               .check = access_for_check(start, cluster, current),
                .endpoints = cluster.endpoints},
       .scripts = {.cluster = cluster.name,
                   .run_with = flags.run_with,

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <filesystem>
 
 #include <nlohmann/json.hpp>
@@ -70,18 +71,26 @@ backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& reque
   return current;
 }
 
-backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster) {
-  if (auto own = invocations_like(start); !own.config_file.empty()) {
-    const bool is_only = start.loaded.settings.clusters.size() == 1;
-    return {.config_flags = std::move(own.cluster.flags),
-            .cluster = is_only ? "" : cluster.name,
-            .endpoints = cluster.endpoints};
-  }
-  backup::CheckAccess access{.tls = cluster.tls, .user = cluster.user};
+backup::CheckAccess access_for_check(const StartUp& start, const app::ClusterSettings& cluster,
+                                     const backup::CurrentMembers& current) {
+  auto own = invocations_like(start);
+  backup::CheckAccess access{.tls = cluster.tls,
+                             .user = root_login(cluster).user,
+                             .variables = std::move(own.cluster.secrets)};
   for (auto* const path : {&access.tls.ca_file, &access.tls.cert_file, &access.tls.key_file})
     if (!path->empty()) *path = std::filesystem::absolute(*path).string();
   if (const auto* const file = start.loaded.flags.last("password-file"))
     access.password_file = std::filesystem::absolute(*file).string();
+  access.is_tls_proven =
+      current.has_answer && std::ranges::any_of(cluster.endpoints, [](const std::string& url) {
+        return url.starts_with("https://");
+      });
+  // A file that has only the bucket would send the check to this machine.
+  if (own.config_file.empty() || (start.loaded.has_default_endpoint && !current.has_answer))
+    return access;
+  access.config_flags = std::move(own.cluster.flags);
+  if (start.loaded.settings.clusters.size() > 1) access.cluster = cluster.name;
+  access.endpoints = cluster.endpoints;
   return access;
 }
 
