@@ -133,6 +133,24 @@ Result<Archive> Archive::open(Job& job, FileStoreOptions options) {
       job, open_file_store(job.loop().get_executor(), job.settings(), job.cluster(), options));
 }
 
+Result<std::vector<std::string>> Archive::list_clusters(Job& job) {
+  Archive root(job,
+               open_file_store(job.loop().get_executor(), job.settings(), {}, {.attempts = 3}));
+  ETCDMON_TRY(const auto folders, root.wait(root.files_->list_folders()));
+  std::vector<std::string> clusters;
+  for (const auto& folder : folders) {
+    // DirectoryFiles escapes a name that begins with a dot.
+    const auto name = root.is_local() && folder.starts_with("_.") ? folder.substr(1) : folder;
+    const auto files = root.wait(root.files_->list(fmt::format("{}/{}-", folder, name)));
+    // The folder may belong to another program.
+    if (!files && files.error().code == ErrorCode::kPermissionDenied) continue;
+    if (!files) return files.error();
+    if (std::ranges::any_of(*files, is_named_like_record, &StoredFile::name))
+      clusters.push_back(name);
+  }
+  return clusters;
+}
+
 void Archive::remove_copies(const Job& job) {
   std::error_code ignored;
   if (!os::is_planted(job.local_work_directory()))

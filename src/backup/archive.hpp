@@ -32,6 +32,9 @@ class Archive {
   static Result<Archive> open(Job& job, FileStoreOptions options = {});
   Archive(Job& job, std::unique_ptr<FileStore> files) : job_(&job), files_(std::move(files)) {}
 
+  /// The clusters that have a backup in the job's directory or bucket, which must be configured.
+  static Result<std::vector<std::string>> list_clusters(Job& job);
+
   Job& job() const { return *job_; }
   std::string location() const { return files_->location(); }
   bool is_local() const { return job_->settings().s3.bucket.empty(); }

@@ -56,7 +56,7 @@ Result<std::string> compare_with_earlier(const Records& backups, const BackupRec
 }  // namespace
 
 Result<RestoreChoice> choose_for_restore(const Records& backups, const std::string& name) {
-  if (backups.empty()) return Error{ErrorCode::kNotFound, "there is no backup"};
+  if (backups.empty()) return Error{ErrorCode::kNotFound, std::string(kNoBackup)};
   if (!name.empty()) {
     const auto named = std::ranges::find(backups, name, &BackupRecord::name);
     if (named == backups.end())

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "backup/record.hpp"
 
 namespace etcdmon::backup {
+
+inline constexpr std::string_view kNoBackup = "there is no backup";
 
 struct RestoreChoice {
   BackupRecord backup{};

@@ -175,10 +175,14 @@ class _Handler(BaseHTTPRequestHandler):
             self.answer(200, f"<ListMultipartUploadsResult>{''.join(found)}</ListMultipartUploadsResult>".encode())
         elif "list-type" in query:
             rest = [name for name in service.names() if name.startswith(query["prefix"]) and name > query.get("continuation-token", "").removeprefix(TOKEN)]
+            folders: List[str] = []
             if "delimiter" in query:
-                rest = [name for name in rest if query["delimiter"] not in name[len(query["prefix"]):]]
+                deeper = [name for name in rest if query["delimiter"] in name[len(query["prefix"]):]]
+                folders = sorted({name[:name.index(query["delimiter"], len(query["prefix"])) + 1] for name in deeper})
+                rest = sorted(set(rest) - set(deeper))
             text = "".join(f"<Contents><Key>{escape(name)}</Key><ETag>{escape(service.etag(service.objects[name]))}</ETag><Size>{len(service.objects[name])}</Size></Contents>"
                            for name in rest[:service.page_size])
+            text += "".join(f"<CommonPrefixes><Prefix>{escape(name)}</Prefix></CommonPrefixes>" for name in folders)
             if len(rest) > service.page_size:
                 text += f"<NextContinuationToken>{escape(TOKEN + rest[service.page_size - 1])}</NextContinuationToken>"
             self.answer(200, f"<ListBucketResult>{text}</ListBucketResult>".encode())

@@ -80,6 +80,8 @@ Result<ObjectList> parse_object_list(std::string_view xml) {
     list.sizes[key] = *size;
     if (auto etag = element_of(object, "ETag"); !etag.empty()) list.etags[key] = std::move(etag);
   }
+  for (const auto& folder : elements_of(xml, "CommonPrefixes"))
+    list.folders.insert(element_of(folder, "Prefix"));
   return list;
 }
 

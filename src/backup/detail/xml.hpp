@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,7 @@ std::string element_of(std::string_view xml, std::string_view name);
 struct ObjectList {
   std::map<std::string, std::uint64_t> sizes{};  ///< by key
   std::map<std::string, std::string> etags{};    ///< by key, if the service lists them
+  std::set<std::string> folders{};               ///< each ends with the delimiter
   std::string next_token{};                      ///< empty: this is the last page
 };
 /// Errors: kUnavailable: it is not a complete page. A missing object or a wrong size would make a

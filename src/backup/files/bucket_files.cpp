@@ -45,7 +45,8 @@ BucketClient::Options for_small_files(BucketClient::Options options) {
 
 BucketFiles::BucketFiles(Executor executor, Options options)
     : options_(std::move(options)),
-      folder_(fmt::format("{}{}/", options_.client.bucket.prefix, options_.cluster)),
+      folder_(options_.client.bucket.prefix +
+              (options_.cluster.empty() ? "" : options_.cluster + "/")),
       client_(executor, for_small_files(options_.client)),
       copies_(options_.use.copies_directory) {}
 
@@ -74,7 +75,7 @@ Task<Result<net::HttpReply>> BucketFiles::send(Request request) {
   co_return with_context(std::move(reply).error(), location());
 }
 
-Task<Result<std::vector<StoredFile>>> BucketFiles::list(std::string prefix) {
+Task<Result<detail::ObjectList>> BucketFiles::list_objects(std::string prefix) {
   detail::ObjectList all;
   do {
     Request request{.method = "GET"};
@@ -91,8 +92,28 @@ Task<Result<std::vector<StoredFile>>> BucketFiles::list(std::string prefix) {
     if (!page) co_return with_context(std::move(page).error(), location());
     all.sizes.merge(page->sizes);
     all.etags.merge(page->etags);
+    all.folders.merge(page->folders);
     all.next_token = std::move(page->next_token);
   } while (!all.next_token.empty());
+  co_return all;
+}
+
+Task<Result<std::vector<std::string>>> BucketFiles::list_folders() {
+  const auto all = co_await list_objects(std::string());
+  if (!all) co_return all.error();
+  std::vector<std::string> names;
+  for (const auto& folder : all->folders) {
+    if (folder.starts_with(folder_) && folder.size() > folder_.size() + 1)
+      names.push_back(folder.substr(folder_.size(), folder.size() - folder_.size() - 1));
+  }
+  std::ranges::sort(names);
+  co_return names;
+}
+
+Task<Result<std::vector<StoredFile>>> BucketFiles::list(std::string prefix) {
+  const auto objects = co_await list_objects(prefix);
+  if (!objects) co_return objects.error();
+  const auto& all = *objects;
   const auto is_listed = [&prefix](std::string_view name) {
     return name.starts_with(prefix) && name.find('/', prefix.size()) == std::string_view::npos;
   };

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "backup/bucket_client.hpp"
+#include "backup/detail/xml.hpp"
 #include "backup/files/file_store.hpp"
 #include "backup/files/local_copies.hpp"
 
@@ -30,6 +31,7 @@ class BucketFiles final : public FileStore {
   ServiceState state() const override { return {client_.trouble(), keeps_deleted_}; }
   void limit_copies(const CopyLimits& limits) override { copies_.set_limits(limits); }
   Task<Result<std::vector<StoredFile>>> list(std::string prefix) override;
+  Task<Result<std::vector<std::string>>> list_folders() override;
   Task<Result<std::string>> get(std::string name) override;
   Task<Result<void>> put(std::string name, std::string bytes) override;
   Task<Result<void>> remove(std::vector<std::string> names) override;
@@ -44,6 +46,7 @@ class BucketFiles final : public FileStore {
   using Request = BucketClient::Request;
 
   Task<Result<net::HttpReply>> send(Request request);
+  Task<Result<detail::ObjectList>> list_objects(std::string prefix);
   /// False: they must be deleted one by one.
   Task<bool> remove_together(std::span<const std::string> names);
   void keep_copy(const std::string& name, const net::HttpReply& reply, std::string_view bytes);

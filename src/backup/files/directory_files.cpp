@@ -72,6 +72,20 @@ Task<Result<std::vector<StoredFile>>> DirectoryFiles::list(std::string prefix) {
   co_return files;
 }
 
+Task<Result<std::vector<std::string>>> DirectoryFiles::list_folders() {
+  std::vector<std::string> names;
+  std::error_code failure;
+  if (!fs::exists(directory_, failure) && !failure) co_return names;
+  for (fs::directory_iterator entry(directory_, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    if (std::error_code ignored; entry->is_directory(ignored))
+      names.push_back(entry->path().filename().string());
+  }
+  if (failure) co_return file_error("reading", directory_, failure);
+  std::ranges::sort(names);
+  co_return names;
+}
+
 Task<Result<std::string>> DirectoryFiles::get(std::string name) {
   const auto path = directory_ / name;
   const auto file = os::File::open(path);

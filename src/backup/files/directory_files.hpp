@@ -19,6 +19,7 @@ class DirectoryFiles final : public FileStore {
 
   std::string location() const override { return directory_.string(); }
   Task<Result<std::vector<StoredFile>>> list(std::string prefix) override;
+  Task<Result<std::vector<std::string>>> list_folders() override;
   Task<Result<std::string>> get(std::string name) override;
   Task<Result<void>> put(std::string name, std::string bytes) override;
   Task<Result<void>> remove(std::vector<std::string> names) override;

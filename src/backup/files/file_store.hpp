@@ -57,6 +57,8 @@ class FileStore {
   /// The files whose names begin with `prefix`, ordered by name, without those in deeper folders.
   /// A folder that does not exist is empty.
   virtual Task<Result<std::vector<StoredFile>>> list(std::string prefix) = 0;
+  /// The names of the folders directly in this one, in order.
+  virtual Task<Result<std::vector<std::string>>> list_folders() = 0;
   virtual Task<Result<std::string>> get(std::string name) = 0;
   virtual Task<Result<void>> put(std::string name, std::string bytes) = 0;
   /// A file that does not exist is no error. One or two files are deleted in their order.
@@ -83,6 +85,7 @@ struct FileStoreOptions {
 };
 
 /// In the directory or the bucket of `settings`, which must be configured. Creates nothing.
+/// `cluster` empty: the folder that contains those of the clusters.
 std::unique_ptr<FileStore> open_file_store(Executor executor, const BackupSettings& settings,
                                            const std::string& cluster,
                                            const FileStoreOptions& options = {});

@@ -11,6 +11,7 @@
 
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/target.hpp"
 #include "ctl/command_line/command_line.hpp"
@@ -67,9 +68,10 @@ Result<app::ClusterSettings> load_ctl_cluster(CtlCall& call, const config::ReadF
   if (!loaded.issues.empty())
     return Error{ErrorCode::kInvalidArgument, config::to_string(loaded.issues.front())};
   const auto name = taken.find("--cluster-name");
+  // If the file has only the backup location, the name is that of a folder there.
+  const bool selects = name != taken.end() && !lacks_cluster_name(loaded);
   ETCDMON_TRY(const auto index,
-              select_cluster(loaded.settings, name == taken.end() ? nullptr : &name->second,
-                             "--cluster-name"));
+              select_cluster(loaded.settings, selects ? &name->second : nullptr, "--cluster-name"));
   const auto& cluster = loaded.settings.clusters[index];
   if (cluster.distribution == "demo" && !loaded.files.empty())
     call.demo_directory = std::filesystem::path(loaded.files.front()).parent_path().string();

@@ -10,6 +10,8 @@
 
 #include "app/state_directory.hpp"
 #include "backup/changes/capture_directory.hpp"
+#include "backup/restore_choice.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/connection_hint.hpp"
@@ -89,6 +91,7 @@ Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work) {
       return Exit::kInterrupted;
     const auto own = done ? *done : backup_failed(cluster->name, done.error());
     if (!done && job.stop()) return Exit::kInterrupted;
+    if (!done && done.error().message.ends_with(backup::kNoBackup)) name_stored_clusters(job);
     if (code == Exit::kOk || own == Exit::kFailed) code = own;
   }
   if (request.json && !all.empty()) {

@@ -1,8 +1,11 @@
 // `backup`: makes, lists and verifies backups of clusters, and plans their restore.
+#include <algorithm>
+
 #include "backup/distribution/distribution.hpp"
 #include "base/moment.hpp"
 #include "base/time_text.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/target.hpp"
 #include "os/paths.hpp"
@@ -39,11 +42,25 @@ Result<std::vector<model::MemberEntry>> list_of_members(const std::string& text)
   return usage_error("\"{}\" is not a list of NAME=PEER_URL", text);
 }
 
+// As if the user had given --cluster-name, which printed commands then repeat.
+void name_only_cluster(app::Loaded& loaded, const std::string& name) {
+  loaded.settings.clusters.front().name = name;
+  loaded.flags.values.push_back({"cluster-name", name});
+}
+
 struct BackupOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection", "Backup"}};
   ClusterFlag cluster{*this};
 
+  bool is_cluster_stored = false;  ///< only the backup location can tell which cluster is meant
+
   virtual void add_to(BackupRequest&) const {}
+
+  void check(Issues& issues) override {
+    const bool only_reads = command != "now" && command != "create" && command != "capture";
+    is_cluster_stored = issues.empty() && only_reads && lacks_cluster_name(start.loaded);
+    if (is_cluster_stored && cluster) name_only_cluster(start.loaded, *cluster);
+  }
 };
 
 // In other commands, and in earlier releases, --output takes a format.
@@ -61,6 +78,7 @@ struct FetchOptions : BackupOptions {
       *this, {"file", "path", "The same as --output.", "", "", kOtherSpellings}, nonempty_text};
 
   void check(Issues& issues) override {
+    BackupOptions::check(issues);
     if (file.is_given() && names_a_file(path.text()))
       issues.push_back(file.issue("cannot be used with --output"));
   }
@@ -127,6 +145,7 @@ struct PointOptions : BackupOptions {
   bool has_point() const { return at.is_given() || revision.is_given(); }
 
   void check(Issues& issues) override {
+    BackupOptions::check(issues);
     if (at.is_given() && revision.is_given())
       issues.push_back(revision.issue("cannot be used with --at"));
   }
@@ -213,13 +232,40 @@ struct PlanOptions : PointOptions {
   }
 };
 
+// Replaces the default cluster by those that the location has.
+Result<void> use_stored_clusters(const BackupOptions& options, app::Loaded& loaded) {
+  const auto backup = options.arguments.empty() ? std::string() : options.arguments[0];
+  if (!options.is_cluster_stored || os::has_directory(backup)) return {};
+  ETCDMON_TRY(auto stored, list_stored_clusters(loaded.settings));
+  if (options.cluster) {
+    if (stored.empty() || *options.cluster == app::ClusterSettings{}.name) return {};
+    const auto known = select_cluster(stored, options.chosen_cluster(), "--cluster");
+    return known ? Result<void>() : known.error();
+  }
+  const bool has_default = std::ranges::count(stored, app::ClusterSettings{}.name) > 0;
+  if (options.command == "list" && stored.size() > 1 && !has_default) {
+    auto& clusters = loaded.settings.clusters;
+    clusters.resize(stored.size(), app::ClusterSettings(clusters.front()));
+    for (std::size_t i = 0; i < stored.size(); ++i) clusters[i].name = stored[i];
+    return {};
+  }
+  ETCDMON_TRY(const auto name, choose_stored_cluster(stored, "--cluster"));
+  if (name != app::ClusterSettings{}.name) name_only_cluster(loaded, name);
+  return {};
+}
+
 template <auto Work, class Own = BackupOptions>
 Result<Exit> on_backups(const Own& options) {
-  const auto& settings = options.settings();
+  auto start = options.start;
+  if (const auto found = use_stored_clusters(options, start.loaded); !found) {
+    if (found.error().code == ErrorCode::kInvalidArgument) return found.error();
+    return backup_failed("listing the clusters", found.error());
+  }
+  const auto& settings = start.loaded.settings;
   BackupRequest request{.settings = settings,
                         .backup = options.arguments.empty() ? std::string() : options.arguments[0],
                         .json = options.output.is_json(),
-                        .start_up = &options.start};
+                        .start_up = &start};
   request.command = options.command == "restore" ? "restore-plan" : options.command;
   options.add_to(request);
   for (const auto& cluster : settings.clusters)

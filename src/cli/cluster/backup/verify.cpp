@@ -16,6 +16,7 @@
 #include "backup/summary.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "os/paths.hpp"
@@ -116,6 +117,7 @@ Result<Exit> list_one(const BackupRequest& request, backup::Job& job, const app:
   all.push_back(json::parse(to_json_text(page, now)));
   if (request.json) return Exit::kOk;
   print_backups(page, now);
+  if (page.backups.empty()) name_stored_clusters(job);
   if (const auto log = to_text(page.changes); !log.empty()) fmt::print("\n{}", log);
   return Exit::kOk;
 }
