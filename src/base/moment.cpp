@@ -13,6 +13,7 @@
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
 #include "base/time_text.hpp"
+#include "base/time_unit.hpp"
 #include "base/trim.hpp"
 #include "base/units.hpp"
 
@@ -83,6 +84,7 @@ struct WrittenTime {
   int minute = 0;
   int second = 0;
   std::string_view fraction{};
+  Duration unit = std::chrono::days(1);  ///< of the last number; 0 after a fraction
   std::optional<std::chrono::minutes> offset{};
   std::string_view zone_name{};
 };
@@ -141,10 +143,13 @@ bool scan_time_of_day(TimeScanner& in, WrittenTime& out) {
   } else {
     if (!in.take_number(out.hour, 1, 2) || !in.take(":") || !in.take_number(out.minute, 2, 2))
       return false;
+    out.unit = std::chrono::minutes(1);
     if (!in.take(":")) return true;
     if (!in.take_number(out.second, 2, 2)) return false;
   }
+  out.unit = std::chrono::seconds(1);
   if (!in.take_one_of(".,")) return true;
+  out.unit = {};
   out.fraction = in.take_run(kTimeDigits);
   return !out.fraction.empty();
 }
@@ -334,6 +339,11 @@ Result<WallTime> parse_moment(std::string_view text, WallTime now) {
   return Error{ErrorCode::kInvalidArgument,
                fmt::format("{} is in the future{}", exact_time(time),
                            lacks_zone ? "; a time without a zone is read as UTC" : "")};
+}
+
+Duration last_unit_of(std::string_view text) {
+  const auto written = scan_time(text);
+  return written ? written->unit : Duration();
 }
 
 Result<WallTime> parse_end_time(std::string_view text, WallTime start, WallTime now) {

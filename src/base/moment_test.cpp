@@ -7,6 +7,7 @@
 
 #include "base/rfc3339.hpp"
 #include "base/time_text.hpp"
+#include "base/time_unit.hpp"
 #include "base/units.hpp"
 #include "os/process.hpp"
 
@@ -144,6 +145,15 @@ TEST(ParseEndTime, ATimeOfDayFollowsTheStart) {
   EXPECT_EQ(understood(parse_end_time("10:10 UTC", start, now)), "2026-12-20T10:10:00Z");
   EXPECT_EQ(understood(parse_end_time("9:55", start, now)), "2026-12-20T09:55:00Z");
   EXPECT_EQ(understood(parse_end_time("2h", start, now)), "2026-12-20T08:00:00Z");
+}
+
+TEST(LastUnit, IsThatOfTheLastTypedNumber) {
+  using namespace std::chrono_literals;
+  const std::pair<const char*, Duration> table[] = {
+      {"03:12", 1min},          {"03:12:44", 1s},    {"2026-12-20T03:12:44+01:00", 1s},
+      {"20261220T031244Z", 1s}, {"2026-12-20", 24h}, {"03:12:44.000", 0s},
+      {"1797736364", 0s},       {"10m", 0s},         {"r48211", 0s}};
+  for (const auto& [text, unit] : table) EXPECT_EQ(last_unit_of(text), unit) << text;
 }
 
 TEST(PrintedTimes, AreTheSameTimesWhenTypedAgain) {

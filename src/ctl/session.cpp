@@ -67,6 +67,9 @@ Task<Exit> run_command(Run& run) {
     co_return exit;
   }
   const auto path = run.command.path;
+  if (const auto& flags = run.request.flags;
+      flags.is_set("history") && flags.find("at") != nullptr && !flags.is_set("at"))
+    co_return bad_arguments("--history needs --at with a revision, such as --at=r48211");
   if (run.request.flags.is_set("at")) {
     auto failure = co_await apply_at_flag(run.context, std::string(path), run.request);
     // For `diff`, exit code 1 means a difference.

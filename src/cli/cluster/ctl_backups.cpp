@@ -14,6 +14,7 @@
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/target/monitor_client.hpp"
 #include "launcher/scratch_dir.hpp"
@@ -26,13 +27,22 @@ namespace {
 
 struct BackupLookup {
   app::LoadRequest load{};
-  std::string cluster{};  // empty: any
+  mutable std::string cluster{};  // empty: any, or not looked up yet
 
   std::vector<std::string> clusters_in(const app::Settings& settings) const {
     if (!cluster.empty()) return {cluster};
     std::vector<std::string> names;
     for (const auto& each : settings.clusters) names.push_back(each.name);
     return names;
+  }
+
+  // The same, but the location decides if the configuration names no cluster.
+  Result<std::vector<std::string>> stored_clusters_in(const app::Loaded& loaded) const {
+    if (cluster.empty() && lacks_cluster_name(loaded)) {
+      ETCDMON_TRY(const auto stored, list_stored_clusters(loaded.settings));
+      ETCDMON_TRY(cluster, choose_stored_cluster(stored, "--cluster-name"));
+    }
+    return clusters_in(loaded.settings);
   }
 };
 
@@ -50,7 +60,8 @@ backup::Job::Options job_for_ctl(const app::Settings& settings, const std::strin
   auto options = job_options(
       settings, found == settings.clusters.end() ? app::ClusterSettings{.name = cluster} : *found,
       &Interrupt::stop());
-  options.has_timeout = false;
+  // The user waits for as long as they like.
+  options.settings.timeout = std::chrono::hours(24);
   return options;
 }
 
@@ -104,7 +115,8 @@ Result<snapshot::MappedFile> map_named_backup(const BackupLookup& lookup, const 
                               : "no backups are configured: specify the monitor's "
                                 "configuration with --config");
   }
-  for (const auto& cluster : lookup.clusters_in(loaded.settings)) {
+  ETCDMON_TRY(const auto clusters, lookup.stored_clusters_in(loaded));
+  for (const auto& cluster : clusters) {
     if (!name.starts_with(cluster)) continue;
     backup::Job job(job_for_ctl(loaded.settings, cluster));
     ETCDMON_TRY(auto archive, backup::Archive::open(job));
@@ -127,8 +139,22 @@ Result<snapshot::MappedFile> map_for_ctl(const BackupLookup& lookup, const std::
 
 // The connections to a bucket, and its credentials, serve all segments of a command.
 struct OpenArchive final : backup::HistoryFiles {
-  explicit OpenArchive(backup::Job::Options options)
-      : job(std::move(options)), archive(backup::Archive::open(job).value()), reader(archive) {}
+  OpenArchive(backup::Job::Options options, int attempts)
+      : job(std::move(options)),
+        archive(backup::Archive::open(job, {.attempts = attempts}).value()),
+        reader(archive) {}
+
+  Result<std::vector<backup::BackupRecord>> list_backups(recovery::Need need) {
+    constexpr std::chrono::seconds kPatience{5};
+    if (need == recovery::Need::kOptional) job.restart_timeout(kPatience);
+    auto backups = interruptibly([this] { return archive.list_backups(); });
+    const bool is_late = !backups && !job.check();
+    job.restart_timeout();
+    if (!is_late || backups.error().code == ErrorCode::kCancelled) return backups;
+    return Error{
+        ErrorCode::kUnavailable,
+        fmt::format("{} did not respond within {}", archive.location(), human_duration(kPatience))};
+  }
 
   Result<snapshot::Segment> read(const backup::StoredSegment& segment) override {
     return interruptibly([&] { return reader.read(segment); });
@@ -210,17 +236,18 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     return map_for_ctl(lookup_, name);
   }
 
-  Result<std::optional<recovery::StoredFiles>> list() const override {
+  Result<std::optional<recovery::StoredFiles>> list(recovery::Need need) const override {
     const auto loaded = app::load_settings(lookup_.load);
     const auto& settings = loaded.settings.backup;
-    const auto clusters = lookup_.clusters_in(loaded.settings);
     // ./config.yaml may belong to another program. An invalid --config was reported before.
     if (!loaded.issues.empty() || !settings.is_configured()) return std::nullopt;
+    ETCDMON_TRY(const auto clusters, lookup_.stored_clusters_in(loaded));
     if (clusters.size() != 1)
       return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
-    auto& open = archive_.emplace(job_for_ctl(loaded.settings, clusters[0]));
+    auto& open = archive_.emplace(job_for_ctl(loaded.settings, clusters[0]),
+                                  need == recovery::Need::kOptional ? 2 : 5);
     recovery::StoredFiles files{.cluster = open.job.options().identity};
-    ETCDMON_TRY(files.backups, interruptibly([&open] { return open.archive.list_backups(); }));
+    ETCDMON_TRY(files.backups, open.list_backups(need));
     ETCDMON_TRY(files.segments, interruptibly([&open] { return open.archive.list_segments(); }));
     if (!files.segments.empty()) {
       const auto scratch = scratch_for_ctl(open.archive);

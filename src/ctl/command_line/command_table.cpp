@@ -38,6 +38,8 @@ constexpr Flag kFileFlag =
     text("file", "", "read from this snapshot, monitor backup, or member/snap/db");
 constexpr Flag kAtFlag =
     text("at", "", "read from the monitor's change log: 03:12 (UTC), 10m (ago), or r48211");
+constexpr Flag kHistoryFlag =
+    text("history", "", "revisions are those that the cluster had at this time, before a restore");
 
 constexpr std::array kGlobal = {
     text("auth-jwt-token", "", "authenticate with this token instead of --user"),
@@ -86,6 +88,7 @@ constexpr std::array kDecode = {
     kEscaped,
     kFileFlag,
     kFromKey,
+    kHistoryFlag,
     number("limit", "0", "maximum number of keys; 0: all"),
     toggle("manifest", "omit owners and what the API server sets, for `kubectl create -f -`"),
     kNamespace,
@@ -142,6 +145,7 @@ constexpr std::array kGet = {
     kEscaped,
     kFileFlag,
     kFromKey,
+    kHistoryFlag,
     toggle("keys-only", "do not print values"),
     number("limit", "0", "maximum number of keys; 0: all"),
     number("max-create-rev", "0", "only keys created at or before this revision"),
@@ -212,20 +216,27 @@ constexpr std::array kTopKeys = {
     Flag{"duration", kDuration, "10s", "how long to watch; at most 10m"}, kNamespace,
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kTxn = {Flag{"interactive", kSwitch, "false", "prompt for each part", 'i'}};
-constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,      kFileFlag,   kSearchFrom,
-                                        kNamespace,     kAlwaysPrefix, kSnapshotDir};
+constexpr std::array kDeletionsFlags = {kAllNamespaces, kEscaped,   kFileFlag,     kSearchFrom,
+                                        kHistoryFlag,   kNamespace, kAlwaysPrefix, kSnapshotDir};
 constexpr std::array kUndelete = {
-    kAllNamespaces, number("deletion", "0", "undo only the deletion that includes this revision"),
-    kDryRun,        kEscaped,
-    kFileFlag,      kNamespace,
-    kAlwaysPrefix,  number("rev", "0", "select the keys that existed at this revision"),
-    kSnapshotDir,   kYes};
+    kAllNamespaces,
+    number("deletion", "0", "undo only the deletion that includes this revision"),
+    kDryRun,
+    kEscaped,
+    kFileFlag,
+    kHistoryFlag,
+    kNamespace,
+    kAlwaysPrefix,
+    number("rev", "0", "select the keys that existed at this revision"),
+    kSnapshotDir,
+    kYes};
 constexpr std::array kRevertFlags = {
     kAllNamespaces,
     toggle("delete-newer", "also delete newer keys; a prefix then needs a trailing / or --prefix"),
     kDryRun,
     kEscaped,
     text("from", "", "undo only the changes from this time or revision up to --to"),
+    kHistoryFlag,
     kNamespace,
     kAlwaysPrefix,
     kSnapshotDir,

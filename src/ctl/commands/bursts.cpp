@@ -1,21 +1,28 @@
 #include "ctl/commands/bursts.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
+#include "base/time_text.hpp"
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
+#include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/burst_text.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
-std::string burst_json(const recovery::Burst& burst, const std::vector<std::string>& commands) {
+std::string burst_json(const recovery::Burst& burst, const std::vector<std::string>& commands,
+                       const backup::Timeline* timeline) {
   std::string out;
   GoJsonWriter json(out);
   json.open('{').field("first_revision", burst.first).field("last_revision", burst.last);
   write_time_fields(json, burst.began);
+  if (timeline != nullptr) json.field("history", recovery::history_argument(*timeline));
+  if (burst.is_gap) json.field("gap", true);
   json.field("scope", burst.scope.word).field("created", burst.created);
   json.field("overwritten", burst.overwritten).field("deleted", burst.deleted);
   json.key("first_keys").open('[');
@@ -28,13 +35,38 @@ std::string burst_json(const recovery::Burst& burst, const std::vector<std::stri
   return out;
 }
 
-void note_extent(const Request& request, const recovery::HistoryReader& reader,
-                 const recovery::BurstSearchEnd& end) {
+// Prints the bursts of the reader's timeline, and what it leaves out.
+Result<recovery::BurstSearchEnd> print_bursts(const Request& request,
+                                              const HistoryQuestion& question,
+                                              recovery::HistoryReader& reader, Printer& printer) {
+  const auto& target = question.target;
+  const auto& commands = reader.history().commands;
+  const auto* const timeline = reader.timeline();
+  bool needs_heading = timeline != nullptr;
+  const auto print = [&](const std::vector<recovery::Burst>& bursts) {
+    reader.clear_progress();
+    if (request.flags.text("write-out") == "json") {
+      for (const auto& each : bursts)
+        printer.line(burst_json(each, recovery::undo_commands(commands, target, each), timeline));
+    } else {
+      if (std::exchange(needs_heading, false))
+        printer.line(fmt::format("In {}:", recovery::title_of(*timeline)));
+      for (const auto& line : recovery::describe_bursts(commands, target, bursts))
+        printer.line(line);
+    }
+    return printer.flush();
+  };
+  ETCDMON_TRY(auto end, recovery::search_bursts(reader, target, question.period, print));
   for (const auto& line : recovery::describe_routine(end.routine)) Terminal::note(line);
   for (const auto& [first, last] : end.gaps)
     Terminal::note(fmt::format("The changes in the revisions {} to {} are unknown.", first, last));
   if (!end.gaps.empty())
     for (const auto& line : reader.describe_coverage()) Terminal::note(line);
+  return end;
+}
+
+void note_extent(const Request& request, const recovery::HistoryReader& reader,
+                 const recovery::BurstSearchEnd& end, bool is_before_restore) {
   auto further = std::string("--from searches further, as in --from=7d.");
   if (!end.has_older) {
     const bool may_have_log = !request.file && request.monitor->flags().empty() &&
@@ -45,41 +77,53 @@ void note_extent(const Request& request, const recovery::HistoryReader& reader,
   }
   const auto revision =
       end.revision != 0 ? end.revision : reader.history().newest().compact_revision() + 1;
-  Terminal::note(fmt::format("Searched back to revision {}{}. {}", revision,
-                             end.time ? ", " + to_rfc3339(*end.time) : "", further));
+  Terminal::note(fmt::format("Searched back to revision {}{}{}. {}", revision,
+                             is_before_restore ? " of the history before a restore" : "",
+                             end.time ? ", " + exact_time(*end.time) : "", further));
 }
 
 }  // namespace
 
+std::vector<backup::Timeline> timelines_in(const recovery::Period& period,
+                                           const recovery::HistoryReader& reader) {
+  auto timelines = reader.earlier_timelines();
+  const auto& from = period.from;
+  const auto& to = period.to;
+  std::erase_if(timelines, [&](const backup::Timeline& each) {
+    return (from && (!from->time || backup::is_after_log(*from->time, each.until))) ||
+           (to && (!to->time || *to->time < each.from));
+  });
+  return timelines;
+}
+
 Exit list_bursts(CommandContext& context, const Request& request, const HistoryQuestion& question,
                  recovery::HistoryReader& reader, Printer& printer) {
-  const auto& target = question.target;
-  const auto& commands = reader.history().commands;
-  const auto print = [&](const std::vector<recovery::Burst>& bursts) {
-    reader.clear_progress();
-    if (request.flags.text("write-out") == "json") {
-      for (const auto& each : bursts)
-        printer.line(burst_json(each, recovery::undo_commands(commands, target, each)));
-    } else {
-      for (const auto& line : recovery::describe_bursts(commands, target, bursts))
-        printer.line(line);
-    }
-    return printer.flush();
-  };
-  const auto end = recovery::search_bursts(reader, target, question.period, print);
+  auto end = print_bursts(request, question, reader, printer);
+  auto bursts = end ? end->bursts : 0;
+  bool has_failed = reader.has_failed();
+  bool is_before_restore = false;
+  for (const auto& timeline : timelines_in(question.period, reader)) {
+    if (!end || !printer.flush() || (end->has_older && bursts > 0 && !question.period.from)) break;
+    recovery::HistoryReader earlier(*request.monitor, reader_options(request));
+    const auto used = earlier.use_timeline(timeline.until);
+    end = used ? print_bursts(request, question, earlier, printer) : used.error();
+    bursts += end ? end->bursts : 0;
+    has_failed = has_failed || earlier.has_failed();
+    is_before_restore = true;
+  }
   if (!printer.flush()) return output_closed();
   if (!end) return reading_failed(context, end.error());
-  for (const auto& note : target.notes) Terminal::note(note);
-  note_extent(request, reader, *end);
+  for (const auto& note : question.target.notes) Terminal::note(note);
+  note_extent(request, reader, *end, is_before_restore);
   if (request.file && !request.flags.is_set("file")) {
     return {ExitCode::kError,
             "the list has only what the monitor has stored, because the cluster cannot be read"};
   }
-  if (reader.has_failed()) {
+  if (has_failed) {
     return {ExitCode::kError,
             "the list may be incomplete, because a backup or a segment could not be read"};
   }
-  if (end->bursts > 0) return {};
+  if (bursts > 0) return {};
   return {ExitCode::kError,
           fmt::format("no changes were found for {}", go_quoted(request.arguments[0]))};
 }

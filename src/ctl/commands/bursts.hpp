@@ -16,4 +16,9 @@ struct HistoryQuestion {
 Exit list_bursts(CommandContext& context, const Request& request, const HistoryQuestion& question,
                  recovery::HistoryReader& reader, Printer& printer);
 
+/// Those that the reader has found and that overlap the period, the newest first. Revisions are
+/// those of the present timeline, so a period with one has none.
+std::vector<backup::Timeline> timelines_in(const recovery::Period& period,
+                                           const recovery::HistoryReader& reader);
+
 }  // namespace etcdmon::ctl

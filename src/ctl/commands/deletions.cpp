@@ -6,6 +6,7 @@
 #include "ctl/commands/object_names.hpp"
 #include "ctl/output/time_fields.hpp"
 #include "ctl/text/go_json_writer.hpp"
+#include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/deletion_text.hpp"
 #include "recovery/undo/selection.hpp"
 
@@ -59,6 +60,8 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
     notes.push_back(fmt::format("Searched back to {}. --from searches further, as in --from=7d.",
                                 to_rfc3339(*search->searched_since)));
   }
+  for (auto& line : recovery::describe_unsearched(reader.earlier_timelines()))
+    notes.push_back(std::move(line));
   const auto coverage = reader.describe_coverage();
   if (request.flags.text("write-out") == "json") {
     notes.insert(notes.end(), coverage.begin(), coverage.end());

@@ -1,5 +1,7 @@
 // `ctl history`: prints the versions of a key. bursts.cpp lists the changes of several keys.
+#include <algorithm>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -18,6 +20,7 @@
 #include "ctl/text/go_json_writer.hpp"
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
+#include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
@@ -68,6 +71,8 @@ class HistoryLines {
   /// The key was deleted after the last line, at an unknown revision.
   void set_deleted() { exists_ = false; }
 
+  /// Is printed before the first line of text.
+  void set_heading(std::string heading) { heading_ = std::move(heading); }
   /// Of the next lines.
   void set_source(recovery::ValueSource source) { source_ = std::move(source); }
   /// The error with which reading the times of the lines has ended.
@@ -81,6 +86,14 @@ class HistoryLines {
         {previous_.kv.key(), previous_.kv.value(), previous_.kv.mod_revision()});
   }
 
+  /// Prints the newest value of the lines. Empty: there is none.
+  std::string command_for_last_value() const {
+    const auto& last = last_.kv.version() > 0 ? last_ : previous_;
+    if (last.kv.version() == 0) return {};
+    return recovery::command_to_read(reader_.history().commands, last.source,
+                                     {last.kv.key(), last.kv.value(), last.kv.mod_revision()});
+  }
+
   void print(wire::KeyValue kv, bool is_deletion) {
     revision_ = kv.mod_revision();
     exists_ = !is_deletion;
@@ -92,7 +105,10 @@ class HistoryLines {
       timed_ = reader_.add_times({&revision_, 1});
     auto time = reader_.times().of(revision_);
     if (!period_.overlaps({revision_, revision_}, time)) return;
-    if (!as_json_ && !has_printed()) row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
+    if (!as_json_ && !has_printed()) {
+      if (!heading_.empty()) printer_.line(heading_);
+      row("REVISION", "CHANGE", "VERSION", "SIZE", "VALUE");
+    }
     previous_ = std::exchange(last_, {kv, source_});
     const auto deleted = recovery::deletion_time_of(kv.value());
     const bool is_exact = time && time->earliest == time->latest;
@@ -132,6 +148,8 @@ class HistoryLines {
       json.key("value").bytes(kv.value());
     }
     write_time_fields(json, time);
+    if (const auto* const timeline = reader_.timeline())
+      json.field("history", recovery::history_argument(*timeline));
     json.close('}');
     printer_.line(line);
   }
@@ -140,6 +158,7 @@ class HistoryLines {
   bool as_json_;
   recovery::HistoryReader& reader_;
   recovery::Period period_;
+  std::string heading_;
   recovery::ValueSource source_;
   Result<void> timed_;
   Version previous_;
@@ -259,17 +278,29 @@ Result<void> print_compacted_history(recovery::HistoryReader& reader,
   return done;
 }
 
-// Returns the compacted revision.
+// What the timelines from before a restore have.
+struct EarlierVersions {
+  bool are_printed = false;
+  bool has_longer_keys = false;  ///< the word is a prefix there
+  bool has_failed = false;
+  std::string command{};  ///< prints the last value that is listed
+};
+
+using PrintEarlier = std::function<Result<void>()>;
+
+// Returns the compacted revision. Calls `print_earlier` once the reader knows the cluster.
 Task<Result<std::int64_t>> print_live_history(CommandContext& context,
                                               recovery::HistoryReader& reader,
                                               const recovery::KeyTarget& target,
-                                              HistoryLines& lines) {
+                                              HistoryLines& lines,
+                                              const PrintEarlier& print_earlier) {
   etcd::Kv kv(context.cluster());
   etcd::GetOptions options{.range = etcd::KeyRange::one(target.word)};
   const auto now = co_await kv.get(options, context.deadline());
   if (!now) co_return now.error();
   const auto sampled = co_await sample_cluster(context, reader, *now);
   if (!sampled) co_return sampled.error();
+  if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
   std::int64_t compacted = 0;
   // Only a watch reveals the compacted revision: it is cancelled if it begins before that.
   for (std::int64_t start = 1; start <= now->header().revision(); start = compacted + 1) {
@@ -292,10 +323,12 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
 // With a file in the request, the reader has its history already.
 Task<Result<std::int64_t>> print_key_history(CommandContext& context, const Request& request,
                                              recovery::HistoryReader& reader,
-                                             const recovery::KeyTarget& target,
-                                             HistoryLines& lines) {
+                                             const recovery::KeyTarget& target, HistoryLines& lines,
+                                             const PrintEarlier& print_earlier) {
   const auto& key = target.word;
-  if (!request.file) co_return co_await print_live_history(context, reader, target, lines);
+  if (!request.file)
+    co_return co_await print_live_history(context, reader, target, lines, print_earlier);
+  if (const auto earlier = print_earlier(); !earlier) co_return earlier.error();
   const bool is_stored = !request.flags.is_set("file");
   constexpr auto kEnd = recovery::kAllRevisions.last;
   auto done =
@@ -325,7 +358,8 @@ Task<Result<void>> choose_history_source(CommandContext& context, Request& reque
 }
 
 Exit finish_history(const Request& request, const recovery::HistoryReader& reader,
-                    const HistoryLines& lines, std::int64_t compacted) {
+                    const HistoryLines& lines, const EarlierVersions& earlier,
+                    std::int64_t compacted) {
   if (compacted > 0)
     Terminal::note(fmt::format("The history before revision {} has been compacted.", compacted));
   for (const auto& line : reader.describe_coverage()) Terminal::note(line);
@@ -335,6 +369,9 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
         "instead, such as r{}.",
         lines.revision()));
   }
+  if (!earlier.command.empty())
+    Terminal::note("This command prints the last value from before the restore:\n  " +
+                   earlier.command);
   if (const auto command = lines.command_for_old_value(); !command.empty())
     Terminal::note("This command prints the previous value:\n  " + command);
   if (request.file && !request.flags.is_set("file")) {
@@ -342,11 +379,11 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
             fmt::format("the list ends at revision {}, because the cluster cannot be read",
                         reader.history().newest().revision())};
   }
-  if (reader.has_failed()) {
+  if (reader.has_failed() || earlier.has_failed) {
     return {ExitCode::kError,
             "the list may be incomplete, because a backup or a segment could not be read"};
   }
-  if (lines.has_printed()) return {};
+  if (lines.has_printed() || earlier.are_printed) return {};
   return {ExitCode::kError,
           fmt::format("{} has no stored versions{}", go_quoted(request.arguments[0]),
                       lines.revision() == 0 ? "" : " in that period")};
@@ -360,21 +397,59 @@ bool has_keys_with(const recovery::KeyHistory& history, const std::string& prefi
   return is_found || !done;
 }
 
+// The oldest timeline first, as in the list of one timeline.
+Result<EarlierVersions> print_earlier_versions(const Request& request,
+                                               const HistoryQuestion& question,
+                                               recovery::HistoryReader& present, Printer& printer) {
+  if (const auto listed = present.change_log(); !listed) return listed.error();
+  auto timelines = timelines_in(question.period, present);
+  std::ranges::reverse(timelines);
+  const auto& target = question.target;
+  constexpr auto kEnd = recovery::kAllRevisions.last;
+  EarlierVersions found;
+  for (const auto& timeline : timelines) {
+    recovery::HistoryReader reader(*request.monitor, reader_options(request));
+    HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
+    lines.set_heading(fmt::format("In {}:", recovery::title_of(timeline)));
+    auto done = reader.use_timeline(timeline.until);
+    if (done) done = read_stored_history(reader, target, question.period, kEnd);
+    if (done) done = print_stored_history(reader.history(), target.word, kEnd, false, lines);
+    if (done) done = lines.timed();
+    if (!done) return done.error();
+    found.are_printed = found.are_printed || lines.has_printed();
+    found.has_longer_keys = found.has_longer_keys || has_keys_with(reader.history(), target.word);
+    found.has_failed = found.has_failed || reader.has_failed();
+    if (auto command = lines.command_for_last_value(); !command.empty())
+      found.command = std::move(command);
+  }
+  return found;
+}
+
 // nullopt: there is no such key, but there are keys with that prefix.
 Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& request,
                                         const HistoryQuestion& question,
                                         recovery::HistoryReader& reader, Printer& printer) {
   const auto& target = question.target;
   HistoryLines lines(printer, request.flags.text("write-out") == "json", reader, question.period);
-  const auto compacted = co_await print_key_history(context, request, reader, target, lines);
+  EarlierVersions earlier;
+  const PrintEarlier print_earlier = [&]() -> Result<void> {
+    ETCDMON_TRY(earlier, print_earlier_versions(request, question, reader, printer));
+    if (earlier.are_printed) lines.set_heading("In the present history:");
+    return {};
+  };
+  const auto compacted =
+      co_await print_key_history(context, request, reader, target, lines, print_earlier);
   if (!printer.flush()) co_return output_closed();
   if (!compacted) co_return reading_failed(context, compacted.error());
   if (!lines.timed()) co_return reading_failed(context, lines.timed().error());
-  if (lines.revision() == 0 && target.match == recovery::KeyTarget::Match::kPrefix &&
-      (target.is_found || has_keys_with(reader.history(), target.word)))
+  if (lines.revision() == 0 && !earlier.are_printed &&
+      target.match == recovery::KeyTarget::Match::kPrefix &&
+      (target.is_found || earlier.has_longer_keys || has_keys_with(reader.history(), target.word)))
     co_return std::nullopt;
   for (const auto& note : target.notes) Terminal::note(note);
-  co_return finish_history(request, reader, lines, *compacted);
+  if (earlier.are_printed && lines.revision() == 0)
+    Terminal::note("The present history does not have this key.");
+  co_return finish_history(request, reader, lines, earlier, *compacted);
 }
 
 bool is_certain_key(const recovery::KeyTarget& target) {

@@ -10,6 +10,7 @@
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/time_text.hpp"
+#include "base/time_unit.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/context/member_metric.hpp"
 #include "ctl/context/state_folder.hpp"
@@ -76,17 +77,31 @@ Task<std::optional<recovery::KeyTarget>> find_keys_in_question(
   co_return *std::move(target);
 }
 
-// `start`: of the period that this flag ends.
-Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name,
-                                             std::optional<WallTime> start = std::nullopt) {
-  const WallTime now = std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
+WallTime now_for_flags() {
+  return std::chrono::floor<std::chrono::milliseconds>(SystemClock{}.now().wall);
+}
+
+// `start`: of the period that --to ends.
+Parsed<backup::PointInTime> parse_end_flag(const FlagValues& flags, std::optional<WallTime> start) {
+  const auto now = now_for_flags();
+  const auto unit = last_unit_of(flags.text("to"));
+  // The change log has microseconds.
+  const Duration rest = unit == Duration() ? unit : unit - std::chrono::microseconds(1);
   if (start) {
-    if (const auto end = parse_end_time(flags.text(name), *start, now))
-      return backup::PointInTime{.time = std::min(*end, now)};
+    if (const auto end = parse_end_time(flags.text("to"), *start - rest, now))
+      return backup::PointInTime{.time = std::min(*end + rest, now)};
   }
-  const auto point = recovery::parse_point_in_time(flags.text(name), now);
-  if (!point) return misuse(fmt::format("--{}: {}", name, point.error().message));
-  return *point;
+  auto point = parse_point_flag(flags, "to");
+  if (point && point->time) point->time = std::min(*point->time + rest, now_for_flags());
+  return point;
+}
+
+Task<Result<void>> begin_history(CommandContext& context, const Request& request,
+                                 recovery::HistoryReader& reader) {
+  if (reader.timeline() != nullptr) co_return reader.add_end_of_timeline();
+  if (!request.file) co_return co_await reader.use_cluster(context, context.files());
+  reader.use_file(request.file);
+  co_return Result<void>{};
 }
 
 // Some releases of etcd tell only root the status or the member list, but /metrics needs no login.
@@ -137,12 +152,30 @@ Exit reading_failed(CommandContext& context, const Error& error) {
   return failed(error);
 }
 
+Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name) {
+  const auto point = recovery::parse_point_in_time(flags.text(name), now_for_flags());
+  if (!point) return misuse(fmt::format("--{}: {}", name, point.error().message));
+  return *point;
+}
+
+std::optional<Exit> apply_history_flag(CommandContext& context, const FlagValues& flags,
+                                       recovery::HistoryReader& reader) {
+  if (!flags.is_set("history")) return std::nullopt;
+  if (flags.is_set("file"))
+    return bad_arguments("--history and --file cannot be set at the same time, choose one");
+  const auto time = parse_moment(flags.text("history"), now_for_flags());
+  if (!time) return bad_arguments("--history: " + time.error().message);
+  const auto used = reader.use_timeline(*time);
+  return used ? std::nullopt : std::optional(reading_failed(context, used.error()));
+}
+
 Parsed<recovery::Period> parse_period_flags(const FlagValues& flags) {
   recovery::Period period;
   for (const std::string_view name : {"from", "to"}) {
     if (!flags.is_set(name)) continue;
-    const auto point =
-        parse_point_flag(flags, name, period.from ? period.from->time : std::nullopt);
+    const auto point = name == "from"
+                           ? parse_point_flag(flags, name)
+                           : parse_end_flag(flags, period.from ? period.from->time : std::nullopt);
     if (!point) return tl::unexpected(point.error());
     (name == "from" ? period.from : period.to) = *point;
   }
@@ -165,7 +198,8 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
   auto named = *state->file;
   named.name = point.time ? fmt::format("the state of {}", exact_time(*point.time))
                           : std::string("the earlier state");
-  Terminal::note(fmt::format("Source: revision {}{}, from {}{}.", named.log.revision(),
+  Terminal::note(fmt::format("Source: revision {}{}{}, from {}{}.", named.log.revision(),
+                             state->is_before_restore ? " of the history before a restore" : "",
                              point.time ? ", the state of " + exact_time(*point.time) : "",
                              state->file->name,
                              named.log.has_changes() ? " and the change log" : ""));
@@ -183,6 +217,7 @@ Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string com
   const auto point = parse_point_flag(request.flags, "at");
   if (!point) co_return point.error();
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  if (auto wrong = apply_history_flag(context, request.flags, reader)) co_return wrong;
   auto state = co_await read_state(context, std::move(command), request, reader, *point);
   if (!state) co_return state.error();
   request.file = std::move(state->file);
@@ -202,10 +237,10 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
     co_return bad_feature(command + " supports the output formats simple and json");
   const auto period = parse_period_flags(flags);
   if (!period) co_return tl::unexpected(period.error());
-  Result<void> begun;
-  if (request.file) reader.use_file(request.file);
-  if (!request.file) begun = co_await reader.use_cluster(context, context.files());
-  if (!begun && is_down != nullptr && recovery::is_cluster_down(begun.error())) {
+  if (auto wrong = apply_history_flag(context, flags, reader)) co_return tl::unexpected(*wrong);
+  auto begun = co_await begin_history(context, request, reader);
+  if (!begun && is_down != nullptr && !flags.is_set("history") &&
+      recovery::is_cluster_down(begun.error())) {
     const auto stored = reader.use_newest_backup();
     if (!stored) co_return tl::unexpected(reading_failed(context, stored.error()));
     *is_down = *stored != nullptr;

@@ -21,8 +21,14 @@ recovery::HistoryReader::Options reader_options(const Request& request);
 /// As failed(), but Ctrl-C while a file was being read ends the command like any other signal.
 Exit reading_failed(CommandContext& context, const Error& error);
 
-/// Of --from and --to, as far as they are set.
+/// Of --from and --to, as far as they are set. The period includes the whole second, minute or day
+/// that --to names.
 Parsed<recovery::Period> parse_period_flags(const FlagValues& flags);
+/// Of a flag that names one moment.
+Parsed<backup::PointInTime> parse_point_flag(const FlagValues& flags, std::string_view name);
+/// Begins the reader's history with the timeline that --history names.
+std::optional<Exit> apply_history_flag(CommandContext& context, const FlagValues& flags,
+                                       recovery::HistoryReader& reader);
 /// Says on standard error which revision the state has, and where it comes from. `request` names
 /// the keys that matter.
 Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::string command,
@@ -33,8 +39,8 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
 Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string command,
                                         Request& request);
 
-/// For `undelete` and `deletions`. Without --file, it saves a snapshot first. If the cluster is
-/// down, a list is made from the monitor's files alone; `is_down` is then set.
+/// For `undelete` and `deletions`. Without --file and --history, it saves a snapshot first. If the
+/// cluster is down, a list is made from the monitor's files alone; `is_down` is then set.
 Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
                                                       const Request& request,
                                                       recovery::HistoryReader& reader,

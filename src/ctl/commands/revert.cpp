@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/shell_word.hpp"
 #include "base/time_text.hpp"
 #include "ctl/changes/confirmation.hpp"
 #include "ctl/commands/commands.hpp"
@@ -15,6 +14,7 @@
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_json_writer.hpp"
 #include "os/temporary_file.hpp"
+#include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/guarded_writes.hpp"
 #include "recovery/undo/revert_plan.hpp"
 
@@ -29,8 +29,15 @@ struct EarlierStates {
   recovery::Period period{};
   recovery::PastState then{};
   std::optional<recovery::PastState> end{};  ///< only with --from
+  std::vector<std::string> doubts{};         ///< see HistoryReader::doubts()
+  std::string history_flag{};                ///< of the command line, for its revisions
 
   backup::PointInTime start() const { return period.from ? period.before() : *period.to; }
+  /// For the revision of `then`.
+  std::string history_flag_of_start() const {
+    if (!then.is_before_restore || !start().time) return history_flag;
+    return " --history=" + exact_time(*start().time);
+  }
 };
 
 struct Reversion {
@@ -62,16 +69,29 @@ std::optional<Exit> check_revert_request(const Request& request) {
 
 // Not as the user wrote it, since "10m" would name another time.
 std::string point_argument(const backup::PointInTime& point) {
-  return point.time ? shell_word(exact_time(*point.time)) : fmt::format("r{}", point.revision);
+  if (!point.time) return fmt::format("r{}", point.revision);
+  auto text = exact_time(*point.time);
+  // At the end of a period, a time without a fraction would stand for its whole second.
+  if (text.find('.') == std::string::npos) text.insert(text.size() - 1, ".000");
+  return text;
+}
+
+// --to alone names one state, not the end of a period.
+Parsed<recovery::Period> parse_reverted_period(const FlagValues& flags) {
+  if (flags.is_set("from")) return parse_period_flags(flags);
+  const auto point = parse_point_flag(flags, "to");
+  if (!point) return tl::unexpected(point.error());
+  return recovery::Period{.to = *point};
 }
 
 std::string revert_command(const recovery::PrintedCommands& commands,
                            const recovery::KeyTarget& target, const recovery::Period& period,
                            bool deletes_newer) {
-  return fmt::format("{} revert{} --to={}{}{} {}", commands.ctl,
+  return fmt::format("{} revert{} --to={}{}{}{} {}", commands.ctl,
                      period.from ? " --from=" + point_argument(*period.from) : "",
-                     point_argument(*period.to), deletes_newer ? " --delete-newer" : "",
-                     commands.source_flags, target.argument());
+                     point_argument(*period.to), commands.history_flag,
+                     deletes_newer ? " --delete-newer" : "", commands.source_flags,
+                     target.argument());
 }
 
 // A reader gets a warning for these states. A writer must not guess.
@@ -102,16 +122,26 @@ Task<Parsed<recovery::PastState>> read_certain_state(CommandContext& context,
 }
 
 Task<Parsed<EarlierStates>> read_earlier_states(CommandContext& context, const Request& request,
-                                                recovery::HistoryReader& reader,
+                                                recovery::HistoryReader& present,
                                                 recovery::Period period) {
-  if (!period.to) period.to = {.revision = reader.history().newest().revision()};
-  EarlierStates states{.period = period};
+  recovery::HistoryReader earlier(*request.monitor, reader_options(request));
+  if (auto wrong = apply_history_flag(context, request.flags, earlier))
+    co_return tl::unexpected(*wrong);
+  const auto* const timeline = earlier.timeline();
+  auto& reader = timeline != nullptr ? earlier : present;
+  if (!period.to) {
+    period.to = {.revision = timeline != nullptr ? timeline->last_revision
+                                                 : present.history().newest().revision()};
+  }
+  EarlierStates states{.period = period, .history_flag = reader.history().commands.history_flag};
   auto then = co_await read_certain_state(context, request, reader, states.start());
   if (!then) co_return tl::unexpected(then.error());
   states.then = *std::move(then);
+  states.doubts = reader.doubts();
   if (!period.from) co_return states;
   auto end = co_await read_certain_state(context, request, reader, *period.to);
   if (!end) co_return tl::unexpected(end.error());
+  states.doubts = reader.doubts();
   if (!states.then.is_before_restore &&
       (end->is_before_restore || end->file->log.revision() < states.then.file->log.revision()))
     co_return misuse("--from is after --to");
@@ -143,7 +173,7 @@ Result<void> plan_with_later_writes(recovery::HistoryReader& reader,
   std::map<std::string_view, bool> is_written;
   options.was_written_later = [&is_written](std::string_view key) { return is_written[key]; };
   ETCDMON_TRY(reversion.plan, recovery::plan_revert(states, reversion.target, options));
-  if (is_written.empty() || !options.time_before_restore.empty()) return {};
+  if (is_written.empty() || !options.history_flag.empty()) return {};
   bool has_any = false;
   const auto add = [&](const snapshot::KeyEntry& entry, const auto& /*time*/) {
     const auto found = is_written.find(entry.key);
@@ -164,23 +194,24 @@ Result<void> plan_with_later_writes(recovery::HistoryReader& reader,
 Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReader& reader,
                                  const EarlierStates& states, recovery::KeyTarget target) {
   const auto& history = reader.history();
-  const auto& commands = history.commands;
+  auto commands = history.commands;
+  commands.history_flag = states.history_flag;
   const recovery::RevertStates logs{
       states.then.file->log, states.end ? &states.end->file->log : nullptr, history.newest()};
   recovery::RevertOptions options{.revision = logs.then.revision(),
                                   .deletes_newer = flags.on("delete-newer"),
+                                  .history_flag = states.history_flag_of_start(),
                                   .ctl = commands.ctl,
                                   .source_flags = commands.source_flags};
   // kubectl may be run in another directory.
   std::error_code ignored;
   options.patch_directory =
       std::filesystem::absolute(history.parts.back().path, ignored).parent_path();
-  if (states.then.is_before_restore) options.time_before_restore = exact_time(*states.start().time);
   Reversion reversion{.target = std::move(target),
                       .revision = options.revision,
                       .end_revision = logs.end == nullptr ? 0 : logs.end->revision(),
-                      .notes = reader.doubts(),
-                      .is_unproven = !reader.doubts().empty()};
+                      .notes = states.doubts,
+                      .is_unproven = !states.doubts.empty()};
   auto& notes = reversion.notes;
   notes.insert(notes.end(), reversion.target.notes.begin(), reversion.target.notes.end());
   if (const auto done = plan_with_later_writes(reader, logs, options, reversion); !done)
@@ -188,11 +219,34 @@ Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReade
   reversion.again =
       revert_command(commands, reversion.target, states.period, options.deletes_newer);
   if (!reversion.plan.changed_again.empty()) {
-    notes.push_back(fmt::format(
-        "To discard the later work on one of those keys too, run revert for it with --to={} alone.",
-        point_argument(states.start())));
+    notes.push_back(
+        fmt::format("To discard the later work on one of those keys too, run revert for it with "
+                    "--to={}{} alone.",
+                    point_argument(states.start()), states.history_flag));
   }
   return reversion;
+}
+
+// People type the times that they remember, and those are rarely exact. A revision is meant.
+Result<void> note_cut_burst(const Request& request, recovery::HistoryReader& present,
+                            const EarlierStates& states, bool is_end, Reversion& reversion) {
+  const auto time = (is_end ? *states.period.to : states.start()).time;
+  if (!time) return {};
+  const auto& state = is_end ? *states.end : states.then;
+  recovery::HistoryReader earlier(*request.monitor, reader_options(request));
+  if (auto used = state.is_before_restore ? earlier.use_timeline(*time) : Result<void>(); !used)
+    return used;
+  auto& reader = state.is_before_restore ? earlier : present;
+  ETCDMON_TRY(const auto burst,
+              recovery::find_burst_across(reader, reversion.target, state.file->log.revision()));
+  if (!burst) return {};
+  const bool is_from = !is_end && states.period.from;
+  const std::string_view flag = is_from ? "--from" : "--to";
+  const auto revision = is_end ? burst->last : is_from ? burst->first : burst->first - 1;
+  reversion.notes.push_back(recovery::describe_cut(
+      *burst, flag,
+      fmt::format("{}=r{}{}", flag, revision, reader.history().commands.history_flag)));
+  return {};
 }
 
 // After a period, other keys may be in use, so the way back is a period too.
@@ -433,7 +487,7 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
 
 Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& printer) {
   if (auto wrong = check_revert_request(request)) co_return *std::move(wrong);
-  const auto period = parse_period_flags(request.flags);
+  const auto period = parse_reverted_period(request.flags);
   if (!period) co_return period.error();
   for (const auto& [name, point] : {std::pair("from", period->from), std::pair("to", period->to)}) {
     if (!point || !point->time) continue;
@@ -453,6 +507,10 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
   auto reversion = plan_reversion(request.flags, reader, *states, *std::move(target));
   if (!reversion) co_return reading_failed(context, reversion.error());
   if (auto none = check_match(request, reader.history(), *reversion)) co_return *std::move(none);
+  auto compared = note_cut_burst(request, reader, *states, false, *reversion);
+  if (compared && states->end)
+    compared = note_cut_burst(request, reader, *states, true, *reversion);
+  if (!compared) co_return reading_failed(context, compared.error());
   if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
   co_return co_await apply_reversion(context, request, reader.history(), *reversion, printer);
 }

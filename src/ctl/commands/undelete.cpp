@@ -18,6 +18,7 @@
 #include "ctl/commands/history_flags.hpp"
 #include "ctl/commands/object_names.hpp"
 #include "ctl/text/go_json_writer.hpp"
+#include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/cluster_checks.hpp"
 #include "recovery/undo/deletion_text.hpp"
 #include "wire/rpc.pb.h"
@@ -213,7 +214,7 @@ std::vector<std::string> advice_for_room(const Request& request,
                                          const CheckedPlan& checked) {
   const auto& saved = history.newest();
   auto revision = saved.revision() > saved.compact_revision() ? saved.revision() : 0;
-  if (request.file) revision = checked.revision;
+  if (request.file || request.flags.is_set("history")) revision = checked.revision;
   return recovery::steps_to_make_room(checked.state, history.commands.ctl, revision);
 }
 
@@ -361,6 +362,7 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
 
 // What the newest part has is right, whatever is wrong with older files.
 bool depends_on_older_files(const UndeleteSource& source) {
+  if (source.reader.timeline() != nullptr) return true;
   const auto compacted = source.history.newest().compact_revision();
   return std::ranges::any_of(source.selection.keys, [&](const recovery::Candidate& each) {
     return selected_at(each, source.selection) <= compacted;
@@ -408,6 +410,8 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
     if (!danger.empty()) change.danger += (change.danger.empty() ? "" : "; ") + danger;
   };
   add_danger(checked->room.danger);
+  if (source.reader.timeline() != nullptr && !plan.writes.empty())
+    add_danger("the values are from before a restore, which may have removed them on purpose");
   if (source.has_unknown_deletion && !plan.writes.empty()) add_danger("the values may be outdated");
   if (has_unproven_values(source) && !plan.writes.empty()) add_danger(kUnprovenValues);
   if (!source.reader.is_complete() && depends_on_older_files(source) && !plan.writes.empty())
@@ -430,21 +434,36 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   co_return failed(done.error());
 }
 
-}  // namespace
+bool names_revision(const FlagValues& flags) {
+  return flags.is_set("deletion") || flags.number("rev") != 0;
+}
 
-Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer) {
-  if (auto wrong = check_undelete_request(request)) co_return *std::move(wrong);
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  auto search = co_await find_deletions(context, request, reader);
-  if (!search) co_return search.error();
-  UndeleteSource source{*std::move(search), reader, reader.history(),
-                        request.file ? request.file->name : "the history of the cluster",
+// For the user, a restore has deleted the keys that were written after its backup.
+Task<Result<bool>> has_rolled_back_keys(CommandContext& context, const Request& request,
+                                        const recovery::HistoryReader& reader,
+                                        const recovery::KeyTarget& target) {
+  if (reader.timeline() == nullptr || names_revision(request.flags)) co_return false;
+  auto last = recovery::select_existing(reader.history(), target, 0);
+  if (!last) co_return last.error();
+  std::erase_if(last->keys, [](const recovery::Candidate& each) { return each.has_lease; });
+  const auto missing = co_await recovery::find_missing_keys(context, last->roots, last->keys);
+  if (!missing) co_return missing.error();
+  co_return !missing->empty();
+}
+
+// `is_rolled_back`: takes the keys that the reader's timeline had at its end.
+Task<Exit> undelete_found(CommandContext& context, const Request& request,
+                          const recovery::HistoryReader& reader, recovery::FoundDeletions found,
+                          bool is_rolled_back, Printer& printer) {
+  std::string title = request.file ? request.file->name : "the history of the cluster";
+  if (const auto* const timeline = reader.timeline()) title = recovery::title_of(*timeline);
+  UndeleteSource source{std::move(found), reader, reader.history(), std::move(title),
                         request.file != nullptr};
-  const auto last_seen = request.flags.is_set("deletion")
+  const auto last_seen = request.flags.is_set("deletion") || is_rolled_back
                              ? 0
                              : recovery::last_seen_revision(source.target, source.deleted);
   source.has_unknown_deletion = last_seen != 0;
-  if (source.has_unknown_deletion || takes_existing_keys(request, source)) {
+  if (is_rolled_back || source.has_unknown_deletion || takes_existing_keys(request, source)) {
     const auto revision = std::max(last_seen, request.flags.number("rev"));
     source.deleted.vanished.erase(last_seen);
     const auto older = recovery::notes_on_gaps(std::exchange(source.deleted, {}), 0);
@@ -461,12 +480,59 @@ Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer
     if (!chosen) co_return chosen.error();
     source.selection = recovery::select_deleted(source.target, source.deleted, *chosen);
   }
+  if (const auto& flag = source.history.commands.history_flag; !flag.empty())
+    source.selection.notes.push_back(fmt::format("To name revisions of that history, add{}", flag));
   const auto exit = co_await undelete_from(context, request, source, printer);
   if (exit.code != ExitCode::kOk) co_return exit;
   if (has_unproven_values(source)) co_return Exit{ExitCode::kError, kUnprovenValues};
   if (!source.reader.has_failed() || !depends_on_older_files(source)) co_return exit;
   co_return Exit{ExitCode::kError,
                  "the result may be incomplete, because a backup or a segment could not be read"};
+}
+
+// nullopt: that timeline has nothing to bring back.
+Task<std::optional<Exit>> undelete_from_timeline(CommandContext& context, Request request,
+                                                 const backup::Timeline& timeline,
+                                                 Printer& printer) {
+  auto& flags = request.flags;
+  const auto set = flags.set(*flags.find("history"), recovery::history_argument(timeline));
+  if (!set) co_return failed(set.error());
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  auto found = co_await find_deletions(context, request, reader);
+  if (!found) co_return found.error();
+  const auto is_rolled_back =
+      co_await has_rolled_back_keys(context, request, reader, found->target);
+  if (!is_rolled_back) co_return failed(is_rolled_back.error());
+  if (!*is_rolled_back && found->deleted.choices(found->target.parent).empty())
+    co_return std::nullopt;
+  co_return co_await undelete_found(context, request, reader, *std::move(found), *is_rolled_back,
+                                    printer);
+}
+
+}  // namespace
+
+Task<Exit> run_undelete(CommandContext& context, const Request& request, Printer& printer) {
+  if (auto wrong = check_undelete_request(request)) co_return *std::move(wrong);
+  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  auto found = co_await find_deletions(context, request, reader);
+  auto unsearched = reader.earlier_timelines();
+  // A second run must not go on to other keys, so a deletion that is undone counts too.
+  if (found && !names_revision(request.flags) && found->deleted.deletions.empty() &&
+      found->deleted.vanished.empty()) {
+    for (const auto& timeline : unsearched) {
+      if (!timeline.is_related) continue;
+      const auto exit = co_await undelete_from_timeline(context, request, timeline, printer);
+      if (exit) co_return *exit;
+    }
+    std::erase_if(unsearched, [](const backup::Timeline& each) { return each.is_related; });
+  }
+  print_undelete_notes(recovery::describe_unsearched(unsearched));
+  if (!found) co_return found.error();
+  const auto is_rolled_back =
+      co_await has_rolled_back_keys(context, request, reader, found->target);
+  if (!is_rolled_back) co_return failed(is_rolled_back.error());
+  co_return co_await undelete_found(context, request, reader, *std::move(found), *is_rolled_back,
+                                    printer);
 }
 
 }  // namespace etcdmon::ctl

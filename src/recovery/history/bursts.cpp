@@ -114,6 +114,8 @@ class BurstGrouping {
     });
   }
 
+  void keep_whole(ChangeRun changes) { add_burst(changes); }
+
   std::vector<Burst> take() && { return std::move(bursts_); }
 
  private:
@@ -279,6 +281,45 @@ std::vector<Burst> BurstFinder::take_since(std::int64_t revision) {
   auto bursts = std::move(grouping).take();
   std::ranges::stable_sort(bursts, std::greater(), &Burst::first);
   return bursts;
+}
+
+Result<std::optional<Burst>> BurstFinder::between(const JoinedLog& before, const JoinedLog& after,
+                                                  const KeyTarget& target) {
+  const auto keys = target.keys();
+  ETCDMON_TRY(const auto old_keys, before.keys_at(keys.range, 0));
+  ETCDMON_TRY(const auto new_keys, after.keys_at(keys.range, 0));
+  std::unordered_map<std::string_view, JoinedLog::Position> missing;
+  for (const auto position : old_keys)
+    if (const auto key = before.at(position).key; keys.has(key)) missing.emplace(key, position);
+  BurstFinder finder(target);
+  for (const auto position : new_keys) {
+    auto entry = after.at(position);
+    const auto old = missing.extract(entry.key);
+    if (!keys.has(entry.key) || entry.revision <= before.revision()) continue;
+    if (old && before.at(old.mapped()).value == entry.value) continue;
+    // The old version shows whether only the status has changed.
+    if (old) finder.add(before.at(old.mapped()), std::nullopt);
+    entry.version = old ? 2 : 1;
+    finder.add(entry, std::nullopt);
+  }
+  for (const auto& [key, position] : missing) {
+    // Such a key goes with its client.
+    if (before.at(position).lease != 0) continue;
+    snapshot::KeyEntry deletion{.key = key, .revision = after.revision()};
+    deletion.is_deletion = true;
+    finder.add(deletion, std::nullopt);
+  }
+  const auto first = before.revision() + 1;
+  auto changes = finder.without_routine(first);
+  std::erase_if(changes, [first](const BurstChange* each) { return each->revision < first; });
+  if (changes.empty()) return std::nullopt;
+  BurstGrouping grouping(target, first);
+  grouping.keep_whole(changes);
+  auto burst = std::move(grouping).take().front();
+  burst.first = first;
+  burst.last = after.revision();
+  burst.is_gap = true;
+  return burst;
 }
 
 }  // namespace etcdmon::recovery

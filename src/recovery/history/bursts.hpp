@@ -32,6 +32,7 @@ struct Burst {
 
   bool has_revertible_keys = false;  ///< `revert` writes them, or prints their patches
   bool has_new_plain_keys = false;
+  bool is_gap = false;  ///< its single changes are unknown; the states around them differ this way
   std::int64_t object_deletion = 0;  ///< where it first deletes a Kubernetes object; 0: nowhere
 
   std::size_t keys() const { return created + overwritten + deleted; }
@@ -62,6 +63,10 @@ class BurstFinder {
   /// Removes the bursts that reach `revision`, and returns them, the newest first. Add some minutes
   /// of older changes before, which show where these bursts begin and what they have changed.
   std::vector<Burst> take_since(std::int64_t revision);
+  /// For a gap in the history: all differences between two states, which it takes for one burst.
+  /// nullopt: there are none, apart from routine ones.
+  static Result<std::optional<Burst>> between(const JoinedLog& before, const JoinedLog& after,
+                                              const KeyTarget& target);
   const RoutineChanges& routine() const { return routine_; }
 
   struct Change {

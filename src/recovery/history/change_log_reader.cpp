@@ -111,7 +111,8 @@ ChangeLogReader::ChangeLogReader(const MonitorData& monitor, StoredFiles files,
   if (cluster_.none() && !all.empty()) cluster_ = all[0].cluster_id.value_or(ClusterId());
 }
 
-bool ChangeLogReader::is_present(const backup::Stretch& stretch) const {
+bool ChangeLogReader::is_selected(const backup::Stretch& stretch) const {
+  if (earlier_) return earlier_->has(stretch);
   return (cluster_.none() || stretch.chain.cluster == cluster_) &&
          !catalogue_.precedes_restore(stretch);
 }
@@ -119,13 +120,14 @@ bool ChangeLogReader::is_present(const backup::Stretch& stretch) const {
 std::vector<const backup::Stretch*> ChangeLogReader::stretches() const {
   std::vector<const backup::Stretch*> present;
   for (const auto& each : catalogue_.coverage().stretches)
-    if (!failure_ && is_present(each)) present.push_back(&each);
+    if (!failure_ && is_selected(each)) present.push_back(&each);
   return present;
 }
 
 std::vector<backup::BackupRecord> ChangeLogReader::backups() const {
   auto present = catalogue_.files().backups;
   std::erase_if(present, [this](const backup::BackupRecord& each) {
+    if (earlier_) return !earlier_->has(each.taken_at);
     return !cluster_.none() && each.cluster_id && *each.cluster_id != cluster_;
   });
   return present;
@@ -136,8 +138,11 @@ void ChangeLogReader::set_present_history(KnownChanges known) {
   if (const auto present = stretches(); !present.empty())
     times_.set_log_end(present.back()->last, present.back()->until);
   WallTime until{};
-  for (const auto& each : catalogue_.coverage().stretches)
-    if (!is_present(each)) until = std::max(until, each.until);
+  for (const auto& each : catalogue_.coverage().stretches) {
+    // The commands search the earlier timelines, or name them.
+    if (!is_selected(each) && !catalogue_.precedes_restore(each))
+      until = std::max(until, each.until);
+  }
   if (until == WallTime()) return;
   reports_.note(fmt::format(
       "The change log up to {} is not searched: it is from before a restore, or from another "

@@ -8,6 +8,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "backup/catalogue.hpp"
@@ -34,6 +35,9 @@ struct BackwardSearch {
   std::function<void(const snapshot::KeyEntry&, const std::optional<ChangeTime>&)> on_change{};
   /// All changes since `revision` were visited. False ends the search. May be empty.
   std::function<bool(std::int64_t revision, std::optional<WallTime> time)> on_reached{};
+  /// No source has these revisions, and older ones follow. It may use the reader. `time`: when the
+  /// gap began, if that is known. May be empty.
+  std::function<Result<void>(RevisionRange gap, std::optional<WallTime> time)> on_gap{};
 };
 
 /// The keys at an earlier moment, and what the catalogue says about it.
@@ -45,9 +49,9 @@ struct PastState {
   bool is_before_restore = false;  ///< its revisions may now stand for other changes
 };
 
-/// A time may name a state from before a restore. Revisions, lists and searches are limited to the
-/// present history, where each revision has one meaning. A file that cannot be used is reported,
-/// and discarded from the catalogue.
+/// A time may name any stored state. Revisions, lists and searches are limited to one timeline,
+/// where each revision has one meaning: the present one, unless select() names another. A file that
+/// cannot be used is reported, and discarded from the catalogue.
 ///
 /// Threads:  one; the calls block.
 /// Lifetime: the monitor and the times must outlive it.
@@ -68,14 +72,18 @@ class ChangeLogReader {
                   Reports reports);
 
   const backup::Catalogue& catalogue() const { return catalogue_; }
-  /// Of the present history, the oldest first.
+  /// Of the timeline, the oldest first.
   std::vector<const backup::Stretch*> stretches() const;
-  /// Of the present cluster, the newest first.
+  /// Those that may belong to the timeline, the newest first.
   std::vector<backup::BackupRecord> backups() const;
 
   /// Call it before the present history is read: segments that contradict `known` are not used.
   /// Says which part of the log is left out.
   void set_present_history(KnownChanges known);
+  /// Instead of that: reads one of Catalogue::earlier_timelines().
+  void select(backup::Timeline timeline) { earlier_ = std::move(timeline); }
+  /// Null: it reads the present timeline.
+  const backup::Timeline* earlier() const { return earlier_ ? &*earlier_ : nullptr; }
 
   /// One part for each stretch that has some of the revisions, the newest first.
   /// `later`: for the keys that were deleted after them.
@@ -97,7 +105,7 @@ class ChangeLogReader {
   std::vector<std::int64_t> base_revisions() const;
 
  private:
-  bool is_present(const backup::Stretch& stretch) const;
+  bool is_selected(const backup::Stretch& stretch) const;
   Result<std::vector<backup::SegmentFault>> walk(const std::vector<backup::SegmentPart>& parts,
                                                  const backup::Walk& how,
                                                  const backup::SegmentVisitor& visitor);
@@ -118,6 +126,7 @@ class ChangeLogReader {
   const MonitorData& monitor_;
   backup::Catalogue catalogue_;
   ClusterId cluster_;
+  std::optional<backup::Timeline> earlier_;
   std::string scratch_directory_;
   RevisionTimes& times_;
   Reports reports_;

@@ -11,6 +11,7 @@
 #include "base/moment.hpp"
 #include "base/time_text.hpp"
 #include "etcd/kv.hpp"
+#include "recovery/history/timeline_text.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::recovery {
@@ -163,17 +164,51 @@ Result<SharedDatabase> HistoryReader::use_newest_backup() {
   return SharedDatabase();
 }
 
+Result<void> HistoryReader::use_timeline(WallTime time) {
+  cluster_ = Cluster{.revision = kAnyRevision, .compact_revision = kAnyRevision};
+  if (auto listed = list_stored(Need::kRequired); !listed) return listed;
+  if (!stored_.log)
+    return Error{ErrorCode::kFailedPrecondition, "--history needs backups: " + advice_for_older()};
+  if (auto one = stored_.log->catalogue().require_one_cluster(); !one) return one;
+  const auto all = earlier_timelines();
+  const auto found = std::ranges::find_if(all, [time](const auto& each) { return each.has(time); });
+  if (found == all.end()) return no_timeline_at(time, all);
+  stored_.log->select(*found);
+  stored_.knows_present = true;
+  history_.commands.history_flag = " --history=" + history_argument(*found);
+  return {};
+}
+
+Result<void> HistoryReader::add_end_of_timeline() {
+  const auto last = timeline()->last_revision;
+  if (auto added = add_changes({{last, last}, NeededChanges::kAll}); !added) return added;
+  if (!history_.has(last))
+    return Error{ErrorCode::kUnavailable, title_of(*timeline()) + " cannot be read"};
+  cluster_ = Cluster{.revision = last, .compact_revision = history_.newest().compact_revision()};
+  return {};
+}
+
+std::vector<backup::Timeline> HistoryReader::earlier_timelines() const {
+  if (!stored_.log || timeline() != nullptr) return {};
+  return stored_.log->catalogue().earlier_timelines();
+}
+
 void HistoryReader::add_saved_snapshots(std::int64_t compact_revision) {
   cluster_->compact_revision = compact_revision;
+  // The monitor's files were listed before it was known that they are needed.
+  const auto end = stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
+  if (stored_.was_given_up) --problems_;
+  if (stored_.was_given_up || (end && end->revision < compact_revision)) stored_ = {};
   if (!history_.parts.empty()) return;
   const SavedSnapshots snapshots(monitor_, options_.snapshot_directory, cluster_->id.value_or(0),
                                  options_.note);
   history_.parts = snapshots.read(cluster_->fits).parts;
 }
 
-Result<void> HistoryReader::list_stored() {
+Result<void> HistoryReader::list_stored(Need need) {
   stored_.is_listed = true;
-  auto files = monitor_.list();
+  auto files = monitor_.list(need);
+  stored_.was_given_up = !files && need == Need::kOptional;
   if (!files && files.error().code == ErrorCode::kCancelled) return files.error();
   stored_.is_configured = !files || files->has_value();
   if (!files) report_problem("the backups cannot be listed: " + files.error().message);
@@ -199,13 +234,16 @@ Result<void> HistoryReader::list_stored() {
 
 Result<const ChangeLogReader*> HistoryReader::change_log() {
   if (!stored_.is_listed) {
-    auto listed = list_stored();
+    // Without a compaction, the cluster has all changes itself.
+    const bool is_optional = is_answered_ || (cluster_ && cluster_->compact_revision == 0);
+    const auto need = is_optional ? Need::kOptional : Need::kRequired;
+    auto listed = list_stored(need);
     // What etcd has compacted since the last segment is only in the memory of the capture.
     const auto end = listed && stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
     if (end && cluster_ && cluster_->compact_revision != kAnyRevision &&
         end->revision < cluster_->compact_revision && monitor_.ask_to_store()) {
       stored_ = {};
-      listed = list_stored();
+      listed = list_stored(need);
     }
     if (!listed) return listed.error();
   }
@@ -216,20 +254,27 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
     stored_.log.reset();
     return nullptr;
   }
+  auto known = cluster_->known;
   if (fresh_.file && !stored_.log->stretches().empty()) {
-    ETCDMON_TRY(cluster_->known, KnownChanges::of(fresh_.file->log.base()));
+    ETCDMON_TRY(known, KnownChanges::of(fresh_.file->log.base()));
   }
-  stored_.log->set_present_history(std::move(cluster_->known));
+  stored_.log->set_present_history(std::move(known));
   return stored_.log.get();
+}
+
+// The newest one that has not compacted the changes of `revision`; it may end before them.
+const KeyHistory::Part* HistoryReader::snapshot_before(std::int64_t revision) const {
+  const auto part = std::find_if(history_.parts.rbegin(), history_.parts.rend(), [&](auto& each) {
+    return each.file->log.compact_revision() < revision;
+  });
+  return part == history_.parts.rend() ? nullptr : &*part;
 }
 
 // Visits the newest of the revisions that one snapshot has. Returns the next revision to search.
 Result<std::int64_t> HistoryReader::search_snapshots(const BackwardSearch& search) const {
   const auto [first, last] = search.revisions;
-  const auto part = std::find_if(history_.parts.rbegin(), history_.parts.rend(), [&](auto& each) {
-    return each.file->log.compact_revision() < search.revisions.last;
-  });
-  if (part == history_.parts.rend()) return first - 1;
+  const auto* const part = snapshot_before(last);
+  if (part == nullptr) return first - 1;
   const auto& log = part->file->log.base();
   if (log.revision() < last) return std::max(log.revision(), first - 1);
   const auto begin = std::max(first, log.compact_revision() + 1);
@@ -249,7 +294,7 @@ Result<SearchEnd> HistoryReader::search_backwards(const BackwardSearch& search) 
   const auto stretches = [log] {
     return log == nullptr ? std::vector<const backup::Stretch*>() : log->stretches();
   };
-  auto next = history_.newest().revision();
+  auto next = history_.parts.empty() ? 0 : history_.newest().revision();
   if (const auto all = stretches(); !fresh_.file && !all.empty())
     next = std::max(next, all.back()->last);
   next = std::min(next, search.revisions.last);
@@ -257,8 +302,6 @@ Result<SearchEnd> HistoryReader::search_backwards(const BackwardSearch& search) 
   bool goes_on = true;
   auto step = search;
   step.on_reached = [&](std::int64_t revision, std::optional<WallTime> time) {
-    // The part between the previous source and this one is missing.
-    if (end.revision > next + 1) end.gaps.push_back({next + 1, end.revision - 1});
     end.revision = revision;
     next = revision - 1;
     goes_on = !search.on_reached || search.on_reached(revision, time);
@@ -269,8 +312,21 @@ Result<SearchEnd> HistoryReader::search_backwards(const BackwardSearch& search) 
     const backup::Stretch* stretch = nullptr;
     for (const auto* const each : stretches())
       if (each->first <= next) stretch = each;
+    const bool is_logged = stretch != nullptr && stretch->last >= next;
+    const auto* const part = snapshot_before(next);
+    // The part between the previous source and this one is missing.
+    if (const RevisionRange gap{next + 1, end.revision - 1};
+        gap.first <= gap.last &&
+        (is_logged || (part != nullptr && part->file->log.base().revision() >= next))) {
+      end.gaps.push_back(gap);
+      end.revision = gap.first;
+      const auto began = is_logged ? std::optional(stretch->until) : std::nullopt;
+      if (const auto done = search.on_gap ? search.on_gap(gap, began) : Result<void>(); !done)
+        return done.error();
+      continue;
+    }
     step.revisions = {search.revisions.first, next};
-    if (stretch != nullptr && stretch->last >= next) {
+    if (is_logged) {
       if (const auto done = stored_.log->search_backwards(*stretch, step); !done)
         return done.error();
       continue;
@@ -288,6 +344,11 @@ void HistoryReader::add_part(KeyHistory::Part part) {
   const auto name = part.path;
   const bool fits = !cluster_->fits || cluster_->fits(part.file->log.base());
   if (fits && history_.insert(std::move(part))) return;
+  // The commands search the earlier timelines separately.
+  for (const auto& timeline : earlier_timelines()) {
+    for (const auto& each : stored_.log->catalogue().files().backups)
+      if (each.name == name && timeline.has(each.taken_at)) return;
+  }
   options_.note(
       fmt::format("Warning: the backup {} is not used: it is from before a restore, or from "
                   "another cluster with the same ID. --file reads it.",
@@ -404,7 +465,8 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
   const auto begun = std::chrono::steady_clock::now();
   for (bool is_first = true;; is_first = false) {
     if (!is_first) stored_ = {};
-    if (const auto listed = stored_.is_listed ? Result<void>() : list_stored(); !listed)
+    if (const auto listed = stored_.is_listed ? Result<void>() : list_stored(Need::kRequired);
+        !listed)
       co_return listed.error();
     if (!stored_.log) {
       co_return Error{
@@ -412,7 +474,7 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
           "only the monitor's change log knows the times of changes: " + advice_for_older()};
     }
     const auto end = end_of_stored(*stored_.log);
-    if (!end || time <= end->time) co_return 0;
+    if (!end || !backup::is_after_log(time, end->time)) co_return 0;
     const auto now = co_await read_any_key(cluster);
     const bool continues = now && now->header().revision() >= end->revision &&
                            (!end->cluster || end->cluster->value == now->header().cluster_id());
@@ -453,6 +515,12 @@ Task<Result<PastState>> HistoryReader::state_at(etcd::MemberConnections& cluster
   }
   if (!cluster_) cluster_ = Cluster{.revision = kAnyRevision, .compact_revision = kAnyRevision};
   auto state = state_at_revision(point.revision);
+  if (timeline() != nullptr) {
+    if (state) co_return PastState{.file = *std::move(state), .is_before_restore = true};
+    if (state.error().code != ErrorCode::kOutOfRange) co_return state.error();
+    co_return Error{ErrorCode::kOutOfRange, fmt::format("revision {} is not stored in {}",
+                                                        point.revision, title_of(*timeline()))};
+  }
   if (!state && state.error().code == ErrorCode::kOutOfRange && !fresh_.file) {
     const auto usable = describe_coverage();
     const bool is_configured = stored_.is_configured;

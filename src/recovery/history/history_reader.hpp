@@ -62,7 +62,7 @@ class HistoryReader {
   /// Whether it has found a configuration with backups.
   bool has_stored_files() const { return stored_.is_configured; }
 
-  // The history begins with one of these four.
+  // The history begins with one of these five.
 
   /// Nothing else is read then.
   void use_file(const SharedDatabase& file);
@@ -73,6 +73,20 @@ class HistoryReader {
   void use_sample(const wire::RangeResponse& keys);
   /// For a cluster that is down. Null: there is no backup.
   Result<SharedDatabase> use_newest_backup();
+  /// Reads the timeline that the cluster had at `time`, which a restore has ended. Printed commands
+  /// then have --history. Errors: also kOutOfRange, with the stored ones.
+  Result<void> use_timeline(WallTime time);
+
+  /// After use_timeline(): adds what a snapshot at the end of the timeline would have had.
+  Result<void> add_end_of_timeline();
+  /// Null: it reads the present timeline.
+  const backup::Timeline* timeline() const {
+    return stored_.log ? stored_.log->earlier() : nullptr;
+  }
+  /// The newest first. Empty before change_log(), and after use_timeline().
+  std::vector<backup::Timeline> earlier_timelines() const;
+  /// The history has the answer already, so the monitor's files can only add times and choices.
+  void set_answered() { is_answered_ = true; }
 
   /// After use_sample(), once the cluster has revealed its compaction.
   void add_saved_snapshots(std::int64_t compact_revision);
@@ -89,6 +103,8 @@ class HistoryReader {
   /// False: the limit for one command is reached, so it was not read.
   Result<bool> add_backup(const backup::BackupRecord& record);
 
+  /// From the history, the change log or a backup. Errors: also kOutOfRange.
+  Result<SharedDatabase> state_at_revision(std::int64_t revision);
   /// The keys as they were at `point`. Asks the cluster only if the change log does not have them.
   /// For a time that the log has not reached, it waits for the next segment only if `keys` changed
   /// within seconds of that time; other keys may then be some seconds older.
@@ -118,6 +134,7 @@ class HistoryReader {
     bool is_listed = false;
     bool is_configured = false;
     bool is_accessible = true;
+    bool was_given_up = false;  ///< they were optional, and could not be listed in time
     std::optional<Duration> segment_interval{};
     std::unique_ptr<ChangeLogReader> log{};
     bool knows_present = false;  ///< set_present_history() was called
@@ -125,10 +142,10 @@ class HistoryReader {
     std::uint64_t read_bytes = 0;
   };
 
-  Result<void> list_stored();
+  Result<void> list_stored(Need need);
   void add_part(KeyHistory::Part part);
   void report_problem(std::string_view clause);
-  Result<SharedDatabase> state_at_revision(std::int64_t revision);
+  const KeyHistory::Part* snapshot_before(std::int64_t revision) const;
   Result<std::int64_t> search_snapshots(const BackwardSearch& search) const;
   Task<Result<std::int64_t>> revision_after_log(etcd::MemberConnections& cluster,
                                                 async::BlockingPool& pool, WallTime time,
@@ -147,6 +164,7 @@ class HistoryReader {
   KeyHistory::Part fresh_;  ///< the snapshot of use_cluster()
   std::optional<Cluster> cluster_;
   Stored stored_;
+  bool is_answered_ = false;
   std::size_t problems_ = 0;
   std::vector<std::string> doubts_;
 };

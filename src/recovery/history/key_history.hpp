@@ -20,6 +20,7 @@ struct PrintedCommands {
   std::string ctl = "etcd-monitor ctl";            ///< with the flags for the same cluster
   std::string ctl_for_files = "etcd-monitor ctl";  ///< with those for the same backups
   std::string source_flags{};                      ///< " --file=backup.db", " --snapshot-dir=saved"
+  std::string history_flag{};  ///< " --history=TIME" if the revisions are from before a restore
 };
 
 /// Where a command can read a value again.

@@ -13,15 +13,40 @@ constexpr std::chrono::minutes kContextOfBursts{10};
 // Each takes about 150 bytes.
 constexpr std::size_t kMaxHeldChanges = 300'000;
 
+// A compaction may have taken the state at the end of the gap too. 0: no later one is stored.
+Result<std::int64_t> first_state_after(HistoryReader& reader, RevisionRange gap) {
+  auto first = kAllRevisions.last;
+  const auto consider = [&](std::int64_t compacted, std::int64_t revision) {
+    if (revision >= gap.last) first = std::min(first, std::max(compacted, gap.last));
+  };
+  for (const auto& part : reader.history().parts)
+    consider(part.file->log.compact_revision(), part.file->log.revision());
+  ETCDMON_TRY(const auto backups, reader.unread_backups());
+  for (const auto& each : backups) consider(each.compact_revision, each.revision);
+  return first == kAllRevisions.last ? 0 : first;
+}
+
+// nullopt: the keys are the same on both sides, or one side is not stored.
+Result<std::optional<Burst>> burst_in_gap(HistoryReader& reader, const KeyTarget& target,
+                                          RevisionRange gap) {
+  ETCDMON_TRY(const auto end, first_state_after(reader, gap));
+  if (end == 0) return std::nullopt;
+  const auto before = reader.state_at_revision(gap.first - 1);
+  const auto after = before ? reader.state_at_revision(end) : before;
+  if (!after && after.error().code != ErrorCode::kOutOfRange) return after.error();
+  if (!after) return std::nullopt;
+  return BurstFinder::between((*before)->log, (*after)->log, target);
+}
+
 /// Decides when the search has gone far enough back to list what it has passed.
 class BurstSearcher {
  public:
   using Listener = std::function<bool(const std::vector<Burst>&)>;
 
   BurstSearcher(const KeyTarget& target, const Period& period, const Listener& on_bursts)
-      : finder_(target), period_(period), on_bursts_(on_bursts) {}
+      : target_(target), finder_(target), period_(period), on_bursts_(on_bursts) {}
 
-  Result<BurstSearchEnd> run(HistoryReader& reader, KeySet keys) {
+  Result<BurstSearchEnd> run(HistoryReader& reader) {
     ETCDMON_TRY(const auto revisions, revisions_around(reader, period_));
     const auto add = [this](const snapshot::KeyEntry& entry,
                             const std::optional<ChangeTime>& time) { finder_.add(entry, time); };
@@ -32,8 +57,17 @@ class BurstSearcher {
       goes_on = !time || list_if_due({revision, *time});
       return goes_on;
     };
+    const auto on_gap = [&](RevisionRange gap, std::optional<WallTime> began) -> Result<void> {
+      ETCDMON_TRY(auto burst, burst_in_gap(reader, target_, gap));
+      if (!burst) return {};
+      if (began)
+        burst->began = {*began, std::max(*began, oldest.value_or(SystemClock{}.now().wall))};
+      burst->ended = burst->began;
+      in_gaps_.push_back(*std::move(burst));
+      return {};
+    };
     ETCDMON_TRY(auto reached,
-                reader.search_backwards({std::move(keys), revisions, add, on_reached}));
+                reader.search_backwards({target_.keys(), revisions, add, on_reached, on_gap}));
     if (goes_on) {
       list_since(0);
       end_.revision = reached.revision;
@@ -54,6 +88,9 @@ class BurstSearcher {
 
   bool list_since(std::int64_t revision) {
     auto bursts = finder_.take_since(revision);
+    for (; !in_gaps_.empty() && in_gaps_.front().last >= revision; in_gaps_.pop_front())
+      bursts.push_back(std::move(in_gaps_.front()));
+    std::ranges::stable_sort(bursts, std::greater(), &Burst::first);
     std::erase_if(bursts, [this](const Burst& each) {
       std::optional<ChangeTime> time;
       if (each.began && each.ended) time = {each.began->earliest, each.ended->latest};
@@ -84,7 +121,9 @@ class BurstSearcher {
     return period_.from || end_.bursts == 0 || *newest_ - place.time < kListedAtOnce;
   }
 
+  const KeyTarget& target_;
   BurstFinder finder_;
+  std::deque<Burst> in_gaps_;  ///< not listed yet, the newest first
   const Period& period_;
   const Listener& on_bursts_;
   std::optional<WallTime> newest_;
@@ -120,7 +159,21 @@ Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& peri
 Result<BurstSearchEnd> search_bursts(
     HistoryReader& reader, const KeyTarget& target, const Period& period,
     const std::function<bool(const std::vector<Burst>&)>& on_bursts) {
-  return BurstSearcher(target, period, on_bursts).run(reader, target.keys());
+  return BurstSearcher(target, period, on_bursts).run(reader);
+}
+
+Result<std::optional<Burst>> find_burst_across(HistoryReader& reader, const KeyTarget& target,
+                                               std::int64_t revision) {
+  std::optional<Burst> largest;
+  const Period around{.from = backup::PointInTime{.revision = revision},
+                      .to = backup::PointInTime{.revision = revision}};
+  const auto done = search_bursts(reader, target, around, [&](const std::vector<Burst>& bursts) {
+    for (const auto& each : bursts)
+      if (each.last > revision && (!largest || each.keys() > largest->keys())) largest = each;
+    return true;
+  });
+  if (!done) return done.error();
+  return largest;
 }
 
 }  // namespace etcdmon::recovery

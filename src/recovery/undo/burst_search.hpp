@@ -36,9 +36,14 @@ struct BurstSearchEnd {
 
 /// Calls `on_bursts` for about an hour at a time, with those that overlap `period`; false ends the
 /// search. Without `period.from`, it ends with the first hour that has any.
+/// What has changed in a gap of the history is one burst, if the states around it are stored.
 /// `reader`: its history has begun. Errors: those of the reader.
 Result<BurstSearchEnd> search_bursts(
     HistoryReader& reader, const KeyTarget& target, const Period& period,
     const std::function<bool(const std::vector<Burst>&)>& on_bursts);
+
+/// The burst that has changes both up to `revision` and after it; nullopt: there is none.
+Result<std::optional<Burst>> find_burst_across(HistoryReader& reader, const KeyTarget& target,
+                                               std::int64_t revision);
 
 }  // namespace etcdmon::recovery

@@ -55,16 +55,18 @@ std::vector<std::string> undo_commands(const PrintedCommands& commands, const Ke
   std::vector<std::string> found;
   // With the user's own name, a namespace or definition returns with all its objects.
   if (burst.object_deletion != 0) {
-    found.push_back(fmt::format("{} undelete --deletion={}{} {}", commands.ctl,
-                                burst.object_deletion, commands.source_flags, target.argument()));
+    const auto which = burst.is_gap ? fmt::format("--rev={}", burst.first - 1)
+                                    : fmt::format("--deletion={}", burst.object_deletion);
+    found.push_back(fmt::format("{} undelete {}{}{} {}", commands.ctl, which, commands.history_flag,
+                                commands.source_flags, target.argument()));
   }
   if (burst.has_revertible_keys) {
     // `revert` has no --file.
     const auto& flags = commands.source_flags;
-    found.push_back(fmt::format("{} revert --from=r{} --to=r{}{}{} {}", commands.ctl, burst.first,
-                                burst.last, burst.has_new_plain_keys ? " --delete-newer" : "",
-                                flags.starts_with(" --file=") ? "" : flags,
-                                burst.scope.argument()));
+    found.push_back(
+        fmt::format("{} revert --from=r{} --to=r{}{}{}{} {}", commands.ctl, burst.first, burst.last,
+                    commands.history_flag, burst.has_new_plain_keys ? " --delete-newer" : "",
+                    flags.starts_with(" --file=") ? "" : flags, burst.scope.argument()));
   }
   return found;
 }
@@ -87,11 +89,16 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
   for (const auto* const each : shown) {
     lines.push_back(summary_of_burst(*each));
     lines.push_back("  " + keys_of_burst(*each));
-    if (each->first < each->last && each->began &&
-        each->began->latest - each->began->earliest > kMaxPauseInAccident * 2)
+    if (each->is_gap) {
+      lines.emplace_back(
+          "  This is the result of a gap in the history, so these changes may be unrelated. Check "
+          "each key in the plan.");
+    } else if (each->first < each->last && each->began &&
+               each->began->latest - each->began->earliest > kMaxPauseInAccident * 2) {
       lines.emplace_back(
           "  Their exact times are unknown, so these changes may be unrelated. Check each key in "
           "the plan.");
+    }
     const auto undo = undo_commands(commands, target, *each);
     for (const auto& command : undo) lines.push_back("  " + command);
     if (!undo.empty()) continue;
@@ -106,6 +113,13 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
         hidden));
   }
   return lines;
+}
+
+std::string describe_cut(const Burst& burst, std::string_view flag, std::string_view remedy) {
+  return fmt::format(
+      "Warning: {} cuts through a burst of changes, so a part of it is not reverted. {}. To revert "
+      "all of it, use {}.",
+      flag, summary_of_burst(burst), remedy);
 }
 
 std::vector<std::string> describe_routine(const RoutineChanges& routine) {

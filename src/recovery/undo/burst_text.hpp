@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "recovery/history/bursts.hpp"
@@ -17,6 +18,9 @@ std::vector<std::string> undo_commands(const PrintedCommands& commands, const Ke
 /// `bursts`: the newest first. Of a long list, it describes the newest and the largest.
 std::vector<std::string> describe_bursts(const PrintedCommands& commands, const KeyTarget& target,
                                          const std::vector<Burst>& bursts);
+
+/// For a `revert` whose `flag` names a time within the burst. `remedy`: the flags that include it.
+std::string describe_cut(const Burst& burst, std::string_view flag, std::string_view remedy);
 
 /// Sentences that say what is not listed, and how to see it.
 std::vector<std::string> describe_routine(const RoutineChanges& routine);

@@ -53,6 +53,7 @@ class DeletionSearcher {
   Task<Result<FoundDeletions>> run() {
     co_await find_target();
     reader_.keep_snapshots(needed_snapshots());
+    if (!is_list() && !wrong_ && has_match()) reader_.set_answered();
     Result<void> done;
     if (!has_wrong_arguments()) done = co_await search_change_log();
     if (done && needs_backups()) done = co_await search_backups();

@@ -44,24 +44,18 @@ bool have_same_content(const KeyEntry* one, const KeyEntry* other) {
 }
 
 std::string command_to_print(const KeyEntry& then, const RevertOptions& options) {
-  const auto& time = options.time_before_restore;
-  return fmt::format("{} {} --at={}{} {}", options.ctl, read_object(then.value) ? "decode" : "get",
-                     time.empty() ? fmt::format("r{}", options.revision) : time,
-                     whole_json_of(then.value) ? " --manifest" : "", key_argument(then.key));
+  return fmt::format("{} {} --at=r{}{}{} {}", options.ctl,
+                     read_object(then.value) ? "decode" : "get", options.revision,
+                     options.history_flag, whole_json_of(then.value) ? " --manifest" : "",
+                     key_argument(then.key));
 }
 
 std::string undelete_of(const KeyEntry& then, const RevertOptions& options) {
-  return fmt::format("{} undelete --rev={}{} {}", options.ctl, options.revision,
-                     options.source_flags, key_argument(then.key));
+  return fmt::format("{} undelete --rev={}{}{} {}", options.ctl, options.revision,
+                     options.history_flag, options.source_flags, key_argument(then.key));
 }
 
 LeftOutKey advice_for_deleted(const KeyEntry& then, const RevertOptions& options) {
-  if (!options.time_before_restore.empty()) {
-    return {then.key, LeftOutKey::Kind::kBlocked,
-            "The old Kubernetes object is from before a restore, so undelete cannot check it. "
-            "These commands print it",
-            command_to_print(then, options)};
-  }
   return {then.key, LeftOutKey::Kind::kBlocked,
           "The Kubernetes object was deleted. These commands check it and restore it",
           undelete_of(then, options)};
@@ -72,8 +66,7 @@ const char* risk_of_deletion(const KeyEntry& then, const KeyEntry& now, const Ob
                              const RevertOptions& options) {
   if (path.resource() != "secrets" && path.resource() != "configmaps")
     return "Kubernetes would also delete what depends on it";
-  if (!options.time_before_restore.empty())
-    return "undelete cannot read values from before a restore";
+  if (!options.history_flag.empty()) return "the restore may have replaced it with another object";
   if (then.create_revision != now.create_revision)
     return "it was created again, so the owner of the old one may be gone";
   if (encryption_of(then.value).starts_with("kms:v1:") || !options.is_key_in_use ||

@@ -18,8 +18,7 @@ namespace etcdmon::recovery {
 struct RevertOptions {
   std::int64_t revision = 0;  ///< of the earlier state
   bool deletes_newer = false;
-  /// For --at, if that state is from before a restore, where revisions are ambiguous. Else empty.
-  std::string time_before_restore{};
+  std::string history_flag{};  ///< as in PrintedCommands, for that revision
   std::string ctl{};           ///< the program with its flags, for printed commands
   std::string source_flags{};  ///< with which `undelete` finds the same snapshots
   std::filesystem::path patch_directory{};

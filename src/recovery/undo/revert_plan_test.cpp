@@ -85,12 +85,12 @@ TEST(RevertPlan, AdvisesADeletionOnlyIfTheOldValueCanReturn) {
     bool is_advised = false;
     bool is_key_in_use = true;
     std::int64_t created = 1;
-    std::string time_before_restore{};
+    std::string history_flag{};
   } cases[] = {
       {kSecret, kOld, true},
       {kSecret, kOld, false, false},
       {kSecret, kOld, false, true, 8},
-      {kSecret, kOld, false, true, 1, "2026-01-01T00:00:00Z"},
+      {kSecret, kOld, false, true, 1, " --history=2026-01-01T00:00:00Z"},
       {kSecret, "k8s:enc:kms:v1:vault:old"},
       {kSecret, "\xd9\xd9\xf7"},
       {"/registry/persistentvolumeclaims/shop/data", kOld},
@@ -103,7 +103,7 @@ TEST(RevertPlan, AdvisesADeletionOnlyIfTheOldValueCanReturn) {
     RevertPlan plan;
     plan.add(&then, &now, {},
              {.revision = 7,
-              .time_before_restore = each.time_before_restore,
+              .history_flag = each.history_flag,
               .is_key_in_use = [&each](const snapshot::KeyEntry&) { return each.is_key_in_use; }});
     ASSERT_EQ(plan.unreverted(), 1U);
     const auto& advice = plan.left_out[0];

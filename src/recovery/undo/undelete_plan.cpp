@@ -56,6 +56,7 @@ std::string command_to_read(const PrintedCommands& commands, const ValueSource& 
   auto where = fmt::format("{}{}", source.is_change_log ? "--at=r" : "--rev=",
                            std::max(old.revision, source.compact_revision));
   if (!source.file.empty()) where.insert(0, "--file=" + shell_word(source.file) + ' ');
+  if (source.is_change_log) where += commands.history_flag;
   return fmt::format("{} {} {} {}{}", source.file.empty() ? commands.ctl : commands.ctl_for_files,
                      read_object(old.value) ? "decode" : "get", where,
                      old.key.find("/secrets/") != std::string_view::npos ? "--show-secrets " : "",
@@ -64,9 +65,10 @@ std::string command_to_read(const PrintedCommands& commands, const ValueSource& 
 
 std::string command_to_undelete(const KeyHistory& history, const KeyVersion& old) {
   const auto source = history.source_of(old.key);
-  return fmt::format("{} undelete {} {}--rev={}", history.commands.ctl, key_argument(old.key),
+  return fmt::format("{} undelete {} {}--rev={}{}", history.commands.ctl, key_argument(old.key),
                      source.file.empty() ? "" : "--file=" + shell_word(source.file) + ' ',
-                     std::max(old.revision, source.compact_revision));
+                     std::max(old.revision, source.compact_revision),
+                     source.file.empty() ? history.commands.history_flag : "");
 }
 
 DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) {
