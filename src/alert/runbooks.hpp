@@ -19,7 +19,10 @@ struct Runbook {
 std::span<const Runbook> runbooks();
 /// nullptr: unknown name.
 const Runbook* find_runbook(std::string_view name);
-/// The text with the commands of a distribution. Runbooks are written for systemd.
-std::string runbook_for(const Runbook& page, const distribution::Distribution& run_by);
+/// The text with the commands of a distribution. Runbooks are written for systemd. A command that
+/// does not apply is left out; so is the line before a block that has no other command, and a step
+/// that has no other line. Commands name `member`, or MEMBER if it is empty or would need quoting.
+std::string runbook_for(const Runbook& page, const distribution::Distribution& run_by,
+                        const distribution::Member& member = {});
 
 }  // namespace etcdmon::alert
