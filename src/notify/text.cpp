@@ -11,6 +11,7 @@
 #include "alert/incident/situation.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
+#include "net/percent_encoding.hpp"
 #include "notify/registry.hpp"
 
 namespace etcdmon::notify {
@@ -396,7 +397,22 @@ bool is_url(std::string_view link) {
 std::string runbook_link(const NotifiedAlert& alert, std::string_view external_url) {
   const auto& runbook = alert.runbook;
   const bool is_path = !runbook.empty() && runbook.find("://") == std::string::npos;
-  return is_path && !external_url.empty() ? url_below(external_url, runbook) : runbook;
+  if (!is_path || external_url.empty()) return runbook;
+  auto link = url_below(external_url, runbook);
+  // The page of a built-in runbook fills these into its commands.
+  if (!runbook.starts_with("docs/runbooks/") || !runbook.ends_with(".md")) return link;
+  char separator = '?';
+  for (const auto& [name, key] :
+       {std::pair("cluster", "cluster"), std::pair("member", "member_id")}) {
+    const auto label = alert.labels.find(key);
+    if (label == alert.labels.end()) break;
+    const auto parameter =
+        fmt::format("{}{}={}", separator, name, net::percent_encoded(label->second));
+    if (link.size() + parameter.size() > kMaxLink) break;
+    link += parameter;
+    separator = '&';
+  }
+  return link;
 }
 
 std::string dashboard_link(const NotifiedAlert& alert, std::string_view external_url) {

@@ -121,7 +121,7 @@ On 10.20.3.14:
   sudo systemctl start etcd
 This changes s3 only.
 Dashboard: https://mon.example.com/ui/alerts/id-MemberUnreachable
-Runbook: https://mon.example.com/docs/runbooks/MemberUnreachable.md
+Runbook: https://mon.example.com/docs/runbooks/MemberUnreachable.md?cluster=prod-a
 
 Also:
 • shop can lose no further member.
@@ -234,6 +234,22 @@ TEST(Text, OnlyWebAddressesAreLinks) {
   EXPECT_FALSE(is_url("javascript://x%0aalert(1)"));
   EXPECT_TRUE(is_url("HTTPS://wiki.example.com"));
   EXPECT_FALSE(is_url("docs/runbooks/NoLeader.md"));
+}
+
+TEST(Text, TheLinkToARunbookNamesClusterAndMember) {
+  const struct {
+    std::map<std::string, std::string> labels;
+    const char* query;
+  } cases[] = {{{}, ""},
+               {{{"cluster", "prod"}}, "?cluster=prod"},
+               {{{"cluster", "a b&c"}, {"member_id", "1f"}}, "?cluster=a%20b%26c&member=1f"},
+               {{{"cluster", std::string(500, 'c')}, {"member_id", "1f"}}, ""}};
+  for (const auto& c : cases) {
+    auto alert = test::alert("NoLeader");
+    alert.labels = c.labels;
+    EXPECT_EQ(runbook_link(alert, "https://mon"),
+              std::string("https://mon/docs/runbooks/NoLeader.md") + c.query);
+  }
 }
 
 TEST(Text, OnlyPathsOfRunbooksAreBelowTheExternalUrl) {

@@ -74,7 +74,7 @@ TEST_F(AlertmanagerTest, FiringAlertsAreStoredUntilTheyAreResolved) {
   EXPECT_EQ(firing[0]["labels"]["severity"], "critical");
   EXPECT_EQ(firing[0]["annotations"]["summary"], "reads take 250 ms");
   EXPECT_EQ(firing[0]["annotations"]["runbook_url"],
-            "https://mon.example.com/docs/runbooks/HighLatency.md");
+            "https://mon.example.com/docs/runbooks/HighLatency.md?cluster=prod-a");
   ASSERT_TRUE(send(with_current_times(notify::test::resolved())).delivered());
   EXPECT_TRUE(kit::eventually([&] { return alerts_in_server().empty(); }))
       << alerts_in_server().dump();

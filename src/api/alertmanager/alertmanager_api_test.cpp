@@ -81,7 +81,7 @@ TEST_F(AlertmanagerApiTest, ListsFiringAlerts) {
   EXPECT_EQ(get("/api/v2/alerts"), json::parse(R"([{
     "labels": {"alertname": "FsyncSlow", "cluster": "prod"},
     "annotations": {"summary": "The disk of s1 is slow.",
-                    "runbook_url": "http://monitor:8080/docs/runbooks/FsyncSlow.md"},
+                    "runbook_url": "http://monitor:8080/docs/runbooks/FsyncSlow.md?cluster=prod"},
     "generatorURL": "http://monitor:8080/ui/alerts/0a",
     "fingerprint": "0a",
     "startsAt": "2025-10-09T07:53:20Z",

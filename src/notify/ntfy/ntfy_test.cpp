@@ -33,7 +33,7 @@ TEST(Ntfy, TheTitleIsTheFirstSentence) {
   EXPECT_THAT(body.at("message").get<std::string>(), testing::Not(testing::HasSubstr("https://")));
   EXPECT_EQ(body.at("click"), "https://mon.example.com/ui/alerts/id-MemberUnreachable");
   EXPECT_EQ(body.at("actions").at(1), json::parse(R"({"action": "view", "label": "Runbook",
-    "url": "https://mon.example.com/docs/runbooks/MemberUnreachable.md"})"));
+    "url": "https://mon.example.com/docs/runbooks/MemberUnreachable.md?cluster=prod-a"})"));
 }
 
 TEST(Ntfy, WarnsAboutATopicInTheUrl) {

@@ -34,7 +34,7 @@ TEST(PagerDuty, EventHasAllRequiredFields) {
   EXPECT_EQ(payload.at("timestamp"), "2026-11-25T11:55:00Z");
   EXPECT_EQ(event.at("client_url"), "https://mon.example.com/ui/alerts/00c0ffee00c0ffee");
   EXPECT_EQ(event.at("links").at(1).at("href"),
-            "https://mon.example.com/docs/runbooks/HighLatency.md");
+            "https://mon.example.com/docs/runbooks/HighLatency.md?cluster=prod-a");
 }
 
 TEST(PagerDuty, ActionDependsOnTheStateOfTheIncident) {

@@ -27,7 +27,8 @@ TEST(Webhook, BodyHasTheDocumentedFields) {
   EXPECT_EQ(alert.at("starts_at"), "2026-11-25T11:55:00Z");
   EXPECT_TRUE(alert.at("ends_at").is_null());
   EXPECT_EQ(alert.at("dashboard"), "https://mon.example.com/ui/alerts/00c0ffee00c0ffee");
-  EXPECT_EQ(alert.at("runbook"), "https://mon.example.com/docs/runbooks/HighLatency.md");
+  EXPECT_EQ(alert.at("runbook"),
+            "https://mon.example.com/docs/runbooks/HighLatency.md?cluster=prod-a");
   EXPECT_EQ(alert.at("incident_key"), alert.at("id")) << "of an alert of release 0.1.0";
   EXPECT_TRUE(alert.at("next").is_null());
 }
