@@ -11,7 +11,7 @@ dependencies:
   - cmake >=3.25
   - esbuild
   - ninja
-  - nodejs # npm installs React
+  - nodejs # npm installs React and Marked
   - pkg-config
   - python >=3.11
   # Libraries

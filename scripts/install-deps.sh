@@ -47,6 +47,7 @@ build  libncurses-dev                                 the screen of `top`
 build  esbuild                                        bundles the dashboard
 build  node-react                                     the dashboard's components
 build  node-react-dom                                 the same, for browsers
+build  node-marked                                    reads the manual's Markdown in the dashboard
 unit   libgtest-dev                                   unit tests
 unit   libgmock-dev                                   matchers of the unit tests
 unit   librapidcheck-dev                              property tests

@@ -1,14 +1,15 @@
 #!/bin/sh
-# build.sh OUT [OPTION ...]: bundles the dashboard into the folder OUT with the system's esbuild. React comes from Debian's packages
-#   node-react and node-react-dom, or on other systems from npm.
+# build.sh OUT [OPTION ...]: bundles the dashboard into the folder OUT with the system's esbuild. React and Marked come from Debian's
+#   packages node-react, node-react-dom and node-marked, or on other systems from npm.
 set -eu
 out=$1
 shift
 cd "$(dirname "$0")"
 modules=/usr/share/nodejs
-if [ ! -d $modules/react-dom ]; then
+has_libraries() { [ -d "$modules/react-dom" ] && [ -d "$modules/marked" ]; }
+if ! has_libraries; then
   modules=$PWD/../.deps/react/node_modules
-  [ -d "$modules/react-dom" ] || npm install --prefix ../.deps/react --ignore-scripts --no-audit --no-fund react@18.2.0 react-dom@18.2.0
+  has_libraries || npm install --prefix ../.deps/react --ignore-scripts --no-audit --no-fund react@18.2.0 react-dom@18.2.0 marked@4.2.3
 fi
 NODE_PATH=$modules exec esbuild src/main.tsx --bundle --minify --charset=utf8 --jsx=automatic --format=esm --target=es2021 \
   "--define:process.env.NODE_ENV=\"production\"" --legal-comments=none --log-level=warning "--outdir=$out" "$@"

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""embed.py FOLDER SOURCE: writes the bundled files of FOLDER and src/index.html, compressed, into the C++ file SOURCE.
+"""embed.py dashboard|manual FOLDER SOURCE: writes files, compressed, into the C++ file SOURCE.
 
-A script or stylesheet gets a hash of its content in its name, so that browsers may keep it forever. index.html refers to these names."""
+dashboard: the bundled files of FOLDER, and src/index.html. manual: the pages and pictures below FOLDER."""
 
 import gzip
 import hashlib
 import sys
 from pathlib import Path
+from typing import List
 
-TYPES = {".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8"}
+TYPES = {".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",
+         ".md": "text/plain; charset=utf-8", ".png": "image/png"}
 BYTES_IN_A_LINE = 40
 
 
@@ -29,8 +31,8 @@ def entry(path: str, content: bytes) -> str:
             f"     std::string_view(\n{literal(packed)},\n    {len(packed)})}},\n")
 
 
-def main() -> None:
-    folder, source = map(Path, sys.argv[1:])
+def dashboard_entries(folder: Path) -> List[str]:
+    """A script or stylesheet gets a hash of its content in its name, so that browsers may keep it forever. index.html refers to these names."""
     page = (Path(__file__).parent / "src/index.html").read_text(encoding="utf-8")
     entries = []
     for file in sorted(folder.iterdir()):
@@ -39,12 +41,23 @@ def main() -> None:
         assert f"/ui/assets/{file.name}" in page, f"index.html does not load {file.name}"
         page = page.replace(f"/ui/assets/{file.name}", path)
         entries.append(entry(path, content))
-    entries.insert(0, entry("/ui/", page.encode()))
-    source.write_text('// Made by ui/embed.py.\n#include "api/http/dashboard.hpp"\n\nnamespace etcdmon::api {\n\n'
-                      "std::span<const DashboardFile> dashboard_files() {\n"
-                      f"  static constexpr DashboardFile kFiles[] = {{\n{''.join(entries)}  }};\n"
-                      "  return kFiles;\n}\n\n}  // namespace etcdmon::api\n",
-                      encoding="ascii")
+    return [entry("/ui/", page.encode()), *entries]
+
+
+def manual_entries(folder: Path) -> List[str]:
+    """The module `alert` contains the runbooks, since it adapts them."""
+    names = sorted(file.relative_to(folder).as_posix() for file in folder.rglob("*") if file.suffix in (".md", ".png"))
+    return [entry(f"/docs/{name}", (folder / name).read_bytes()) for name in names if not name.startswith("runbooks/")]
+
+
+def main() -> None:
+    kind, folder, source = sys.argv[1:]
+    entries = {"dashboard": dashboard_entries, "manual": manual_entries}[kind](Path(folder))
+    Path(source).write_text('// Made by ui/embed.py.\n#include "api/http/dashboard.hpp"\n\nnamespace etcdmon::api {\n\n'
+                            f"std::span<const DashboardFile> {kind}_files() {{\n"
+                            f"  static constexpr DashboardFile kFiles[] = {{\n{''.join(entries)}  }};\n"
+                            "  return kFiles;\n}\n\n}  // namespace etcdmon::api\n",
+                            encoding="ascii")
 
 
 if __name__ == "__main__":

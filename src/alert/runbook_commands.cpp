@@ -182,8 +182,9 @@ std::string runbook_for(const Runbook& page, const Distribution& run_by,
     return std::string(page.text);
   auto text = run_by.name.empty() ? std::string(page.text) : translate_page(page.text, translator);
   const auto note = describe_commands(run_by, translator.uses_placeholder(text));
-  // Below the first heading of a section, where an alert's page begins.
-  const auto heading = text.find("\n## ");
+  // Below the heading of the first section that has commands.
+  const auto heading =
+      text.rfind("\n## ", std::min(text.find("\n```"), text.find("\n## What to look at")));
   const auto below = heading == std::string::npos ? text.size() : text.find('\n', heading + 1) + 1;
   return text.insert(below, note + "\n\n");
 }

@@ -19,7 +19,7 @@ target_compile_options(etcdmon_remote_write PRIVATE -w)
 
 set(ETCDMON_TOGETHER ON)
 etcdmon_module(api FUZZED
-  GENERATED ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp ${ETCDMON_DASHBOARD_SOURCE}
+  GENERATED ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp ${ETCDMON_DASHBOARD_SOURCE} ${ETCDMON_MANUAL_SOURCE}
   LIBS nlohmann_json::nlohmann_json ZLIB::ZLIB Snappy::snappy etcdmon_wire etcdmon_remote_write
   TEST_LIBS OpenSSL::Crypto)
 if(ETCDMON_TESTS)

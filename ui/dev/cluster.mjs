@@ -56,7 +56,7 @@ export class EtcdCluster {
   members = /** @type {{name: string, client: string, peer: string, command: string[], program: any}[]} */ ([]);
   /**
    * @param {string} name of the cluster
-   * @param {{host: string, command: string[]}[]} places of the members: an address, and a prefix for their command
+   * @param {{host?: string, command?: string[], name?: string}[]} places of the members: an address, a prefix for their command, and a name
    */
   static async start(name, count = 3, places = []) {
     const cluster = new EtcdCluster();
@@ -64,7 +64,7 @@ export class EtcdCluster {
     cluster.name = name;
     cluster.folder = mkdtempSync(join(tmpdir(), "etcd-monitor-ui-"));
     cluster.members = Array.from({ length: count }, (_, i) => ({
-      name: `infra${i + 1}`,
+      name: places[i]?.name ?? `infra${i + 1}`,
       client: `http://${places[i]?.host ?? "127.0.0.1"}:${ports[2 * i]}`,
       peer: `http://${places[i]?.host ?? "127.0.0.1"}:${ports[2 * i + 1]}`,
       command: [...(places[i]?.command ?? []), ETCD],

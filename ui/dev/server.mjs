@@ -35,7 +35,7 @@ export function serve(monitor, port = 0) {
         .writeHead(200, { "Content-Type": TYPES[extname(file)], "Cache-Control": "no-store" })
         .end(readFileSync(file));
     }
-    if (path.startsWith("/ui")) {
+    if (path.startsWith("/ui") || (path.startsWith("/docs/") && incoming.headers.accept?.includes("text/html"))) {
       build();
       const headers = {
         "Content-Type": "text/html; charset=utf-8",

@@ -12,6 +12,8 @@ test.each([
   ["/ui/alerts/5761e02cb69d7087", null, "alerts", "5761e02cb69d7087"],
   ["/ui/settings", null, "settings", null],
   ["/ui/audit", null, "audit", null],
+  ["/docs/guide/backups.md", null, "manual", "guide/backups.md"],
+  ["/docs/runbooks/NoLeader", null, "manual", "runbooks/NoLeader.md"],
   ["/ui/nowhere", null, "unknown", null],
   ["/ui/c/prod-eu/alerts/1/2", "prod-eu", "unknown", "1"],
   ["/ui/c/%E0%A4%A", "%E0%A4%A", "overview", null],

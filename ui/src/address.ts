@@ -1,5 +1,6 @@
 // The address of the page holds the whole view, so that a link shows the same and Back works.
 import { useSyncExternalStore } from "react";
+import { query } from "./data/client";
 import { currentPath, onMonitor } from "./data/root";
 
 const PAGES = [
@@ -15,16 +16,18 @@ const PAGES = [
   "maintenance",
   "members",
 ] as const;
-export type Page = (typeof PAGES)[number] | "settings" | "audit" | "unknown";
+export type Page = (typeof PAGES)[number] | "settings" | "audit" | "manual" | "unknown";
 
 export interface View {
   page: Page;
   /** Null: all clusters. */
   cluster: string | null;
-  /** Of the member, alert or benchmark. */
+  /** Of the member, alert or benchmark. In the manual, the file below docs/: "guide/backups.md". */
   id: string | null;
   parameters: URLSearchParams;
 }
+
+const MANUAL = "/docs/";
 
 function decoded(segment: string): string {
   try {
@@ -35,6 +38,10 @@ function decoded(segment: string): string {
 }
 
 export function viewOf(path: string, search = ""): View {
+  if (path.startsWith(MANUAL)) {
+    const file = decoded(path.slice(MANUAL.length)).replace(/(\.md)?$/, ".md");
+    return { page: "manual", cluster: null, id: file, parameters: new URLSearchParams(search) };
+  }
   const segments = path
     .replace(/^\/ui\/?/, "")
     .split("/")
@@ -62,7 +69,24 @@ export const alertAddress = (id: string) => address(null, "alerts", id);
 /** The same for an incident. */
 export const incidentAddress = (id: string) => address(null, "incidents", id);
 
-export const runbookAddress = (rule: string) => onMonitor(`/docs/runbooks/${encodeURIComponent(rule)}`);
+/** What the commands of a runbook are for. */
+export interface Subject {
+  cluster?: string | null;
+  /** Its hexadecimal id, or its name. */
+  member?: string | null;
+}
+
+/** The path of a file below docs/, as the monitor knows it. */
+export const manualPath = (file: string) => MANUAL + file.split("/").map(encodeURIComponent).join("/");
+
+export const manualAddress = (file: string, { cluster, member }: Subject = {}) =>
+  onMonitor(query(manualPath(file), { cluster, member: cluster ? member : null }));
+
+export const GUIDE = "guide/README.md";
+
+export const runbookFile = (rule: string) => `runbooks/${rule}.md`;
+
+export const runbookAddress = (rule: string, subject: Subject) => manualAddress(runbookFile(rule), subject);
 
 const CHANGED = "etcd-monitor:address";
 let view: View | undefined;

@@ -1,17 +1,18 @@
 // Chooses the screen for the address.
 import { useEffect } from "react";
 import { address, go, useView, type View } from "./address";
-import { Bar } from "./components/bar";
-import { Block } from "./components/block";
+import { Bar, PublicBar } from "./components/bar";
+import { Block, Loading } from "./components/block";
 import { Boundary } from "./components/boundary";
 import { NoHeadline } from "./components/headline";
 import { Notice } from "./components/notice";
 import { Shortcuts, useShortcuts } from "./components/shortcuts";
 import { ShownCluster } from "./components/shown_cluster";
-import { useAlertStory, useClusters } from "./data/cluster";
+import { useAlertStory, useClusters, useMe } from "./data/cluster";
 import { useIncident } from "./data/incidents";
 import { useMaintenance } from "./data/maintenance";
 import { useConnection } from "./data/page";
+import { followVisibility } from "./data/stream";
 import type { ClusterSummary } from "./data/types";
 import { AlertScreen } from "./screens/alert";
 import { Alerts } from "./screens/alerts";
@@ -24,6 +25,7 @@ import { IncidentScreen } from "./screens/incident";
 import { IncidentsScreen } from "./screens/incidents";
 import { KeysScreen } from "./screens/keys";
 import { MaintenanceScreen, OneMaintenance } from "./screens/maintenance";
+import { ManualScreen } from "./screens/manual";
 import { MemberScreen } from "./screens/member";
 import { Metrics } from "./screens/metrics";
 import { Overview } from "./screens/overview";
@@ -105,8 +107,8 @@ function Screen({ view, clusters }: { view: View; clusters: ClusterSummary[] }) 
   );
 }
 
-export function App() {
-  const view = useView();
+function Dashboard({ view }: { view: View }) {
+  useEffect(followVisibility, []);
   const clusters = useClusters();
   const { live } = useConnection();
   const story = useAlertStory(view.page === "alerts" && view.cluster === null ? view.id : null);
@@ -114,7 +116,10 @@ export function App() {
   const single = only !== undefined && others.length === 0 ? only.name : null;
   const incident = useIncident(view.page === "incidents" && view.cluster === null ? view.id : null);
   const work = useMaintenance(view.page === "maintenance" && view.cluster === null ? view.id : null);
-  const named = story.data?.alert.cluster ?? incident.data?.cluster ?? work.data?.cluster;
+  const isManual = view.page === "manual";
+  const named = isManual
+    ? view.parameters.get("cluster")
+    : (story.data?.alert.cluster ?? incident.data?.cluster ?? work.data?.cluster);
   // An alert about the monitor itself belongs to no cluster.
   const isCluster = clusters.data?.clusters.some((each) => each.name === named) ?? true;
   const shown = view.cluster ?? (isCluster ? named : null) ?? single;
@@ -130,23 +135,49 @@ export function App() {
       <Notice />
       <main>
         <Boundary key={location.pathname}>
-          <Block
-            of={clusters}
-            name="The clusters"
-            quiet
-            unknown={(problem) => view.page === "overview" && <NoHeadline cluster={view.cluster} problem={problem} />}
-          >
-            {(data) =>
-              isStart && single ? null : (
-                <ShownCluster.Provider value={shown}>
-                  <Screen view={view} clusters={data.clusters} />
-                </ShownCluster.Provider>
-              )
-            }
-          </Block>
+          {isManual ? (
+            <ManualScreen view={view} isPublic={false} />
+          ) : (
+            <Block
+              of={clusters}
+              name="The clusters"
+              quiet
+              unknown={(problem) => view.page === "overview" && <NoHeadline cluster={view.cluster} problem={problem} />}
+            >
+              {(data) =>
+                isStart && single ? null : (
+                  <ShownCluster.Provider value={shown}>
+                    <Screen view={view} clusters={data.clusters} />
+                  </ShownCluster.Provider>
+                )
+              }
+            </Block>
+          )}
         </Boundary>
       </main>
       <Shortcuts />
     </div>
   );
+}
+
+/** The manual needs no login. Without one, the page requests nothing about clusters. */
+function PublicManual({ view }: { view: View }) {
+  return (
+    <div className="page">
+      <PublicBar />
+      <main>
+        <Boundary key={location.pathname}>
+          <ManualScreen view={view} isPublic />
+        </Boundary>
+      </main>
+    </div>
+  );
+}
+
+export function App() {
+  const view = useView();
+  const { data: me, problem } = useMe();
+  if (view.page !== "manual") return <Dashboard view={view} />;
+  if (!me && !problem) return <Loading />;
+  return me?.authentication && me.name === null ? <PublicManual view={view} /> : <Dashboard view={view} />;
 }

@@ -1304,7 +1304,7 @@ export function serveFake(clusters, port = 0) {
     const alert =
       url.pathname.startsWith("/api/v1/alerts/") && all().find((row) => url.pathname === `/api/v1/alerts/${row.id}`);
     if (url.pathname.startsWith("/docs/runbooks/")) {
-      const file = new URL(`../..${url.pathname}.md`, import.meta.url);
+      const file = new URL(`../..${url.pathname}`, import.meta.url);
       return response.writeHead(200, { "Content-Type": "text/markdown" }).end(readFileSync(file));
     }
     const run =

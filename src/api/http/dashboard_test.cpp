@@ -96,6 +96,55 @@ TEST(Dashboard, OnlyBrowsersAreSentThere) {
   EXPECT_FALSE(dashboard_response(request_for("/uix")));
 }
 
+TEST(Dashboard, BrowsersGetTheManualAsPagesAndOtherClientsAsText) {
+  const struct {
+    const char* path;
+    const char* accept;
+    int status;
+    const char* begins;
+  } table[] = {{"/docs/runbooks/QuorumLost.md", "text/html", 200, "<!doctype html>"},
+               {"/docs/runbooks/QuorumLost", "text/html", 200, "<!doctype html>"},
+               {"/docs/QUICKSTART.md", "text/html", 200, "<!doctype html>"},
+               {"/docs/nothing.md", "text/html", 404, "<!doctype html>"},
+               {"/docs/runbooks/Nothing.md", "text/html", 404, "<!doctype html>"},
+               {"/docs/QUICKSTART.md", "*/*", 200, "# "},
+               {"/docs/QUICKSTART", "*/*", 200, "# "},
+               {"/docs/../LICENSE", "*/*", 404, "{"}};
+  for (const auto& [path, accept, status, begins] : table) {
+    SCOPED_TRACE(std::string(path) + " as " + accept);
+    const auto response = dashboard_response(request_for(path, {{"Accept", accept}}));
+    ASSERT_TRUE(response);
+    EXPECT_EQ(response->status, status);
+    EXPECT_THAT(response->body, StartsWith(begins));
+    if (status != 200) continue;
+    EXPECT_EQ(header_of(*response, "Cache-Control"), "no-cache");
+    EXPECT_THAT(header_of(*response, "Vary"), StartsWith("Accept,"));
+  }
+}
+
+TEST(Dashboard, PicturesOfTheManualStayPictures) {
+  int pictures = 0;
+  for (const auto& file : manual_files()) {
+    if (file.content_type != "image/png") continue;
+    const auto request = request_for(std::string(file.path), {{"Accept", "text/html"}});
+    EXPECT_EQ(dashboard_response(request)->body.substr(1, 3), "PNG");
+    ++pictures;
+  }
+  EXPECT_GT(pictures, 0);
+}
+
+TEST(Dashboard, AFolderOfTheManualLeadsToItsContents) {
+  EXPECT_EQ(header_of(*dashboard_response(request_for("/docs/runbooks")), "Location"),
+            "../docs/runbooks/README.md");
+}
+
+TEST(Dashboard, OnlyGenericRunbooksNeedNoActiveMonitor) {
+  auto request = request_for("/docs/runbooks/QuorumLost.md");
+  EXPECT_FALSE(dashboard_response(request));
+  ASSERT_TRUE(net::parse_target(request.path + "?generic=true", request.path, request.query));
+  EXPECT_THAT(dashboard_response(request)->body, StartsWith("# QuorumLost"));
+}
+
 TEST(Dashboard, RefusesWhatItDoesNotHave) {
   EXPECT_EQ(dashboard_response(request_for("/ui/assets/main-0.js"))->status, 404);
   auto post = request_for("/ui/");

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/runbooks.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
@@ -17,7 +15,7 @@
 #include "api/metrics/prometheus.hpp"
 #include "api/openapi.hpp"
 #include "api/rest/pages.hpp"
-#include "distribution/distribution.hpp"
+#include "api/rest/runbook_page.hpp"
 
 namespace etcdmon::api {
 
@@ -53,30 +51,6 @@ net::Response text(std::string body) {
   return response;
 }
 
-// That of the cluster which the request names, or else the one that all clusters have.
-const distribution::Distribution& distribution_of(const net::Request& request, const Caller& caller,
-                                                  const ViewSource& source) {
-  const auto wanted = request.parameter("cluster");
-  std::set<std::string> names;
-  for (const auto& cluster : caller.visible(source.clusters())) {
-    if (wanted && *wanted != cluster) continue;
-    const auto view = source.view(cluster);
-    names.insert(view ? view->observation.distribution : std::string());
-  }
-  return names.size() == 1 ? distribution::find(*names.begin()) : distribution::unknown();
-}
-
-// `name` is "QuorumLost.md", as in links, or "QuorumLost".
-net::Response runbook_page(const net::Request& request, std::string_view name,
-                           const distribution::Distribution& run_by) {
-  if (name.ends_with(".md")) name.remove_suffix(3);
-  if (const auto* page = alert::find_runbook(name)) return text(alert::runbook_for(*page, run_by));
-  return net::problem(
-      404, net::reason_phrase(404),
-      fmt::format("there is no runbook \"{}\"; /docs/runbooks/README.md lists them", name),
-      request.path);
-}
-
 std::string joined(const std::vector<std::string>& names) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
@@ -108,7 +82,7 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   router_.add({"GET", "/docs/runbooks/{rule}", Access::open(),
                "runbook of an alert; notifications link to it"},
               [this](const Request& r, const PathParameters& path, const Caller& caller) {
-                return answered(runbook_page(r, path["rule"], distribution_of(r, caller, source_)));
+                return answered(rest::runbook_page(r, path["rule"], caller, source_));
               });
   router_.add(
       {"GET", "/api/v1/clusters", Access::any_cluster(Action::kRead), "summary of all clusters"},

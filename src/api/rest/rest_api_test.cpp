@@ -178,6 +178,26 @@ TEST_F(RestApiTest, ServesRunbooks) {
   EXPECT_EQ(get("/docs/runbooks/Nothing.md").status, 404);
 }
 
+TEST_F(RestApiTest, AdaptsRunbooksOnlyForCallersWhoMayReadTheCluster) {
+  auto view = example_view();
+  view.observation.distribution = "demo";
+  const auto member = view.observation.members.front().entry;
+  source.set("prod", shared(std::move(view)));
+  source.set("test", nullptr);
+  const auto ask = [&](const Caller& who, const std::string& query) {
+    const auto request = request_to("GET", "/docs/runbooks/QuorumLost.md" + query);
+    return answer_of(api.router().dispatch(request, who)).body;
+  };
+  for (const auto& word : {member.name, to_hex(member.id)}) {
+    const auto query = "?cluster=prod&member=" + word;
+    EXPECT_THAT(ask(caller_on("prod", {auth::Action::kRead}), query),
+                HasSubstr("etcd-monitor demo start " + member.name));
+    const auto generic = ask(Caller::unauthenticated(), "");
+    EXPECT_EQ(ask(Caller::unauthenticated(), query), generic);
+    EXPECT_EQ(ask(caller_on("test", {auth::Action::kRead}), query), generic);
+  }
+}
+
 TEST_F(RestApiTest, HidesOtherClusters) {
   source.set("prod", shared(example_view()));
   source.set("test", nullptr);

@@ -1,7 +1,7 @@
 // The bar on top: which cluster, what needs attention elsewhere, and whether the page is live.
-import { address, type Page, useView } from "../address";
+import { address, GUIDE, manualAddress, type Page, useView } from "../address";
 import { useClusters } from "../data/cluster";
-import { useConnection, useNow } from "../data/page";
+import { loginAddress, useConnection, useNow } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
 import { useAlertsAreKnown, useAllAlerts } from "../data/stream";
@@ -60,6 +60,7 @@ function Pages({ shown }: { shown: string | null }) {
   const more = [
     ...pages.flatMap(({ page, text, width }) => (width ? [{ href: address(shown, page), text, width }] : [])),
     { href: address(null, "audit"), text: "Audit log", width: "never" },
+    { href: manualAddress(GUIDE, { cluster: shown }), text: "Manual", width: "never" },
     { href: address(null, "settings"), text: "Settings", width: "wide" },
   ];
   return (
@@ -135,6 +136,20 @@ export function Bar({ shown }: { shown: string | null }) {
         <button type="button" className="help" onClick={openShortcuts} aria-label="Keyboard shortcuts" data-key="?">
           ?
         </button>
+      </div>
+    </header>
+  );
+}
+
+/** For a reader of the manual who is not logged in. */
+export function PublicBar() {
+  return (
+    <header className="bar">
+      <a className="scope" href={address(null)}>
+        etcd-monitor
+      </a>
+      <div className="right">
+        <a href={loginAddress()}>Log in</a>
       </div>
     </header>
   );

@@ -21,7 +21,7 @@ interface Props {
 
 /** A member, an alert or a benchmark belongs to one cluster only. */
 function addressIn(cluster: string, page: View["page"]): string {
-  return address(cluster, ["members", "settings", "audit", "unknown"].includes(page) ? "overview" : page);
+  return address(cluster, ["members", "settings", "audit", "manual", "unknown"].includes(page) ? "overview" : page);
 }
 
 function Choices({ clusters, shown, page, close }: Props & { close: () => void }) {

@@ -1,13 +1,14 @@
 // A field for lines of etcd's log, with what they mean.
-import { type FormEvent, useState } from "react";
+import { type FormEvent, useContext, useState } from "react";
+import { manualAddress } from "../address";
 import { read, send } from "../data/client";
-import { onMonitor } from "../data/root";
 import type { ExplainedLog, LogFinding, StartFinding } from "../data/types";
 import { count as counted, duration, integer, size } from "../text/units";
 import { ProblemText } from "./block";
 import { Command } from "./command";
 import { Moment } from "./moment";
 import { Prose } from "./prose";
+import { ShownCluster } from "./shown_cluster";
 import { Sign, toneOf } from "./sign";
 
 async function explain(text: string): Promise<ExplainedLog> {
@@ -54,6 +55,7 @@ function StartCause({ headline, evidence, next, steps }: StartFinding) {
 
 function Finding({ finding, now }: { finding: LogFinding; now: number }) {
   const { members, count, episodes, next, runbook } = finding;
+  const cluster = useContext(ShownCluster);
   const times = `${count} times${episodes > 1 ? ` in ${episodes} episodes` : ""}`;
   const facts = [...members, ...(count > 1 ? [times] : [])].join(", ");
   return (
@@ -74,7 +76,7 @@ function Finding({ finding, now }: { finding: LogFinding; now: number }) {
             </p>
             <p>
               <Prose text={next.text} />{" "}
-              {runbook && <a href={onMonitor(`/${runbook.replace(/\.md$/, "")}`)}>Runbook</a>}
+              {runbook && <a href={manualAddress(runbook.replace(/^docs\//, ""), { cluster })}>Runbook</a>}
             </p>
             {next.command && <Command text={next.command} />}
           </>

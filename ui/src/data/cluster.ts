@@ -2,7 +2,7 @@
 import { useEffect } from "react";
 import { parse } from "../text/time";
 import { query } from "./client";
-import { resources, useResource } from "./page";
+import { ME, resources, useResource } from "./page";
 import type { Resource } from "./resources";
 import type {
   Acknowledgements,
@@ -83,7 +83,7 @@ export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { eve
 /** The effective configuration; only for users who may read it. */
 export const useConfiguration = (allowed: boolean) =>
   useResource<{ file: string | null; text: string }>(allowed ? "/api/v1/config" : null, {});
-export const useMe = () => useResource<Me>("/auth/me", { every: 300_000 });
+export const useMe = () => useResource<Me>(ME, { every: 300_000 });
 
 export function useEvents(parameters: Record<string, string | number | null>) {
   return useResource<Events>(query("/api/v1/events", parameters), { every: 60_000, topics: ["event"] });

@@ -1,16 +1,22 @@
 // The data of this browser page: what it requests, and whether that is up to date.
 import { useCallback, useSyncExternalStore } from "react";
+import { viewOf } from "../address";
 import { serverClock } from "./clock";
 import { type Fault, LATE, type Options, type Resource, Resources } from "./resources";
 import { currentPath, onMonitor } from "./root";
 
-function goToLogin(): void {
-  const here = currentPath() + location.search;
-  location.assign(onMonitor(`/auth/login?next=${encodeURIComponent(here)}`));
+/** The login leads back to this page. */
+export function loginAddress(): string {
+  return onMonitor(`/auth/login?next=${encodeURIComponent(currentPath() + location.search)}`);
 }
 
-export const resources = new Resources(undefined, (status) => {
-  if (status === 401) goToLogin();
+export const ME = "/auth/me";
+
+export const resources: Resources = new Resources(undefined, (status) => {
+  if (status !== 401) return;
+  // The manual needs no login, so its reader stays when the session ends.
+  if (viewOf(currentPath()).page === "manual") resources.refresh(ME);
+  else location.assign(loginAddress());
 });
 
 /** A page of the API, kept up to date while the component is shown. Null: none. */

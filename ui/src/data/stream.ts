@@ -154,7 +154,7 @@ function openAfterContent(): void {
 }
 
 /** A browser allows six connections to a server, so pages in the background do without the stream. */
-export function followVisibility(): void {
+export function followVisibility(): () => void {
   const follow = () => {
     resources.setHidden(document.hidden);
     if (document.hidden) {
@@ -166,6 +166,10 @@ export function followVisibility(): void {
   document.addEventListener("visibilitychange", follow);
   resources.setHidden(document.hidden);
   if (!document.hidden) openAfterContent();
+  return () => {
+    document.removeEventListener("visibilitychange", follow);
+    close();
+  };
 }
 
 /** Without the alerts, nothing may look well. */

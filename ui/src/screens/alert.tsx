@@ -145,7 +145,7 @@ function Content({ story }: { story: AlertStory }) {
           {fresh.next?.text && alert.state !== "resolved" && <NextStep advice={fresh.next} finding={undefined} />}
           {alert.rule === "Anomaly" && <UnusualSeries cluster={alert.cluster} window={LAST_DAY} />}
           {alert.rule.startsWith("Repair") && <CurrentRepair cluster={alert.cluster} />}
-          <Runbook rule={alert.rule} cluster={alert.cluster} members={members} />
+          <Runbook rule={alert.rule} subject={{ cluster: alert.cluster, member: alert.labels.member_id }} />
         </div>
         <div className="aside">
           {silencing && (

@@ -84,6 +84,10 @@ function Incident({ story }: { story: IncidentStory }) {
   const now = useNow(MINUTE);
   const hasEnded = story.ended_at !== null;
   const rule = story.next?.rule ?? story.alerts[0]?.rule;
+  // If the rule fires for several members, the reader chooses one.
+  const [alert, ...others] = story.alerts.filter((each) => each.rule === rule);
+  const member = others.length === 0 ? alert?.labels.member_id : undefined;
+  const finding = rule === undefined ? undefined : { check: rule, member_id_hex: member ?? null };
   const firing = story.alerts.filter((alert) => alert.state === "firing");
   const [silencing, setSilencing] = useState(false);
   const marks = useMemo(() => turningMarks(story.timeline), [story.timeline]);
@@ -101,7 +105,7 @@ function Incident({ story }: { story: IncidentStory }) {
       )}
       {hasEnded && <Times story={story} />}
       <div className="next">
-        {!hasEnded && <NextStep advice={story.next} finding={rule === undefined ? undefined : { check: rule }} />}
+        {!hasEnded && <NextStep advice={story.next} finding={finding} />}
         <Cause story={story} />
         {hasEnded && <End story={story} />}
       </div>

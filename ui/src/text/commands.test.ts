@@ -1,13 +1,20 @@
 import { expect, test } from "vitest";
 import { memberOf } from "../judge/testing";
-import { filledIn, forCluster } from "./commands";
+import { commandsOf, filledIn, forCluster, type Target } from "./commands";
 
 const members = [
-  memberOf("m1", { client_urls: ["https://m1:2379"] }),
-  memberOf("m2", { client_urls: ["https://m2:2379"] }),
-  memberOf("m3", { client_urls: ["https://m3:2379"], responds: false }),
+  memberOf("m1", { client_urls: ["https://m1:2379"], peer_urls: [] }),
+  memberOf("m2", { client_urls: ["https://m2:2379"], peer_urls: [] }),
+  memberOf("m3", { client_urls: ["https://m3:2379"], peer_urls: [], responds: false }),
 ];
-const fill = (text: string, cluster = "prod-eu") => filledIn(text, cluster, members, "https://mon:8080");
+const target: Target = {
+  cluster: "prod-eu",
+  members,
+  endpoints: ["lb:2379"],
+  member: undefined,
+  api: "https://mon:8080",
+};
+const fill = (text: string, cluster = "prod-eu") => filledIn(text, { ...target, cluster });
 
 test.each([
   ["etcdctl --endpoints=$ALL endpoint health", "etcdctl --endpoints=https://m1:2379,https://m2:2379 endpoint health"],
@@ -23,10 +30,41 @@ test.each([
   ["curl -s $API/api/v1/history", "curl -s https://mon:8080/api/v1/history"],
   ["curl -s $API/metrics", "curl -s https://mon:8080/metrics"],
   ["etcd-monitor repair list --cluster=$CLUSTER", "etcd-monitor repair list --cluster=prod-eu"],
-  ["Run `etcd-monitor backup now`.", "Run `etcd-monitor backup now --cluster=prod-eu`."],
-  ["`$API/api/v1/cluster/status`.", "`'https://mon:8080/api/v1/cluster/status?cluster=prod-eu'`."],
+  ["etcd-monitor backup now", "etcd-monitor backup now --cluster=prod-eu"],
+  ["$API/api/v1/cluster/status", "'https://mon:8080/api/v1/cluster/status?cluster=prod-eu'"],
+  ["etcd-monitor check --endpoints=$ENDPOINTS", "etcd-monitor check --endpoints=lb:2379"],
+  ["echo $MEMBER $MEMBER_ID $ALLOWED $KEEP", "echo $MEMBER $MEMBER_ID $ALLOWED $KEEP"],
 ])("%s", (text, filled) => {
   expect(fill(text)).toBe(filled);
+});
+
+test.each([
+  ["m3", "m3"],
+  ["a'; $ALL $& `b`", "'a'\\''; $ALL $& `b`'"],
+  ["--yes", "1f"],
+  ["a\nb", "1f"],
+  ["", "1f"],
+])("the member %j is one word", (name, word) => {
+  const member = memberOf(name, { id_hex: "1f", client_urls: [], peer_urls: ["https://[fd00::3]:2380"] });
+  expect(filledIn("echo $MEMBER $MEMBER_ID $MEMBER_HOST", { ...target, member })).toBe(`echo ${word} 1f '[fd00::3]'`);
+});
+
+const down = members.map((member) => ({ ...member, responds: false }));
+test.each<[string, Partial<Target>, string]>([
+  ["one is not the alert's member", { member: members[0] }, "https://m1:2379,https://m2:2379 https://m2:2379"],
+  ["no member responds", { members: down }, "https://m1:2379,https://m2:2379,https://m3:2379 $ONE"],
+  ["no member is known", { members: [] }, "lb:2379 $ONE"],
+  ["an advertised URL does not work", { members: [memberOf("m1", { fallback: true, endpoint: "h:1" })] }, "h:1 h:1"],
+  ["a URL has a command", { members: [memberOf("m1", { client_urls: ["$(id)"] })] }, "'$(id)' '$(id)'"],
+])("endpoints: %s", (_, changes, filled) => {
+  expect(filledIn("$ALL $ONE", { ...target, ...changes })).toBe(filled);
+});
+
+test("a block has a command for each line that is not indented", () => {
+  expect(commandsOf("grep -v '^#' a    # why\njq '{a,\n  b}'")).toEqual([
+    { command: "grep -v '^#' a", comment: "# why" },
+    { command: "jq '{a,\n  b}'" },
+  ]);
 });
 
 test("names cannot end a command", () => {

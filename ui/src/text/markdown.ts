@@ -1,107 +1,53 @@
-// The part of Markdown that runbooks use, as data: nothing of it is ever HTML.
+// Pages of the manual as Marked's tokens. Components draw them, so nothing of a page is ever HTML.
+import { marked } from "marked";
 
-export type Inline = { kind: "text" | "code" | "bold"; text: string } | { kind: "link"; text: string; to: string };
+export type Token = marked.Token;
 
-export type Part =
-  | { kind: "heading"; level: number; text: Inline[] }
-  | { kind: "paragraph"; text: Inline[] }
-  | { kind: "command"; text: string }
-  | { kind: "list"; ordered: boolean; items: Part[][] }
-  | { kind: "table"; head: Inline[][]; rows: Inline[][][] };
+export const tokensOf = (text: string): Token[] => marked.lexer(text, { gfm: true, mangle: false });
 
-const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\[([^\]]+)\]\(([^)\s]+)\)/g;
+const ESCAPED: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'", nbsp: "\u00a0" };
 
-export function inline(text: string): Inline[] {
-  const parts: Inline[] = [];
-  let end = 0;
-  for (const match of text.matchAll(INLINE)) {
-    if (match.index > end) parts.push({ kind: "text", text: text.slice(end, match.index) });
-    const [whole, code, bold, label, to] = match;
-    if (code !== undefined) parts.push({ kind: "code", text: code });
-    else if (bold !== undefined) parts.push({ kind: "bold", text: bold });
-    else parts.push({ kind: "link", text: label ?? "", to: to ?? "" });
-    end = match.index + whole.length;
-  }
-  if (end < text.length) parts.push({ kind: "text", text: text.slice(end) });
-  return parts;
+/** Marked escapes inline text for HTML. */
+export const unescaped = (text: string) => text.replace(/&(#?\w+);/g, (whole, name: string) => ESCAPED[name] ?? whole);
+
+export function plainText(tokens: readonly Token[]): string {
+  return tokens
+    .map((token) =>
+      "tokens" in token && token.tokens ? plainText(token.tokens) : "text" in token ? unescaped(token.text) : "",
+    )
+    .join("");
 }
 
-const ITEM = /^(\d+\.|-) (.*)$/;
-const FENCE = /^\s*```/;
-const cells = (line: string) =>
-  line
-    .replace(/^\||\|$/g, "")
-    .split("|")
-    .map((cell) => inline(cell.trim()));
-
-class Reader {
-  constructor(
-    private readonly lines: string[],
-    private at = 0,
-  ) {}
-
-  parts(): Part[] {
-    const parts: Part[] = [];
-    while (this.at < this.lines.length) {
-      const part = this.part();
-      if (part) parts.push(part);
-    }
-    return parts;
-  }
-
-  private get line(): string | undefined {
-    return this.lines[this.at];
-  }
-
-  private take(isWanted: (line: string) => boolean): string[] {
-    const taken: string[] = [];
-    while (this.line !== undefined && isWanted(this.line)) {
-      taken.push(this.line);
-      this.at += 1;
-    }
-    return taken;
-  }
-
-  private part(): Part | undefined {
-    const line = this.line ?? "";
-    const heading = /^(#+) (.*)$/.exec(line);
-    if (line.trim() === "" || heading) this.at += 1;
-    if (heading) return { kind: "heading", level: heading[1]?.length ?? 1, text: inline(heading[2] ?? "") };
-    if (line.trim() === "") return undefined;
-    if (FENCE.test(line)) return this.command();
-    if (line.startsWith("|")) return this.table();
-    if (ITEM.test(line)) return this.list();
-    const text = this.take(
-      (each) => each.trim() !== "" && !FENCE.test(each) && !ITEM.test(each) && !/^[#|]/.test(each),
-    );
-    return { kind: "paragraph", text: inline(text.map((each) => each.trim()).join(" ")) };
-  }
-
-  private command(): Part {
-    this.at += 1;
-    const text = this.take((each) => !FENCE.test(each)).join("\n");
-    this.at += 1;
-    return { kind: "command", text };
-  }
-
-  private table(): Part {
-    const [head = "", , ...rows] = this.take((each) => each.startsWith("|"));
-    return { kind: "table", head: cells(head), rows: rows.map(cells) };
-  }
-
-  private list(): Part {
-    const ordered = /^\d/.test(this.line ?? "");
-    const items: Part[][] = [];
-    for (let match = ITEM.exec(this.line ?? ""); match; match = ITEM.exec(this.line ?? "")) {
-      this.at += 1;
-      const more = this.take((each) => /^\s+\S/.test(each));
-      const parts = new Reader([match[2] ?? "", ...more.map((each) => each.trim())]).parts();
-      // Runbooks write the command of a step below it, without an indent.
-      if (FENCE.test(this.line ?? "")) parts.push(this.command());
-      items.push(parts);
-    }
-    return { kind: "list", ordered, items };
-  }
+/** The fragment of each heading, as on GitHub. */
+export function anchorsOf(tokens: readonly Token[]): Map<Token, string> {
+  const slugger = new marked.Slugger();
+  return new Map(
+    tokens.flatMap((token) => (token.type === "heading" ? [[token, slugger.slug(plainText(token.tokens))]] : [])),
+  );
 }
 
-export const markdown = (text: string): Part[] => new Reader(text.split("\n")).parts();
+/** A `console` block: commands after "$ ", each with the output below it. */
+export function sessionOf(block: string): { command?: string | undefined; output: string }[] {
+  return block.split(/^(?=\$ )/m).map((part) => {
+    // A command continues after a backslash, and through a here-document.
+    const [whole = "", command] = /^\$ (.*<<-?['"]?(\w+)[\s\S]*?\n\2$|(?:.*\\\n)*.*)\n?/m.exec(part) ?? [];
+    return { command, output: part.slice(whole.length).trimEnd() };
+  });
+}
+
+export type Destination =
+  | { kind: "web"; url: string }
+  /** `file` is below docs/; `fragment` begins with "#" or is empty. */
+  | { kind: "page" | "picture"; file: string; fragment: string }
+  /** A file that the program does not contain. */
+  | { kind: "source"; path: string };
+
+/** Where a link on the page `from` leads. The program contains the pages and pictures of docs/: see embed.py. */
+export function destinationOf(link: string, from: string): Destination {
+  if (/^https?:\/\//.test(link)) return { kind: "web", url: link };
+  if (/^(\w+:|\/)/.test(link)) return { kind: "source", path: link };
+  const url = new URL(link, `file:///docs/${from}`);
+  const [, file, ending] = /^\/docs\/(.*\.(md|png))$/.exec(url.pathname) ?? [];
+  if (!file) return { kind: "source", path: url.pathname.slice(1) };
+  return { kind: ending === "md" ? "page" : "picture", file, fragment: url.hash };
+}

@@ -65,7 +65,9 @@ export function Rules({ rules }: { rules: readonly Rule[] }) {
             <tr key={`${rule.cluster} ${rule.name}`}>
               <td>
                 <Sign tone={toneOf(rule)} />
-                <a href={rule.kind === "built_in" ? runbookAddress(rule.name) : undefined}>{rule.name}</a>
+                <a href={rule.kind === "built_in" ? runbookAddress(rule.name, { cluster: rule.cluster }) : undefined}>
+                  {rule.name}
+                </a>
               </td>
               <td>{rule.state}</td>
               <td className="num">{rule.value === null ? UNKNOWN : valueText(rule.value, rule.unit)}</td>

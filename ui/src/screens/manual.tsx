@@ -1,0 +1,146 @@
+// A page of the manual: the guide, a runbook or the reference.
+import { useEffect } from "react";
+import { GUIDE, manualAddress, type Subject, setParameters, type View } from "../address";
+import { Loading, Unreadable } from "../components/block";
+import { Link } from "../components/link";
+import { Markdown } from "../components/markdown";
+import { usePageTitle } from "../components/title";
+import { Problem } from "../data/client";
+import { useManualPage, useReadableClusters, useTarget } from "../data/manual";
+import { loginAddress } from "../data/page";
+import { byName, nameOf } from "../judge/member";
+import { type Target, urlOf } from "../text/commands";
+import { plainText } from "../text/markdown";
+
+const BOOKS = [
+  { folder: "guide", text: "Guide" },
+  { folder: "runbooks", text: "Runbooks" },
+  { folder: "reference", text: "Reference" },
+];
+
+function Books({ file, subject }: { file: string; subject: Subject }) {
+  return (
+    <nav className="pick" aria-label="Manual">
+      {BOOKS.map(({ folder, text }) => (
+        <Link
+          key={folder}
+          className="button"
+          href={manualAddress(`${folder}/README.md`, subject)}
+          aria-current={file.startsWith(`${folder}/`) ? "true" : undefined}
+        >
+          {text}
+        </Link>
+      ))}
+    </nav>
+  );
+}
+
+/** For the ids and URLs that a step leaves to the reader. */
+function MemberList({ target }: { target: Target }) {
+  return (
+    <details>
+      <summary>Member IDs and URLs</summary>
+      <ul>
+        {byName(target.members).map((member) => (
+          <li key={member.id_hex}>
+            <b>{nameOf(member)}</b> <code>{member.id_hex}</code> <code>{urlOf(member)}</code>{" "}
+            <span className="second">
+              {member.role}, {member.state.replaceAll("_", " ")}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+/** Says what the commands are for, and lets the reader change that. */
+function SubjectChoice({ subject, target }: { subject: Subject; target: Target | undefined }) {
+  const clusters = useReadableClusters();
+  const cluster = clusters.find((name) => name === subject.cluster);
+  return (
+    <section className="subject" aria-label="Cluster and member of the commands">
+      <div>
+        <label>
+          Commands for cluster
+          <select
+            value={cluster ?? ""}
+            onChange={(event) => setParameters({ cluster: event.target.value, member: null }, true)}
+          >
+            {!cluster && <option value="">Not chosen</option>}
+            {clusters.map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </label>
+        {target && (
+          <label>
+            Member
+            <select
+              value={target.member?.id_hex ?? ""}
+              onChange={(event) => setParameters({ member: event.target.value || null }, true)}
+            >
+              <option value="">Not chosen</option>
+              {byName(target.members).map((member) => (
+                <option key={member.id_hex} value={member.id_hex ?? ""}>
+                  {nameOf(member)}
+                </option>
+              ))}
+            </select>
+          </label>
+        )}
+        <Link href={`${manualAddress("runbooks/README.md", subject)}#commands`}>Variables, TLS and logins</Link>
+      </div>
+      {subject.cluster && !cluster && (
+        <p>The link names a cluster that does not exist, or that you may not read. The commands are not filled in.</p>
+      )}
+      {target && <MemberList target={target} />}
+    </section>
+  );
+}
+
+function Failure({ problem }: { problem: Error }) {
+  if (!(problem instanceof Problem && problem.status === 404)) return <Unreadable problem={problem} name="The page" />;
+  return (
+    <article className="markdown">
+      <h1>This version of the manual has no such page.</h1>
+      <p>
+        See the <Link href={manualAddress(GUIDE)}>table of contents</Link>.
+      </p>
+    </article>
+  );
+}
+
+/** `isPublic`: the monitor requires a login, and the reader has none. */
+export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean }) {
+  const file = view.id ?? GUIDE;
+  const isRunbook = file.startsWith("runbooks/");
+  const [only, ...others] = useReadableClusters();
+  const subject = {
+    cluster: view.parameters.get("cluster") ?? (others.length === 0 ? only : undefined),
+    member: view.parameters.get("member"),
+  };
+  const { target, isLoading } = useTarget(isRunbook ? subject : {});
+  const { data, problem } = useManualPage(file, subject);
+  const tokens = isLoading ? undefined : data;
+  const title = tokens?.find((token) => token.type === "heading");
+  usePageTitle(`${title ? plainText([title]) : "Manual"} · etcd-monitor`);
+  // The browser looks for the fragment before the page is drawn.
+  useEffect(() => {
+    if (tokens && location.hash) document.getElementById(location.hash.slice(1))?.scrollIntoView();
+  }, [tokens, view]);
+  return (
+    <div className="manual">
+      <Books file={file} subject={subject} />
+      {isRunbook && isPublic && (
+        <p className="subject">
+          <a href={loginAddress()}>Log in</a> to get the endpoints and members of your cluster in these commands.
+        </p>
+      )}
+      {isRunbook && only !== undefined && <SubjectChoice subject={subject} target={target} />}
+      {problem && <Failure problem={problem} />}
+      {!problem && !tokens && <Loading rows={6} />}
+      {tokens && <Markdown file={file} tokens={tokens} subject={subject} target={target} />}
+    </div>
+  );
+}
