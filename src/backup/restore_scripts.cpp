@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "backup/inspect/scripts.hpp"
 #include "base/printable_text.hpp"
+#include "distribution/inspect/scripts.hpp"
 
 namespace etcdmon::backup {
 
@@ -140,7 +140,8 @@ std::string connection_functions(const RestorePlan& plan) {
     for (const auto& commands : step.commands)
       if (!commands.member.empty()) hosts.insert(shell_word(commands.host));
   return hosts.empty() ? std::string()
-                       : fmt::format(kLocalOrSsh, inspect::this_machine(), fmt::join(hosts, " "));
+                       : fmt::format(kLocalOrSsh, distribution::inspect::this_machine(),
+                                     fmt::join(hosts, " "));
 }
 
 class ScriptWriter {

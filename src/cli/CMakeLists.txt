@@ -2,7 +2,7 @@ set(ETCDMON_TOGETHER ON)
 # The layers give `cli` everything, so it names what it links.
 etcdmon_module(cli COLD
   EXCEPT "^main\\.cpp$"
-  LIBS etcdmon_app etcdmon_top etcdmon_openapi etcdmon_ctl etcdmon_membership etcdmon_launcher etcdmon_wire nlohmann_json::nlohmann_json ZLIB::ZLIB)
+  LIBS etcdmon_app etcdmon_startup etcdmon_top etcdmon_openapi etcdmon_ctl etcdmon_membership etcdmon_launcher etcdmon_wire nlohmann_json::nlohmann_json ZLIB::ZLIB)
 
 add_executable(etcd-monitor main.cpp)
 target_link_libraries(etcd-monitor PRIVATE etcdmon_cli)

@@ -15,6 +15,7 @@
 namespace etcdmon::collect {
 
 using model::MemberEntry;
+using model::PeerFault;
 using model::PeerFinding;
 
 namespace {
@@ -31,7 +32,7 @@ struct PeerCase {
   WallTime now;
 };
 
-struct PeerFault {
+struct FoundFault {
   std::string text;
   std::string fix;
 };
@@ -120,20 +121,11 @@ bool is_tolerated(const PeerCase& of, PeerCertificateFault::Kind kind) {
   });
 }
 
-std::string fix_of_certificate(PeerCertificateFault::Kind kind, const std::string& name) {
-  using enum PeerCertificateFault::Kind;
-  const auto* const how = kind == kExpired        ? "Renew the peer certificate of {}"
-                          : kind == kNotYetValid  ? "Check the clocks, or reissue the peer "
-                                                    "certificate of {}"
-                          : kind == kLacksAddress ? "Reissue the peer certificate of {} with the "
-                                                    "host of its peer URL"
-                                                  : "Reissue the peer certificate of {} for both "
-                                                    "serverAuth and clientAuth";
-  return fmt::format(fmt::runtime(how), name) +
-         " (`--peer-cert-file`), and keep its data. etcd reads the new file without a restart.";
+std::string remedy_for(PeerFault fault) {
+  return fmt::format("Keep all data. {}", model::text_of(fault).remedy);
 }
 
-std::optional<PeerFault> find_certificate_fault(const PeerCase& of) {
+std::optional<FoundFault> find_certificate_fault(const PeerCase& of) {
   using enum PeerCertificateFault::Kind;
   if (!of.answer.certificate) return std::nullopt;
   const auto& certificate = *of.answer.certificate;
@@ -148,13 +140,13 @@ std::optional<PeerFault> find_certificate_fault(const PeerCase& of) {
     const auto* const doubt = fault.kind == kLacksClientAuth
                                   ? ", which it needs unless `--peer-client-cert-file` is set"
                                   : "";
-    return PeerFault{fmt::format("The peer certificate of {} {}{}.", of.name, fault.text, doubt),
-                     fix_of_certificate(fault.kind, of.name)};
+    return FoundFault{fmt::format("The peer certificate of {} {}{}.", of.name, fault.text, doubt),
+                      remedy_for(to_peer_fault(fault.kind))};
   }
   return std::nullopt;
 }
 
-std::optional<PeerFault> compare_certificates(const PeerCase& of) {
+std::optional<FoundFault> compare_certificates(const PeerCase& of) {
   const auto others = other_certificates(of);
   if (!of.answer.certificate || others.empty()) return std::nullopt;
   const auto& own = *of.answer.certificate;
@@ -162,10 +154,9 @@ std::optional<PeerFault> compare_certificates(const PeerCase& of) {
     return has_certificate_fault(*other, PeerCertificateFault::Kind::kExpired, of.now);
   };
   if (std::ranges::all_of(others, has_expired)) {
-    return PeerFault{
+    return FoundFault{
         fmt::format("The peer certificates of the members that {} needs have expired.", of.name),
-        "Renew them (`--peer-cert-file`), and keep all data. etcd reads the new files without a "
-        "restart."};
+        remedy_for(PeerFault::kExpired)};
   }
   const auto differs = [&own](const PeerAnswer* other) {
     return have_different_authorities(own, *other->certificate);
@@ -173,32 +164,24 @@ std::optional<PeerFault> compare_certificates(const PeerCase& of) {
   // Of two members that differ, the one from our own CA is not to blame.
   if (!std::ranges::all_of(others, differs) || (others.size() == 1 && own.trusted == true))
     return std::nullopt;
-  return PeerFault{
+  return FoundFault{
       fmt::format("The peer certificate of {} is from another CA ({}) than those of its peers, so "
                   "they probably reject it.",
                   of.name, own.certificate.issuer),
-      fmt::format("Issue the peer certificate of {} from their CA (`--peer-cert-file`), and keep "
-                  "its data. If you are replacing the CA, all members need both in "
-                  "`--peer-trusted-ca-file`.",
-                  of.name)};
+      remedy_for(PeerFault::kUnknownAuthority)};
 }
 
-std::optional<PeerFault> find_scheme_fault(const PeerCase& of) {
+std::optional<FoundFault> find_scheme_fault(const PeerCase& of) {
   const bool speaks_tls = of.answer.certificate.has_value();
   const auto urls = possible_peer_urls(of);
   const auto fits = [speaks_tls](const std::string& url) {
     return url.starts_with("https://") == speaks_tls;
   };
   if (urls.empty() || std::ranges::any_of(urls, fits)) return std::nullopt;
-  return PeerFault{
+  return FoundFault{
       fmt::format("The peer port of {} speaks {}, but its peer URL begins with {}://.", of.name,
                   speaks_tls ? "TLS" : "plain HTTP", speaks_tls ? "http" : "https"),
-      speaks_tls ? fmt::format("Use the same scheme in `--listen-peer-urls` of {} as in the member "
-                               "list, and keep its data.",
-                               of.name)
-                 : fmt::format("Use https in `--listen-peer-urls` of {}, then restart it. Keep its "
-                               "data.",
-                               of.name)};
+      remedy_for(PeerFault::kWrongScheme)};
 }
 
 // nullopt: nothing shows that the member is in another cluster than its peers.
@@ -242,9 +225,9 @@ bool has_joined(const MemberEntry* entry) {
 }
 
 // etcd computes the cluster id from the peer URLs and the token, and keeps it with the data.
-PeerFault explain_other_cluster(const PeerCase& of, const PeerReference& other) {
+FoundFault explain_other_cluster(const PeerCase& of, const PeerReference& other) {
   const auto fault = [&](std::string_view why, std::string_view fix) {
-    return PeerFault{
+    return FoundFault{
         fmt::format("{} has another cluster id ({}) than {} ({}): {}.", of.name,
                     to_hex(of.answer.cluster), other.name, to_hex(other.id), why),
         fmt::format("{} Do not move any data before you know which members have keys.", fix)};
@@ -256,19 +239,15 @@ PeerFault explain_other_cluster(const PeerCase& of, const PeerReference& other) 
   }
   if (listed != nullptr && listed->name.empty() && !has_joined(listed)) {
     return fault("after `member add`, it was started with `--initial-cluster-state=new`",
-                 "It needs `existing` instead, which etcd reads only at its first start. Do not "
-                 "add it again.");
+                 model::text_of(PeerFault::kAddedAsNew).remedy);
   }
-  constexpr std::string_view kSameSettings =
-      "All members need the same `--initial-cluster` and `--initial-cluster-token`, which etcd "
-      "reads only at its first start.";
   if (const auto difference = compare_peer_urls(of.answer.members, *other.members);
       !difference.empty())
-    return fault("its member list " + difference, kSameSettings);
+    return fault("its member list " + difference, model::text_of(PeerFault::kListsDiffer).remedy);
   if (has_joined(listed))
     return fault("it has been restored or created anew without them", "Do not remove it yet.");
   return fault("their member lists are equal, so their `--initial-cluster-token` differs",
-               kSameSettings);
+               model::text_of(PeerFault::kTokensDiffer).remedy);
 }
 
 // Requests there carry the monitor's login, so an unauthenticated answer must not choose the host,
@@ -347,7 +326,7 @@ void describe_process(const PeerCase& of, PeerFinding& finding) {
         "Its peer port completes TLS handshakes, but does not answer requests yet: etcd is loading "
         "its database, or the database is locked.";
   }
-  std::optional<PeerFault> fault;
+  std::optional<FoundFault> fault;
   if (const auto other = find_other_cluster(of)) {
     fault = explain_other_cluster(of, *other);
     finding.other_cluster = answer.cluster;
@@ -397,6 +376,14 @@ PeerFinding diagnose_peer(const PeerCase& of) {
 
 bool leads_to_peer(const std::string& peer_url, const std::string& source) {
   return !etcd::is_local_address(peer_url) || etcd::is_local_address(source);
+}
+
+PeerFault to_peer_fault(PeerCertificateFault::Kind kind) {
+  using Kind = PeerCertificateFault::Kind;
+  return kind == Kind::kExpired        ? PeerFault::kExpired
+         : kind == Kind::kNotYetValid  ? PeerFault::kNotYetValid
+         : kind == Kind::kLacksAddress ? PeerFault::kWrongName
+                                       : PeerFault::kWrongUsage;
 }
 
 const MemberEntry* own_entry(const PeerAnswer& answer) {

@@ -7,6 +7,7 @@
 
 #include "collect/peer_check.hpp"
 #include "collect/peer_port.hpp"
+#include "model/peer_fault.hpp"
 #include "model/peer_finding.hpp"
 
 namespace etcdmon::collect {
@@ -33,6 +34,8 @@ std::vector<std::string> further_peer_urls(const PeerRound& round);
 /// One finding for each target. No fix advises moving data, since a peer port cannot show that a
 /// member has none.
 std::vector<model::PeerFinding> diagnose_peers(const PeerRound& round, WallTime now);
+
+model::PeerFault to_peer_fault(PeerCertificateFault::Kind kind);
 
 /// The entry of the member that sent the answer; nullptr: it has none with this address.
 const model::MemberEntry* own_entry(const PeerAnswer& answer);

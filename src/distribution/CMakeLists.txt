@@ -1,1 +1,2 @@
-etcdmon_module(distribution COLD)
+include(inspect/scripts.cmake)
+etcdmon_module(distribution COLD GENERATED ${inspect_scripts})

@@ -92,7 +92,9 @@ std::string print_container_state(const Member& member) {
       R"({{println}}{{println "restarts" .RestartCount}}{{println "user" .Config.User}})"
       R"({{if .State.OOMKilled}}{{println "ended OOMKilled"}}{{end}})"
       R"({{if .State.Error}}{{printf "waiting ContainerError %q\n" .State.Error}}{{end}})"
-      R"({{if .HostConfig.Memory}}{{println "memory-limit" .HostConfig.Memory}}{{end}})";
+      R"({{if .HostConfig.Memory}}{{println "memory-limit" .HostConfig.Memory}}{{end}})"
+      R"({{range $port, $all := .NetworkSettings.Ports}}{{range $all}}{{println "published" $port .HostPort .HostIp}}{{end}}{{end}})"
+      R"({{range .NetworkSettings.Networks}}{{with .IPAddress}}{{println "container-address" .}}{{end}}{{end}})";
   return fmt::format(
       R"(id=$({}) && if [ -z "$id" ]; then echo 'state missing'; else docker inspect --format '{}' "$id"; fi)",
       compose("ps -a -q", member), kTemplate);
@@ -109,6 +111,21 @@ const ContainerAccess& docker_access() {
                 fmt::format("logs --no-color --no-log-prefix --timestamps --tail {}", lines);
             return std::vector{compose(verb, member)};
           },
+      .print_archive =
+          [](const Member& member) {
+            return fmt::format(R"sh(docker cp "$({}):$1" -)sh", compose("ps -a -q", member));
+          },
+      .print_changes =
+          [](const Member& member) {
+            return fmt::format(R"sh(docker diff "$({})")sh", compose("ps -a -q", member));
+          },
+      .copy_out =
+          [](const Member& member, std::string_view from, std::string_view to) {
+            return fmt::format(R"sh(mkdir -m 700 {2} && docker cp -a "$({0})":{1}/. {2})sh",
+                               compose("ps -a -q", member), shell_word(from), shell_word(to));
+          },
+      .show_volumes =
+          [](const Member& member) { return compose("config", member) + "; docker volume ls"; },
       .settings_place =
           [](const Member& member) {
             return fmt::format("the service {} in the Compose file", member.host);

@@ -4,8 +4,9 @@
 namespace etcdmon::distribution::detail {
 
 const Distribution& kubeadm() {
+  // The certificates are in `pki`, or with Kubespray in `ssl`.
   static constexpr std::string_view kProcess =
-      "^etcd .*--cert-file=/etc/kubernetes/pki/etcd/server.crt";
+      "^etcd .*--cert-file=/etc/kubernetes/[^ ]*etcd/server.crt";
   static constexpr Distribution kDistribution{
       .name = "kubeadm",
       .key_prefix = "/registry/pods/kube-system/etcd-",

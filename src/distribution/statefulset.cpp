@@ -199,6 +199,7 @@ const ContainerAccess& statefulset_access() {
                 fmt::format("{} --timestamps --tail {}", kubectl("logs", member), lines);
             return std::vector{logs + " --previous", logs};
           },
+      .show_volumes = [](const Member& member) { return kubectl("describe pod", member); },
       .settings_place = [](const Member& member) { return "the StatefulSet " + set_of(member); },
       .recreate = [](const Member& member) { return kubectl("delete pod", member); },
       .hold_others =

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,13 +12,13 @@
 #include "etcdlog/known_message.hpp"
 #include "etcdlog/next_step.hpp"
 #include "etcdlog/slow_requests.hpp"
-#include "etcdlog/start/diagnosis.hpp"
+#include "etcdlog/start/start_log.hpp"
 
 namespace etcdmon::etcdlog {
 
 enum class Standing : std::uint8_t {
   kOpen,
-  kDiagnosed,  ///< it is part of why a member does not start, which Explanation::start explains
+  kDiagnosed,  ///< it is part of why a member does not start, which startup::explain() finds
   kSolved,     ///< it ended an earlier start, and a later one got past it
 };
 
@@ -57,7 +58,8 @@ struct Explanation {
   std::uint64_t unclassified_lines = 0;
   /// The most severe first. Each cause is followed by its effects, in the order of time.
   std::vector<LoggedProblem> problems;
-  std::vector<StartFinding> start;          ///< why members did not start the last time
+  /// The last starts of each member. The name is empty for a log that does not show it.
+  std::map<std::string, std::vector<Start>> starts;
   std::vector<UnknownMessage> unknown;      ///< by level, then by frequency
   std::vector<RequestGroup> slow_requests;  ///< the most bytes first
   std::uint64_t other_slow_requests = 0;    ///< requests that are not in `slow_requests`
@@ -66,8 +68,8 @@ struct Explanation {
   std::vector<std::string> notes;
 };
 
-/// For the API and for `-w json`; the fields are in api/openapi.json. `indent` -1: one line.
-std::string to_json(const Explanation& explanation, int indent = -1);
+/// The fields are in api/openapi.json. startup::to_json() adds `start`.
+std::string to_json(const Explanation& explanation);
 /// All of known_messages(), with their texts.
 std::string known_messages_json(const distribution::Distribution& run_by);
 

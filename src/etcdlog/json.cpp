@@ -4,7 +4,6 @@
 
 #include "alert/rule.hpp"
 #include "etcdlog/explanation.hpp"
-#include "etcdlog/start/finding_json.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -65,7 +64,7 @@ std::string known_messages_json(const distribution::Distribution& run_by) {
   return all.dump(2);
 }
 
-std::string to_json(const Explanation& explanation, int indent) {
+std::string to_json(const Explanation& explanation) {
   json unknown = json::array();
   for (const auto& [text, level, count] : explanation.unknown)
     unknown.push_back({{"text", text}, {"level", name_of(level)}, {"count", count}});
@@ -86,7 +85,6 @@ std::string to_json(const Explanation& explanation, int indent) {
                     {"unknown", explanation.unknown_lines},
                     {"ordinary", explanation.ordinary_lines()},
                     {"unclassified", explanation.unclassified_lines}}},
-                  {"start", json::parse(to_json(std::span(explanation.start)))},
                   {"findings", findings_of(explanation)},
                   {"omitted_findings", explanation.omitted_problems},
                   {"omitted_critical_findings", explanation.omitted_critical_problems},
@@ -95,7 +93,7 @@ std::string to_json(const Explanation& explanation, int indent) {
                   {"other_slow_requests", explanation.other_slow_requests},
                   {"distribution", text_or_null(explanation.run_by->name)},
                   {"notes", explanation.notes}};
-  return page.dump(indent);
+  return page.dump();
 }
 
 }  // namespace etcdmon::etcdlog

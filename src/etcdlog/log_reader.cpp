@@ -58,7 +58,7 @@ void LogReader::begin(std::string member) {
   splitter_ = LineSplitter([this](std::string_view line) { receive(line); });
   member_ = std::move(member);
   last_time_.reset();
-  last_starts_.begin_file();
+  for (auto& [name, log] : start_logs_) log.begin_file();
 }
 
 void LogReader::end() {
@@ -95,7 +95,7 @@ void LogReader::read(const LogLine& line) {
     totals_.last = std::max(totals_.last, line.at);
   }
   evidence_.add_prefix(line);
-  last_starts_.add(line.member.empty() ? member_ : line.member, line, last_time_);
+  add_to_start_log(line);
   Matcher::instance().find(line.text, found_);
   if (!found_.empty()) {
     const auto& message = *found_.front();
@@ -112,6 +112,15 @@ void LogReader::read(const LogLine& line) {
     count_unknown(line.text, SourceLevel::kError);
   else if (level == SourceLevel::kNone)
     ++totals_.unclassified_lines;
+}
+
+void LogReader::add_to_start_log(const LogLine& line) {
+  constexpr std::size_t kMostStartLogs = 32;
+  const auto member = line.member.empty() ? std::string_view(member_) : line.member;
+  auto log = start_logs_.find(member);
+  if (log == start_logs_.end() && start_logs_.size() < kMostStartLogs)
+    log = start_logs_.try_emplace(std::string(member)).first;
+  if (log != start_logs_.end()) log->second.add(line, last_time_);
 }
 
 void LogReader::count_unknown(std::string_view line, SourceLevel level) {
@@ -152,7 +161,7 @@ Explanation LogReader::explain(std::size_t limit) const {
   if (explanation.run_by->name.empty()) explanation.run_by = &evidence_.result();
   explanation.notes = episodes_.notes();
   add_findings(explanation, limit);
-  last_starts_.apply_to(explanation);
+  for (const auto& [member, log] : start_logs_) explanation.starts[member] = log.starts();
   add_slow_requests(explanation, slow_requests_, limit == 0);
 
   for (const auto& [level, messages] : unknown_) {

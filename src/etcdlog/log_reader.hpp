@@ -12,7 +12,6 @@
 #include "base/time_zone.hpp"
 #include "etcdlog/episodes.hpp"
 #include "etcdlog/explanation.hpp"
-#include "etcdlog/last_starts.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/line_splitter.hpp"
 #include "etcdlog/origin.hpp"
@@ -48,6 +47,7 @@ class LogReader {
   void receive(std::string_view line);
   void read_waiting();
   void read(const LogLine& line);
+  void add_to_start_log(const LogLine& line);
   void count_unknown(std::string_view line, SourceLevel level);
   void add_findings(Explanation& explanation, std::size_t limit) const;
 
@@ -58,7 +58,7 @@ class LogReader {
   std::string waiting_;                ///< lines that wait for a later one with a year
   std::vector<const KnownMessage*> found_;
   Episodes episodes_;
-  LastStarts last_starts_;
+  std::map<std::string, StartLog, std::less<>> start_logs_;  ///< by member
   SlowRequests slow_requests_;
   DistributionEvidence evidence_;
   /// By level, so that many kinds of warnings cannot displace an error.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The scripts of src/backup/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
+"""The scripts of src/distribution/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
 
 import os
 import subprocess
@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SCRIPTS = Path(__file__).parents[2] / "src/backup/inspect"
+SCRIPTS = Path(__file__).parents[2] / "src/distribution/inspect"
 # A function, so that the machine's own systemctl is never called.
 SYSTEMCTL = 'systemctl() { printenv "${2#--property=}"; }'
 MANIFEST = """spec:
@@ -90,6 +90,8 @@ class Inspection(unittest.TestCase):
                 ("Set RESTORE_DATA_DIR", {}, starts("/bin/etcd --data-dir=@/$UNKNOWN")),
                 ("There is data in: @/etcd/default.", member("etcd/default"), WRAPPER),
                 ("Set RESTORE_WAL_DIR", {"etcd/member/snap/db": ""}, WRAPPER),
+                ({"data": "etcd"}, {"etcd/member/snap/db": "left by a failed start"}, WRAPPER),
+                ({"data": "a,b"}, {"c": "data-dir: @/a,b\n"}, starts("/bin/etcd --config-file @/c")),
                 ("cannot be replaced separately", {}, starts("/bin/etcd --data-dir=@/d --wal-dir=@/d")),
                 ("Set ETCD_SERVICE", {}, {"LoadState": "not-found"}),
                 ("systemctl unmask", {}, DEBIAN | {"LoadState": "masked"})):

@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "etcdlog/log_reader.hpp"
 #include "etcdlog/origin.hpp"
+#include "startup/explained_log.hpp"
 
 namespace {
 
@@ -19,7 +20,7 @@ std::string explained(std::string_view log, std::size_t piece) {
   for (; !log.empty(); log.remove_prefix(std::min(piece, log.size())))
     reader.add(log.substr(0, piece));
   reader.end();
-  const auto explanation = reader.explain(3);
+  const auto explanation = startup::explain(reader, 3);
   ETCDMON_ASSERT(explanation.explained_lines + explanation.omitted_lines +
                      explanation.unknown_lines + explanation.unclassified_lines <=
                  explanation.lines);
@@ -29,7 +30,7 @@ std::string explained(std::string_view log, std::size_t piece) {
     ETCDMON_ASSERT(!cause || (*cause < i && !problems[*cause].cause));
   }
   // Throws if a text is not valid UTF-8.
-  return etcdlog::to_json(explanation);
+  return startup::to_json(explanation);
 }
 
 }  // namespace

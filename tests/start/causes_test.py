@@ -13,7 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from staging import DATA, KEYS, Stage, peer_list
+from staging import DATA, KEYS, YAML, Stage, peer_list
 
 from harness.certificates import DAY, Authority
 from rig import versions
@@ -442,10 +442,120 @@ def ended_during_a_long_start(stage):
     stage.expect("ended-while-starting", ["m1"], {"pause any watchdog": lambda _: None})
 
 
+@case
+def directory_above_the_data_is_closed(stage):
+    restart_with(stage.serve(1)[0], f"mkdir -m 700 /var/tmp/closed; cp -a {DATA} /var/tmp/closed/etcd; echo ETCD_DATA_DIR=/var/tmp/closed/etcd >>/etc/default/etcd")
+    stage.expect("data-not-writable", ["m1"])
+
+
+# What is not known, or not where it should be
+
+
+def lose_the_mount(member, owner):
+    member.stop()
+    member.host.run(f"mkdir /var/tmp/disk; mount --bind {DATA} /var/tmp/disk; umount {DATA}; chown {owner}: {DATA}; chmod 755 {DATA}")
+    member.host.write("/etc/fstab", f"/var/tmp/disk {DATA} none bind,nofail 0 0\n")
+    member.start()
+
+
+@case
+def bare_mount_point_belongs_to_root(stage):
+    only, = stage.serve(1)
+    lose_the_mount(only, "root")
+    only.wait_until_down()
+    stage.expect("volume-not-mounted", ["m1"])
+
+
+@case
+def serves_from_the_bare_mount_point(stage):
+    only, = stage.serve(1)
+    lose_the_mount(only, "etcd")
+    require(lambda: only.etcdctl("endpoint", "health"), 60, "an empty etcd")
+    stage.expect("volume-not-mounted", ["m1"])
+
+
+@case
+def cluster_has_only_v2_keys(stage):
+    stage.etcd = versions.installed()["3.5"]
+    first, _, third = stage.prepare()
+    third.host.write("/etc/default/etcd", f"ETCD_DATA_DIR={DATA}\n")
+    third.start()
+    wait_for_log([third], "ready to serve")
+    third.stop()
+    for member in stage.members:
+        member.configure_as_one_of(stage.members)
+        member.configure(enable_v2="true")
+    stage.start_all()
+    require(lambda: first.etcdctl("endpoint", "health") and third.etcdctl("endpoint", "health"), 60, "both clusters")
+    run("curl", "-sf", "-XPUT", f"{first.url(2379)}/v2/keys/leader", "-dvalue=pg1")
+    stage.expect("second-empty-cluster", ["m3"])
+    assert "pg1" in run("curl", "-sf", f"{third.url(2379)}/v2/keys/leader")
+
+
+@case
+def only_the_broken_host_can_be_read(stage):
+    """Its settings are in YAML, and its log has nothing about the others."""
+    first = stage.serve()[0]
+    first.stop()
+    variables = (line.removeprefix("ETCD_").partition("=") for line in first.host.file("/etc/default/etcd").read_text().split())
+    first.host.write(YAML, "".join(f"{name.lower().replace('_', '-')}: {value}\n" for name, _, value in variables))
+    first.host.write("/etc/default/etcd", f"DAEMON_ARGS=--config-file={YAML}\n")
+    restart_with(first, f"rm -r {DATA}/member; : >/var/log/journal")
+    stage.know_only(first)
+    require(lambda: stage.members[1].etcdctl("endpoint", "health"), 60, "a new leader")
+    assert "2 of 3 members are serving, 1 is down" in stage.type(f"etcd-monitor check --hosts {stage.flags} || true")
+    stage.expect("data-lost", ["m1"])
+    assert "initial-cluster-state: existing" in first.host.file(YAML).read_text()
+
+
+@case
+def settings_name_only_the_first_member(stage):
+    """As on the first node of kubeadm."""
+    first = stage.serve()[0]
+    first.stop()
+    first.configure(initial_cluster=peer_list([first]))
+    overwrite(first, "member/wal/*.wal", 10_000, b"U" * 40)
+    restart_with(first, ": >/var/log/journal")
+    stage.know_only(first)
+    stage.members[1].put({"/later": "write"})
+    stage.expect("wal-damaged", ["m1"])
+
+
+@case
+def two_of_three_disks_were_replaced(stage):
+    for member in stage.serve()[1:]:
+        restart_with(member, f"rm -r {DATA}/member")
+    require(lambda: "lost leader" in stage.members[0].log() or "stepped down" in stage.members[0].log(), 60, "the loss of the quorum")
+    stage.expect("data-lost", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
+
+
+@case
+def second_voter_was_added_with_another_port(stage):
+    first, = stage.serve(1)
+    first.change("add", "m2", f"--peer-urls=http://{PREFIX}.2:2381")
+    require(lambda: "stepped down" in first.log(), 60, "the loss of the quorum")
+    join_without_success(*stage.prepare(1))
+    stage.expect("added-with-other-url", ["m2"])
+
+
+@case
+def all_addresses_have_changed(stage):
+    for member in stage.serve():
+        member.crash()
+    for number, member in enumerate(stage.members, 31):
+        member.host.move_to(f"{PREFIX}.{number}")
+    for member in stage.members:
+        member.configure_as_one_of(stage.members)
+    stage.update_ssh()
+    stage.start_all()
+    stage.expect("peer-url-outdated", ALL)
+
+
 def play(name, program):
     folder = Path(tempfile.mkdtemp())
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
     stage = Stage(folder, program)
+    stage.name = name
     try:
         CASES[name](stage)
     except BaseException:

@@ -41,6 +41,10 @@ class Installation(Operator, unittest.TestCase):
 
     etcdctl = "etcdctl"
 
+    @property
+    def name(self):
+        return self.id().partition(".")[2].replace(".test", "").lower()
+
     def type(self, command, host=None):
         return self.machine.run(command)
 
@@ -120,12 +124,12 @@ class Compose(Installation):
         self.machine.write("compose.yaml", json.dumps({"name": "prod", "services": self.services, "volumes": dict.fromkeys(self.services),
                                                        "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
 
-    def start(self, count):
+    def start(self, count, has_volumes=True):
         self.machine = self.enterContext(Host("docker_host.sh", "docker", "3.5", PROGRAM))
         addresses = {f"etcd{number}": f"192.0.2.1{number}" for number in range(1, count + 1)}
         cluster = ",".join(f"{name}=http://{name}:2380" for name in addresses)
         self.services = {name: {
-            "image": "images.test/etcd", "restart": "always", "volumes": [f"{name}:/etcd-data"], "ports": [f"127.0.0.1:{name[-1]}2379:2379"],
+            "image": "images.test/etcd", "restart": "always", "volumes": [f"{name}:/etcd-data"] * has_volumes, "ports": [f"127.0.0.1:{name[-1]}2379:2379"],
             "command": ["/usr/local/bin/etcd", f"--name={name}", "--data-dir=/etcd-data", f"--initial-cluster={cluster}",
                         "--listen-client-urls=http://0.0.0.0:2379", f"--advertise-client-urls=http://{name}:2379",
                         "--listen-peer-urls=http://0.0.0.0:2380", f"--initial-advertise-peer-urls=http://{name}:2380"],
@@ -155,6 +159,12 @@ class Compose(Installation):
                   "docker compose start")
         self.flags += " --distribution=docker --host=etcd1"
         self.expect("wal-damaged")
+
+    def test_service_without_a_volume(self):
+        self.start(1, has_volumes=False)
+        self.flags += " --distribution=docker --host=etcd1"
+        self.type("docker compose stop")
+        self.expect("stopped")
 
 
 class OnKubernetes(Installation):

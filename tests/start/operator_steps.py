@@ -1,14 +1,20 @@
 """An operator who runs `check --hosts` and does what it prints."""
 
+import gzip
 import json
+import os
 import re
 import time
+from pathlib import Path
+
+RECORDINGS = Path(__file__).resolve().parents[1] / "data/start-facts"
 
 
 class Operator:
     """A subclass says how commands run and how settings are changed."""
 
     flags = ""
+    name = ""  # of the case
 
     def type(self, command, host=None):
         """Runs a command on a member's host, or on the operator's machine. It must succeed."""
@@ -19,6 +25,13 @@ class Operator:
 
     def diagnose(self):
         return json.loads(self.type(f"etcd-monitor check --hosts {self.flags} -o json || [ $? -le 2 ]"))
+
+    def record(self, cause):
+        """Saves the facts for startup_test, if ETCDMON_UPDATE_START_FACTS is set."""
+        if os.environ.get("ETCDMON_UPDATE_START_FACTS"):
+            facts = self.type(f"ETCDMON_RECORD_FACTS=facts.json etcd-monitor check --hosts {self.flags} >/dev/null || true; cat facts.json")
+            assert "no answer within" not in facts, "a host was too slow for the recording"
+            (RECORDINGS / f"{self.name}.{cause}.json.gz").write_bytes(gzip.compress(facts.encode(), mtime=0))
 
     def wait_for_cause(self, cause, members=None, seconds=90):
         """etcd needs some seconds to log a cause. Until then the answer may be incomplete, but not another cause."""
@@ -31,6 +44,7 @@ class Operator:
             if is_complete or others or time.monotonic() > deadline:
                 print(self.type(f"etcd-monitor check --hosts {self.flags} || true"), flush=True)
                 assert is_complete, f"expected {cause} of {members}, but got {json.dumps(findings, indent=1)}"
+                self.record(cause)
                 return findings
             time.sleep(1)
 

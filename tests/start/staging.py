@@ -20,6 +20,7 @@ from rig.waiting import require  # noqa: E402
 
 DATA = "/var/lib/etcd"
 SETTINGS = "/etc/default/etcd"
+YAML = "/etc/etcd.yml"
 KEYS = {f"/app/{number}": "v" * 200 for number in range(100)}
 
 
@@ -116,6 +117,7 @@ class Stage(Operator):
         self.folder, self.network, self.members, self.keys = folder, Network(folder), [], {}
         self.etcd, self.scheme, self.authority = list(versions.installed().values())[-1], "http", None
         self.tls_flags, self.login, self.etcdctl_login = [], "", []
+        self.only_known = None
         (folder / "bin").mkdir()
         (folder / "bin/etcd-monitor").symlink_to(program)
         (folder / "bin/ssh").touch(0o755)
@@ -136,11 +138,16 @@ class Stage(Operator):
 
     def update_ssh(self):
         """Like the operator's ssh, it knows each host by its address and its name."""
-        hosts = "".join(f"  {each.host.address} | {each.name}) pid={each.host.init} ;;\n" for each in self.members)
+        hosts = "".join(f"  {each.host.address} | {each.name}) pid={each.host.init} ;;\n" for each in self.only_known or self.members)
         (self.folder / "bin/ssh").write_text(
             f'#!/bin/sh\nwhile [ "$1" = -o ]; do shift 2; done\ncase $1 in\n{hosts}'
             '  *) echo "ssh: connect to host $1 port 22: No route to host" >&2; exit 255 ;;\nesac\n'
             'exec nsenter --target=$pid --net --mount --uts --ipc --pid env PATH=/usr/local/bin:/usr/sbin:/usr/bin sh -c "$2"\n')
+
+    def know_only(self, member):
+        """As on its host: there is no endpoint of the others, and no ssh to them."""
+        self.only_known = [member]
+        self.update_ssh()
 
     def serve(self, count=3):
         members = self.prepare(count)
@@ -156,7 +163,7 @@ class Stage(Operator):
 
     @property
     def flags(self):
-        return " ".join([f"--endpoints={','.join(member.url(2379) for member in self.members)}", *self.tls_flags, self.login])
+        return " ".join([f"--endpoints={','.join(member.url(2379) for member in self.only_known or self.members)}", *self.tls_flags, self.login])
 
     def member_at(self, host):
         return next(member for member in self.members if host in (member.name, member.host.address))
@@ -170,8 +177,12 @@ class Stage(Operator):
         return done.stdout
 
     def change_settings(self, step):
-        assert step["file"] == SETTINGS, step
         host = self.member_at(step["host"]).host
+        if step["file"] == YAML:
+            lines = {line.partition(":")[0]: line for line in (*host.file(YAML).read_text().splitlines(), *(each["line"] for each in step["settings"]))}
+            host.write(YAML, "\n".join(lines.values()))
+            return
+        assert step["file"] == SETTINGS, step
         host.write(SETTINGS, change_variables(host.file(SETTINGS).read_text(), step["settings"]))
 
     def expect(self, cause, members, sentences=None):

@@ -3,6 +3,7 @@
 #include "api/detail/json_body.hpp"
 #include "api/http/parameters.hpp"
 #include "etcdlog/log_reader.hpp"
+#include "startup/explained_log.hpp"
 
 namespace etcdmon::api {
 
@@ -18,7 +19,7 @@ net::Response explain_log(const net::Request& request, const Clock& clock) {
   etcdlog::LogReader reader({TimeZone::utc(), clock.now().wall});
   reader.add(text);
   reader.end();
-  return json_response(200, etcdlog::to_json(reader.explain(kMostFindings)));
+  return json_response(200, startup::to_json(startup::explain(reader, kMostFindings)));
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ std::string check_hash(const PlanFacts& facts, const std::string& file);
 /// For procedures that replace the main etcd of Kubernetes. Errors: kFailedPrecondition.
 Result<void> require_main_etcd(const PlanFacts& facts, std::string_view distribution);
 
-/// The step that runs a script of backup/inspect for each member.
+/// The step that runs a script of distribution/inspect for each member.
 PlanStep inspection_step(std::vector<PlanCommands> commands);
 /// Copies the snapshot to the hosts of these members.
 PlanStep copy_step(const PlanFacts& facts, std::span<const model::MemberEntry> members);

@@ -5,7 +5,7 @@
 #include "backup/distribution/common_steps.hpp"
 #include "backup/distribution/container_volume.hpp"
 #include "backup/distribution/data_directory.hpp"
-#include "backup/inspect/scripts.hpp"
+#include "distribution/inspect/scripts.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -78,7 +78,8 @@ class ContainerPlan {
   // During the switch, only the helpers exist, and they keep their records.
   PlanStep inspect() const {
     auto lines = containers_.check_all(members_);
-    lines.push_back(fmt::format("inspect=$(cat <<'END'{}END\n)", inspect::container()));
+    lines.push_back(
+        fmt::format("inspect=$(cat <<'END'{}END\n)", distribution::inspect::container()));
     for (const auto& member : members_) {
       const auto run = fmt::format(
           R"(printf '%s\n' "$settings" | {} env RESTORE_DATA_DIR="${{RESTORE_DATA_DIR-}}" RESTORE_WAL_DIR="${{RESTORE_WAL_DIR-}}" )"

@@ -25,8 +25,8 @@ class DataDirectory {
   static DataDirectory at(const std::string& path, std::string token) {
     return {path + "/", path + "/", {}, std::move(token)};
   }
-  /// The directories that a script of backup/inspect has found. `record` has the file `owner` and
-  /// the links `data`, `work` (for everything except `member`) and, if it is separate, `wal`.
+  /// The directories that a script of distribution/inspect has found. `record` has the file `owner`
+  /// and the links `data`, `work` (for everything except `member`) and, if it is separate, `wal`.
   static DataDirectory recorded_in(const std::string& record, std::string token) {
     return {record + "/data/", record + "/work/", record, std::move(token)};
   }

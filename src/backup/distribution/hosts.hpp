@@ -12,7 +12,7 @@ namespace etcdmon::backup {
 /// What differs between the ways to run etcd on a host. All lines may be run repeatedly.
 struct HostProcedure {
   std::string program{};          ///< etcdutl or etcdctl
-  std::string_view inspection{};  ///< a script of backup/inspect
+  std::string_view inspection{};  ///< a script of distribution/inspect
   std::string inspected{};        ///< its last argument, as a word for the shell
   std::vector<std::string> checks{};
   std::string about_checks{};

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
-#include "backup/inspect/scripts.hpp"
+#include "distribution/inspect/scripts.hpp"
 
 namespace etcdmon::backup {
 
@@ -76,7 +76,7 @@ HostProcedure kubeadm_procedure(const PlanFacts& facts) {
   for (auto& line : provide_program(facts, program)) checks.push_back(std::move(line));
   return {
       .program = program,
-      .inspection = inspect::static_pod(),
+      .inspection = distribution::inspect::static_pod(),
       .inspected = "/etc/kubernetes",
       .checks = std::move(checks),
       .about_checks = fmt::format(" If {} is missing, it is copied from etcd's image.", program),

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
-#include "backup/inspect/scripts.hpp"
+#include "distribution/inspect/scripts.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -67,7 +67,7 @@ PlanStep inspect_servers(const PlanFacts& facts, const RancherNames& names) {
   const auto script =
       fmt::format("(set -- {0} /var/lib/rancher/{1} /etc/rancher/{1}/config.yaml {2} {3}{4})",
                   shell_word(record_on_host(facts)), names.program, names.service,
-                  names.variable_prefix, inspect::rancher());
+                  names.variable_prefix, distribution::inspect::rancher());
   auto step = inspection_step(
       on_each(facts.voters, [&script](const model::MemberEntry&) { return std::vector{script}; }));
   step.why = "This finds the data-dir of the server, and records it for the other steps.";

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
-#include "backup/inspect/scripts.hpp"
+#include "distribution/inspect/scripts.hpp"
 
 namespace etcdmon::backup {
 
@@ -21,7 +21,7 @@ HostProcedure systemd_procedure(const PlanFacts& facts) {
   const std::string service = is_separate ? R"("${ETCD_SERVICE:?}")" : R"("${ETCD_SERVICE:-etcd}")";
   HostProcedure procedure{
       .program = is_before(facts.etcd_version, 5) ? "etcdctl" : "etcdutl",
-      .inspection = inspect::service(),
+      .inspection = distribution::inspect::service(),
       .inspected =
           is_separate
               ? R"("${ETCD_SERVICE:?Set ETCD_SERVICE to the service, such as etcd-events.}")"

@@ -26,7 +26,6 @@ namespace etcdmon::cli {
 
 namespace {
 
-using etcdlog::Explanation;
 using etcdlog::LogReader;
 
 struct ExplainLogOptions : PrintOptions {
@@ -66,9 +65,9 @@ bool looks_like_path(const std::string& argument) {
          argument.ends_with(".txt");
 }
 
-void print_result(const Explanation& explanation, const ExplainLogOptions& options) {
+void print_result(const startup::ExplainedLog& explanation, const ExplainLogOptions& options) {
   if (options.output.is_json())
-    fmt::print("{}\n", etcdlog::to_json(explanation, 2));
+    fmt::print("{}\n", startup::to_json(explanation, 2));
   else
     print_explained_log(explanation);
 }
@@ -92,7 +91,7 @@ Exit explain_message(std::string message, const ExplainLogOptions& options) {
   auto reader = options.reader();
   reader.add(message);
   reader.end();
-  const auto explanation = reader.explain(*options.limit);
+  const auto explanation = startup::explain(reader, *options.limit);
   if (is_one_line && !options.output.is_json()) {
     print_meaning(found, *explanation.run_by);
     print_slow_requests(explanation);
@@ -118,7 +117,7 @@ Exit explain_files(const std::vector<std::string>& files, const ExplainLogOption
       exit = Exit::kFailed;
     }
   }
-  const auto explanation = reader.explain(*options.limit);
+  const auto explanation = startup::explain(reader, *options.limit);
   if (explanation.lines > 0 || options.output.is_json()) print_result(explanation, options);
   if (!interrupt.stop()) return exit;
   print_warning("interrupted; the rest was not read");

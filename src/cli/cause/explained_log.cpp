@@ -141,7 +141,7 @@ void print_left_out(const Explanation& explanation) {
   for (const auto& note : explanation.notes) fmt::print("Note: {}\n", note);
 }
 
-std::string verdict_of(const Explanation& explanation) {
+std::string verdict_of(const startup::ExplainedLog& explanation) {
   const auto matter = explanation.explained_lines;
   const bool has_problem = std::ranges::any_of(explanation.problems, [](const auto& problem) {
     return problem.message->severity != model::Severity::kInfo;
@@ -201,7 +201,7 @@ void print_slow_requests(const Explanation& explanation) {
                counted(explanation.other_slow_requests, "other request"));
 }
 
-void print_explained_log(const Explanation& explanation) {
+void print_explained_log(const startup::ExplainedLog& explanation) {
   fmt::print("{}{}: {}.\n", counted(explanation.lines, "line"), period_text(explanation),
              verdict_of(explanation));
   for (const auto& finding : explanation.start) fmt::print("{}", start_finding_text(finding));

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "etcdlog/explanation.hpp"
+#include "startup/explained_log.hpp"
 
 namespace etcdmon::cli {
 
@@ -15,7 +15,7 @@ void print_meaning(const std::vector<const etcdlog::KnownMessage*>& messages,
 void print_unknown_message(const std::string& line, bool as_json);
 /// Prints nothing if there are none.
 void print_slow_requests(const etcdlog::Explanation& explanation);
-void print_explained_log(const etcdlog::Explanation& explanation);
+void print_explained_log(const startup::ExplainedLog& explanation);
 void print_known_messages(bool as_json, const distribution::Distribution& run_by);
 
 }  // namespace etcdmon::cli

@@ -10,12 +10,14 @@ namespace etcdmon::cli {
 
 namespace {
 
-std::string setting_change_text(const etcdlog::SettingChange& change) {
+std::string setting_change_text(const startup::SettingChange& change) {
   if (change.value.empty()) return "remove " + change.line;
   return change.now.empty() ? change.line : fmt::format("{}    (now: {})", change.line, change.now);
 }
 
-std::string fix_step_text(const etcdlog::FixStep& step, std::size_t number) {
+}  // namespace
+
+std::string fix_step_text(const startup::FixStep& step, std::size_t number) {
   constexpr std::string_view kIndent = "       ";
   const auto where = step.host.empty() ? "" : fmt::format("On {}: ", step.host);
   auto text = fmt::format("  {}. {}\n", number, printable_line(where + step.text));
@@ -30,9 +32,7 @@ std::string fix_step_text(const etcdlog::FixStep& step, std::size_t number) {
   return text;
 }
 
-}  // namespace
-
-std::string start_finding_text(const etcdlog::StartFinding& finding) {
+std::string start_finding_text(const startup::StartFinding& finding) {
   auto text = fmt::format("\ncritical: {}\n", printable_line(finding.headline));
   for (const auto& [fact, logged_by] : finding.evidence)
     text += fmt::format(
@@ -41,6 +41,8 @@ std::string start_finding_text(const etcdlog::StartFinding& finding) {
   text += fmt::format("  Next: {}\n", printable_line(finding.fix.summary));
   std::size_t number = 0;
   for (const auto& step : finding.fix.steps) text += fix_step_text(step, ++number);
+  if (!finding.fix.outcome.empty())
+    text += fmt::format("  Expect: {}\n", printable_line(finding.fix.outcome));
   return text;
 }
 

@@ -18,6 +18,7 @@
 #include "cli/command/command.hpp"
 #include "cli/output/json.hpp"
 #include "cli/status/check.hpp"
+#include "cli/status/check_hosts.hpp"
 #include "cli/target/inspection.hpp"
 #include "config/describe.hpp"
 #include "config/secret_text.hpp"
@@ -332,6 +333,11 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   if (path.empty()) path = app::kDefaultConfigFile;
   const auto channels = initial_channels(options);
   auto cluster = options.settings().clusters.front();
+  if (auto others = endpoints_beside_default(options.start); !others.empty()) {
+    print_warning("{} is down; using the other members: {}", cluster.endpoints.front(),
+                  printable_line(fmt::to_string(fmt::join(others, ", "))));
+    cluster.endpoints = std::move(others);
+  }
   auto text = initial_configuration(options.start, cluster, channels);
   const auto loaded = load_initial_configuration(text);
   if (!loaded.issues.empty()) {

@@ -8,6 +8,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "app/cluster_options.hpp"
@@ -16,14 +17,14 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/commands.hpp"
+#include "cli/status/check_hosts.hpp"
 #include "cli/status/check_result.hpp"
 #include "cli/status/follow_up.hpp"
-#include "cli/status/hosts/check_hosts.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "config/list.hpp"
 #include "etcd/member_connections.hpp"
-#include "etcdlog/start/site_list.hpp"
 #include "prefixes/filling.hpp"
+#include "startup/census.hpp"
 
 namespace etcdmon::cli {
 
@@ -41,12 +42,12 @@ Result<Words> names_of_members(const std::string& text) {
 // A pod is known by its name in DNS, which has its namespace in the third place.
 Result<Words> names_of_hosts(const std::string& text) {
   auto names = config::split_list(text);
-  if (names.empty() || names.size() > etcdlog::kMostSites)
-    return usage_error("needs 1 to {} names, for example --host=etcd1,etcd2", etcdlog::kMostSites);
+  if (names.empty() || names.size() > startup::kMostSites)
+    return usage_error("needs 1 to {} names, for example --host=etcd1,etcd2", startup::kMostSites);
   for (auto& name : names) {
     if (const auto slash = name.find('/'); slash != std::string::npos)
       name = fmt::format("{}.pod.{}", name.substr(slash + 1), name.substr(0, slash));
-    if (!etcdlog::is_host_name(name))
+    if (!startup::is_host_name(name))
       return usage_error("\"{}\" is not a host, a service or NAMESPACE/POD", printable_line(text));
   }
   return names;
@@ -369,15 +370,22 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
   if (options.down || options.hosts) options.warn_about_unused_limits();
   if (options.hosts) {
     constexpr std::chrono::seconds kHostTimeout{45};
+    Words hosts;
+    if (options.host) {
+      ETCDMON_TRY(hosts, names_of_hosts(fmt::to_string(fmt::join(options.host.all(), ","))));
+    }
     return check_hosts(options.checked_settings(), options.start,
-                       {.hosts = options.host.value_or(Words()),
+                       {.hosts = std::move(hosts),
                         .run_with = options.run_with.is_given() ? *options.run_with : std::string(),
                         .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
                         .is_json = options.output.is_json()});
   }
   CheckRequest request{.down = options.down.value_or(Words()), .is_quiet = options.quiet};
   if (options.fail_on) request.fail_on.emplace(*options.fail_on);
-  return check_clusters(options.checked_settings(), options, request);
+  auto settings = options.checked_settings();
+  for (auto& url : endpoints_beside_default(options.start))
+    settings.clusters.front().endpoints.push_back(std::move(url));
+  return check_clusters(settings, options, request);
 }
 
 Result<Exit> check_logins(const CheckOptions& options) {

@@ -1,9 +1,11 @@
 // TLS: certificates that are expired, signed by another authority or made for another name.
 #include "etcdlog/messages/subjects.hpp"
+#include "model/peer_fault.hpp"
 
 namespace etcdmon::etcdlog {
 
 using model::CauseKind;
+using model::PeerFault;
 using model::Severity;
 
 namespace {
@@ -31,8 +33,7 @@ std::vector<KnownMessage> certificate_messages() {
        .headline = "A certificate has expired, or the clock is wrong.",
        .meaning = "The connection is refused. With expired peer certificates, the members cannot "
                   "reach each other, so the cluster loses quorum.",
-       .next = "Renew the certificates of all members, and restart one member at a time. With "
-               "kubeadm: `kubeadm certs renew all`.",
+       .next = text_of(PeerFault::kExpired).remedy,
        .command = kShowCertificate,
        .runbook = "CertificateExpired",
        .sample =
@@ -64,10 +65,9 @@ std::vector<KnownMessage> certificate_messages() {
        .severity = Severity::kCritical,
        .headline = "A certificate does not contain the name or address that the client uses.",
        .meaning = "The connection is refused. The name must be in the certificate's Subject "
-                  "Alternative Names; the Common Name does not count.",
-       .next =
-           "Connect using a name that the certificate contains, or issue a certificate with all "
-           "names and addresses of the member.",
+                  "Alternative Names; the Common Name does not count. A client may instead connect "
+                  "with a name that the certificate has.",
+       .next = text_of(PeerFault::kWrongName).remedy,
        .command = kShowCertificate,
        .runbook = "MemberUnreachable",
        .sample =
@@ -81,7 +81,7 @@ std::vector<KnownMessage> certificate_messages() {
        .meaning = "etcd uses a member's certificate as both a server and a client certificate: its "
                   "gateway and "
                   "its peers connect with it.",
-       .next = "Issue the certificate with both extended key usages, serverAuth and clientAuth.",
+       .next = text_of(PeerFault::kWrongUsage).remedy,
        .command = kShowCertificate,
        .sample =
            R"log({"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"127.0.0.1:40106","server-name":"","error":"tls: failed to verify client certificate: x509: certificate specifies an incompatible key usage"})log",

@@ -1,5 +1,6 @@
 // Connections between members, and to them.
 #include "etcdlog/messages/subjects.hpp"
+#include "model/peer_fault.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -115,8 +116,7 @@ std::vector<KnownMessage> network_messages() {
        .meaning =
            "In Kubernetes, the DNS names of StatefulSet pods exist only while the pods are ready, "
            "unless the service has `publishNotReadyAddresses: true`.",
-       .next =
-           "Correct the name or the DNS record. Using IP addresses avoids the dependency on DNS.",
+       .next = text_of(model::PeerFault::kNoSuchHost).remedy,
        .command = "cat /etc/resolv.conf",
        .runbook = "EndpointUnusable",
        .sample =

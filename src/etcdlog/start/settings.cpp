@@ -27,8 +27,9 @@ std::span<const std::string_view> printable_settings() {
   static constexpr auto kNames = std::to_array<std::string_view>(
       {"name", "data-dir", "wal-dir", "listen-peer-urls", "listen-client-urls",
        "initial-advertise-peer-urls", "advertise-client-urls", "initial-cluster",
-       "initial-cluster-state", "initial-cluster-token", "force-new-cluster", "peer-cert-file",
-       "peer-key-file", "peer-trusted-ca-file", "cert-file", "key-file", "trusted-ca-file"});
+       "initial-cluster-state", "initial-cluster-token", "discovery-srv", "force-new-cluster",
+       "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "cert-file", "key-file",
+       "trusted-ca-file"});
   return kNames;
 }
 

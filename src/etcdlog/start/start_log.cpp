@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <boost/algorithm/string/case_conv.hpp>
+#include <boost/algorithm/string/replace.hpp>
 #include <re2/re2.h>
 #include <re2/set.h>
 
@@ -17,6 +18,7 @@ namespace etcdmon::etcdlog {
 
 namespace {
 
+using model::PeerFault;
 using std::string_view;
 
 constexpr std::size_t kLongestFailure = 8192;
@@ -121,9 +123,9 @@ void read_removed_member(Start& start, string_view line) {
   if (std::string id; kMember.find(line, id)) start.peer_urls.erase(id_from<MemberId>(id));
 }
 
-std::optional<LinkFault> link_fault_in(string_view line) {
-  using enum LinkFault;
-  constexpr auto kTexts = std::to_array<std::pair<string_view, LinkFault>>(
+std::optional<PeerFault> link_fault_in(string_view line) {
+  using enum PeerFault;
+  constexpr auto kTexts = std::to_array<std::pair<string_view, PeerFault>>(
       {{"no such host", kNoSuchHost},
        {"server misbehaving", kNoSuchHost},
        {"name resolution", kNoSuchHost},
@@ -183,7 +185,7 @@ void read_rejection(Start& start, string_view line) {
   static const Pattern kAddress(R"((?:"remote-addr":"|connection from ")([\w.:\[\]]+):\d+")");
   const auto fault = link_fault_in(line);
   std::string address;
-  if (fault && *fault != LinkFault::kUnreachable && !contains(line, "on client endpoint") &&
+  if (fault && *fault != PeerFault::kUnreachable && !contains(line, "on client endpoint") &&
       kAddress.find(line, address))
     keep_link(start, {*fault, {}, address, message_of(line), start.last});
 }
@@ -234,8 +236,9 @@ void read_service_failure(Start& start, string_view line) {
 
 template <Ending How>
 void end_with(Start& start, string_view line) {
-  if (contains(line, "etcd") || contains(line, "signal"))
-    start.ending = std::max(start.ending, How);
+  if (start.ending >= How || !(contains(line, "etcd") || contains(line, "signal"))) return;
+  start.ending = How;
+  start.ending_quote = message_of(line);
 }
 
 void become_ready(Start& start, string_view /*line*/) {
@@ -288,6 +291,8 @@ std::span<const Mark> marks() {
       {"/bitnami/etcd/data: permission denied", kLater, &read_failure},
       {"recognized and used environment variable", kOpening, &read_variable},
       {"\"msg\":\"Running: \"", kOpening, &read_arguments},
+      {"Running:  ", kOpening, &read_arguments},
+      {"Running: \t", kOpening, &read_arguments},
       {"loaded server configuration", kOpening, &read_config_file},
       {"Loading server configuration from", kOpening, &read_config_file},
       {"etcd Version: ", kOpening, &read_version},
@@ -330,6 +335,7 @@ std::span<const Mark> marks() {
       {"\"level\":\"fatal\"", kLater, &read_failure},
       {"\"level\":\"panic\"", kLater, &read_failure},
       {"\tfatal\t", kLater, &read_failure},
+      {"  fatal   ", kLater, &read_failure},
       {" C | ", kLater, &read_failure},
       {"panic: ", kLater, &read_failure},
       {"fatal error: ", kLater, &read_failure},
@@ -374,6 +380,14 @@ const std::vector<int>& marks_in(string_view line) {
     found.clear();
   std::ranges::sort(found);
   return found;
+}
+
+// With --log-format=console, the fields are JSON with spaces.
+std::string without_spaces_in_fields(string_view line) {
+  std::string compact(line);
+  boost::algorithm::replace_all(compact, "\": ", "\":");
+  boost::algorithm::replace_all(compact, ", \"", ",\"");
+  return compact;
 }
 
 // `rest` is what another file has of the same start.
@@ -445,9 +459,12 @@ void StartLog::add(const LogLine& line, std::optional<WallTime> at) {
   has_settings_ |= is_once;
   if (!start.first) start.first = line.at;
   start.last = std::max(start.last, at);
+  const bool is_console =
+      !found.empty() && !contains(line.text, "\"msg\":") && contains(line.text, "{\"");
+  const auto compact = is_console ? without_spaces_in_fields(line.text) : std::string();
   for (const int index : found) {
     const auto& mark = marks()[static_cast<std::size_t>(index)];
-    if (mark.read != nullptr) mark.read(start, line.text);
+    if (mark.read != nullptr) mark.read(start, is_console ? string_view(compact) : line.text);
   }
   // etcd 3.4 gives the journal its levels apart from the text, so its last line looks like any.
   if (line.process != "systemd") {

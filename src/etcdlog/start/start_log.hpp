@@ -13,27 +13,14 @@
 #include "etcdlog/known_message.hpp"
 #include "etcdlog/line.hpp"
 #include "etcdlog/start/settings.hpp"
+#include "model/peer_fault.hpp"
 
 namespace etcdmon::etcdlog {
-
-/// Why two members cannot talk. If several apply, the earlier one has to be fixed first.
-enum class LinkFault : std::uint8_t {
-  kNoSuchHost,
-  kWrongScheme,
-  kExpired,
-  kNotYetValid,
-  kWrongName,
-  kUnknownAuthority,
-  kWrongUsage,
-  kRefused,
-  kUnreachable,
-  kRejected,  ///< the other side rejected our certificate, and only its log says why
-};
 
 /// The latest error in the traffic with one peer. A fault of a certificate concerns that of the
 /// peer.
 struct LinkError {
-  LinkFault fault{};
+  model::PeerFault fault{};
   MemberId peer{};      ///< none(): only `url` is known
   std::string url{};    ///< for a connection that the peer opened, only its address
   std::string quote{};  ///< printable
@@ -83,6 +70,7 @@ struct Start {
   const KnownMessage* failure_message = nullptr;
   std::string last_error{};  ///< printable; of a line that did not end the process
   Ending ending = Ending::kNone;
+  std::string ending_quote{};  ///< printable; the line that shows it
 
   bool has_failed() const { return !failure.empty(); }
   bool failed_with(std::string_view text) const { return failure.find(text) != std::string::npos; }

@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 
 #include "base/rfc3339.hpp"
-#include "etcdlog/start/host_report.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -14,9 +13,15 @@ using testing::ElementsAre;
 using testing::Pair;
 
 std::vector<Start> starts_in(const std::vector<std::string>& lines) {
-  std::string report;
-  for (const auto& line : lines) report += "log " + line + "\n";
-  return read_host_report(report, *parse_rfc3339("2026-03-02")).starts;
+  LineParser parser(TimeReader(TimeZone::utc(), *parse_rfc3339("2026-03-02")));
+  StartLog log;
+  std::optional<WallTime> at;
+  for (const auto& line : lines) {
+    const auto parsed = parser.parse(line);
+    if (parsed.at) at = parsed.at;
+    log.add(parsed, at);
+  }
+  return log.starts();
 }
 
 // One letter for each start: ready, failed, ended, waiting, or none of these.
@@ -106,18 +111,15 @@ TEST(StartLog, ForgetsTheErrorOfAPeerThatHasConnected) {
   EXPECT_EQ(to_hex(links[0].peer), "bbbbbbbb");
 }
 
-TEST(HostReport, IgnoresWhatIsNoFact) {
-  const auto report = read_host_report(
-      "Welcome to the host\r\nstate running\r\nsetting auth-token secret\nsetting name "
-      "$NAME\nsetting data-dir /a b\nfree-kb many\n"
-      "log state stopped\nwaiting Unschedulable \"no \\\"node\\\"\\n\"\nhostname a\x1b[2Jb\n",
-      WallTime());
-  EXPECT_FALSE(report.is_complete);
-  EXPECT_EQ(report.state, HostReport::State::kRunning);
-  EXPECT_THAT(report.settings, ElementsAre(Pair("data-dir", "/a b")));
-  EXPECT_EQ(report.free_bytes, std::nullopt);
-  EXPECT_EQ(report.waiting_message, "no \"node\" ");
-  EXPECT_EQ(report.hostname, "a [2Jb");
+TEST(StartLog, ReadsTheConsoleFormat) {
+  const auto start =
+      starts_in(
+          {"2026-03-01T10:00:00.000Z\tinfo\tembed/etcd.go:311\tstarting an etcd server\t"
+           R"({"name": "m1", "initial-advertise-peer-urls": ["http://a:2380", "http://b:2380"]})"})
+          .at(0);
+  EXPECT_THAT(start.settings,
+              ElementsAre(Pair("initial-advertise-peer-urls", "http://a:2380,http://b:2380"),
+                          Pair("name", "m1")));
 }
 
 }  // namespace

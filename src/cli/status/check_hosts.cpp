@@ -1,0 +1,237 @@
+#include "cli/status/check_hosts.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "app/cluster_options.hpp"
+#include "app/invocations.hpp"
+#include "base/printable_text.hpp"
+#include "base/shell_word.hpp"
+#include "cli/output/start_text.hpp"
+#include "cli/output/style.hpp"
+#include "cli/target/chosen_cluster.hpp"
+#include "os/temporary_file.hpp"
+#include "os/terminal.hpp"
+#include "startup/finding_json.hpp"
+#include "startup/recording.hpp"
+#include "startup/survey/survey.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+using nlohmann::json;
+using startup::Progress;
+
+std::string without_endpoints(std::string flags) {
+  if (const auto begin = flags.find(" --endpoints="); begin != std::string::npos)
+    flags.erase(begin, flags.find(" --", begin + 1) - begin);
+  return flags;
+}
+
+// Flags for a cluster are accepted only if the configuration has just one.
+startup::OwnCommands commands_like(const StartUp& start, const app::ClusterSettings& cluster,
+                                   const HostsRequest& request) {
+  std::error_code unknown;
+  const auto usual = app::invocations_of(start.request, start.loaded,
+                                         {std::filesystem::current_path(unknown).string()});
+  const bool is_only = start.loaded.settings.clusters.size() == 1;
+  const auto run = [usual, is_only, name = cluster.name](std::string_view command,
+                                                         std::span<const std::string> endpoints) {
+    auto invocations = std::make_shared<alert::Invocations>(usual);
+    for (auto* const each : {&invocations->cluster, &invocations->ctl}) {
+      if (is_only && !endpoints.empty())
+        each->flags = without_endpoints(each->flags) +
+                      " --endpoints=" + shell_word(fmt::to_string(fmt::join(endpoints, ",")));
+    }
+    auto line =
+        alert::own_command({.cluster = name, .invocations = std::move(invocations)}, command);
+    for (const auto* const flag : {" --cluster=", " --cluster-name="}) {
+      const auto at = line.rfind(flag + shell_word(name));
+      if (is_only && name == app::ClusterSettings().name && at != std::string::npos)
+        line.erase(at, std::string_view(flag).size() + name.size());
+    }
+    return line;
+  };
+  return {run, request.run_with, !cluster.tls.cert_file.empty()};
+}
+
+Exit exit_of_diagnosis(const startup::StartDiagnosis& diagnosis) {
+  const auto& [sites, findings] = std::tie(diagnosis.sites, diagnosis.findings);
+  const bool knows_nothing =
+      std::ranges::all_of(sites,
+                          [](const auto& site) { return site.progress == Progress::kUnknown; }) &&
+      std::ranges::all_of(findings,
+                          [](const auto& each) { return each.cause == startup::kUnknownCause; });
+  if (knows_nothing) return Exit::kUnknown;
+  if (!findings.empty()) return Exit::kFailed;
+  const bool is_certain =
+      std::ranges::all_of(sites,
+                          [](const auto& site) { return site.progress == Progress::kServing; }) &&
+      std::ranges::none_of(diagnosis.addresses, &startup::OtherAddress::is_other_cluster);
+  return is_certain ? Exit::kOk : Exit::kUnknown;
+}
+
+// "2 of 3 members are serving, 1 is down", or "1 is down, 2 could not be asked".
+std::string count_of_members(const startup::StartDiagnosis& diagnosis) {
+  const auto& sites = diagnosis.sites;
+  const auto serving =
+      std::ranges::count(sites, Progress::kServing, &startup::SiteSummary::progress);
+  const auto down = std::ranges::count(sites, Progress::kDown, &startup::SiteSummary::progress);
+  const auto unasked = std::ranges::count(sites, false, &startup::SiteSummary::was_asked);
+  const auto running = std::ssize(sites) - serving - down - unasked;
+  const auto verb = [](std::ptrdiff_t count) { return count == 1 ? "is" : "are"; };
+  if (sites.size() == 1 && diagnosis.knows_all_members && unasked == 0)
+    return fmt::format("its only member is {}serving.", serving == 1 ? "" : "not ");
+  Words parts;
+  if (serving > 0 || (unasked == 0 && diagnosis.knows_all_members))
+    parts.push_back(
+        fmt::format("{} of {} members {} serving", serving, sites.size(), verb(serving)));
+  if (down > 0) parts.push_back(fmt::format("{} {} down", down, verb(down)));
+  if (running > 0)
+    parts.push_back(fmt::format("{} {} running but not serving", running, verb(running)));
+  if (unasked > 0) parts.push_back(fmt::format("{} could not be asked", unasked));
+  return fmt::format("{}.{}", fmt::join(parts, ", "),
+                     diagnosis.knows_all_members ? "" : " The member list is unknown.");
+}
+
+std::string table_of_sites(const startup::StartDiagnosis& diagnosis) {
+  std::vector<Words> rows;
+  for (const auto& site : diagnosis.sites) {
+    Words notes;
+    if (!site.not_asked.empty()) notes.push_back(site.not_asked);
+    for (const auto& each : site.unread) notes.push_back("could not read " + each);
+    rows.push_back({"", site.name, site.host == site.name ? "" : site.host,
+                    site.was_asked ? std::string(name_of(site.progress)) : "not asked",
+                    printable_line(fmt::to_string(fmt::join(notes, "; ")))});
+  }
+  auto text = columns(std::move(rows));
+  for (const auto& each : diagnosis.addresses)
+    text += printable_line(fmt::format("  The address {}: {}.", each.address, each.note)) + "\n";
+  return text;
+}
+
+std::string conclusion_of(const startup::StartDiagnosis& diagnosis) {
+  if (!diagnosis.findings.empty()) return "Afterwards, check the cluster";
+  if (exit_of_diagnosis(diagnosis) != Exit::kOk) return "For the health of the cluster";
+  const auto keys =
+      diagnosis.keys ? fmt::format("{} {}", *diagnosis.keys, diagnosis.keys == 1 ? "key" : "keys")
+                     : std::string("keys that this login may not count");
+  return fmt::format("No member has trouble starting.{} For its health",
+                     diagnosis.revision ? fmt::format(" The cluster has {} at revision {}.", keys,
+                                                      *diagnosis.revision)
+                                        : "");
+}
+
+std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis& diagnosis,
+                       const std::string& again) {
+  auto text =
+      fmt::format("{}: {}\n", cluster, count_of_members(diagnosis)) + table_of_sites(diagnosis);
+  bool has_said_next = false;
+  for (const auto& finding : diagnosis.findings) {
+    text += start_finding_text(finding);
+    has_said_next |= std::ranges::count(finding.fix.steps, diagnosis.next) > 0;
+  }
+  if (diagnosis.next && !has_said_next)
+    text += "\nThe state of the members that were not asked is unknown.\n" +
+            fix_step_text(*diagnosis.next, 1);
+  const auto is_unread = [](const startup::SiteSummary& site) {
+    return !site.unread.empty() && !site.unread.front().starts_with("its host: it runs ");
+  };
+  if (std::ranges::all_of(diagnosis.sites, is_unread))
+    text +=
+        "\nHosts are read with ssh, as root or with sudo; --run-with names another program. For "
+        "containers, add\n"
+        "--distribution=statefulset or docker, and --host with the name of a pod or service.\n";
+  return text + fmt::format("\n{}:\n  {}\n", conclusion_of(diagnosis), again);
+}
+
+json hosts_json(const std::string& cluster, const startup::StartDiagnosis& diagnosis) {
+  json members = json::array();
+  for (const auto& site : diagnosis.sites)
+    members.push_back({{"name", site.name},
+                       {"host", site.host},
+                       {"state", name_of(site.progress)},
+                       {"asked", site.was_asked},
+                       {"not_read", site.unread}});
+  json addresses = json::array();
+  for (const auto& each : diagnosis.addresses)
+    addresses.push_back({{"address", each.address}, {"note", each.note}});
+  return {{"cluster", cluster},
+          {"members", std::move(members)},
+          {"members_complete", diagnosis.knows_all_members},
+          {"addresses", std::move(addresses)},
+          {"revision", diagnosis.revision ? json(*diagnosis.revision) : json()},
+          {"keys", diagnosis.keys ? json(*diagnosis.keys) : json()},
+          {"findings", json::parse(startup::to_json(std::span(diagnosis.findings)))},
+          {"next", diagnosis.next ? json::parse(startup::to_json(*diagnosis.next)) : json()}};
+}
+
+Result<startup::SurveyOptions> survey_options(const app::ClusterSettings& cluster,
+                                              const HostsRequest& request) {
+  ETCDMON_TRY(auto connection, root_connection(cluster));
+  return startup::SurveyOptions{.connection = std::move(connection),
+                                .tls = cluster.tls,
+                                .distribution = cluster.distribution,
+                                .known = cluster.known,
+                                .hosts = request.hosts,
+                                .run_with = request.run_with,
+                                .timeout = request.timeout};
+}
+
+Result<startup::StartFacts> collect_start_facts(const app::ClusterSettings& cluster,
+                                                const HostsRequest& request) {
+  ETCDMON_TRY(auto options, survey_options(cluster, request));
+  auto facts = startup::survey_cluster(std::move(options));
+  if (std::ranges::all_of(facts.sites, &startup::Site::is_only_address))
+    return usage_error(
+        "no member of {} answers, so its containers are unknown; name one with --host",
+        cluster.name);
+  // For tests/data/start-facts.
+  if (const char* const path = std::getenv("ETCDMON_RECORD_FACTS")) {
+    if (const auto error = os::write_atomically(path, startup::to_recording(facts)))
+      print_warning("cannot write {}: {}", path, error.message());
+  }
+  return facts;
+}
+
+}  // namespace
+
+Words endpoints_beside_default(const StartUp& start) {
+  if (!start.loaded.has_default_endpoint) return {};
+  auto options =
+      survey_options(start.loaded.settings.clusters.front(), {.timeout = std::chrono::seconds(10)});
+  return options ? startup::find_other_members(*std::move(options)) : Words();
+}
+
+Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
+                         const HostsRequest& request) {
+  auto exit = Exit::kOk;
+  json all = json::array();
+  for (const auto& cluster : settings.clusters) {
+    if (os::is_terminal(os::kStderr))
+      fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
+    ETCDMON_TRY(auto facts, collect_start_facts(cluster, request));
+    facts.commands = commands_like(start, cluster, request);
+    const auto diagnosis = startup::diagnose_start(facts);
+    exit = std::max(exit, exit_of_diagnosis(diagnosis));
+    if (request.is_json)
+      all.push_back(hosts_json(cluster.name, diagnosis));
+    else
+      fmt::print("{}", hosts_text(cluster.name, diagnosis, facts.commands.run("check", {})));
+  }
+  if (request.is_json)
+    fmt::print(
+        "{}\n",
+        (all.size() == 1 ? all[0] : all).dump(2, ' ', false, json::error_handler_t::replace));
+  return exit;
+}
+
+}  // namespace etcdmon::cli

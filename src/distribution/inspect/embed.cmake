@@ -1,0 +1,13 @@
+# cmake -D OUT=inspect_scripts.cpp -P embed.cmake: the scripts of this folder, without comments and with the files that they include.
+set(source "// Made from src/distribution/inspect.\n#include \"distribution/inspect/scripts.hpp\"\n")
+foreach(name service static_pod container rancher this_machine report report_host)
+  file(READ ${CMAKE_CURRENT_LIST_DIR}/${name}.sh text)
+  foreach(included installation report unit manifest paths settings)
+    file(READ ${CMAKE_CURRENT_LIST_DIR}/${included}.sh common)
+    string(REPLACE ". ./${included}.sh" "${common}" text "${text}")
+  endforeach()
+  string(REGEX REPLACE "\n *#[^\n]*" "" text "\n${text}")
+  string(REGEX REPLACE "\n+" "\n" text "${text}")
+  string(APPEND source "std::string_view etcdmon::distribution::inspect::${name}() { return R\"script(${text})script\"; }\n")
+endforeach()
+file(WRITE ${OUT} "${source}")

@@ -1,0 +1,249 @@
+#include "startup/diagnosis.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/units.hpp"
+#include "startup/fixes/data_fixes.hpp"
+#include "startup/fixes/inquiries.hpp"
+#include "startup/fixes/needs.hpp"
+#include "startup/fixes/steps.hpp"
+#include "startup/rules/rules.hpp"
+
+namespace etcdmon::startup {
+
+namespace {
+
+// Members with the same mistake get one finding.
+void add_finding(std::vector<StartFinding>& findings, StartFinding added) {
+  const auto same = std::ranges::find_if(findings, [&added](const StartFinding& each) {
+    return each.cause == added.cause && each.headline == added.headline;
+  });
+  if (same == findings.end()) return findings.push_back(std::move(added));
+  const auto append = [](auto& to, const auto& items) {
+    for (const auto& item : items)
+      if (std::ranges::count(to, item) == 0) to.push_back(item);
+  };
+  append(same->members, added.members);
+  append(same->evidence, added.evidence);
+  append(same->fix.steps, added.fix.steps);
+}
+
+// The table of known messages explains the errors that have only one cause.
+MaybeFinding from_known_message(const Situation& /*situation*/, const Subject& subject) {
+  const auto* const message = subject.start().failure_message;
+  if (message == nullptr || message->is_generic || message->kind == model::CauseKind::kNetwork)
+    return {};
+  auto finding = finding_for(subject, "logged-error",
+                             fmt::format("{}: {}", subject.name(), message->headline));
+  finding.fix = change_host(std::string(message->meaning), subject,
+                            step_for(subject, std::string(message->next)));
+  return finding;
+}
+
+// What the member's own facts show, whatever the others do.
+MaybeFinding find_own_cause(const Situation& situation, const Subject& subject) {
+  for (const auto rule : {&find_host_cause, &find_settings_cause, &find_data_cause})
+    if (auto finding = rule(situation, subject)) return finding;
+  return {};
+}
+
+StartFinding still_starting(const Subject& subject) {
+  const auto& start = subject.start();
+  auto finding =
+      finding_for(subject, "still-starting",
+                  fmt::format("{} is still starting, and has logged no error.", subject.name()));
+  if (const auto bytes = subject.report().db_bytes)
+    finding.evidence.push_back({fmt::format("Its database has {}.", human_bytes(*bytes))});
+  if (start.first)
+    finding.evidence.push_back(
+        {fmt::format("It was started at {}.",
+                     to_rfc3339(std::chrono::floor<std::chrono::seconds>(*start.first)))});
+  finding.fix = {
+      "Do not restart it: a large database takes minutes to load, and each start begins anew.",
+      {{.text = "Make sure that no probe or timeout ends it before then, wait, and run this check "
+                "again."}}};
+  return finding;
+}
+
+StartFinding unexplained(const Situation& situation, const Subject& subject) {
+  const auto& start = subject.start();
+  const auto& client = subject.site().client;
+  if (start.hides_log) {
+    auto finding =
+        finding_for(subject, kUnknownCause,
+                    fmt::format("{} does not start, and Bitnami's scripts hide the log of etcd.",
+                                subject.name()));
+    finding.fix = change_host("Do not move any data before you have seen that log.", subject,
+                              step_for(subject,
+                                       "Set BITNAMI_DEBUG=true (in the chart: image.debug=true), "
+                                       "and run this check again afterwards."));
+    return finding;
+  }
+  if (subject.progress() == Progress::kStarting) return still_starting(subject);
+  const bool hangs = subject.report().state == HostReport::State::kRunning && start.was_ready &&
+                     client.port == PortState::kSilent &&
+                     subject.site().peer.port == PortState::kSilent;
+  if (hangs) {
+    auto finding = finding_for(
+        subject, "hung",
+        fmt::format("{} has started, but no longer answers on either port.", subject.name()));
+    finding.evidence.push_back({"Its process exists, and its ports accept connections."});
+    const auto restart = step_for(subject, fmt::format("Restart {}.", subject.name()),
+                                  subject.installation().restart());
+    finding.fix = {"Check its disk, then restart it. Keep its data.",
+                   {declare(can_be_stopped(subject) ? Action::kChangeHost : Action::kRestart,
+                            subject, restart)}};
+    return finding;
+  }
+  const auto* const state = subject.progress() == Progress::kWaiting ? "waits for a quorum"
+                            : subject.progress() == Progress::kDown  ? "does not run"
+                                                                     : "does not answer";
+  auto finding =
+      finding_for(subject, kUnknownCause,
+                  fmt::format("{} {}, and the cause is unknown.", subject.name(), state));
+  if (!start.has_failed() && !start.last_error.empty())
+    finding.evidence.push_back(subject.quote(start.last_error));
+  if (!client.error.empty()) finding.evidence.push_back({client.error});
+  const bool is_unread = subject.report().starts.empty();
+  finding.fix = {
+      !is_readable(subject.run_by())
+          ? "Its log was not read. Do not move any data before you know the cause."
+      : is_unread ? "Its log was not read. Run this check on its host, or make that host readable."
+      : subject.progress() == Progress::kWaiting
+          ? "etcd logs why it cannot reach a peer after about 10 seconds, so run this check again. "
+            "Do not move any data."
+          : "Do not move any data before you know the cause.",
+      {read_log(situation, subject)}};
+  return finding;
+}
+
+// Each fix was made for the member list as it is now.
+void defer_later_changes(std::vector<StartFinding>& findings) {
+  bool is_first = true;
+  for (auto& finding : findings) {
+    if (!changes_membership(finding.fix) || std::exchange(is_first, false)) continue;
+    finding.fix.steps = {{.text = "Finish the steps above first, and run this check again: the "
+                                  "steps for this member depend on the new member list."}};
+    finding.fix.outcome.clear();
+  }
+}
+
+// nullptr: there is none, or there are several.
+const Subject* only_quorum(const Situation& situation) {
+  const Subject* found = nullptr;
+  for (const auto& each : situation.subjects()) {
+    if (!each.site().client.has_quorum) continue;
+    if (found != nullptr && found->cluster() != each.cluster()) return nullptr;
+    if (found == nullptr || each.revision() > found->revision()) found = &each;
+  }
+  return found;
+}
+
+// For when all fixes are done.
+std::string expected_outcome(const Situation& situation, const Fix& fix) {
+  const auto acts = [](const FixStep& step) { return step.action != Action::kNone; };
+  if (!situation.was_asked() || std::ranges::none_of(fix.steps, acts)) return {};
+  std::optional<std::int64_t> revision;
+  for (const auto& each : situation.subjects()) revision = std::max(revision, each.revision());
+  return describe_outcome(situation.subjects().size(), revision);
+}
+
+void summarize(const Situation& situation, StartDiagnosis& diagnosis) {
+  const auto& subjects = situation.subjects();
+  for (const auto& each : subjects) {
+    diagnosis.sites.push_back({each.name(), each.site().host, each.progress(), each.was_asked(),
+                               each.was_asked() ? std::string() : each.site().client.error,
+                               each.report().unread});
+  }
+  diagnosis.addresses = situation.addresses();
+  diagnosis.knows_all_members = std::ranges::any_of(subjects, [&](const Subject& each) {
+    return situation.census_for(each).is_complete.is_yes();
+  });
+  if (const auto* const quorum = only_quorum(situation)) {
+    diagnosis.revision = quorum->site().client.revision;
+    diagnosis.keys = quorum->site().client.keys;
+  }
+  if (situation.was_asked() && !situation.unasked().empty())
+    diagnosis.next = ask_members(situation);
+}
+
+// Whoever only waits for a quorum is explained by the members that it lacks. A member of which
+// nothing is known has no finding: not asked is not down.
+void add_unexplained(const Situation& situation, const Subjects& open,
+                     std::vector<StartFinding>& findings) {
+  const bool lacks_others =
+      !findings.empty() || std::ranges::any_of(open, [](const Subject* subject) {
+        return subject->progress() != Progress::kWaiting && subject->was_asked();
+      });
+  for (const auto* const subject : open)
+    if (subject->was_asked() && (subject->progress() != Progress::kWaiting || !lacks_others))
+      add_finding(findings, unexplained(situation, *subject));
+}
+
+}  // namespace
+
+std::string_view name_of(Progress progress) {
+  constexpr std::array<std::string_view, 6> kNames{"unknown", "down",    "starting",
+                                                   "waiting", "unknown", "serving"};
+  return kNames.at(static_cast<std::size_t>(progress));
+}
+
+StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline) {
+  StartFinding finding{cause, {subject.name()}, std::move(headline)};
+  if (subject.start().has_failed())
+    finding.evidence.push_back(subject.quote(subject.start().failure_quote));
+  return finding;
+}
+
+StartDiagnosis diagnose_start(const StartFacts& facts) {
+  const Situation situation(facts);
+  StartDiagnosis diagnosis;
+  auto& findings = diagnosis.findings;
+  Subjects open;
+  Subjects explained;
+  const auto explain_each = [&](MaybeFinding (*rule)(const Situation&, const Subject&)) {
+    std::erase_if(open, [&](const Subject* subject) {
+      auto finding = rule(situation, *subject);
+      if (!finding) return false;
+      add_finding(findings, *std::move(finding));
+      explained.push_back(subject);
+      return true;
+    });
+  };
+  summarize(situation, diagnosis);
+  for (const auto& subject : situation.subjects())
+    if (subject.is_in_trouble()) open.push_back(&subject);
+
+  explain_each(&find_own_cause);
+  const auto before = open;
+  for (auto& finding : find_cluster_causes(situation, open)) findings.push_back(std::move(finding));
+  for (const auto* const subject : before)
+    if (std::ranges::count(open, subject) == 0) explained.push_back(subject);
+  for (const auto& subject : situation.subjects()) {
+    const auto names_it = [&subject](const StartFinding& each) {
+      return std::ranges::count(each.members, subject.name()) > 0;
+    };
+    if (!subject.is_serving() || std::ranges::any_of(findings, names_it)) continue;
+    if (auto finding = find_serving_cause(situation, subject))
+      add_finding(findings, *std::move(finding));
+  }
+  explain_each(&from_known_message);
+  explain_each(&find_idle_cause);
+  for (auto& finding : find_link_causes(situation, open, explained))
+    findings.push_back(std::move(finding));
+  add_unexplained(situation, open, findings);
+
+  for (auto& finding : findings) {
+    auto& fix = finding.fix;
+    fix = choose_fix(situation, {std::move(fix)});
+    if (fix.outcome.empty()) fix.outcome = expected_outcome(situation, fix);
+  }
+  defer_later_changes(findings);
+  return diagnosis;
+}
+
+}  // namespace etcdmon::startup

@@ -1,0 +1,412 @@
+// tests/start has the causes on real etcd. These tests are about what a fix must never do, and
+// about facts that are missing.
+#include "startup/diagnosis.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gmock/gmock.h>
+
+#include "base/rfc3339.hpp"
+#include "startup/census.hpp"
+#include "startup/explained_log.hpp"
+
+namespace etcdmon::startup {
+
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr std::string_view kList =
+    "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380";
+
+std::string peer_url_of(int number) {
+  return fmt::format("http://10.0.0.{}:2380", number);
+}
+
+model::MemberEntry listed_member(int number) {
+  return {MemberId{static_cast<std::uint64_t>(number)},
+          fmt::format("m{}", number),
+          {peer_url_of(number)},
+          {fmt::format("http://10.0.0.{}:2379", number)}};
+}
+
+std::string start_line(int number, std::string_view list = kList, std::string_view token = "a") {
+  return fmt::format(
+      R"({{"ts":"2026-03-01T10:00:00Z","msg":"starting an etcd server","etcd-version":"3.6.1","name":"m{}","data-dir":"/data",)"
+      R"("initial-advertise-peer-urls":["{}"],"initial-cluster":"{}","initial-cluster-token":"{}"}})",
+      number, peer_url_of(number), list, token);
+}
+
+std::string id_line(int number, std::string_view cluster) {
+  return fmt::format(
+      R"({{"msg":"restarting local member","cluster-id":"{}","local-member-id":"{}"}})", cluster,
+      number);
+}
+
+std::string fatal_line(std::string_view error) {
+  return fmt::format(
+      R"({{"level":"fatal","ts":"2026-03-01T10:00:01Z","msg":"discovery failed","error":"{}"}})",
+      error);
+}
+
+Site site_with(int number, std::string facts, const std::vector<std::string>& log) {
+  facts += "\nmounted yes\nother-data none";
+  for (const auto& line : log) facts += "\nlog " + line;
+  return {.host = fmt::format("10.0.0.{}", number),
+          .report = read_host_report(facts + "\nend", *parse_rfc3339("2026-03-02"))};
+}
+
+// The members of `list` as its database has them.
+std::string database_with(std::string_view list) {
+  std::vector<std::string> members;
+  for (const auto& [name, url] : parse_peer_list(list))
+    members.push_back(
+        fmt::format(R"({{"id":{},"peerURLs":["{}"],"name":"{}"}})", name.substr(1), url, name));
+  return fmt::format("\ndb-members {}", fmt::join(members, ","));
+}
+
+Site failed_site(int number, std::string_view error, std::string_view list = kList) {
+  return site_with(number,
+                   "kind systemd\nstate stopped\nfiles wal\ndata /data" + database_with(list),
+                   {start_line(number, list), id_line(number, "c"), fatal_line(error)});
+}
+
+Site serving_site(int number, std::uint64_t cluster, const std::vector<int>& members,
+                  std::int64_t keys) {
+  auto site =
+      site_with(number, "kind systemd\nstate running\nfiles wal\ndata /data", {start_line(number)});
+  auto& client = site.client;
+  client.url = fmt::format("http://10.0.0.{}:2379", number);
+  client.port = PortState::kAnswers;
+  client.cluster = ClusterId{cluster};
+  client.member = MemberId{static_cast<std::uint64_t>(number)};
+  client.leader = MemberId{static_cast<std::uint64_t>(members.front())};
+  client.has_quorum = true;
+  client.keys = keys;
+  client.has_v2_keys = Fact::no(Source::kAnswer);
+  client.revision = keys + 1;
+  for (const int member : members) client.members.push_back(listed_member(member));
+  return site;
+}
+
+// It has created its data with this start, and its peers reject it.
+Site rejected_new_site(int number, std::string_view token) {
+  return site_with(
+      number, "kind systemd\nstate running\nfiles wal\ndata /data" + database_with(kList),
+      {start_line(number, kList, token), id_line(number, fmt::format("c{}", number)),
+       "newRaft 1 [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]",
+       R"({"msg":"request cluster ID mismatch","remote-peer-cluster-id":"f"})"});
+}
+
+// "CAUSE: headline, summary, and all steps".
+std::string advice_for(std::vector<Site> sites, std::string_view run_by = "systemd") {
+  const auto run = [](std::string_view command, std::span<const std::string> endpoints) {
+    return fmt::format("etcd-monitor {} [{}]", command, fmt::join(endpoints, ","));
+  };
+  std::string text;
+  for (const auto& finding :
+       diagnose_start({std::move(sites), &distribution::find(run_by), true, {run}}).findings) {
+    text += fmt::format("{}: {} {}\n", finding.cause, finding.headline, finding.fix.summary);
+    for (const auto& step : finding.fix.steps) {
+      text += fmt::format("{}: {} {}\n", step.host, step.text, step.command);
+      for (const auto& setting : step.settings) text += setting.line + "\n";
+    }
+  }
+  return text;
+}
+
+auto keeps_all_data() {
+  return AllOf(Not(HasSubstr("mv ")), Not(HasSubstr("member replace")),
+               Not(HasSubstr("member remove")), Not(HasSubstr("state=new")));
+}
+
+constexpr std::array kDataErrors{
+    "walpb: crc mismatch", "the member has been permanently removed from the cluster",
+    "tocommit(9) is out of range [lastIndex(3)]", "freepages: failed to get all reachable pages"};
+
+TEST(StartDiagnosis, SetsDataAsideOnlyIfAQuorumOfItsClusterHasAnswered) {
+  for (const auto* const error : kDataErrors) {
+    auto without_quorum = serving_site(1, 0xc, {1, 2, 3}, 5);
+    without_quorum.client.has_quorum = false;
+    EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2, 3}, 5), failed_site(3, error)}),
+                AllOf(HasSubstr("10.0.0.3: Stop m3, and set its data aside. systemctl stop etcd && "
+                                "mv /data/member /data/member.old-"),
+                      HasSubstr("member replace m3 --peer-urls=http://10.0.0.3:2380 --no-wait "
+                                "[http://10.0.0.1:2379]")));
+    EXPECT_THAT(advice_for({serving_site(1, 0xd, {1, 2, 3}, 5), failed_site(3, error)}),
+                keeps_all_data())
+        << "another cluster";
+    EXPECT_THAT(advice_for({without_quorum, failed_site(3, error)}), keeps_all_data());
+    EXPECT_THAT(advice_for({failed_site(3, error)}),
+                AllOf(keeps_all_data(), Not(HasSubstr("restore.sh"))));
+  }
+}
+
+TEST(StartDiagnosis, RestoresTheOnlyMemberFromItsDatabaseIfThatIsIntact) {
+  constexpr auto* kAlone = "m1=http://10.0.0.1:2380";
+  EXPECT_THAT(advice_for({failed_site(1, "walpb: crc mismatch", kAlone)}),
+              AllOf(keeps_all_data(), HasSubstr("cat /data/member/snap/db"),
+                    HasSubstr("restore-plan ./member.db")));
+  EXPECT_THAT(
+      advice_for({failed_site(1, "freepages: failed to get all reachable pages", kAlone)}),
+      AllOf(keeps_all_data(), Not(HasSubstr("member.db")), HasSubstr("restore-plan --at=latest")));
+}
+
+TEST(StartDiagnosis, DoesNotReplaceAMemberForAFaultOfItsHostOrSettings) {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"write /data/member/snap/db: no space left on device", "disk-full"},
+      {"open /data/member/snap/db: permission denied", "data-not-writable"},
+      {"open /etc/peer.key: no such file or directory", "file-missing"},
+      {"listen tcp 10.0.0.3:2380: bind: address already in use", "port-in-use"},
+      {"listen tcp 10.0.0.3:2380: bind: cannot assign requested address", "address-not-on-host"},
+      {"is lower than determined cluster version: 3.7", "version-too-old"},
+      {"incompatible with current running cluster", "logged-error"},
+      {"write /data/member/wal/0.tmp: read-only file system", "logged-error"},
+      {"invalid value 8GB for ETCD_QUOTA_BACKEND_BYTES: parse error", "invalid-value"},
+      {"conflicting environment variable ETCD_NAME is shadowed", "flag-and-variable"},
+      {"cannot access data directory: mkdir m3.etcd: permission denied", "wrong-data-dir"},
+      {"something new", "unknown"}};
+  for (const auto& [error, cause] : cases)
+    EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2, 3}, 5), failed_site(3, error)}),
+                AllOf(testing::StartsWith(cause + ": "), keeps_all_data()));
+}
+
+TEST(StartDiagnosis, KeepsDataThatIsNewerThanThatOfAForcedCluster) {
+  constexpr auto* kRemoved = "the member has been permanently removed from the cluster";
+  auto forced = serving_site(1, 0xc, {1}, 5);
+  forced.report.settings["force-new-cluster"] = "true";
+  EXPECT_THAT(advice_for({forced, failed_site(3, kRemoved)}),
+              AllOf(testing::StartsWith("forced-new-cluster"), keeps_all_data()));
+  auto newer = failed_site(3, kRemoved);
+  newer.report.starts.back().revision = 7;
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), newer}),
+              AllOf(keeps_all_data(), HasSubstr("restore-plan ./member.db")));
+}
+
+TEST(StartDiagnosis, ChangesTheMemberListForOneMemberAtATime) {
+  constexpr auto* kRemoved = "the member has been permanently removed from the cluster";
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), failed_site(2, kRemoved),
+                          failed_site(3, kRemoved)}),
+              AllOf(HasSubstr("member add m2"), Not(HasSubstr("member add m3")),
+                    HasSubstr("run this check again")));
+}
+
+TEST(StartDiagnosis, NamesASkippedVersion) {
+  auto older = serving_site(1, 0xc, {1, 2, 3}, 5);
+  older.report.starts.back().version = "3.4.23";
+  EXPECT_THAT(advice_for({older, failed_site(3, "unmarshal should never fail")}),
+              AllOf(testing::StartsWith("version-skipped"), keeps_all_data()));
+}
+
+TEST(StartDiagnosis, KeepsTheClusterThatHasKeysHoweverSmallItIs) {
+  const auto advice =
+      advice_for({serving_site(2, 0xd, {2, 3, 1}, 0), serving_site(3, 0xd, {2, 3, 1}, 0),
+                  serving_site(1, 0xc, {1}, 300)});
+  EXPECT_THAT(
+      advice,
+      AllOf(
+          HasSubstr("Stop m2, and set"), HasSubstr("Stop m3, and set"), Not(HasSubstr("Stop m1")),
+          HasSubstr(
+              "member add m2 --peer-urls=http://10.0.0.2:2380 --no-wait [http://10.0.0.1:2379]")));
+}
+
+TEST(StartDiagnosis, DoesNotChooseBetweenClustersThatMayBothHaveKeys) {
+  auto uncounted = serving_site(1, 0xc, {1}, 7);
+  uncounted.client.keys.reset();
+  // The last one was created again with the settings of the first member, so it has the same id.
+  for (const auto& single : {serving_site(1, 0xc, {1}, 1), uncounted, serving_site(1, 0xd, {1}, 1)})
+    EXPECT_THAT(advice_for({single, serving_site(2, 0xd, {2, 3, 1}, 9)}),
+                AllOf(testing::StartsWith("two-clusters"), keeps_all_data()));
+}
+
+TEST(StartDiagnosis, CreatesAClusterOnlyIfAllHostsWereReadAndHaveNoKeys) {
+  EXPECT_THAT(
+      advice_for({rejected_new_site(1, "a"), rejected_new_site(2, "b"), rejected_new_site(3, "a")}),
+      AllOf(testing::StartsWith("tokens-differ"), HasSubstr("creates a new, empty cluster"),
+            HasSubstr("--initial-cluster-token=a")));
+  auto restored = site_with(
+      3, "kind systemd\nstate running\nfiles wal",
+      {start_line(3), id_line(3, "c3"),
+       "newRaft 1 [peers: [1], term: 1, commit: 3, applied: 3, lastindex: 3, lastterm: 1]",
+       R"({"msg":"request cluster ID mismatch","remote-peer-cluster-id":"f"})"});
+  for (const auto& third : {Site{.host = "10.0.0.3"}, failed_site(3, "x"), restored})
+    EXPECT_THAT(advice_for({rejected_new_site(1, "a"), rejected_new_site(2, "b"), third}),
+                AllOf(keeps_all_data(), Not(HasSubstr("creates a new"))));
+}
+
+TEST(StartDiagnosis, DoesNotBlameAFailureThatTheUserMayJustHaveFixed) {
+  const std::vector<std::string> failed{start_line(1), fatal_line("no space left on device")};
+  auto log = failed;
+  log.push_back(start_line(1));
+  EXPECT_THAT(advice_for({site_with(1, "state running", log)}),
+              testing::StartsWith("still-starting"));
+  log.insert(log.begin(), failed.begin(), failed.end());
+  EXPECT_THAT(advice_for({site_with(1, "state running", log)}), testing::StartsWith("disk-full"));
+}
+
+TEST(StartDiagnosis, LetsBitnamisScriptsAddTheMemberAndMovesTheDataOutOfTheirReach) {
+  auto pod = site_with(
+      3, "kind statefulset\nstate stopped\nsetting initial-cluster-state new\nsetting name m3",
+      {"etcd 10:00:00.12 INFO  ==> ** Starting etcd setup **",
+       "etcd 10:00:00.13 INFO  ==> Detected data from previous deployments",
+       "Error: etcdserver: member not found"});
+  pod.host = "m3.etcd.db.svc";
+  pod.peer_url = peer_url_of(3);
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2}, 5), pod}, "statefulset"),
+              AllOf(testing::StartsWith("removed"), HasSubstr("--initial-cluster-state=existing"),
+                    HasSubstr("old=/bitnami/etcd/data.old-"),
+                    HasSubstr("kubectl -n db delete pod m3\n"), Not(HasSubstr("member add"))));
+}
+
+std::vector<std::string> clean_run() {
+  const auto line = [](int second, std::string_view message) {
+    return fmt::format(R"({{"ts":"2026-03-01T10:00:0{}Z","msg":"{}"}})", second, message);
+  };
+  return {line(0, "starting an etcd server"), id_line(1, "c"),
+          line(1, "ready to serve client requests"), line(2, "received signal; shutting down")};
+}
+
+TEST(StartDiagnosis, StartsAMemberOnlyIfThatIsKnownToBeSafe) {
+  struct Row {
+    const char* facts;
+    const char* has;
+    const char* lacks;
+  };
+  for (const auto& [facts, has, lacks] : std::to_array<Row>({
+           {"kind docker\nrestarts 0\nvolume none", "Start 10.0.0.1. docker compose start",
+            "recreate"},
+           {"kind systemd\nrestarts 0\nfiles wal", "Start 10.0.0.1. systemctl start", "mv "},
+           {"kind systemd\nrestarts 0\nfiles none", "data-lost", "systemctl start"},
+           {"kind kubeadm\nrestarts 16\nfiles wal", "restarted-repeatedly", "start kubelet"},
+           {"kind kubeadm\nevent Could not process manifest file /etcd.yaml", "manifest-invalid",
+            "start kubelet"},
+       })) {
+    EXPECT_THAT(advice_for({site_with(1, std::string("state stopped\n") + facts, clean_run())}),
+                AllOf(HasSubstr(has), Not(HasSubstr(lacks))));
+  }
+}
+
+TEST(StartDiagnosis, CopiesTheDataOfAContainerWithoutAVolumeBeforeReplacingIt) {
+  const auto advice = [](const std::string& facts) {
+    return advice_for({site_with(1, "kind docker\nstate stopped\n" + facts,
+                                 {"flag provided but not defined: -x"})});
+  };
+  EXPECT_THAT(advice("data /d\nvolume none"),
+              testing::ContainsRegex("docker cp(.|\n)*--force-recreate"));
+  EXPECT_THAT(advice("data /d\nvolume kept"),
+              AllOf(HasSubstr("recreate"), Not(HasSubstr("docker cp"))));
+  EXPECT_THAT(advice(""), Not(HasSubstr("recreate")));
+}
+
+TEST(StartDiagnosis, DoesNotRestoreBeforeAllMembersWereAsked) {
+  auto without_list = failed_site(1, "walpb: crc mismatch", "m1=http://10.0.0.1:2380");
+  without_list.report.db_members.clear();
+  std::vector unasked{failed_site(1, "walpb: crc mismatch")};
+  add_listed_members(unasked, {});
+  for (const auto& sites : {std::vector{without_list}, unasked})
+    EXPECT_THAT(advice_for(sites),
+                AllOf(keeps_all_data(), Not(HasSubstr("restore.sh")), Not(HasSubstr("unknown:"))));
+}
+
+TEST(StartDiagnosis, ComparesMembersThatServe) {
+  auto fewer = serving_site(2, 0xc, {1, 2}, 5);
+  EXPECT_EQ(advice_for({serving_site(1, 0xc, {1, 2}, 5), fewer}), "");
+  fewer.client.keys = 4;
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2}, 5), fewer}),
+              testing::StartsWith("data-differs"));
+
+  auto emptied = serving_site(1, 0xc, {1}, 0);
+  emptied.report.starts = {{.member = MemberId{1}, .was_ready = true},
+                           {.had_data = false, .was_ready = true}};
+  EXPECT_THAT(advice_for({emptied}), testing::StartsWith("started-empty"));
+
+  const StartFacts older{
+      .sites = {serving_site(1, 0xc, {1}, 5)}, .was_asked = true, .known = {.revision = 99}};
+  EXPECT_EQ(diagnose_start(older).findings.at(0).cause, "data-rolled-back");
+}
+
+TEST(StartDiagnosis, NamesARollbackToAVersionThatCannotReadTheStorage) {
+  EXPECT_THAT(advice_for({failed_site(1, R"(version \"3.7.0\" is not supported)")}),
+              AllOf(testing::StartsWith("version-too-old"), HasSubstr("Install etcd 3.7")));
+}
+
+TEST(StartDiagnosis, PipesALogThatItCannotReadIntoExplainLog) {
+  Site down{.host = "10.0.0.1"};
+  down.client.port = PortState::kRefuses;
+  EXPECT_THAT(
+      advice_for({down}, "k3s"),
+      testing::ContainsRegex("ssh 10.0.0.1 .*journalctl -u k3s.* [|] etcd-monitor explain-log -"));
+  EXPECT_THAT(advice_for({down}, "talos"),
+              HasSubstr("logs etcd --tail 2000 | etcd-monitor explain-log -"));
+}
+
+TEST(StartDiagnosis, QuotesWhatHostsHaveSent) {
+  auto site = failed_site(3, "walpb: crc mismatch");
+  site.report.data = "/a b;reboot";
+  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2, 3}, 5), site}),
+              HasSubstr("mv '/a b;reboot/member' '/a b;reboot/member'.old-"));
+}
+
+std::vector<std::string> hosts_of(const std::vector<Site>& sites) {
+  std::vector<std::string> hosts;
+  for (const auto& site : sites) hosts.push_back(site.host);
+  return hosts;
+}
+
+TEST(Census, FindsTheMembersBehindAForwardedPort) {
+  std::vector sites{serving_site(2, 0xc, {1, 2, 3}, 5)};
+  sites[0].host = "localhost";
+  sites[0].client.members[2].peer_urls = {"http://-oProxyCommand=x:2380"};
+  attribute_endpoints(sites, {}, false);
+  EXPECT_TRUE(add_listed_members(sites, {}));
+  EXPECT_THAT(hosts_of(sites), ElementsAre("10.0.0.2", "10.0.0.1"));
+  EXPECT_FALSE(add_listed_members(sites, {}));
+}
+
+TEST(Census, DoesNotCountAnAddressOrAnotherClusterAsAMember) {
+  auto events = serving_site(1, 0xe, {1}, 5);
+  events.client.members[0].peer_urls = {"http://10.0.0.1:2382"};
+  events.client.url = events.named_as = "http://10.0.0.1:2383";
+  events.report = {};
+  const StartFacts facts{
+      .sites = {serving_site(1, 0xc, {1}, 5), events, {.host = "old", .named_as = "old"}},
+      .was_asked = true};
+  const auto diagnosis = diagnose_start(facts);
+  EXPECT_EQ(diagnosis.sites.size(), 1U);
+  EXPECT_EQ(diagnosis.addresses.size(), 2U);
+  EXPECT_THAT(diagnosis.findings, testing::IsEmpty());
+}
+
+TEST(Census, FindsTheOthersInTheSettingsIfNoMemberAnswers) {
+  std::vector sites{failed_site(1, "x")};
+  add_listed_members(sites, {});
+  EXPECT_THAT(hosts_of(sites), ElementsAre("10.0.0.1", "10.0.0.2", "10.0.0.3"));
+}
+
+TEST(LastStarts, ReplaceTheAdviceOfSingleLines) {
+  const auto explain = [](const std::vector<std::string>& lines) {
+    etcdlog::LogReader reader({TimeZone::utc(), *parse_rfc3339("2026-03-02")});
+    reader.add(fmt::to_string(fmt::join(lines, "\n")));
+    reader.end();
+    return startup::explain(reader, 20);
+  };
+  std::vector<std::string> log{start_line(1), fatal_line("walpb: crc mismatch")};
+  const auto failing = explain(log);
+  EXPECT_EQ(failing.start.at(0).cause, "wal-damaged");
+  EXPECT_THAT(failing.start.at(0).fix.summary, HasSubstr("Do not move"));
+  EXPECT_THAT(failing.start.at(0).fix.steps.back().text, HasSubstr("/data/member/snap/db"));
+  EXPECT_EQ(failing.problems.at(0).standing, etcdlog::Standing::kDiagnosed);
+
+  log.emplace_back(R"({"ts":"2026-03-01T11:00:00Z","msg":"starting an etcd server"})");
+  log.emplace_back("ready to serve client requests");
+  const auto solved = explain(log);
+  EXPECT_THAT(solved.start, testing::IsEmpty());
+  EXPECT_EQ(solved.problems.at(0).standing, etcdlog::Standing::kSolved);
+}
+
+}  // namespace
+
+}  // namespace etcdmon::startup

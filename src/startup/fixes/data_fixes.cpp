@@ -1,0 +1,377 @@
+#include "startup/fixes/data_fixes.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/shell_word.hpp"
+#include "distribution/container_access.hpp"
+#include "startup/fixes/inquiries.hpp"
+#include "startup/fixes/needs.hpp"
+#include "startup/fixes/steps.hpp"
+
+namespace etcdmon::startup {
+
+namespace {
+
+// A member publishes its client URLs when it first joins a quorum. From then on, the leader expects
+// it to have what it has acknowledged, so its id cannot be used with an empty directory.
+bool has_started(const model::MemberEntry* entry) {
+  return entry != nullptr && !entry->client_urls.empty();
+}
+
+/// The steps by which members join a cluster. It follows the member list through them.
+class JoinPlan {
+ public:
+  JoinPlan(const Situation& situation, const Subject& keeper)
+      : situation_(situation), keeper_(keeper), members_(keeper.answered_members()) {
+    for (const auto& entry : members_) {
+      for (const auto& url : entry.peer_urls) {
+        const auto* const site = situation.at_peer_url(url);
+        const auto unnamed = site == nullptr ? to_hex(entry.id) : site->name();
+        list_.push_back({entry.name.empty() ? unnamed : entry.name, url});
+      }
+    }
+  }
+
+  // The data of all goes first: members that run as another cluster would answer for the new ones.
+  Steps steps_for(const Subjects& joining) {
+    for (const auto* const subject : joining)
+      if (can_be_stopped(*subject)) add_set_aside(steps_, *subject);
+    for (const auto* const subject : joining) join(*subject);
+    return steps_;
+  }
+
+ private:
+  void join(const Subject& subject) {
+    const auto* const entry = entry_of(subject, members_);
+    const bool is_expected = entry != nullptr && !has_started(entry) &&
+                             std::ranges::count(entry->peer_urls, subject.peer_url()) > 0;
+    bool must_remove = entry != nullptr && !is_expected;
+    const auto old = entry == nullptr ? "" : entry->name.empty() ? to_hex(entry->id) : entry->name;
+    if (entry != nullptr) {
+      std::erase_if(list_, [entry](const ListedPeer& peer) {
+        return std::ranges::count(entry->peer_urls, peer.url) > 0;
+      });
+    }
+    list_.push_back({subject.name(), subject.peer_url()});
+
+    const bool adds_itself = subject.is_bitnami();
+    if (adds_itself) must_remove = entry != nullptr;
+    const bool is_replaced =
+        must_remove && can_be_stopped(subject) && old == subject.name() && !adds_itself;
+    if (must_remove && !is_replaced)
+      add_own(subject, fmt::format("Remove the old {} from the member list.", old),
+              "member remove " + shell_word(old));
+    prepare(subject);
+    if (is_replaced)
+      add_own(subject, fmt::format("Replace {} in the member list.", old),
+              member_command("replace", subject, " --no-wait"));
+    else if (!is_expected && !adds_itself)
+      add_own(subject, fmt::format("Add {} to the member list.", subject.name()),
+              member_command("add", subject, " --no-wait"));
+    add_empty_start(steps_, subject);
+    if ((is_expected && !entry->learner) || adds_itself) return;
+    // It has to reach the new member, and only the user's endpoints have a container's published
+    // port.
+    const auto* const reached = subject.run_by().name == "docker" ? nullptr : &keeper_;
+    steps_.push_back(
+        declare(Action::kChangeMembers, subject,
+                {.text = fmt::format("Wait until {} has caught up, and make it a voter. "
+                                     "Ignore what this command says about starting it.",
+                                     subject.name()),
+                 .command = situation_.own_command(member_command("add", subject), reached)}));
+  }
+
+  // A pod restarts at any moment. With the new settings and no entry in the member list, it fails
+  // without writing a raft log, so that is the time to rename its data.
+  void prepare(const Subject& subject) {
+    const auto before = steps_.size();
+    if (!subject.is_bitnami())
+      add_settings(steps_, subject,
+                   {{"initial-cluster-state", "existing"}, {"initial-cluster", to_text(list_)}});
+    else if (subject.next_setting("initial-cluster-state") == "new")
+      add_settings(steps_, subject, {{"initial-cluster-state", "existing"}});
+    if (can_be_stopped(subject)) return;
+    // Bitnami's scripts add the member as soon as they find no data.
+    if (subject.is_bitnami()) return add_set_aside(steps_, subject);
+    if (steps_.size() > before) {
+      add_empty_start(steps_, subject);
+      steps_.back().text =
+          fmt::format("Restart {} with these settings. It cannot join yet.", subject.name());
+    }
+    if (!subject.has_data().is_no() || steps_.size() > before) add_set_aside(steps_, subject);
+  }
+
+  static std::string member_command(std::string_view verb, const Subject& subject,
+                                    std::string_view flag = {}) {
+    return fmt::format("member {} {} --peer-urls={}{}", verb, shell_word(subject.name()),
+                       shell_word(subject.peer_url()), flag);
+  }
+
+  void add_own(const Subject& subject, std::string text, const std::string& command) {
+    steps_.push_back(
+        declare(Action::kChangeMembers, subject,
+                {.text = std::move(text), .command = situation_.own_command(command, &keeper_)}));
+  }
+
+  const Situation& situation_;
+  const Subject& keeper_;
+  const std::vector<model::MemberEntry>& members_;
+  PeerList list_;
+  Steps steps_;
+};
+
+std::string restore_command(const Situation& situation, const Subject& subject,
+                            std::string_view source, const PeerList& members = {}) {
+  auto command = fmt::format("backup restore-plan{}{}", source.empty() ? "" : " ", source);
+  if (!subject.run_by().name.empty())
+    command += fmt::format(" --distribution={}", subject.run_by().name);
+  if (!members.empty()) command += " --initial-cluster=" + shell_word(to_text(members));
+  if (!situation.run_with().empty()) command += " --run-with=" + shell_word(situation.run_with());
+  return situation.own_command(command + " --scripts=restore");
+}
+
+void add_restore(Steps& steps, const Subject& subject, std::string text, std::string plan) {
+  steps.push_back({.text = std::move(text), .command = std::move(plan)});
+  steps.push_back(declare(
+      Action::kRestore, subject,
+      {.text = "Restore. The script asks before it changes anything, and keeps the old data.",
+       .command = "restore/restore.sh"}));
+}
+
+// The copy has all secrets of the cluster.
+std::string copy_database(const Situation& situation, const Subject& subject, std::string_view to) {
+  const auto read = "cat " + shell_word(subject.data_dir() + "/member/snap/db");
+  auto command = read;
+  if (const auto* const access = distribution::container_access(subject.run_by())) {
+    command = access->with_volumes(subject.installation().member, read);
+  } else if (subject.run_by().has_shell) {
+    command = as_root_on_host(situation, subject, read);
+  }
+  return fmt::format("(umask 077; {{ {}; }} >{})", command, to);
+}
+
+// Empty if the list is unknown, or if only the member itself knows its name.
+PeerList listed_peers(const Situation& situation, const Subject& subject) {
+  PeerList list;
+  for (const auto& entry : situation.census_for(subject).members) {
+    const auto* const site = situation.at_peer_url(entry.peer_urls.front());
+    if (site == nullptr && entry.name.empty()) return {};
+    list.push_back({entry.name.empty() ? site->name() : entry.name, entry.peer_urls.front()});
+  }
+  return list;
+}
+
+Fix keep_newer_data(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  return restore_from(
+      situation, subject, subject.initial_cluster(),
+      fmt::format("Do not move the data of {0}: it has revision {1}, but the cluster of {2} only "
+                  "{3}, so it has writes that the cluster lacks. Restore all members from it, "
+                  "which discards what {2} has got since. If several members are newer, use the "
+                  "one with the highest revision. To give those writes up instead, follow "
+                  "\"Replacing a member\" in the runbooks.",
+                  subject.name(), subject.revision().value_or(0), keeper.name(),
+                  keeper.site().client.revision));
+}
+
+Fix restore_backup(const Situation& situation, const Subject& subject, std::string summary) {
+  Fix fix{.summary = std::move(summary),
+          .mention = mention_of_backup(situation, subject),
+          .outcome = "All members serve the keys of the backup."};
+  add_restore(fix.steps, subject,
+              "Plan the restore. For a snapshot that another program made, pass its path instead "
+              "of --at=latest.",
+              restore_command(situation, subject, "--at=latest"));
+  return fix;
+}
+
+bool cannot_return(const Subject& subject) {
+  const auto* const message = subject.start().failure_message;
+  const bool is_empty = subject.has_data().is_no() && subject.is_mounted().is_yes() &&
+                        subject.has_other_data().is_no();
+  return is_empty || (message != nullptr && message->kind == model::CauseKind::kData &&
+                      !subject.start().failed_with("permission denied") &&
+                      !subject.start().failed_with("no space left"));
+}
+
+bool is_quorum_lost_for_good(const Situation& situation, const Subject& subject) {
+  std::size_t voters = 0;
+  std::size_t lost = 0;
+  for (const auto& entry : situation.census_for(subject).members) {
+    if (entry.learner) continue;
+    ++voters;
+    const auto* const site = situation.at_peer_url(entry.peer_urls.front());
+    if (site == &subject || (site != nullptr && cannot_return(*site))) ++lost;
+  }
+  return voters > 0 && 2 * lost >= voters;
+}
+
+Fix restore_for(const Situation& situation, const Subject& subject, Remains remains) {
+  const bool is_alone = situation.subjects().size() == 1;
+  const auto* const survivor = newest_member(situation);
+  if (survivor != nullptr && survivor != &subject) {
+    return restore_from(situation, *survivor, listed_peers(situation, subject),
+                        fmt::format("Too many members have lost their data for a quorum. Restore "
+                                    "all members from the data of {}.",
+                                    survivor->name()));
+  }
+  if (is_alone && remains == Remains::kDatabase && !subject.data_dir().empty()) {
+    auto fix = restore_from(
+        situation, subject, {},
+        fmt::format("{} is the only member, so restore its own database, which does not need the "
+                    "write-ahead log. It may lack the last writes before the failure.",
+                    subject.name()));
+    fix.mention = fmt::format(
+        "If other members have a quorum, {} can join them again. Only if no other member has the "
+        "data, restore its own database, {}/member/snap/db, with `etcd-monitor backup restore-plan "
+        "FILE`.",
+        subject.name(), subject.data_dir());
+    return fix;
+  }
+  if (std::ranges::all_of(
+          situation.subjects(),
+          [&](const Subject& each) { return &each == &subject || each.has_keys().is_no(); }) &&
+      (is_alone || remains == Remains::kNothing)) {
+    return restore_backup(situation, subject,
+                          fmt::format("{}, so the data has to come from a backup.",
+                                      is_alone ? subject.name() + " is the only member"
+                                               : std::string("No other member has keys")));
+  }
+  return {"Too many members have lost their data for a quorum, so the cluster has to be restored.",
+          {{.text = "Copy member/snap/db of each member that has one. `etcd-monitor ctl snapshot "
+                    "status FILE` shows its revision."},
+           {.text = "Restore the newest intact copy, or a newer backup, with `etcd-monitor backup "
+                    "restore-plan FILE`."}}};
+}
+
+}  // namespace
+
+Fix get_data_back(const Situation& situation, const Subject& subject, Remains remains) {
+  if (const auto* const keeper = situation.quorum_for(subject)) {
+    auto join = join_cluster(situation, {&subject}, *keeper);
+    if (subject.cluster().none() && !subject.has_data().is_no())
+      join.summary +=
+          " Its log does not show its cluster ID, so first make sure that those are your keys.";
+    if (subject.has_data().is_no() || subject.revision() <= keeper->revision()) return join;
+    return choose_fix(situation, {std::move(join), keep_newer_data(situation, subject, *keeper)});
+  }
+  if (situation.subjects().size() == 1 || is_quorum_lost_for_good(situation, subject))
+    return restore_for(situation, subject, remains);
+  return {
+      fmt::format("Do not move or change the data of {}: no quorum of its cluster has answered, "
+                  "so there may be no better copy.",
+                  subject.name()),
+      {ask_members(situation),
+       {.text = "Only if half or more of the members are lost for good, restore the cluster. "
+                "`etcd-monitor backup restore-plan --at=latest` uses the newest data of a "
+                "surviving member or a backup."}}};
+}
+
+Fix restore_from(const Situation& situation, const Subject& source, const PeerList& members,
+                 std::string summary) {
+  Fix fix{.summary = std::move(summary),
+          .mention = fmt::format("Only if no other member has newer data, restore the database of "
+                                 "{} with `etcd-monitor backup restore-plan FILE`.",
+                                 source.name())};
+  if (!members.empty()) fix.outcome = describe_outcome(members.size(), source.revision());
+  // The plan takes a snapshot from a member that answers.
+  if (source.site().client.port == PortState::kAnswers) {
+    add_restore(fix.steps, source, "Plan the restore.",
+                restore_command(situation, source, {}, members));
+    return fix;
+  }
+  constexpr std::string_view kCopy = "./member.db";
+  add_stop(fix.steps, source);
+  if (source.data_dir().empty())
+    fix.steps.push_back({.text = fmt::format("Copy its file member/snap/db to {}.", kCopy)});
+  else
+    fix.steps.push_back({.text = "Copy its database to this machine.",
+                         .command = copy_database(situation, source, kCopy)});
+  add_restore(fix.steps, source,
+              "Plan the restore. This checks the copy, and says if a backup has newer data.",
+              restore_command(situation, source, kCopy, members));
+  return fix;
+}
+
+// The log has the revision of the start, which is the present one only if it has not served since.
+const Subject* newest_member(const Situation& situation) {
+  Subjects intact;
+  for (const auto& each : situation.subjects())
+    if (!each.has_keys().is_no() && !cannot_return(each) &&
+        !each.start().failed_with("out of range"))
+      intact.push_back(&each);
+  const auto is_known = [](const Subject* each) {
+    return each->site().client.port == PortState::kAnswers ||
+           (each->start().revision && !each->start().was_ready);
+  };
+  if (intact.empty() || (intact.size() > 1 && !std::ranges::all_of(intact, is_known)) ||
+      !intact.front()->has_data().is_yes())
+    return nullptr;
+  return *std::ranges::max_element(intact, {}, &Subject::revision);
+}
+
+std::string mention_of_backup(const Situation& situation, const Subject& subject) {
+  return fmt::format("Only if no other member or disk has the data, restore a backup: `{}`",
+                     restore_command(situation, subject, "--at=latest"));
+}
+
+FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
+                        const std::string& url) {
+  const auto command =
+      fmt::format("ctl member update {} --peer-urls={}", to_hex(id), shell_word(url));
+  return declare(Action::kChangeMembers, subject,
+                 {.text = fmt::format("Write {} into the member list.", url),
+                  .command = situation.own_command(command, situation.quorum_for(subject))});
+}
+
+std::string describe_outcome(std::size_t members, std::optional<std::int64_t> revision) {
+  return fmt::format("{} {} serving{}.", members, members == 1 ? "member is" : "members are",
+                     revision > 1 ? fmt::format(", at revision {} or higher", *revision) : "");
+}
+
+Fix join_cluster(const Situation& situation, const Subjects& joining, const Subject& keeper) {
+  const auto& keys = keeper.site().client.keys;
+  const auto holds = keys == 0 && keeper.has_keys().is_yes() ? " has keys in its v2 store"
+                     : keys ? fmt::format(" has {} {}", *keys, *keys == 1 ? "key" : "keys")
+                            : " works";
+  return {fmt::format("The cluster of {}{}. Let {} join it with {}.", keeper.name(), holds,
+                      names_of(joining),
+                      joining.size() == 1 ? "an empty data directory"
+                                          : "empty data directories, one at a time"),
+          JoinPlan(situation, keeper).steps_for(joining)};
+}
+
+Fix create_cluster(const Subjects& members, const PeerList& list,
+                   const std::string& token) {
+  Fix fix{
+      fmt::format("{} no keys. Start them with the same list and token. This creates a new, empty "
+                  "cluster: if you had data, restore a backup instead.",
+                  names_of(members) + (members.size() == 1 ? " has" : " have"))};
+  NewSettings settings{{"initial-cluster", to_text(list)}, {"initial-cluster-state", "new"}};
+  if (!token.empty()) settings.emplace_back("initial-cluster-token", token);
+  for (const auto* const member : members) add_settings(fix.steps, *member, settings);
+  const bool has_changed = !fix.steps.empty();
+  for (const auto* const member : members) {
+    if (member->has_data().is_no()) continue;
+    // A pod would write a new raft log with its old settings.
+    if (has_changed && !can_be_stopped(*member)) add_empty_start(fix.steps, *member);
+    add_set_aside(fix.steps, *member);
+  }
+  for (const auto* const member : members) add_empty_start(fix.steps, *member);
+  for (auto& step : fix.steps)
+    if (step.site != nullptr) step.action = Action::kCreateCluster;
+  fix.mention =
+      fmt::format("Only if no member has data that you need, create a new, empty cluster. {}",
+                  model::text_of(model::PeerFault::kListsDiffer).remedy);
+  fix.outcome = describe_outcome(list.size(), {}) + " The cluster has no keys.";
+  return fix;
+}
+
+bool changes_membership(const Fix& fix) {
+  return std::ranges::any_of(fix.steps, [](const FixStep& step) {
+    return step.action == Action::kChangeMembers || step.action == Action::kRestore;
+  });
+}
+
+}  // namespace etcdmon::startup

@@ -1,0 +1,54 @@
+// startup/fixes/data_fixes.hpp: the fixes that take a member's data out of use.
+#pragma once
+
+#include <cstdint>
+
+#include "startup/situation.hpp"
+
+namespace etcdmon::startup {
+
+/// What is still good in the data directory of a member that cannot start with it.
+enum class Remains : std::uint8_t {
+  kNothing,
+  kDatabase,  ///< `member/snap/db`, which a restore can use without the write-ahead log
+};
+
+/// The fixes for a member that cannot start with its data, in the order of one question: where else
+/// is that data? choose_fix() takes the first whose needs hold.
+///
+/// | the data is                                     | fix                           |
+/// |-------------------------------------------------|-------------------------------|
+/// | in a quorum that has just answered              | set it aside, and join again  |
+/// | in members that can form a quorum again         | start those first             |
+/// | in a minority, or in the member's own database  | restore that                  |
+/// | nowhere                                         | restore a backup              |
+///
+/// No fix deletes anything.
+Fix get_data_back(const Situation& situation, const Subject& subject, Remains remains);
+
+/// Lets `joining` join the cluster of `keeper` with empty data directories, one at a time.
+Fix join_cluster(const Situation& situation, const Subjects& joining, const Subject& keeper);
+
+/// Starts `members` as a new, empty cluster with these settings.
+Fix create_cluster(const Subjects& members, const PeerList& list,
+                   const std::string& token);
+
+/// Restores a cluster of `members` from the data of `source`. For an empty list, the members stay.
+Fix restore_from(const Situation& situation, const Subject& source, const PeerList& members,
+                 std::string summary);
+/// The one with the highest revision among those that have intact data. nullptr: there is none, or
+/// it is unknown which.
+const Subject* newest_member(const Situation& situation);
+/// A sentence on how to restore a backup if the data is nowhere else.
+std::string mention_of_backup(const Situation& situation, const Subject& subject);
+
+FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
+                        const std::string& url);
+
+/// "3 members are serving, at revision 301 or higher."
+std::string describe_outcome(std::size_t members, std::optional<std::int64_t> revision);
+
+/// Whether it changes the member list, on which every other such fix depends.
+bool changes_membership(const Fix& fix);
+
+}  // namespace etcdmon::startup

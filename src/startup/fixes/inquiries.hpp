@@ -1,0 +1,15 @@
+// startup/fixes/inquiries.hpp: the steps that find out a missing fact. They only read.
+#pragma once
+
+#include "startup/situation.hpp"
+
+namespace etcdmon::startup {
+
+/// How to hear from the members that have not answered, or to bring them back.
+FixStep ask_members(const Situation& situation);
+FixStep read_log(const Situation& situation, const Subject& subject);
+FixStep look_for_data(const Subject& subject);
+/// For a container.
+FixStep look_at_volumes(const Subject& subject);
+
+}  // namespace etcdmon::startup

@@ -1,0 +1,19 @@
+// startup/fixes/needs.hpp: what has to be known before a step is printed, and the choice of a fix.
+#pragma once
+
+#include <vector>
+
+#include "startup/situation.hpp"
+
+namespace etcdmon::startup {
+
+/// Whether everything holds that `action` needs for this member.
+Fact are_needs_met(const Situation& situation, const Subject& subject, Action action);
+
+/// The first candidate whose needs are all known to hold. If there is none, the result has no step
+/// that changes anything: it says what the last candidate lacks, and how to find that out.
+///
+/// diagnose_start() passes every fix through this, so a rule calls it only to offer alternatives.
+Fix choose_fix(const Situation& situation, std::vector<Fix> candidates);
+
+}  // namespace etcdmon::startup

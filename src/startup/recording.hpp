@@ -1,0 +1,16 @@
+// startup/recording.hpp: the facts of a survey as JSON, so that tests can diagnose them again.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "startup/facts.hpp"
+
+namespace etcdmon::startup {
+
+/// It has the members' logs, which may contain secrets. It lacks `commands`.
+std::string to_recording(const StartFacts& facts);
+/// Throws if the text is not a recording.
+StartFacts from_recording(std::string_view text);
+
+}  // namespace etcdmon::startup

@@ -1,0 +1,47 @@
+// startup/rules/rules.hpp: the causes, grouped by the evidence that they need.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "etcdlog/start/pattern.hpp"
+#include "startup/situation.hpp"
+
+namespace etcdmon::startup {
+
+using etcdlog::contains;
+using etcdlog::Pattern;
+
+using MaybeFinding = std::optional<StartFinding>;
+
+/// With the member's failure as its first evidence, if it has one.
+StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline);
+
+/// What kept etcd from running on its host or in its container: ports, files, memory, the
+/// supervisor. The data is fine.
+MaybeFinding find_host_cause(const Situation& situation, const Subject& subject);
+/// What etcd has rejected in its own settings or version.
+MaybeFinding find_settings_cause(const Situation& situation, const Subject& subject);
+/// The member's data is lost or damaged, or does not fit the member list.
+MaybeFinding find_data_cause(const Situation& situation, const Subject& subject);
+/// It is down without an error of its own.
+MaybeFinding find_idle_cause(const Situation& situation, const Subject& subject);
+/// It serves, but differs from the other members or from its own past.
+MaybeFinding find_serving_cause(const Situation& situation, const Subject& subject);
+
+// These hold for members that serve, and for those that do not.
+
+MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subject);
+MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& subject);
+/// For a subject that has other data.
+StartFinding wrong_data_dir(const Situation& situation, const Subject& subject);
+/// For a subject that had data, and has none now.
+StartFinding without_data(const Situation& situation, const Subject& subject);
+
+/// Causes that only the comparison of members shows. They remove whom they explain from `open`.
+std::vector<StartFinding> find_cluster_causes(const Situation& situation, Subjects& open);
+/// Why members in `open` cannot reach others, or be reached. Those in `explained` have a finding.
+std::vector<StartFinding> find_link_causes(const Situation& situation, Subjects& open,
+                                           const Subjects& explained);
+
+}  // namespace etcdmon::startup

@@ -1,0 +1,70 @@
+// startup/situation.hpp: what follows from the facts about all sites together, before any cause.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "startup/subject.hpp"
+
+namespace etcdmon::startup {
+
+/// The members of the cluster to which a subject belongs.
+struct Census {
+  /// Yes, or unknown: nothing can prove that a list is incomplete without completing it.
+  Fact is_complete{};
+  std::vector<model::MemberEntry> members{};  ///< empty unless it is complete
+};
+
+/// Sorts the sites into the subjects of the diagnosis and mere addresses, and answers the questions
+/// that concern several subjects.
+///
+/// Lifetime: refers to `facts`.
+class Situation {
+ public:
+  explicit Situation(const StartFacts& facts);
+
+  const StartFacts& facts() const { return *facts_; }
+  /// The members, and the installations that are meant to be members.
+  const std::vector<Subject>& subjects() const { return subjects_; }
+  /// The places that the user has named, and at which there is none of the subjects.
+  const std::vector<OtherAddress>& addresses() const { return addresses_; }
+  bool was_asked() const { return facts_->was_asked; }
+  const std::string& run_with() const { return facts_->commands.run_with; }
+
+  /// nullptr: none of the sites is known to have this peer URL.
+  const Subject* at_peer_url(std::string_view url) const;
+  /// Another site that has just answered with a quorum, for the cluster that `subject` belongs to
+  /// or is meant to join. nullptr: there is none, so its data may be the only copy.
+  const Subject* quorum_for(const Subject& subject) const;
+  /// Another site that has just answered with the list of that cluster, with or without a quorum.
+  const Subject* lister_for(const Subject& subject) const;
+
+  Census census_for(const Subject& subject) const;
+  Fact is_only_member(const Subject& subject) const;
+  /// The subjects that may be serving, although they have not said so.
+  Subjects unasked() const;
+  /// Yes if the census is complete, and the state of each member is known. Otherwise unknown.
+  Fact were_all_asked(const Subject& subject) const;
+  /// Whether it has been part of a working cluster, whatever its data directory has now.
+  Fact had_data(const Subject& subject) const;
+
+  /// `etcd-monitor COMMAND` for the members that answer together with `quorum`; for nullptr, with
+  /// the user's endpoints.
+  std::string own_command(std::string_view command, const Subject* quorum = nullptr) const;
+  std::string own_command(std::string_view command,
+                          const std::vector<std::string>& endpoints) const {
+    return facts_->commands.run(command, endpoints);
+  }
+
+ private:
+  Census census_of_empty_hosts() const;
+
+  const StartFacts* facts_;
+  std::vector<Subject> subjects_;
+  std::vector<OtherAddress> addresses_;
+};
+
+}  // namespace etcdmon::startup
