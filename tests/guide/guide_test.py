@@ -104,7 +104,8 @@ def demo(stage, reader):
     reader.show(page, "etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 \\\n"
                       '    --cacert=ca.crt --cert=client.crt --key=client.key --slack="$SLACK_WEBHOOK_URL"')
     reader.show(page, "etcd-monitor alerts test slack")
-    reader.show(page, Command("etcd-monitor backup now --backup-directory=backups", prints="verified: restored"), varies=[BACKUP_SOURCE])
+    reader.show(page, 'echo "backup: {directory: $PWD/backups}" >>config.yaml', Command("etcd-monitor backup now", prints="verified: restored"),
+                varies=[BACKUP_SOURCE])
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
     assert len(stage.slack.requests) == 1
     terminal.stop_monitor()
@@ -114,6 +115,8 @@ def demo(stage, reader):
     assert "\n\t$(WITH)bin/etcd-monitor demo $(ARGS)\n" in (ROOT / "Makefile").read_text()
     reader.type(Command(f"rm -r config.yaml backups data\n{own_cluster}", prints="verified: restored"))
     assert len(stage.slack.requests) == 2
+    # The other pages work with this configuration.
+    reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster-name=prod", prints="(?s)restored.*/orders/"))
 
 
 def check_configurations(reader, terminal):
