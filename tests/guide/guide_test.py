@@ -220,7 +220,8 @@ def members(stage, reader):
     reader.show(page, eventually("etcd-monitor check --down=etcd2", "accepts reads and writes"))
     reader.type("etcd-monitor backup now")
     reader.show(page, eventually("etcd-monitor check upgrade --to=3.6", "BLOCKS", exit=1))
-    reader.show(page, Command("etcd-monitor maintenance start --cluster=prod --for=2h --comment='kernel update'", prints="Safe to restart etcd2"))
+    reader.show(page, Command("etcd-monitor maintenance start --cluster=prod --for=2h --comment='kernel update'", prints="Safe to restart etcd2"),
+                varies=[r"(?m)\d+(?= +3\.5\.\d+$)"])  # the column BEHIND
     reader.type("etcd-monitor maintenance status --cluster=prod --wait-safe; etcd-monitor maintenance end --cluster=prod --wait-safe")
 
     third = stage.members["etcd3"]
