@@ -69,9 +69,11 @@ class DisasterNightly(plans.SecuredCase):
         def type_in(text: str) -> subprocess.CompletedProcess:
             return subprocess.run(["bash", "-ec", text], input="y\n", capture_output=True, text=True, timeout=300, env=environment, cwd=machine)
 
-        for left_out, says in ((r"--cacert=\S+", "add --cacert"), (r"--cert=\S+ --key=\S+", "requires a client certificate"),
-                               (r"--cert=.*--user=root", "a login"), (r"(?m)^(?=restore/)", "needs ETCD_MONITOR_PASSWORD")):
-            done = type_in(re.sub(left_out, "env -u ETCD_MONITOR_PASSWORD " if "restore/" in left_out else "", commands))
+        for incomplete, says in ((re.sub(r"--cacert=\S+", "", commands), "add --cacert"),
+                                 (re.sub(r"--cert=\S+ --key=\S+", "", commands), "requires a client certificate"),
+                                 ("unset ETCD_MONITOR_PASSWORD\n" + re.sub(r"--(cert|key|user)=\S+", "", commands), "a login"),
+                                 (commands.replace("restore/restore.sh", "env -u ETCD_MONITOR_PASSWORD restore/restore.sh"), "needs ETCD_MONITOR_PASSWORD")):
+            done = type_in(incomplete)
             self.assertIn(says, done.stderr)
             self.assertFalse((machine / "restore/.switching").exists(), "what the last step needs is checked before the first")
             shutil.rmtree(machine / "restore")
