@@ -295,7 +295,7 @@ TEST(StartDiagnosis, CopiesTheDataOfAContainerWithoutAVolumeBeforeReplacingIt) {
                                  {"flag provided but not defined: -x"})});
   };
   EXPECT_THAT(advice("data /d\nvolume none"),
-              testing::ContainsRegex("docker cp(.|\n)*--force-recreate"));
+              AllOf(HasSubstr("docker cp"), testing::EndsWith("--force-recreate 10.0.0.1\n")));
   EXPECT_THAT(advice("data /d\nvolume kept"),
               AllOf(HasSubstr("recreate"), Not(HasSubstr("docker cp"))));
   EXPECT_THAT(advice(""), Not(HasSubstr("recreate")));
@@ -309,6 +309,23 @@ TEST(StartDiagnosis, DoesNotRestoreBeforeAllMembersWereAsked) {
   for (const auto& sites : {std::vector{without_list}, unasked})
     EXPECT_THAT(advice_for(sites),
                 AllOf(keeps_all_data(), Not(HasSubstr("restore.sh")), Not(HasSubstr("unknown:"))));
+}
+
+TEST(StartDiagnosis, DoesNotStartTheOnlyCopyIntoAClusterThatWasCreatedAgain) {
+  const auto advice_if_created_at = [](std::string_view time) {
+    std::vector sites{serving_site(2, 0xc, {2, 3, 1}, 5), serving_site(3, 0xc, {2, 3, 1}, 5)};
+    for (auto& site : sites) {
+      site.report.starts.back().had_data = false;
+      site.report.starts.back().first = *parse_rfc3339(time);
+    }
+    sites.push_back(site_with(1, "kind systemd\nstate stopped\nrestarts 0\nfiles wal\ndata /data",
+                              clean_run()));
+    sites.back().peer_url = peer_url_of(1);
+    return advice_for(sites);
+  };
+  EXPECT_THAT(advice_if_created_at("2026-03-01T11:00:00Z"),
+              AllOf(HasSubstr("restore-plan ./member.db"), Not(HasSubstr("systemctl start"))));
+  EXPECT_THAT(advice_if_created_at("2026-03-01T10:00:00Z"), testing::StartsWith("stopped"));
 }
 
 TEST(StartDiagnosis, ComparesMembersThatServe) {
@@ -336,9 +353,9 @@ TEST(StartDiagnosis, NamesARollbackToAVersionThatCannotReadTheStorage) {
 TEST(StartDiagnosis, PipesALogThatItCannotReadIntoExplainLog) {
   Site down{.host = "10.0.0.1"};
   down.client.port = PortState::kRefuses;
-  EXPECT_THAT(
-      advice_for({down}, "k3s"),
-      testing::ContainsRegex("ssh 10.0.0.1 .*journalctl -u k3s.* [|] etcd-monitor explain-log -"));
+  EXPECT_THAT(advice_for({down}, "k3s"),
+              AllOf(HasSubstr("ssh 10.0.0.1 "), HasSubstr("journalctl -u k3s"),
+                    HasSubstr("' | etcd-monitor explain-log -")));
   EXPECT_THAT(advice_for({down}, "talos"),
               HasSubstr("logs etcd --tail 2000 | etcd-monitor explain-log -"));
 }

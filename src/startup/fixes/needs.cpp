@@ -57,9 +57,24 @@ Fact may_change_members(const Situation& situation, const Subject& subject) {
   return alone.is_yes() ? alone : has_quorum(situation, subject);
 }
 
+// It had served and stopped before any serving member created its data. With the same settings,
+// their new cluster has the ids of the old one.
+bool is_older_than_quorum(const Situation& situation, const Subject& subject) {
+  const auto& starts = subject.report().starts;
+  const auto served = std::ranges::find_if(
+      starts, [](const Start& start) { return start.was_ready && start.last; });
+  return served != starts.end() &&
+         std::ranges::all_of(situation.subjects(), [&](const Subject& each) {
+           const auto& start = each.start();
+           return !each.is_serving() || (start.had_data == false && start.first > served->last &&
+                                         each.setting("initial-cluster-state") != "existing");
+         });
+}
+
 // A quorum is not enough if it was forced from a member that lagged, or created again.
-bool is_newer_than(const Subject& subject, const Subject& keeper) {
-  return !subject.has_data().is_no() && subject.revision() > keeper.revision();
+bool has_more_than(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  return !subject.has_data().is_no() &&
+         (subject.revision() > keeper.revision() || is_older_than_quorum(situation, subject));
 }
 
 Fact is_data_dispensable(const Situation& situation, const Subject& subject) {
@@ -67,7 +82,7 @@ Fact is_data_dispensable(const Situation& situation, const Subject& subject) {
   if (keys.is_no()) return keys.negated();
   const auto* const keeper = situation.quorum_for(subject);
   if (keeper == nullptr) return has_quorum(situation, subject);
-  if (is_newer_than(subject, *keeper)) return Fact::no(Source::kLog);
+  if (has_more_than(situation, subject, *keeper)) return Fact::no(Source::kLog);
   const bool may_have_only_keys =
       keeper->has_keys().is_no() && (keys.is_yes() || !subject.revision());
   return may_have_only_keys ? Fact() : Fact::yes(Source::kAnswer);
@@ -84,7 +99,7 @@ Fact were_all_asked(const Situation& situation, const Subject& subject) {
 
 Fact lacks_better_quorum(const Situation& situation, const Subject& subject) {
   const auto* const keeper = situation.quorum_for(subject);
-  if (keeper != nullptr) return {is_newer_than(subject, *keeper), Source::kAnswer};
+  if (keeper != nullptr) return {has_more_than(situation, subject, *keeper), Source::kAnswer};
   // A quorum that may or may not be of its cluster would be replaced all the same.
   return std::ranges::any_of(situation.subjects(), &Subject::is_serving)
              ? Fact()

@@ -73,7 +73,10 @@ MaybeFinding removed(const Situation& situation, const Subject& subject) {
     finding.fix.summary += " To prevent this, set removeMemberOnContainerTermination=false.";
     return finding;
   }
-  finding.fix.summary += " If it was removed on purpose, leave it stopped instead.";
+  finding.fix.summary +=
+      " If it was removed on purpose, leave it stopped instead. If --force-new-cluster removed it, "
+      "it may have newer writes than the cluster: first compare the revision that `etcdutl "
+      "snapshot status` shows for its member/snap/db, and restore that file if it is higher.";
   return finding;
 }
 
@@ -208,6 +211,26 @@ MaybeFinding not_as_listed(const Situation& situation, const Subject& subject) {
     finding.fix = {"It has to be added before it starts, which needs a quorum of the cluster.",
                    {ask_members(situation)}};
   }
+  return finding;
+}
+
+// If it were started, it would follow their leader, and serve other keys than they do.
+StartFinding outvoted(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  auto finding =
+      finding_for(subject, "two-clusters",
+                  fmt::format("{} has data that the serving members lack.", subject.name()));
+  finding.evidence.push_back(
+      {"They have started empty since it last served, or have a lower revision than it."});
+  auto fix = restore_from(
+      situation, subject, subject.initial_cluster(),
+      fmt::format("Do not start or replace {0}: it may have the only copy. Restore all members "
+                  "from it, which discards what the others have got since.",
+                  subject.name()));
+  fix.steps.insert(fix.steps.begin(),
+                   {.text = "Save the keys that the others have now.",
+                    .command = situation.own_command("ctl snapshot save present-keys.db",
+                                                     std::vector{keeper.site().client.url})});
+  finding.fix = std::move(fix);
   return finding;
 }
 
@@ -359,6 +382,8 @@ MaybeFinding find_idle_cause(const Situation& situation, const Subject& subject)
   const std::string_view stopped = is_new || !report.starts.empty() ? "stopped" : kUnknownCause;
   if (const auto* const keeper = situation.quorum_for(subject)) {
     const auto* const entry = entry_of(subject, keeper->site().client.members);
+    if (entry != nullptr && are_needs_met(situation, subject, Action::kSetAside).is_no())
+      return outvoted(situation, subject, *keeper);
     if (entry == nullptr || (is_empty && entry->name.empty())) {
       auto finding =
           entry == nullptr

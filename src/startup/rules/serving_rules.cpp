@@ -84,9 +84,22 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
   finding.evidence.clear();
   for (const auto& each : all)
     if (each.is_serving()) finding.evidence.push_back(describe_contents(each));
-  finding.fix = {
-      "Do not restart or replace a member before you know which ones have the right data.",
-      {{.text = "Follow this runbook.", .command = "etcd-monitor rules show DataDivergence"}}};
+  finding.fix.summary =
+      "Do not restart or replace a member before you know which ones have the right keys. The "
+      "majority need not: its members may have started empty.";
+  for (const auto& each : all) {
+    if (!each.is_serving()) continue;
+    finding.fix.steps.push_back(
+        {.text = fmt::format("Save the data of {}.", each.name()),
+         .command =
+             situation.own_command(fmt::format("ctl snapshot save member-{}.db", to_hex(each.id())),
+                                   std::vector{each.site().client.url})});
+  }
+  finding.fix.steps.push_back(
+      {.text = "List the keys that differ. If the majority has the right ones, replace the other "
+               "members. Otherwise restore the right snapshot with `etcd-monitor backup "
+               "restore-plan FILE`.",
+       .command = situation.own_command("ctl diff --cluster", &subject)});
   return finding;
 }
 
