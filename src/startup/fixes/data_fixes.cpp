@@ -342,8 +342,7 @@ Fix join_cluster(const Situation& situation, const Subjects& joining, const Subj
           JoinPlan(situation, keeper).steps_for(joining)};
 }
 
-Fix create_cluster(const Subjects& members, const PeerList& list,
-                   const std::string& token) {
+Fix create_cluster(const Subjects& members, const PeerList& list, const std::string& token) {
   Fix fix{
       fmt::format("{} no keys. Start them with the same list and token. This creates a new, empty "
                   "cluster: if you had data, restore a backup instead.",

@@ -30,8 +30,7 @@ Fix get_data_back(const Situation& situation, const Subject& subject, Remains re
 Fix join_cluster(const Situation& situation, const Subjects& joining, const Subject& keeper);
 
 /// Starts `members` as a new, empty cluster with these settings.
-Fix create_cluster(const Subjects& members, const PeerList& list,
-                   const std::string& token);
+Fix create_cluster(const Subjects& members, const PeerList& list, const std::string& token);
 
 /// Restores a cluster of `members` from the data of `source`. For an empty list, the members stay.
 Fix restore_from(const Situation& situation, const Subject& source, const PeerList& members,
