@@ -87,6 +87,7 @@ TEST(KnownMessages, ExplainLinesOfBugReports) {
 
 // An empty message: the line is not known.
 constexpr ReportedLine kLinesInContext[] = {
+    {"etcd[15007]: unexpected fault address 0x7f232c01f000", "unexpected fault address"},
     {"W | auth: failed to parse jwt token: crypto/rsa: verification error", "signature is invalid"},
     {R"({"level":"warn","msg":"failed to parse a JWT token","error":"token is expired"})",
      "invalid auth token"},

@@ -118,6 +118,21 @@ std::vector<KnownMessage> data_messages() {
        .sample = "panic: freepages: failed to get all reachable pages (page 3452: multiple "
                  "references)",
        .written_by = "bbolt, etcd's storage library"},
+      {.texts = {{"unexpected fault address"}},
+       .level = SourceLevel::kNone,
+       .kind = CauseKind::kData,
+       .severity = Severity::kCritical,
+       .headline = "etcd has crashed, probably because its database file is truncated or corrupt.",
+       .meaning = "etcd maps `member/snap/db` into memory, and crashes if a page is missing. A "
+                  "failing disk or faulty memory has the same effect, but this line does not "
+                  "show that.",
+       .next = "Suspect the disk only if the kernel log has errors. If the member crashes at each "
+               "start, `etcd-monitor check --hosts` finds out where else its data is, and prints "
+               "the commands. Do not move any data before that.",
+       .command = "dmesg --level=err,warn | tail -n 30",
+       .runbook = "CrashLoop",
+       .sample = "unexpected fault address 0x7f232c01f000",
+       .written_by = "Go's runtime"},
       {.texts = {{"failed to open database"}, {"cannot open database at", 4, 4}},
        .level = SourceLevel::kPanic,
        .kind = CauseKind::kData,

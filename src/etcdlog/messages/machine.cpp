@@ -53,7 +53,7 @@ std::vector<KnownMessage> machine_messages() {
        .sample = "etcd wal: failed to allocate space when creating a new WAL (structure needs "
                  "cleaning)",
        .written_by = "Linux"},
-      {.texts = {{"input/output error"}, {"unexpected fault address"}},
+      {.texts = {{"input/output error"}},
        .level = SourceLevel::kNone,
        .kind = CauseKind::kDisk,
        .severity = Severity::kCritical,

@@ -18,8 +18,8 @@ std::vector<KnownMessage> membership_messages() {
        .kind = CauseKind::kMember,
        .severity = Severity::kCritical,
        .headline = "A member was removed from the cluster, but is still running or starting.",
-       .meaning = "The other members reject it. Its ID cannot be reused, and its data directory is "
-                  "no longer useful.",
+       .meaning = "The other members reject it. Its ID cannot be reused. If --force-new-cluster "
+                  "has removed it, it may have writes that the cluster lacks.",
        .next = "To bring it back, it has to be added again and started with an empty data "
                "directory. `etcd-monitor check "
                "--hosts` makes sure that the others have the data, and prints the commands.",

@@ -224,6 +224,11 @@ void read_error(Start& start, string_view line) {
   if (start.ending == Ending::kNone) start.last_error = message_of(line);
 }
 
+// While etcd opens its database, this points to that file. Later, it may be any kind of crash.
+void read_memory_fault(Start& start, string_view line) {
+  if (start.has_beginning && !start.was_ready) read_failure(start, line);
+}
+
 // An error of Bitnami's scripts, or of the etcdctl that they call, before etcd runs.
 void read_script_failure(Start& start, string_view line) {
   if (start.is_bitnami && start.version.empty()) read_failure(start, line);
@@ -338,6 +343,7 @@ std::span<const Mark> marks() {
       {"  fatal   ", kLater, &read_failure},
       {" C | ", kLater, &read_failure},
       {"panic: ", kLater, &read_failure},
+      {"unexpected fault address", kLater, &read_memory_fault},
       {"fatal error: ", kLater, &read_failure},
       {"failed to start etcd", kLater, &read_failure},
       {"failed to verify flags", kLater, &read_failure},
