@@ -102,7 +102,8 @@ Site rejected_new_site(int number, std::string_view token) {
 }
 
 // "CAUSE: headline, summary, and all steps".
-std::string advice_for(std::vector<Site> sites, std::string_view run_by = "systemd") {
+std::string advice_for(std::vector<Site> sites, std::string_view run_by = "systemd",
+                       bool with_outcome = false) {
   const auto run = [](std::string_view command, std::span<const std::string> endpoints) {
     return fmt::format("etcd-monitor {} [{}]", command, fmt::join(endpoints, ","));
   };
@@ -114,6 +115,7 @@ std::string advice_for(std::vector<Site> sites, std::string_view run_by = "syste
       text += fmt::format("{}: {} {}\n", step.host, step.text, step.command);
       for (const auto& setting : step.settings) text += setting.line + "\n";
     }
+    if (with_outcome) text += finding.fix.outcome;
   }
   return text;
 }
@@ -121,6 +123,14 @@ std::string advice_for(std::vector<Site> sites, std::string_view run_by = "syste
 auto keeps_all_data() {
   return AllOf(Not(HasSubstr("mv ")), Not(HasSubstr("member replace")),
                Not(HasSubstr("member remove")), Not(HasSubstr("state=new")));
+}
+
+testing::Matcher<std::string> has_in_order(std::vector<std::string> parts) {
+  return testing::Truly([parts = std::move(parts)](const std::string& text) {
+    std::size_t at = 0;
+    for (const auto& part : parts) at = text.find(part, at);
+    return at != std::string::npos;
+  });
 }
 
 constexpr std::array kDataErrors{
@@ -184,6 +194,88 @@ TEST(StartDiagnosis, KeepsDataThatIsNewerThanThatOfAForcedCluster) {
   newer.report.starts.back().revision = 7;
   EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), newer}),
               AllOf(keeps_all_data(), HasSubstr("restore-plan ./member.db")));
+}
+
+TEST(StartDiagnosis, DoesNotTakeTheRevisionOfAStartForThatOfARemovedMember) {
+  struct Row {
+    std::optional<std::int64_t> revision;
+    bool has_served;
+    std::optional<std::int64_t> forced_at;
+    testing::Matcher<std::string> advice;
+  };
+  const auto rows = std::to_array<Row>({
+      {1, true, {}, AllOf(keeps_all_data(), HasSubstr("Start m3 once more"))},
+      {6, false, {}, AllOf(HasSubstr("member add m3"), Not(HasSubstr("snapshot status")))},
+      {4, false, 4, HasSubstr("member add m3")},
+      {5, false, 4, AllOf(keeps_all_data(), HasSubstr("Save both"), Not(HasSubstr("restore.sh")))},
+      {7, true, {}, AllOf(keeps_all_data(), HasSubstr("restore-plan ./member.db"))},
+      {{}, true, {}, has_in_order({"cat /data/member/snap/db", "revision 6 or lower", "mv "})},
+  });
+  for (const auto& [revision, has_served, forced_at, advice] : rows) {
+    auto keeper = serving_site(1, 0xc, {1}, 5);
+    auto& starts = keeper.report.starts;
+    if (forced_at)
+      starts.insert(starts.begin(),
+                    Start{.settings = {{"force-new-cluster", "true"}}, .revision = forced_at});
+    auto removed = failed_site(3, "the member has been permanently removed from the cluster");
+    removed.report.starts.back().revision = revision;
+    removed.report.starts.back().was_ready = has_served;
+    EXPECT_THAT(advice_for({keeper, removed}), advice);
+  }
+}
+
+TEST(StartDiagnosis, StopsAllMembersBeforeAnyReturnsToItsData) {
+  for (const bool is_unmounted : {false, true}) {
+    std::vector<Site> sites;
+    for (const int number : {1, 2, 3}) {
+      auto& report = sites.emplace_back(serving_site(number, 0xc, {1, 2, 3}, 20)).report;
+      report.starts.back().had_data = false;
+      report.is_mounted = {!is_unmounted, Source::kFile};
+      report.has_other_data = {!is_unmounted, Source::kFile};
+      report.unmounted = "/data";
+      report.other_data = {"/old"};
+    }
+    const auto advice = advice_for(sites, "systemd", true);
+    EXPECT_THAT(advice, has_in_order({"snapshot save", "Stop m1", "Stop m2", "Stop m3",
+                                      is_unmounted ? "mount /data" : "--data-dir=/old", "Start m1",
+                                      "Start m2", "Start m3", "3 members are serving."}));
+    EXPECT_EQ(advice.find("Stop m1"), advice.rfind("Stop m1"));
+    EXPECT_THAT(advice, Not(HasSubstr("revision 21")));
+    sites.back().report = {};
+    EXPECT_THAT(advice_for(sites), Not(HasSubstr("systemctl"))) << "m3 would keep serving";
+  }
+}
+
+TEST(StartDiagnosis, BlamesTheDatabaseForAMemoryFaultOnlyDuringTheStart) {
+  const auto advice_after = [](const std::string& line) {
+    return advice_for({serving_site(1, 0xc, {1, 2, 3}, 5),
+                       site_with(3, "kind systemd\nstate stopped\nfiles wal\ndata /data",
+                                 {start_line(3), line, "unexpected fault address 0x7f232c01f000",
+                                  "fatal error: fault"})});
+  };
+  EXPECT_THAT(advice_after("opened backend db"),
+              AllOf(testing::StartsWith("database-damaged"), HasSubstr("member replace m3")));
+  EXPECT_THAT(advice_after("ready to serve client requests"),
+              AllOf(testing::StartsWith("unknown"), keeps_all_data()));
+}
+
+TEST(StartDiagnosis, ReportsTheFullDiskOfAMemberThatServes) {
+  auto site = serving_site(1, 0xc, {1, 3}, 5);
+  site.report.free_bytes = 20'000'000;
+  EXPECT_EQ(advice_for({site}), "");
+  site.report.free_bytes = 0;
+  EXPECT_THAT(advice_for({site}),
+              AllOf(testing::StartsWith("disk-full"), Not(HasSubstr("restart"))));
+  site.report =
+      site_with(
+          1, "kind systemd\nstate running",
+          {start_line(1),
+           R"({"level":"error","msg":"failed to preallocate space when creating a new WAL","error":"no space left on device"})"})
+          .report;
+  EXPECT_THAT(advice_for({site}),
+              has_in_order({"disk-full", "Free at least", "systemctl restart"}));
+  EXPECT_THAT(advice_for({site, failed_site(3, "x")}),
+              AllOf(HasSubstr("disk-full"), Not(HasSubstr("systemctl restart"))));
 }
 
 TEST(StartDiagnosis, ChangesTheMemberListForOneMemberAtATime) {

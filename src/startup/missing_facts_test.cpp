@@ -183,6 +183,12 @@ class FullDiagnosis {
   StartDiagnosis diagnosis_;
 };
 
+TEST(RecordedFacts, ShowTheRevisionOfARemovedMemberThatWasStartedAgain) {
+  const auto facts =
+      read_recording(testing_folders::source() + "/tests/data/start-facts/removed.removed.json.gz");
+  EXPECT_EQ(diagnose_start(facts).findings.at(0).fix.steps.at(0).action, Action::kSetAside);
+}
+
 TEST(MissingFacts, NeverLeadToAWrongCauseOrAHarmfulFix) {
   constexpr int kPairsOfEach = 25;
   const auto files = recording_files();

@@ -235,6 +235,34 @@ Fact Situation::had_data(const Subject& subject) const {
                                                   : Fact();
 }
 
+std::int64_t Situation::shared_revision(const Subject& subject, const Subject& keeper) const {
+  auto shared = keeper.site().client.revision;
+  for (const auto& each : subjects_) {
+    if (!each.is_serving() || each.cluster() != keeper.cluster()) continue;
+    for (const auto& forced : each.report().starts) {
+      const auto option = forced.settings.find("force-new-cluster");
+      const auto has_joined_later = [&forced](const Start& start) {
+        return start.was_ready && forced.first && start.first > forced.first;
+      };
+      if (option != forced.settings.end() && option->second == "true" && forced.revision &&
+          std::ranges::none_of(subject.report().starts, has_joined_later))
+        shared = std::min(shared, *forced.revision);
+    }
+  }
+  return shared;
+}
+
+// A quorum has every write that was committed on one of its present members.
+Fact Situation::has_unshared_writes(const Subject& subject, const Subject& keeper) const {
+  if (subject.has_data().is_no() || subject.has_keys().is_no()) return Fact::no(Source::kFile);
+  const auto& members = keeper.answered_members();
+  if (subject.id().none() ? entry_of(subject, members) != nullptr
+                          : std::ranges::count(members, subject.id(), &model::MemberEntry::id) > 0)
+    return Fact::no(Source::kAnswer);
+  if (subject.revision() > shared_revision(subject, keeper)) return Fact::yes(Source::kLog);
+  return subject.is_revision_exact() ? Fact::no(Source::kLog) : Fact();
+}
+
 std::string Situation::own_command(std::string_view command, const Subject* quorum) const {
   std::vector<std::string> endpoints;
   for (const auto& subject : subjects_) {

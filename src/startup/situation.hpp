@@ -50,6 +50,12 @@ class Situation {
   Fact were_all_asked(const Subject& subject) const;
   /// Whether it has been part of a working cluster, whatever its data directory has now.
   Fact had_data(const Subject& subject) const;
+  /// The last revision that the cluster of `keeper` can have in common with a former member: its
+  /// present one, or the one at which a log shows that it was forced.
+  std::int64_t shared_revision(const Subject& subject, const Subject& keeper) const;
+  /// Whether it is a former member with writes that the cluster of `keeper` never got, as after
+  /// --force-new-cluster on a member that lagged.
+  Fact has_unshared_writes(const Subject& subject, const Subject& keeper) const;
 
   /// `etcd-monitor COMMAND` for the members that answer together with `quorum`; for nullptr, with
   /// the user's endpoints.

@@ -181,6 +181,16 @@ std::optional<std::int64_t> Subject::revision() const {
   return std::nullopt;
 }
 
+bool Subject::is_revision_exact() const {
+  if (is_answered(site_->client.port)) return true;
+  for (const auto& start : std::views::reverse(report().starts)) {
+    if (start.was_ready || start.has_leader == true) return false;
+    if (start.revision) return true;
+    if (start.had_data == false) break;
+  }
+  return false;
+}
+
 Fact Subject::has_data() const {
   if (is_answered(site_->client.port) || is_answered(site_->peer.port))
     return Fact::yes(Source::kAnswer);

@@ -54,6 +54,9 @@ class Subject {
   const std::vector<model::MemberEntry>& answered_members() const;
   /// Its present one, or else that of its last start. The real one may be higher.
   std::optional<std::int64_t> revision() const;
+  /// Whether revision() is more than a lower bound: the member has just answered with it, or has
+  /// read it from its database and has not been part of a quorum since.
+  bool is_revision_exact() const;
 
   /// Whether the directory that it uses has a write-ahead log.
   Fact has_data() const;

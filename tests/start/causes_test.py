@@ -300,6 +300,28 @@ def forced_from_a_member_that_lagged(stage):
 
 
 @case
+def forced_while_the_others_served(stage):
+    """Their logs have only the revision at which they started."""
+    first, second, third = stage.serve()
+    third.stop()
+    first.put({"/newer": "write"})
+    require(lambda: second.keys() == stage.keys, 60, "the write on m2")
+    third.configure(force_new_cluster="true")
+    third.start()
+    for member in (first, second):
+        member.wait_until_down()
+    require(lambda: third.etcdctl("endpoint", "health"), 60, "the forced cluster")
+    stage.follow(stage.wait_for_cause("forced-new-cluster"))
+    require(lambda: third.etcdctl("endpoint", "health"), 60, "the restart")
+    findings = stage.wait_for_cause("removed", ["m1", "m2"])
+    assert [step["command"] for each in findings for step in each["steps"]] == ["systemctl start --no-block etcd"] * 2, findings
+    stage.follow(findings)
+    for member in (first, second):
+        member.wait_until_down()
+    stage.expect("removed", ["m1", "m2"], {"Finish the steps above first": lambda _: None})
+
+
+@case
 def database_is_locked(stage):
     third = stage.serve()[2]
     third.stop()
@@ -327,6 +349,20 @@ def disk_was_replaced(stage):
 def wrong_data_directory(stage):
     restart_with(stage.serve()[2], f"echo ETCD_DATA_DIR={DATA}/default >>/etc/default/etcd")
     stage.expect("wrong-data-dir", ["m3"])
+
+
+@case
+def all_serve_from_the_wrong_directory(stage):
+    for member in stage.serve():
+        member.stop()
+        member.configure(data_dir=f"{DATA}/default")
+    stage.start_all()
+    for member in stage.members:
+        require(lambda member=member: member.etcdctl("put", f"/stray/{member.name}", "write"), 60, "the empty cluster")
+    finding, = stage.wait_for_cause("wrong-data-dir", ALL)
+    verbs = [step["text"].split()[0] for step in finding["steps"]]
+    assert verbs == ["Save"] + ["Stop"] * 3 + ["Change"] * 3 + ["Start"] * 3 and "revision" not in finding["outcome"], finding
+    stage.expect("wrong-data-dir", ALL)
 
 
 @case

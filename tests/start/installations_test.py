@@ -310,6 +310,8 @@ class StatefulSet(OnKubernetes):
 
         self.wait_for(f"etcdctl --endpoints={self.endpoints[1]} member remove $(etcdctl --endpoints={self.endpoints[1]} member list | grep etcd-0 | cut -d, -f1)")
         self.wait_for(f"etcdctl --endpoints={self.endpoints[1]} put /elected yes")
+        # Only its next start logs the revision of its database.
+        self.wait_for("kubectl -n db logs etcd-0 >log && grep -q 'permanently removed' log && ! grep -q 'ready to serve' log")
         self.expect("removed")
 
 

@@ -175,6 +175,52 @@ Fix keep_newer_data(const Situation& situation, const Subject& subject, const Su
                   keeper.site().client.revision));
 }
 
+void add_copy(Steps& steps, const Situation& situation, const Subject& subject,
+              const std::string& to) {
+  add_stop(steps, subject);
+  if (subject.data_dir().empty())
+    steps.push_back({.text = fmt::format("Copy its file member/snap/db to {}.", to)});
+  else
+    steps.push_back({.text = "Copy its database to this machine.",
+                     .command = copy_database(situation, subject, to)});
+}
+
+std::string copy_name(const Subject& subject) {
+  return shell_word(fmt::format("./former-{}.db", subject.name()));
+}
+
+// The cluster has gone on since it was forced, so its higher revision proves nothing.
+Fix save_both(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  Fix fix{
+      fmt::format("Do not move the data of {0}: it has revision {1}, but the cluster of {2} "
+                  "was forced at revision {3} and has had other writes since. Save both, and "
+                  "decide which writes you need.",
+                  subject.name(), subject.revision().value_or(0), keeper.name(),
+                  situation.shared_revision(subject, keeper))};
+  add_copy(fix.steps, situation, subject, copy_name(subject));
+  fix.steps.push_back({.text = "Save the keys that the cluster has now.",
+                       .command = situation.own_command("ctl snapshot save present-keys.db",
+                                                        std::vector{keeper.site().client.url})});
+  fix.steps.push_back(
+      {.text = fmt::format("To keep the cluster's keys, follow \"Replacing a member\" in the "
+                           "runbooks. To go back to those of {}, restore its copy with "
+                           "`etcd-monitor backup restore-plan FILE`.",
+                           subject.name())});
+  return fix;
+}
+
+Steps compare_first(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  Steps steps;
+  add_copy(steps, situation, subject, copy_name(subject));
+  steps.push_back(
+      {.text = fmt::format("Continue only if this shows revision {} or lower. Otherwise {} has "
+                           "writes that the cluster lacks: to keep them, restore this copy with "
+                           "`etcd-monitor backup restore-plan FILE` instead.",
+                           situation.shared_revision(subject, keeper), subject.name()),
+       .command = "etcd-monitor ctl snapshot status -w table " + copy_name(subject)});
+  return steps;
+}
+
 Fix restore_backup(const Situation& situation, const Subject& subject, std::string summary) {
   Fix fix{.summary = std::move(summary),
           .mention = mention_of_backup(situation, subject),
@@ -253,8 +299,16 @@ Fix get_data_back(const Situation& situation, const Subject& subject, Remains re
     if (subject.cluster().none() && !subject.has_data().is_no())
       join.summary +=
           " Its log does not show its cluster ID, so first make sure that those are your keys.";
-    if (subject.has_data().is_no() || subject.revision() <= keeper->revision()) return join;
-    return choose_fix(situation, {std::move(join), keep_newer_data(situation, subject, *keeper)});
+    if (!subject.has_data().is_no() && subject.revision() > keeper->revision())
+      return choose_fix(situation, {std::move(join), keep_newer_data(situation, subject, *keeper)});
+    const auto unshared = situation.has_unshared_writes(subject, *keeper);
+    if (unshared.is_yes()) return save_both(situation, subject, *keeper);
+    if (!unshared.is_known()) {
+      const auto steps = compare_first(situation, subject, *keeper);
+      join.steps.insert(join.steps.begin(), steps.begin(), steps.end());
+      join.summary += " First make sure that it has no newer writes, which its log does not show.";
+    }
+    return join;
   }
   if (situation.subjects().size() == 1 || is_quorum_lost_for_good(situation, subject))
     return restore_for(situation, subject, remains);
@@ -281,31 +335,22 @@ Fix restore_from(const Situation& situation, const Subject& source, const PeerLi
                 restore_command(situation, source, {}, members));
     return fix;
   }
-  constexpr std::string_view kCopy = "./member.db";
-  add_stop(fix.steps, source);
-  if (source.data_dir().empty())
-    fix.steps.push_back({.text = fmt::format("Copy its file member/snap/db to {}.", kCopy)});
-  else
-    fix.steps.push_back({.text = "Copy its database to this machine.",
-                         .command = copy_database(situation, source, kCopy)});
+  constexpr const char* kCopy = "./member.db";
+  add_copy(fix.steps, situation, source, kCopy);
   add_restore(fix.steps, source,
               "Plan the restore. This checks the copy, and says if a backup has newer data.",
               restore_command(situation, source, kCopy, members));
   return fix;
 }
 
-// The log has the revision of the start, which is the present one only if it has not served since.
 const Subject* newest_member(const Situation& situation) {
   Subjects intact;
   for (const auto& each : situation.subjects())
     if (!each.has_keys().is_no() && !cannot_return(each) &&
         !each.start().failed_with("out of range"))
       intact.push_back(&each);
-  const auto is_known = [](const Subject* each) {
-    return each->site().client.port == PortState::kAnswers ||
-           (each->start().revision && !each->start().was_ready);
-  };
-  if (intact.empty() || (intact.size() > 1 && !std::ranges::all_of(intact, is_known)) ||
+  if (intact.empty() ||
+      (intact.size() > 1 && !std::ranges::all_of(intact, &Subject::is_revision_exact)) ||
       !intact.front()->has_data().is_yes())
     return nullptr;
   return *std::ranges::max_element(intact, {}, &Subject::revision);

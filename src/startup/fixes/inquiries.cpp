@@ -93,6 +93,16 @@ FixStep read_log(const Situation& situation, const Subject& subject) {
                                  run_by.name)};
 }
 
+FixStep log_revision(const Subject& subject) {
+  const bool restarts_itself = !can_be_stopped(subject);
+  return step_for(
+      subject,
+      fmt::format("{} {} once more: it logs the revision of its database, and exits. "
+                  "Then run this check again.",
+                  restarts_itself ? "Wait for Kubernetes to start" : "Start", subject.name()),
+      restarts_itself ? std::string() : subject.installation().start());
+}
+
 FixStep look_for_data(const Subject& subject) {
   if (!subject.run_by().has_shell) return look_at_volumes(subject);
   const auto data = subject.data_dir();

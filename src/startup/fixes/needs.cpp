@@ -82,10 +82,25 @@ Fact is_data_dispensable(const Situation& situation, const Subject& subject) {
   if (keys.is_no()) return keys.negated();
   const auto* const keeper = situation.quorum_for(subject);
   if (keeper == nullptr) return has_quorum(situation, subject);
-  if (has_more_than(situation, subject, *keeper)) return Fact::no(Source::kLog);
+  if (has_more_than(situation, subject, *keeper) ||
+      situation.has_unshared_writes(subject, *keeper).is_yes())
+    return Fact::no(Source::kLog);
   const bool may_have_only_keys =
       keeper->has_keys().is_no() && (keys.is_yes() || !subject.revision());
   return may_have_only_keys ? Fact() : Fact::yes(Source::kAnswer);
+}
+
+// A removed member logs the revision of its database at each start, and exits again. Where a start
+// would not tell or is not safe, get_data_back() has the user copy and compare that database.
+Fact was_revision_read(const Situation& situation, const Subject& subject) {
+  const auto* const keeper = situation.quorum_for(subject);
+  const bool would_start_tell = subject.revision() && !subject.is_bitnami() &&
+                                subject.start().failed_with("permanently removed") &&
+                                subject.next_setting("force-new-cluster") != "true";
+  return keeper != nullptr && would_start_tell &&
+                 !situation.has_unshared_writes(subject, *keeper).is_known()
+             ? Fact()
+             : Fact::yes(Source::kLog);
 }
 
 Fact survives_restart(const Situation& situation, const Subject& subject) {
@@ -115,7 +130,7 @@ Fact are_all_empty(const Situation& situation, const Subject& /*subject*/) {
   return all;
 }
 
-enum class Inquiry : std::uint8_t { kFiles, kLog, kVolumes, kMembers };
+enum class Inquiry : std::uint8_t { kFiles, kLog, kVolumes, kRevision, kMembers };
 
 /// In the sentences, {0} is the member.
 struct Need {
@@ -148,6 +163,9 @@ constexpr auto kNeeds = std::to_array<Need>({
      "Do not move or change the data of {0}: no quorum of its cluster has all of it",
      "Do not move or change the data of {0}: no quorum with its keys has answered, so there may "
      "be no better copy"},
+    {Action::kSetAside, &was_revision_read, Inquiry::kRevision, "",
+     "Do not move the data of {0} yet: if --force-new-cluster has removed it, it may have writes "
+     "that the cluster lacks. If it was removed on purpose, leave it stopped"},
     {Action::kRestore, &were_all_asked, Inquiry::kMembers, "",
      "Do not move or restore any data yet: other members may still have the data of {0}"},
     {Action::kRestore, &lacks_better_quorum, Inquiry::kMembers,
@@ -176,6 +194,8 @@ FixStep inquire(const Situation& situation, const Subject& subject, Inquiry inqu
       return read_log(situation, subject);
     case Inquiry::kVolumes:
       return look_at_volumes(subject);
+    case Inquiry::kRevision:
+      return log_revision(subject);
     case Inquiry::kMembers:
       break;
   }

@@ -14,12 +14,72 @@ namespace etcdmon::startup {
 
 namespace {
 
-// What it has written since it started without its data is hidden afterwards, but not deleted.
-void add_snapshot(Steps& steps, const Situation& situation, const Subject& subject) {
-  if (!subject.is_serving() || subject.has_keys().is_no()) return;
-  steps.push_back({.text = fmt::format("Save the keys that {} has now.", subject.name()),
-                   .command = situation.own_command("ctl snapshot save present-keys.db",
-                                                    std::vector{subject.site().client.url})});
+bool is_away_from_data(const Subject& subject) {
+  return subject.is_mounted().is_no() || uses_wrong_directory(subject);
+}
+
+void add_way_to_data(Steps& steps, const Subject& subject) {
+  const auto& report = subject.report();
+  if (subject.is_mounted().is_no()) {
+    steps.push_back(step_for(subject, "Mount the volume.",
+                             report.mount_unit.empty()
+                                 ? "mount " + shell_word(report.unmounted)
+                                 : "systemctl start " + shell_word(report.mount_unit)));
+  } else if (report.other_data.size() == 1 && subject.installation().is_service()) {
+    add_settings(steps, subject, {{"data-dir", report.other_data.front()}});
+  } else {
+    steps.push_back(step_for(subject,
+                             "Make the newest of these its data directory. For a static pod, "
+                             "change the hostPath of its volume."));
+  }
+}
+
+// Members that have started empty with their old settings form a cluster with the old ids. One that
+// returns to its data would follow their leader and crash, so they can only return together.
+Subjects returning_with(const Situation& situation, const Subject& subject) {
+  Subjects all;
+  for (const auto& each : situation.subjects())
+    if (&each == &subject || is_away_from_data(each)) all.push_back(&each);
+  return std::ranges::any_of(all, &Subject::is_serving) ? all : Subjects{&subject};
+}
+
+// All get the same headline and steps, so that they become one finding.
+std::string away_from_data(const Subjects& members) {
+  return names_of(members) + " have started without their data, which is still on their hosts.";
+}
+
+Fix return_to_data(const Situation& situation, const Subjects& members, std::string summary) {
+  const auto serving = std::ranges::find_if(members, &Subject::is_serving);
+  Fix fix{.summary = summary, .mention = "When its data is safe: " + std::move(summary)};
+  if (serving != members.end()) {
+    for (const auto& other : situation.subjects()) {
+      if (std::ranges::count(members, &other) > 0 || (!other.is_serving() && other.was_asked()))
+        continue;
+      return {fmt::format("Do not restart {} with the earlier data yet: {} may keep serving the "
+                          "present keys, and no earlier data was found on its host.",
+                          names_of(members), other.name()),
+              {look_for_data(other),
+               {.text = "If you need the earlier keys, stop all members before you start any of "
+                        "them with its earlier data."}}};
+    }
+    // What they have written since they started empty is hidden afterwards, but not deleted.
+    if (!(*serving)->has_keys().is_no()) {
+      fix.steps.push_back(
+          {.text = fmt::format("Save the keys that {} has now.", (*serving)->name()),
+           .command = situation.own_command("ctl snapshot save present-keys.db",
+                                            std::vector{(*serving)->site().client.url})});
+    }
+    // The revision that they serve is not that of the earlier data.
+    fix.outcome =
+        describe_outcome(situation.subjects().size(), {}) + " The cluster has its earlier keys.";
+  }
+  if (members.size() > 1)
+    fix.summary += " Stop all members before you start any: the two sets of data must not meet.";
+  for (const auto* const member : members)
+    if (members.size() > 1 || member->is_mounted().is_no()) add_stop(fix.steps, *member);
+  for (const auto* const member : members) add_way_to_data(fix.steps, *member);
+  for (const auto* const member : members) add_restart(fix.steps, *member);
+  return fix;
 }
 
 MaybeFinding emptied(const Situation& situation, const Subject& subject) {
@@ -51,6 +111,7 @@ MaybeFinding forced_out(const Situation& situation, const Subject& subject) {
       "Remove that setting, restart it, and run this check again. Do not move the data of the "
       "others: they may have newer writes.",
       *keeper, {{"force-new-cluster", ""}});
+  finding.fix.outcome = describe_outcome(keeper->answered_members().size(), keeper->revision());
   return finding;
 }
 
@@ -73,10 +134,7 @@ MaybeFinding removed(const Situation& situation, const Subject& subject) {
     finding.fix.summary += " To prevent this, set removeMemberOnContainerTermination=false.";
     return finding;
   }
-  finding.fix.summary +=
-      " If it was removed on purpose, leave it stopped instead. If --force-new-cluster removed it, "
-      "it may have newer writes than the cluster: first compare the revision that `etcdutl "
-      "snapshot status` shows for its member/snap/db, and restore that file if it is higher.";
+  finding.fix.summary += " If it was removed on purpose, leave it stopped instead.";
   return finding;
 }
 
@@ -287,41 +345,30 @@ MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subje
                                        table, subject.name()))}};
     return finding;
   }
-  auto& [summary, steps, mention, outcome] = finding.fix;
-  summary = "Mount it. The data there is untouched.";
+  std::string summary = "Mount it. The data there is untouched.";
   if (may_have_data)
     summary +=
         fmt::format(" If the present keys are the right ones, remove it from {} instead.", table);
-  add_snapshot(steps, situation, subject);
-  add_stop(steps, subject);
-  steps.push_back(step_for(subject, "Mount the volume.",
-                           report.mount_unit.empty()
-                               ? "mount " + shell_word(report.unmounted)
-                               : "systemctl start " + shell_word(report.mount_unit)));
-  add_restart(steps, subject);
+  const auto members = returning_with(situation, subject);
+  if (members.size() > 1) finding.headline = away_from_data(members);
+  finding.fix = return_to_data(situation, members, std::move(summary));
   return finding;
 }
 
 StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) {
   const auto& report = subject.report();
-  const auto& other = report.other_data.front();
-  auto finding = finding_for(subject, "wrong-data-dir",
-                             fmt::format("{} uses the data directory {}, but its data is in {}.",
-                                         subject.name(), report.data, other));
+  const auto members = returning_with(situation, subject);
+  auto finding = finding_for(
+      subject, "wrong-data-dir",
+      members.size() > 1 ? away_from_data(members)
+                         : fmt::format("{} uses the data directory {}, but its data is in {}.",
+                                       subject.name(), report.data, report.other_data.front()));
   for (const auto& each : report.other_data) {
     finding.evidence.push_back(
-        {fmt::format("{} has a write-ahead log, and a database with its peer URL.", each)});
+        {fmt::format("{} has a write-ahead log, and a database with the peer URL of {}.", each,
+                     subject.name())});
   }
-  constexpr const char* kSummary = "Use the directory that has the data.";
-  finding.fix = report.other_data.size() == 1 && subject.installation().is_service()
-                    ? change_settings(kSummary, subject, {{"data-dir", other}})
-                    : change_host(kSummary, subject,
-                                  step_for(subject,
-                                           "Make the newest of these its data directory. For a "
-                                           "static pod, change the hostPath of its volume."));
-  Steps snapshot;
-  add_snapshot(snapshot, situation, subject);
-  finding.fix.steps.insert(finding.fix.steps.begin(), snapshot.begin(), snapshot.end());
+  finding.fix = return_to_data(situation, members, "Use the directory that has the data.");
   return finding;
 }
 

@@ -209,31 +209,6 @@ MaybeFinding missing_file(const Situation& /*situation*/, const Subject& subject
   return finding;
 }
 
-MaybeFinding disk_full(const Situation& /*situation*/, const Subject& subject) {
-  if (!subject.start().failed_with("no space left on device")) return {};
-  const auto& report = subject.report();
-  auto finding =
-      finding_for(subject, "disk-full", fmt::format("The disk of {} is full.", subject.name()));
-  if (report.free_bytes)
-    finding.evidence.push_back(
-        {fmt::format("{} has {} free.", report.data, human_bytes(*report.free_bytes))});
-  if (!report.large_files.empty())
-    finding.evidence.push_back(
-        {fmt::format("The largest other files: {}.", fmt::join(report.large_files, ", "))});
-  // etcd reserves its next log file in advance, and a snapshot from the leader arrives beside the
-  // db.
-  constexpr std::uint64_t kTwoLogFiles = 128'000'000;
-  finding.fix = change_host(
-      "Make room, and keep the member's data.", subject,
-      step_for(subject,
-               fmt::format(
-                   "Free at least {} on the disk of {}: move other files elsewhere, or enlarge it. "
-                   "Do not touch the folder `member`.",
-                   human_bytes(kTwoLogFiles + report.db_bytes.value_or(0)),
-                   subject.data_dir().empty() ? "its data directory" : subject.data_dir())));
-  return finding;
-}
-
 void add_events(StartFinding& finding, const Subject& subject,
                 std::initializer_list<std::string_view> words) {
   const auto& events = subject.report().events;
@@ -404,6 +379,53 @@ MaybeFinding service_not_executed(const Situation& /*situation*/, const Subject&
 }
 
 }  // namespace
+
+// After etcd has failed to reserve its next log file, it serves until the present one is full. It
+// does not try again, so free space alone does not help.
+MaybeFinding disk_full(const Situation& situation, const Subject& subject) {
+  constexpr std::string_view kNoSpace = "no space left on device";
+  constexpr std::uint64_t kAlmostNothing = 10'000'000;
+  const auto& report = subject.report();
+  const auto& start = subject.start();
+  const bool is_serving = subject.is_serving();
+  const bool has_logged =
+      is_serving ? contains(start.last_error, kNoSpace) : start.failed_with(kNoSpace);
+  const bool is_full = report.free_bytes && *report.free_bytes < kAlmostNothing;
+  if (!has_logged && !(is_serving && is_full)) return {};
+  auto finding = finding_for(subject, "disk-full",
+                             fmt::format("The disk of {} {} full.", subject.name(),
+                                         is_serving && !is_full ? "has been" : "is"));
+  if (is_serving && has_logged) finding.evidence.push_back(subject.quote(start.last_error));
+  if (report.free_bytes)
+    finding.evidence.push_back(
+        {fmt::format("{} has {} free.", report.data, human_bytes(*report.free_bytes))});
+  if (!report.large_files.empty())
+    finding.evidence.push_back(
+        {fmt::format("The largest other files: {}.", fmt::join(report.large_files, ", "))});
+  // etcd reserves its next log file in advance, and a snapshot from the leader arrives beside the
+  // db.
+  constexpr std::uint64_t kTwoLogFiles = 128'000'000;
+  auto step = step_for(
+      subject,
+      fmt::format("Free at least {} on the disk of {}: move other files elsewhere, or enlarge it. "
+                  "Do not touch the folder `member`.",
+                  human_bytes(kTwoLogFiles + report.db_bytes.value_or(0)),
+                  subject.data_dir().empty() ? "its data directory" : subject.data_dir()));
+  if (!is_serving) {
+    finding.fix = change_host("Make room, and keep the member's data.", subject, std::move(step));
+    return finding;
+  }
+  finding.fix = {"It still serves, but stops when a write fails. Make room, and keep its data.",
+                 {std::move(step)}};
+  if (!has_logged) return finding;
+  finding.fix.summary += " It also needs a restart. Restart only one member at a time.";
+  if (std::ranges::all_of(situation.subjects(), &Subject::is_serving))
+    add_restart(finding.fix.steps, subject);
+  else
+    finding.fix.steps.push_back(
+        {.text = "Bring the other members back, and run this check again."});
+  return finding;
+}
 
 MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& subject) {
   const auto& report = subject.report();

@@ -33,6 +33,9 @@ MaybeFinding find_serving_cause(const Situation& situation, const Subject& subje
 
 MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subject);
 MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& subject);
+MaybeFinding disk_full(const Situation& situation, const Subject& subject);
+/// Whether it has started empty, although its host has its data in another directory.
+bool uses_wrong_directory(const Subject& subject);
 /// For a subject that has other data.
 StartFinding wrong_data_dir(const Situation& situation, const Subject& subject);
 /// For a subject that had data, and has none now.

@@ -24,11 +24,8 @@ bool has_created_cluster(const Subject& subject) {
          subject.setting("initial-cluster-state") != "existing";
 }
 
-// An old copy beside the data is common, and is no fault.
 MaybeFinding serves_other_directory(const Situation& situation, const Subject& subject) {
-  if (!subject.has_other_data().is_yes() ||
-      !(subject.has_keys().is_no() || has_created_cluster(subject)))
-    return {};
+  if (!uses_wrong_directory(subject)) return {};
   auto finding = wrong_data_dir(situation, subject);
   finding.evidence.push_back(describe_contents(subject));
   return finding;
@@ -105,9 +102,16 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
 
 }  // namespace
 
+// An old copy beside the data is common, and is no fault.
+bool uses_wrong_directory(const Subject& subject) {
+  return subject.has_other_data().is_yes() &&
+         (subject.has_keys().is_no() || has_created_cluster(subject));
+}
+
 MaybeFinding find_serving_cause(const Situation& situation, const Subject& subject) {
-  for (const auto rule : {&volume_not_mounted, &serves_other_directory, &started_empty,
-                          &differs_from_others, &behind_its_past, &restarted_repeatedly}) {
+  for (const auto rule :
+       {&volume_not_mounted, &serves_other_directory, &started_empty, &differs_from_others,
+        &behind_its_past, &disk_full, &restarted_repeatedly}) {
     if (auto finding = rule(situation, subject)) return finding;
   }
   return {};
