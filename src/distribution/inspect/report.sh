@@ -99,7 +99,9 @@ report_members() (
   [ "$(number_at $((size + 64)) 8)" -le "$(number_at 64 8)" ] || meta=$size
   page=$(number_at $((meta + 32)) 8)
   [ "$(number_at $((page * size)) 8)" = "$page" ] || page=''
-  found=$([ -z "$page" ] || database_from $((page * size)) | head -c $((size * (1 + $(number_at $((page * size + 12)) 4) % 16))) | members_in)
+  # Docker locks a container while it copies from it, so one pipeline must not have two readers.
+  [ -z "$page" ] || length=$((size * (1 + $(number_at $((page * size + 12)) 4) % 16)))
+  found=$([ -z "$page" ] || database_from $((page * size)) | head -c "$length" | members_in)
   [ -z "$found" ] || { say "db-members $found"; exit; }
   found=$(database_from 0 | head -c 100000000 | members_in)
   if [ -n "$found" ]; then say "db-hints $found"; elif [ -n "$page" ]; then say 'db-members none'; fi
