@@ -31,20 +31,44 @@ std::string contents_of(const BackupRecord& backup) {
   return fmt::format("{} ({} keys, revision {})", backup.name, backup.keys, backup.revision);
 }
 
+// Whether the cluster was restored after `before`: it got a new ID, and began with as much data as
+// an earlier backup has. With the same ID, a restore looks like disks that were lost or rolled
+// back.
+bool is_restored_after(const Records& backups, const BackupRecord& before) {
+  const auto after = std::find_if(backups.rbegin(), backups.rend(), [&before](const auto& each) {
+    return !each.is_bad() && each.order_time() > before.order_time();
+  });
+  if (after == backups.rend() || !after->cluster_id || !before.cluster_id ||
+      *after->cluster_id == *before.cluster_id)
+    return false;
+  return std::any_of(backups.rbegin(), after, [&after](const BackupRecord& each) {
+    return each.keys > 0 && !lacks_data_of(*after, each);
+  });
+}
+
+Error choice_after_loss(const DataLoss& loss, const BackupRecord& before,
+                        const BackupRecord& newest, const CommandForBackup& command_for) {
+  const auto commands =
+      command_for ? fmt::format("\n  {}\n  {}", command_for(before.name), command_for(newest.name))
+                  : fmt::format(" `backup restore-plan {}` or `backup restore-plan {}`",
+                                before.name, newest.name);
+  return {
+      ErrorCode::kFailedPrecondition,
+      fmt::format("the cluster has lost data, or was restored to an earlier state: {}. The last "
+                  "backup before that is {}, and the newest is {}. Specify the one to restore:{}",
+                  loss.what, contents_of(before), contents_of(newest), commands)};
+}
+
 // Returns a note about the last loss of data before `chosen`; empty: there was none.
-Result<std::string> compare_with_earlier(const Records& backups, const BackupRecord& chosen) {
+Result<std::string> compare_with_earlier(const Records& backups, const BackupRecord& chosen,
+                                         const CommandForBackup& command_for) {
   std::string note;
   for (const auto& loss : find_losses(backups)) {
     const auto& before = *std::ranges::find(backups, loss.backup, &BackupRecord::name);
     if (before.order_time() >= chosen.order_time()) continue;
-    if (lacks_data_of(chosen, before)) {
-      return Error{
-          ErrorCode::kFailedPrecondition,
-          fmt::format(
-              "the cluster seems to have lost data: {}. The last backup before that is "
-              "{}, and the newest is {}. Specify the one to restore: `backup restore-plan {}`",
-              loss.what, contents_of(before), contents_of(chosen), before.name)};
-    }
+    const bool is_intended = 2 * chosen.keys >= before.keys && is_restored_after(backups, before);
+    if (lacks_data_of(chosen, before) && !is_intended)
+      return choice_after_loss(loss, before, chosen, command_for);
     if (note.empty())
       note = fmt::format(
           "After the backup {}, {}. To restore that earlier state, specify that backup.",
@@ -55,7 +79,8 @@ Result<std::string> compare_with_earlier(const Records& backups, const BackupRec
 
 }  // namespace
 
-Result<RestoreChoice> choose_for_restore(const Records& backups, const std::string& name) {
+Result<RestoreChoice> choose_for_restore(const Records& backups, const std::string& name,
+                                         const CommandForBackup& command_for) {
   if (backups.empty()) return Error{ErrorCode::kNotFound, std::string(kNoBackup)};
   if (!name.empty()) {
     const auto named = std::ranges::find(backups, name, &BackupRecord::name);
@@ -87,8 +112,8 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
                           "verify {}` first.",
                           newer->name, newer->name));
   }
-  ETCDMON_TRY(auto loss, compare_with_earlier(backups, *found));
-  if (!loss.empty()) choice.notes.push_back(std::move(loss));
+  ETCDMON_TRY(choice.note_on_loss, compare_with_earlier(backups, *found, command_for));
+  if (!choice.note_on_loss.empty()) choice.notes.push_back(choice.note_on_loss);
   return choice;
 }
 

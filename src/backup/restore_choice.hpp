@@ -1,6 +1,7 @@
 // backup/restore_choice.hpp: the backup that a restore uses.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,14 +15,20 @@ inline constexpr std::string_view kNoBackup = "there is no backup";
 struct RestoreChoice {
   BackupRecord backup{};
   std::vector<std::string> notes{};  ///< other backups to consider
+  std::string note_on_loss{};        ///< the one of `notes` about a loss or a restore; may be empty
 };
+
+/// The command that restores the backup with this name.
+using CommandForBackup = std::function<std::string(const std::string& name)>;
 
 /// The newest backup that was restored in a test or could not be tested, else the newest one that
 /// is not damaged, of the restore_candidates().
 /// `backups`: the newest first; `name`: of a certain one, or empty.
 /// Errors: kNotFound; kDataLoss: it is damaged, with the name of the newest good one;
-///         kFailedPrecondition: it lacks data of an earlier one, so the user must name one.
+///         kFailedPrecondition: it lacks data of an earlier one, and no restore explains that. The
+///         message has a command for each of the two.
 Result<RestoreChoice> choose_for_restore(const std::vector<BackupRecord>& backups,
-                                         const std::string& name);
+                                         const std::string& name,
+                                         const CommandForBackup& command_for = {});
 
 }  // namespace etcdmon::backup

@@ -175,6 +175,29 @@ TEST_F(PointInTimeTest, LatestIsTheEndOfTheLogOrANewerBackup) {
   EXPECT_EQ(extract_at({.revision = 40}, "c1-r40.db").value().keys, 39);
 }
 
+TEST_F(PointInTimeTest, LatestFollowsARestoreOrOffersBothSides) {
+  make_usual_log();
+  back_up();
+  store = {};
+  write_until(20);
+  chain = {2, ModelStore::time_of(40), chain.cluster, ChainCause::kRestored};
+  back_up().taken_at = ModelStore::time_of(41);
+  EXPECT_THAT(latest(), HasSubstr("\n  plan c1-r30.db --at=latest\n  plan c2-r20.db --at=latest"));
+
+  stored.backups.back().cluster_id = chain.cluster = ClusterId{8};
+  write_until(22);
+  capture(20, 22, nullptr, ModelStore::time_of(42));
+  EXPECT_EQ(latest(), "r22");
+  wording.next_command = "plan";
+  EXPECT_THAT(find_rolled_back_changes(Catalogue(stored), ModelStore::time_of(42), wording).offer,
+              Contains("  plan c1-r30.db --rev=30"));
+
+  stored.segments.clear();
+  std::ranges::reverse(stored.backups);
+  EXPECT_THAT(find_latest(Catalogue(stored), *this, "", wording).value().notes,
+              ElementsAre(HasSubstr("After the backup c1-r30.db")));
+}
+
 TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
   make_usual_log();
   store.delete_prefix("/k/");

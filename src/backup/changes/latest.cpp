@@ -147,18 +147,12 @@ Result<LatestState> backup_as_latest(const BackupRecord& newest, const BackupRec
                   shell_word(newest.name))};
 }
 
-}  // namespace
-
-Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
-                                const std::string& backup, const Wording& wording) {
-  if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
+// `usual`: the choice of choose_for_restore() for `backup`.
+Result<LatestState> find_end(const Catalogue& catalogue, HistoryFiles& files,
+                             const std::string& backup, const BackupRecord& usual,
+                             const Wording& wording) {
   const auto& coverage = catalogue.coverage();
   const auto& backups = catalogue.files().backups;
-  auto choice = choose_for_restore(backups, backup);
-  if (!choice && choice.error().code == ErrorCode::kFailedPrecondition)
-    choice.error().message += ". Add --at=latest to restore the changes after it too";
-  if (!choice) return choice.error();
-  const auto& usual = choice->backup;
   const auto& newest =
       backup.empty() ? *std::ranges::find(backups, false, &BackupRecord::is_bad) : usual;
   const auto* stretch = stretch_with(coverage, newest.name);
@@ -189,6 +183,23 @@ Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
         "The change log has later changes, but they do not continue any backup, because {}.",
         coverage.open_gap->why));
   }
+  return latest;
+}
+
+}  // namespace
+
+Result<LatestState> find_latest(const Catalogue& catalogue, HistoryFiles& files,
+                                const std::string& backup, const Wording& wording) {
+  if (const auto one = catalogue.require_one_cluster(); !one) return one.error();
+  const auto command_for = [&wording](const std::string& name) {
+    return fmt::format("{} {} --at=latest", wording.command, shell_word(name));
+  };
+  ETCDMON_TRY(const auto choice,
+              choose_for_restore(catalogue.files().backups, backup, command_for));
+  ETCDMON_TRY(auto latest, find_end(catalogue, files, backup, choice.backup, wording));
+  // With a change log, find_rolled_back_changes() names the state before a restore.
+  if (!choice.note_on_loss.empty() && catalogue.earlier_timelines().empty())
+    latest.notes.push_back(choice.note_on_loss);
   return latest;
 }
 
