@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/changes/latest.hpp"
 #include "backup/testing/records.hpp"
 
 namespace etcdmon::backup {
@@ -60,6 +61,24 @@ TEST(Catalogue, EachRestoreEndsATimeline) {
       EXPECT_FALSE(each.has(each.until + std::chrono::milliseconds(1)));
     }
     EXPECT_EQ(text, row.text);
+  }
+}
+
+TEST(Catalogue, ARollbackBringsTheEarlierDataBack) {
+  const struct {
+    std::int64_t revision;  // with which the first ID returns; it had ended at 109
+    const char* text;       // the offered backups, with "!" for newer data
+  } table[] = {{109, "!2.db "}, {111, "!2.db 1.db "}, {105, "!2.db !1.db "}};
+  const Wording wording{.format_time = [](WallTime) { return "TIME"; }};
+  for (const auto& row : table) {
+    const Catalogue catalogue(
+        files_of({{1, "a", 0, 5}, {2, "a", 6, 7, 104}, {1, "a", 8, 9, row.revision}}));
+    std::string text;
+    for (const auto& line : find_rolled_back_changes(catalogue, hour_of_run(9), wording).offer) {
+      if (line.find("newer data") != std::string::npos) text += '!';
+      if (line.starts_with(' ')) text += line.substr(3, 5);
+    }
+    EXPECT_EQ(text, row.text) << row.revision;
   }
 }
 

@@ -147,6 +147,19 @@ Result<LatestState> backup_as_latest(const BackupRecord& newest, const BackupRec
                   shell_word(newest.name))};
 }
 
+// A rollback brings back the old data with its cluster ID. Returns the revision at which the log
+// saw that ID again, up to `time`; 0: it did not.
+std::int64_t revision_of_return(const Coverage& coverage, const Timeline& timeline, WallTime time) {
+  const auto& last = timeline.chains.back();
+  bool was_replaced = false;
+  for (const auto& each : coverage.stretches) {
+    if (each.chain.number <= last.number || each.chain.began > time) continue;
+    if (each.chain.cluster == last.cluster) return was_replaced ? each.first : 0;
+    was_replaced = true;
+  }
+  return 0;
+}
+
 // `usual`: the choice of choose_for_restore() for `backup`.
 Result<LatestState> find_end(const Catalogue& catalogue, HistoryFiles& files,
                              const std::string& backup, const BackupRecord& usual,
@@ -207,14 +220,19 @@ LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
                                       const Wording& wording) {
   constexpr std::size_t kMostNamed = 3;
   auto timelines = catalogue.earlier_timelines();
-  std::erase_if(timelines,
-                [time](const Timeline& each) { return !is_after_log(time, each.until); });
+  const auto returned_at = [&](const Timeline& each) {
+    return revision_of_return(catalogue.coverage(), each, time);
+  };
+  std::erase_if(timelines, [&](const Timeline& each) {
+    return !is_after_log(time, each.until) || returned_at(each) == each.last_revision;
+  });
   timelines.resize(std::min(timelines.size(), kMostNamed));
   LaterChanges changes;
   for (const auto& each : timelines) {
     const auto end =
         fmt::format("up to revision {} at {}", each.last_revision, wording.format_time(each.until));
-    const bool has_gone_back = each.next_revision != 0 && each.next_revision < each.last_revision;
+    const bool has_gone_back = each.next_revision != 0 && each.next_revision < each.last_revision &&
+                               returned_at(each) < each.last_revision;
     if (has_gone_back && changes.left_out.empty())
       changes.left_out = fmt::format("This leaves out data that a restore rolled back, {}.", end);
     changes.offer.push_back(
