@@ -98,13 +98,15 @@ bool is_steady(ChangeRun part, ChangeRun whole) {
 
 class BurstGrouping {
  public:
-  BurstGrouping(const KeyTarget& target, std::int64_t since) : target_(target), since_(since) {}
+  BurstGrouping(const KeyTarget& target, std::int64_t since, std::set<std::int64_t> cuts = {})
+      : target_(target), since_(since), cuts_(std::move(cuts)) {}
 
   // NOLINTNEXTLINE(misc-no-recursion): each level has fewer changes, and kMaxDepth limits it
   void group(ChangeRun changes, int depth = 0) {
     constexpr int kMaxDepth = 16;
-    const auto pauses = [](ChangeRun part, const BurstChange& next) {
-      return is_pause(*part.back(), next);
+    const auto pauses = [this](ChangeRun part, const BurstChange& next) {
+      const auto cut = cuts_.lower_bound(part.back()->revision);
+      return (cut != cuts_.end() && *cut < next.revision) || is_pause(*part.back(), next);
     };
     // NOLINTNEXTLINE(misc-no-recursion): as above
     for_each_part(changes, pauses, [&](ChangeRun run) {
@@ -213,6 +215,7 @@ class BurstGrouping {
 
   const KeyTarget& target_;
   std::int64_t since_;
+  std::set<std::int64_t> cuts_;
   std::vector<Burst> bursts_;
 };
 
@@ -273,7 +276,7 @@ std::vector<BurstChange*> BurstFinder::without_routine(std::int64_t revision) {
 }
 
 std::vector<Burst> BurstFinder::take_since(std::int64_t revision) {
-  BurstGrouping grouping(target_, revision);
+  BurstGrouping grouping(target_, revision, cuts_);
   grouping.group(without_routine(revision));
   std::erase_if(changes_, [revision](const BurstChange& each) {
     return each.is_taken || each.revision >= revision;

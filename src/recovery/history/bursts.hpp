@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +59,8 @@ class BurstFinder {
 
   /// In any order.
   void add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time);
+  /// No burst has changes both up to `revision` and after it.
+  void cut_after(std::int64_t revision) { cuts_.insert(revision); }
   /// Of the changes that it holds.
   std::size_t size() const { return changes_.size(); }
   /// Removes the bursts that reach `revision`, and returns them, the newest first. Add some minutes
@@ -87,6 +90,7 @@ class BurstFinder {
 
   const KeyTarget& target_;
   std::vector<Change> changes_;
+  std::set<std::int64_t> cuts_;
   RoutineChanges routine_;
   std::map<std::string, bool, std::less<>> maintained_;  ///< by the prefix of a resource
 };

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "recovery/history/stored_object.hpp"
+#include "recovery/undo/burst_search.hpp"
 #include "recovery/undo/burst_text.hpp"
 
 namespace etcdmon::recovery {
@@ -177,6 +178,29 @@ TEST(Bursts, DoNotJoinALateChangeToOneWithAKnownTime) {
   finder.add({.key = "/bad", .value = "v", .revision = 2, .version = 2},
              ChangeTime{stopped, stopped + std::chrono::seconds(30)});
   EXPECT_EQ(finder.take_since(0).size(), 2U);
+}
+
+TEST(Bursts, EndAtARestore) {
+  const auto target = target_named("/");
+  const struct {
+    std::string_view name;
+    std::int64_t backup, last_logged, first_seen, compacted;
+    std::string bursts;
+  } cases[] = {{"to the latest state", 0, 3, 3, 0, "4-5 1-3 "},
+               {"seen after new writes", 0, 3, 5, 0, "4-5 1-3 "},
+               {"to an earlier time", 0, 90, 5, 1, "3-5 1-2 "},
+               {"to a backup", 3, 90, 5, 0, "4-5 1-3 "}};
+  for (const auto& each : cases) {
+    BurstFinder finder(target);
+    add_writes(finder, {{0, "/a"}, {1, "/b"}, {2, "/c"}, {3, "/d"}, {4, "/e"}}, Timing::kVague);
+    const backup::Stretch before{.last = each.last_logged, .backups = {{.revision = each.backup}}};
+    for (const auto revision : possible_restore_points(before, each.first_seen, {each.compacted}))
+      finder.cut_after(revision);
+    std::string bursts;
+    for (const auto& burst : finder.take_since(0))
+      bursts += fmt::format("{}-{} ", burst.first, burst.last);
+    EXPECT_EQ(bursts, each.bursts) << each.name;
+  }
 }
 
 TEST(Bursts, EveryChangeIsUndoneByExactlyOneCommand) {

@@ -38,6 +38,26 @@ Result<std::optional<Burst>> burst_in_gap(HistoryReader& reader, const KeyTarget
   return BurstFinder::between((*before)->log, (*after)->log, target);
 }
 
+// A restored cluster has the last changes from before the restore too, but not their exact times.
+Result<void> cut_at_restore(HistoryReader& reader, BurstFinder& finder) {
+  ETCDMON_TRY(const auto* const log, reader.change_log());
+  if (log == nullptr) return {};
+  const auto own = log->stretches();
+  const backup::Stretch* before = nullptr;
+  for (const auto& each : log->catalogue().coverage().stretches) {
+    if (!own.empty() && &each == own.front()) break;
+    before = &each;
+  }
+  if (before == nullptr) return {};
+  std::vector<std::int64_t> compactions;
+  for (const auto& part : reader.history().parts)
+    compactions.push_back(part.file->log.compact_revision());
+  const auto first_seen = own.empty() ? kAllRevisions.last : own.front()->first;
+  for (const auto revision : possible_restore_points(*before, first_seen, compactions))
+    finder.cut_after(revision);
+  return {};
+}
+
 /// Decides when the search has gone far enough back to list what it has passed.
 class BurstSearcher {
  public:
@@ -48,6 +68,7 @@ class BurstSearcher {
 
   Result<BurstSearchEnd> run(HistoryReader& reader) {
     ETCDMON_TRY(const auto revisions, revisions_around(reader, period_));
+    if (const auto cut = cut_at_restore(reader, finder_); !cut) return cut.error();
     const auto add = [this](const snapshot::KeyEntry& entry,
                             const std::optional<ChangeTime>& time) { finder_.add(entry, time); };
     bool goes_on = true;
@@ -154,6 +175,19 @@ Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& peri
   if (period.from) revisions.first = log->around(*period.from, kContextOfBursts).first;
   if (period.to) revisions.last = log->around(*period.to, kContextOfBursts).last;
   return revisions;
+}
+
+std::set<std::int64_t> possible_restore_points(const backup::Stretch& before,
+                                               std::int64_t first_seen,
+                                               const std::vector<std::int64_t>& compactions) {
+  // Clients may have written before the monitor saw the restored cluster.
+  const auto latest = std::min(before.last, first_seen);
+  std::set<std::int64_t> points{latest};
+  if (const auto* const base = before.base_of(latest)) points.insert(base->revision);
+  // A snapshot from the change log is compacted up to the revision before its last one.
+  for (const auto compacted : compactions)
+    if (compacted > 0 && compacted < latest) points.insert(compacted + 1);
+  return points;
 }
 
 Result<BurstSearchEnd> search_bursts(

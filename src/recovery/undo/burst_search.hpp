@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "recovery/history/bursts.hpp"
@@ -24,6 +25,13 @@ struct Period {
 
 /// The revisions of `period`, and at least some minutes on both sides.
 Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period);
+
+/// The revisions to which a restore may have returned, since nothing records that. `before`: the
+/// end of the log before the restore; `first_seen`: where the log continued; `compactions`: of the
+/// snapshots of the restored cluster.
+std::set<std::int64_t> possible_restore_points(const backup::Stretch& before,
+                                               std::int64_t first_seen,
+                                               const std::vector<std::int64_t>& compactions);
 
 struct BurstSearchEnd {
   std::size_t bursts = 0;
