@@ -112,7 +112,7 @@ class BurstGrouping {
     for_each_part(changes, pauses, [&](ChangeRun run) {
       const auto folders = depth < kMaxDepth ? folders_to_separate(run) : Folders();
       for (const auto& each : folders) group(each.second, depth + 1);
-      if (folders.empty()) cut_after_good_writes(run);
+      if (folders.empty()) cut_at_period(run);
     });
   }
 
@@ -154,6 +154,16 @@ class BurstGrouping {
                              return is_steady(each.second, run);
                            });
     return separates ? folders : Folders();
+  }
+
+  void cut_at_period(ChangeRun run) {
+    const auto differs = [](ChangeRun part, const BurstChange& next) {
+      return part.back()->placement != next.placement;
+    };
+    const auto known = bursts_.size();
+    for_each_part(run, differs, [this](ChangeRun part) { cut_after_good_writes(part); });
+    const bool is_cut = std::ranges::count(run, Placement::kOutside, &BurstChange::placement) > 0;
+    for (auto& each : std::span(bursts_).subspan(known)) each.is_cut_by_period = is_cut;
   }
 
   void cut_after_good_writes(ChangeRun run) {
@@ -208,7 +218,8 @@ class BurstGrouping {
                 .last = run.back()->revision,
                 .began = run.front()->time,
                 .ended = run.back()->time,
-                .scope = scope_of(run, ends.size() == 1)};
+                .scope = scope_of(run, ends.size() == 1),
+                .placement = run.front()->placement};
     for (const auto& each : ends) count_key(*each.second.first, *each.second.second, burst);
     bursts_.push_back(std::move(burst));
   }
@@ -232,7 +243,8 @@ bool BurstFinder::is_maintained(const ObjectPath& path) {
   return is_routine;
 }
 
-void BurstFinder::add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time) {
+void BurstFinder::add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time,
+                      Placement placement) {
   const auto path = target_.roots.path_of(entry.key);
   const bool is_object = !path.prefix.empty() && path.has_api_server;
   if (is_object && is_maintained(path)) {
@@ -242,8 +254,8 @@ void BurstFinder::add(const snapshot::KeyEntry& entry, const std::optional<Chang
   const auto outline = is_object ? outline_of(entry.value) : ObjectOutline();
   auto kind = entry.version == 1 ? ChangeKind::kCreated : ChangeKind::kOverwritten;
   if (entry.is_deletion || outline.is_terminating) kind = ChangeKind::kDeleted;
-  changes_.push_back(
-      {std::string(entry.key), entry.revision, time, outline.fingerprint, kind, is_object});
+  changes_.push_back({std::string(entry.key), entry.revision, time, outline.fingerprint, kind,
+                      is_object, placement});
 }
 
 // By revision. Counts the routine changes since `revision`.

@@ -15,6 +15,9 @@
 
 namespace etcdmon::recovery {
 
+/// Where a change is, relative to the period that the user has asked for.
+enum class Placement : std::uint8_t { kInside, kUncertain, kOutside };
+
 /// All changes of `scope` from the revision `first` to `last`, apart from routine ones. Reverting
 /// that period therefore undoes the burst, and no other one.
 struct Burst {
@@ -34,6 +37,8 @@ struct Burst {
   bool has_revertible_keys = false;  ///< `revert` writes them, or prints their patches
   bool has_new_plain_keys = false;
   bool is_gap = false;  ///< its single changes are unknown; the states around them differ this way
+  Placement placement = Placement::kInside;  ///< of all its changes
+  bool is_cut_by_period = false;     ///< changes outside the period adjoin it without a pause
   std::int64_t object_deletion = 0;  ///< where it first deletes a Kubernetes object; 0: nowhere
 
   std::size_t keys() const { return created + overwritten + deleted; }
@@ -57,8 +62,9 @@ class BurstFinder {
  public:
   explicit BurstFinder(const KeyTarget& target) : target_(target) {}
 
-  /// In any order.
-  void add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time);
+  /// In any order. Changes with different placements are never joined.
+  void add(const snapshot::KeyEntry& entry, const std::optional<ChangeTime>& time,
+           Placement placement = Placement::kInside);
   /// No burst has changes both up to `revision` and after it.
   void cut_after(std::int64_t revision) { cuts_.insert(revision); }
   /// Of the changes that it holds.
@@ -81,6 +87,7 @@ class BurstFinder {
     std::size_t fingerprint = 0;  ///< of an object without its status; 0: none
     Kind kind = Kind::kOverwritten;
     bool is_object = false;
+    Placement placement = Placement::kInside;
     bool is_taken = false;
   };
 

@@ -203,6 +203,41 @@ TEST(Bursts, EndAtARestore) {
   }
 }
 
+TEST(Bursts, StayWithinThePeriod) {
+  const auto target = target_named("/");
+  const auto at = [](int second) { return WallTime(std::chrono::seconds(second)); };
+  const Period period{.from = backup::PointInTime{.time = at(10)},
+                      .to = backup::PointInTime{.time = at(14)}};
+  const struct {
+    std::vector<std::pair<int, int>> times;  // the earliest and the latest second of each revision
+    std::string text;                        // "?": may be outside; "+": continues outside
+  } cases[] = {{{{10, 10}, {14, 14}}, "r1 --to=r2 "},
+               {{{9, 9}, {10, 10}, {14, 14}, {15, 15}}, "+r2 --to=r3 "},
+               {{{11, 11}, {12, 12}, {12, 20}}, "?r3 --to=r3 r1 --to=r2 "},
+               {{{8, 16}, {8, 16}, {16, 20}}, "?+r1 --to=r2 "}};
+  for (const auto& each : cases) {
+    BurstFinder finder(target);
+    std::int64_t revision = 0;
+    for (const auto& [earliest, latest] : each.times) {
+      const auto key = fmt::format("/{}", ++revision);
+      const ChangeTime time{at(earliest), at(latest)};
+      finder.add({.key = key, .value = "v", .revision = revision, .version = 2}, time,
+                 period.place(revision, time));
+    }
+    auto bursts = finder.take_since(0);
+    std::erase_if(bursts,
+                  [](const Burst& burst) { return burst.placement == Placement::kOutside; });
+    std::string text;
+    for (const auto& line : describe_bursts({}, target, bursts)) {
+      if (line.find("or outside the period") != std::string::npos) text += '?';
+      if (line.find("continues outside") != std::string::npos) text += '+';
+      if (const auto from = line.find("--from="); from != std::string::npos)
+        text += line.substr(from + 7, 11);
+    }
+    EXPECT_EQ(text, each.text);
+  }
+}
+
 TEST(Bursts, EveryChangeIsUndoneByExactlyOneCommand) {
   const auto target = target_named("/");
   for (unsigned seed = 0; seed < 60; ++seed) {

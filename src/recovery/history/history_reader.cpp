@@ -240,8 +240,11 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
     auto listed = list_stored(need);
     // What etcd has compacted since the last segment is only in the memory of the capture.
     const auto end = listed && stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
-    if (end && cluster_ && cluster_->compact_revision != kAnyRevision &&
-        end->revision < cluster_->compact_revision && monitor_.ask_to_store()) {
+    const bool is_live = end && cluster_ && cluster_->compact_revision != kAnyRevision;
+    const bool lacks_changes = is_live && end->revision < cluster_->compact_revision;
+    const bool lacks_times = is_live && end->revision < cluster_->revision &&
+                             backup::is_after_log(times_needed_until_, end->time);
+    if ((lacks_changes || lacks_times) && monitor_.ask_to_store()) {
       stored_ = {};
       listed = list_stored(need);
     }

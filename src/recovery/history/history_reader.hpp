@@ -87,6 +87,9 @@ class HistoryReader {
   std::vector<backup::Timeline> earlier_timelines() const;
   /// The history has the answer already, so the monitor's files can only add times and choices.
   void set_answered() { is_answered_ = true; }
+  /// Before change_log(): if the log ends before `time`, a monitor on this host is asked to store
+  /// its newest changes, since only they have exact times.
+  void need_times_until(WallTime time) { times_needed_until_ = time; }
 
   /// After use_sample(), once the cluster has revealed its compaction.
   void add_saved_snapshots(std::int64_t compact_revision);
@@ -165,6 +168,7 @@ class HistoryReader {
   std::optional<Cluster> cluster_;
   Stored stored_;
   bool is_answered_ = false;
+  WallTime times_needed_until_{};
   std::size_t problems_ = 0;
   std::vector<std::string> doubts_;
 };

@@ -63,14 +63,18 @@ class BurstSearcher {
  public:
   using Listener = std::function<bool(const std::vector<Burst>&)>;
 
-  BurstSearcher(const KeyTarget& target, const Period& period, const Listener& on_bursts)
-      : target_(target), finder_(target), period_(period), on_bursts_(on_bursts) {}
+  /// Lists the bursts that overlap `period`, and cuts them at the ends of `limits`.
+  BurstSearcher(const KeyTarget& target, const Period& period, const Period& limits,
+                const Listener& on_bursts)
+      : target_(target), finder_(target), period_(period), limits_(limits), on_bursts_(on_bursts) {}
 
   Result<BurstSearchEnd> run(HistoryReader& reader) {
     ETCDMON_TRY(const auto revisions, revisions_around(reader, period_));
     if (const auto cut = cut_at_restore(reader, finder_); !cut) return cut.error();
     const auto add = [this](const snapshot::KeyEntry& entry,
-                            const std::optional<ChangeTime>& time) { finder_.add(entry, time); };
+                            const std::optional<ChangeTime>& time) {
+      finder_.add(entry, time, limits_.place(entry.revision, time));
+    };
     bool goes_on = true;
     std::optional<WallTime> oldest;
     const auto on_reached = [&](std::int64_t revision, std::optional<WallTime> time) {
@@ -115,7 +119,8 @@ class BurstSearcher {
     std::erase_if(bursts, [this](const Burst& each) {
       std::optional<ChangeTime> time;
       if (each.began && each.ended) time = {each.began->earliest, each.ended->latest};
-      return !period_.overlaps({each.first, each.last}, time);
+      return each.placement == Placement::kOutside ||
+             !period_.overlaps({each.first, each.last}, time);
     });
     end_.bursts += bursts.size();
     return bursts.empty() || on_bursts_(bursts);
@@ -146,6 +151,7 @@ class BurstSearcher {
   BurstFinder finder_;
   std::deque<Burst> in_gaps_;  ///< not listed yet, the newest first
   const Period& period_;
+  Period limits_;
   const Listener& on_bursts_;
   std::optional<WallTime> newest_;
   std::deque<Place> passed_;  ///< the newest first
@@ -166,6 +172,13 @@ bool Period::overlaps(RevisionRange revisions, const std::optional<ChangeTime>& 
   const bool is_after =
       to && (to->time ? time && time->earliest > *to->time : revisions.first > to->revision);
   return !is_before && !is_after;
+}
+
+Placement Period::place(std::int64_t revision, const std::optional<ChangeTime>& time) const {
+  if (!overlaps({revision, revision}, time)) return Placement::kOutside;
+  const bool may_be_before = from && from->time && (!time || time->earliest < *from->time);
+  const bool may_be_after = to && to->time && (!time || time->latest > *to->time);
+  return may_be_before || may_be_after ? Placement::kUncertain : Placement::kInside;
 }
 
 Result<RevisionRange> revisions_around(HistoryReader& reader, const Period& period) {
@@ -193,7 +206,9 @@ std::set<std::int64_t> possible_restore_points(const backup::Stretch& before,
 Result<BurstSearchEnd> search_bursts(
     HistoryReader& reader, const KeyTarget& target, const Period& period,
     const std::function<bool(const std::vector<Burst>&)>& on_bursts) {
-  return BurstSearcher(target, period, on_bursts).run(reader);
+  for (const auto& end : {period.from, period.to})
+    if (end && end->time) reader.need_times_until(*end->time);
+  return BurstSearcher(target, period, period, on_bursts).run(reader);
 }
 
 Result<std::optional<Burst>> find_burst_across(HistoryReader& reader, const KeyTarget& target,
@@ -201,11 +216,12 @@ Result<std::optional<Burst>> find_burst_across(HistoryReader& reader, const KeyT
   std::optional<Burst> largest;
   const Period around{.from = backup::PointInTime{.revision = revision},
                       .to = backup::PointInTime{.revision = revision}};
-  const auto done = search_bursts(reader, target, around, [&](const std::vector<Burst>& bursts) {
+  const BurstSearcher::Listener keep_largest = [&](const std::vector<Burst>& bursts) {
     for (const auto& each : bursts)
       if (each.last > revision && (!largest || each.keys() > largest->keys())) largest = each;
     return true;
-  });
+  };
+  const auto done = BurstSearcher(target, around, {}, keep_largest).run(reader);
   if (!done) return done.error();
   return largest;
 }

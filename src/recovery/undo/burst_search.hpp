@@ -21,6 +21,7 @@ struct Period {
   backup::PointInTime before() const;
   /// An unknown time may be in any period.
   bool overlaps(RevisionRange revisions, const std::optional<ChangeTime>& time) const;
+  Placement place(std::int64_t revision, const std::optional<ChangeTime>& time) const;
 };
 
 /// The revisions of `period`, and at least some minutes on both sides.
@@ -42,8 +43,9 @@ struct BurstSearchEnd {
   RoutineChanges routine{};
 };
 
-/// Calls `on_bursts` for about an hour at a time, with those that overlap `period`; false ends the
-/// search. Without `period.from`, it ends with the first hour that has any.
+/// Calls `on_bursts` for about an hour at a time, with those that may be in `period`, cut at its
+/// ends; false ends the search.
+/// Without `period.from`, it ends with the first hour that has any.
 /// What has changed in a gap of the history is one burst, if the states around it are stored.
 /// `reader`: its history has begun. Errors: those of the reader.
 Result<BurstSearchEnd> search_bursts(

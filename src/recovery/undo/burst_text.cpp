@@ -93,12 +93,19 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
       lines.emplace_back(
           "  This is the result of a gap in the history, so these changes may be unrelated. Check "
           "each key in the plan.");
+    } else if (each->placement == Placement::kUncertain) {
+      lines.emplace_back(
+          "  The exact times are unknown, so these changes may be unrelated, or outside the "
+          "period. "
+          "Check each key in the plan.");
     } else if (each->first < each->last && each->began &&
                each->began->latest - each->began->earliest > kMaxPauseInAccident * 2) {
       lines.emplace_back(
           "  Their exact times are unknown, so these changes may be unrelated. Check each key in "
           "the plan.");
     }
+    if (each->is_cut_by_period)
+      lines.emplace_back("  The burst continues outside the period. That part is not included.");
     const auto undo = undo_commands(commands, target, *each);
     for (const auto& command : undo) lines.push_back("  " + command);
     if (!undo.empty()) continue;
