@@ -205,7 +205,7 @@ void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& pla
   if (!may_be_stale || source.has_unknown_deletion) return;
   plan.notes.emplace_back(
       "Part of the history since then was compacted, so it is unknown whether these keys had newer "
-      "values in between.");
+      "values in between, or whether a restore replaced them.");
 }
 
 // Compacts only the history that the new snapshot has, if there is one.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -51,6 +52,50 @@ Result<SharedDatabase> open_own_snapshot(const MonitorData& monitor, const std::
   if (os::belongs_to_other_user(path))
     return Error{ErrorCode::kPermissionDenied, path + " belongs to another user"};
   return open_database(monitor, path);
+}
+
+// The index of the last Raft entry that the member had applied.
+std::optional<std::uint64_t> applied_index_of(const snapshot::KeyLog& log) {
+  std::optional<std::uint64_t> index;
+  const auto done = log.file().visit_bucket("meta", [&index](const snapshot::BoltFile::Item& item) {
+    if (item.key != "consistent_index" || item.value.size() != sizeof(std::uint64_t))
+      return Result<void>();
+    std::uint64_t number = 0;
+    for (const char byte : item.value) number = number << 8U | static_cast<unsigned char>(byte);
+    index = number;
+    return Result<void>();
+  });
+  return done ? index : std::nullopt;
+}
+
+// Whether a compaction has removed all changes by which the two could be compared.
+bool has_gap_between(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
+  return newer.compact_revision() >= older.revision();
+}
+
+// Each revision takes a Raft entry, and a restore starts the Raft log again.
+bool is_restored_between(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
+  const auto before = applied_index_of(older);
+  const auto after = applied_index_of(newer);
+  return before && after &&
+         *after < *before + static_cast<std::uint64_t>(newer.revision() - older.revision());
+}
+
+bool may_precede(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
+  return is_continuation(older, newer) &&
+         !(has_gap_between(older, newer) && is_restored_between(older, newer));
+}
+
+// `file` contradicts the oldest part. Returns how many parts precede a gap across which `file` fits
+// as well as they do.
+std::ptrdiff_t count_rivals(const std::vector<KeyHistory::Part>& parts,
+                            const snapshot::KeyLog& file) {
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const auto& newer = parts[i].file->log.base();
+    if (has_gap_between(parts[i - 1].file->log.base(), newer) && may_precede(file, newer))
+      return static_cast<std::ptrdiff_t>(i);
+  }
+  return 0;
 }
 
 // Without a compaction in between, the new snapshot contains the previous one. It takes over the
@@ -132,16 +177,30 @@ void SavedSnapshots::prepend(const std::vector<std::string>& paths,
     return std::pair(file->log.revision(), file->log.compact_revision());
   });
   auto& parts = history.parts;
+  const auto leave_out = [this](const std::string& path, std::string_view reason) {
+    note_(fmt::format("Warning: the saved snapshot {} is not used: {}. --file reads it.", path,
+                      reason));
+  };
+  constexpr std::string_view kUndecided =
+      "the saved snapshots contradict each other, and it is unknown which one is from before a "
+      "restore";
+  bool is_undecided = false;
   for (const auto& file : files) {
-    if (parts.empty() ? fits(file->log.base())
-                      : is_continuation(file->log.base(), parts.front().file->log.base())) {
+    const auto& log = file->log.base();
+    if (!is_undecided &&
+        (parts.empty() ? fits(log) : may_precede(log, parts.front().file->log.base()))) {
       parts.insert(parts.begin(), KeyHistory::Part{file, file->name});
-    } else {
-      note_(fmt::format(
-          "Warning: the saved snapshot {} is not used: it is from before a restore, or from "
-          "another cluster with the same ID. --file reads it.",
-          file->name));
+      continue;
     }
+    const auto rivals = is_undecided ? 0 : count_rivals(parts, log);
+    std::for_each(parts.begin(), parts.begin() + rivals,
+                  [&](const KeyHistory::Part& each) { leave_out(each.path, kUndecided); });
+    parts.erase(parts.begin(), parts.begin() + rivals);
+    is_undecided = is_undecided || rivals > 0;
+    leave_out(file->name,
+              is_undecided
+                  ? kUndecided
+                  : "it is from before a restore, or from another cluster with the same ID");
   }
 }
 
