@@ -152,6 +152,10 @@ def units_of(build: Path) -> list[Unit]:
         if name.startswith(STANDALONE) and path.suffix == ".cpp" and path not in compiled:
             folders = [f"-I{REPOSITORY / folder}" for folder in ("include", "src", "tests")]
             units[str(path)] = Unit(str(path), library.directory, library.arguments + folders)
+    # A unit of etcd has the folders that this header needs, also in a build that does not precompile it.
+    if etcd := next((unit for unit in units.values() if "/src/etcd/" in unit.source), None):
+        path = REPOSITORY / "src/pch_shared.hpp"
+        units[str(path)] = Unit(str(path), etcd.directory, [*etcd.arguments, "-xc++-header"])
     return list(units.values())
 
 
