@@ -49,9 +49,9 @@ void use_optional(std::optional<T>& optional, T value) {
   copy = std::nullopt;
   copy = value;
   optional = std::optional<T>(std::move(value));
-  if (optional && optional.has_value()) copy = *optional;
+  if (optional && optional.has_value()) value = *optional;
   copy = std::as_const(optional).value_or(T{});
-  copy = T(*std::as_const(optional).operator->());
+  value = *std::as_const(optional).operator->();
   copy.reset();
 }
 

@@ -34,7 +34,7 @@ struct Container : Member {
 struct Containers {
   /// Fails if the members cannot be stopped and started without harm.
   std::vector<std::string> (*check_all)(std::span<const Container> members);
-  /// Prints the command line, variables and volumes, as backup/inspect/installation.sh reads them.
+  /// Prints the command line, variables and volumes, as inspect/installation.sh reads them.
   std::string (*print_settings)(const Container& member);
   std::vector<std::string> (*start_helper)(const Container& member);
   /// The words before a command that runs in the helper, with standard input.

@@ -223,6 +223,7 @@ bool add_listed_members(std::vector<Site>& sites, std::span<const model::MemberE
   for (const bool is_answer : {true, false}) {
     for (std::size_t i = 0; i < before; ++i) {
       const Subject lister(sites[i], distribution::unknown());
+      // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): add_entry() moves the sites
       const auto answered = lister.answered_members();
       const auto cluster = lister.cluster();
       // The list of a quorum is newer than that of a member which has been away.

@@ -82,7 +82,7 @@ struct FieldWriter {
   }
 
   template <class T>
-  static json write(T value) {
+  static json write(const T& value) {
     if constexpr (kIsPlain<T>) {
       return value;
     } else if constexpr (kIsId<T>) {
@@ -97,7 +97,8 @@ struct FieldWriter {
       return items;
     } else {
       FieldWriter writer;
-      list_fields(value, writer);
+      T fields = value;  // list_fields() also serves the reader, so it does not take a constant
+      list_fields(fields, writer);
       return writer.object;
     }
   }
