@@ -1,6 +1,7 @@
 #include "cli/target/inspection.hpp"
 
 #include <algorithm>
+#include <list>
 #include <utility>
 
 #include "app/cluster_options.hpp"
@@ -39,6 +40,18 @@ Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::ato
   co_return view;
 }
 
+// A monitor of one cluster, on a loop of its own.
+struct InspectingMonitor {
+  explicit InspectingMonitor(const app::ClusterOptions& options)
+      : monitor(loop.get_executor(), resolver, schedule, options, Logger{}) {}
+
+  Loop loop{1};
+  net::Resolver resolver{loop.get_executor()};
+  collect::Schedule schedule{loop.get_executor()};
+  async::TaskScope scope{loop.get_executor(), Logger{}};
+  app::ClusterMonitor monitor;
+};
+
 Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
                                            const app::ClusterSettings& cluster,
                                            const std::atomic<bool>& stop,
@@ -49,15 +62,11 @@ Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
   options.collect.monitoring.hash_check_interval = app::Milliseconds(0);
   options.collect.monitoring.write_probe = false;
   options.collect.monitoring.latency_probe = false;
-  // Not deleted: calls may still be in progress, and the process ends after the benchmark.
-  auto& loop = *new Loop(1);
-  auto& resolver = *new net::Resolver(loop.get_executor());
-  auto& schedule = *new collect::Schedule(loop.get_executor());
-  auto& scope = *new async::TaskScope(loop.get_executor(), Logger{});
-  auto& context =
-      *new app::ClusterMonitor(loop.get_executor(), resolver, schedule, options, Logger{});
-  scope.spawn("schedule", schedule.run());
-  auto view = run_on(loop, observe(context, stop));
+  // Never destroyed: calls may still be in progress, and the process ends after its command.
+  static auto& inspections = *new std::list<InspectingMonitor>();
+  auto& inspection = inspections.emplace_back(options);
+  inspection.scope.spawn("schedule", inspection.schedule.run());
+  auto view = run_on(inspection.loop, observe(inspection.monitor, stop));
   if (stop) return Error{ErrorCode::kCancelled, "interrupted"};
   return view;
 }
