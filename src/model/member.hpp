@@ -140,6 +140,8 @@ struct CertificateFacts {
   static constexpr std::string_view kClientUrl = "client url";
   static constexpr std::string_view kMetricsUrl = "metrics url";
   static constexpr std::string_view kOwn = "our client certificate";
+  /// The CA that the member's certificate is verified with.
+  static constexpr std::string_view kAuthority = "certificate authority";
 
   std::string where;  ///< one of these constants
   std::string subject;

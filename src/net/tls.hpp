@@ -26,6 +26,9 @@ struct Certificate {
   std::vector<std::string> names;  ///< DNS names and addresses for which it is valid
   WallTime not_before;
   WallTime not_after;
+  /// Of the CAs that a handshake has verified this certificate with, the one that expires first.
+  /// Null: it is self-signed, or was not verified.
+  std::shared_ptr<const Certificate> authority{};
 };
 
 /// A client context with session cache, certificates and reload (files are checked when a
