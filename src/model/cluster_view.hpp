@@ -132,6 +132,7 @@ struct ClusterMetrics {
   MetricValues totals;                                             ///< of MemberView::values
   NowWindows windows{};
   std::string_view failing_method{};  ///< as in RecentRates; empty also if no request fails now
+  std::optional<double> rejected_ratio{};
 };
 
 /// What is known about the backups of a cluster.

@@ -80,6 +80,8 @@ struct ConnectionFacts {
   std::uint64_t failures = 0;  ///< failed attempts since the last success
 };
 
+struct Rejections;  // model/rejections.hpp
+
 /// The values of `/metrics` that the judgement needs. nullopt: this version of etcd has none.
 struct MetricsFacts {
   SteadyTime at;                             ///< time of the complete page
@@ -124,6 +126,7 @@ struct MetricsFacts {
   /// Counters that grow only while the member is the leader.
   std::optional<double> leases_expired{};
   std::optional<double> leases_renewed{};
+  std::shared_ptr<const Rejections> rejections{};  ///< nullptr: they were not counted
 };
 
 /// HashKV of one member at one revision.
