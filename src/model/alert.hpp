@@ -16,6 +16,8 @@
 
 namespace etcdmon::model {
 
+struct Diagnosis;  // model/diagnosis.hpp
+
 enum class AlertState : std::uint8_t { kPending, kFiring, kResolved };
 std::string_view name_of(AlertState state);
 
@@ -59,6 +61,8 @@ struct Alert {
   /// Of a member that the monitor cannot reach: whether it was down or only out of reach for most
   /// of that time, or else kUnknown.
   State member_state = State::kDown;
+  /// The last cause that was found for its problem; null: none. It is not saved.
+  std::shared_ptr<const Diagnosis> cause{};
 };
 /// Shared by all views between two changes of the alert.
 using AlertPtr = std::shared_ptr<const Alert>;
