@@ -77,7 +77,7 @@ ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,
                rtt_sum_seconds, receives_snapshot);
 ETCDMON_FIELDS(model::HashSample, at, revision, compact_revision, hash, version);
 ETCDMON_FIELDS(model::CertificateFacts, where, subject, issuer, not_before, not_after);
-ETCDMON_FIELDS(model::PathFacts, round_trip, tried_at, silent_at);
+ETCDMON_FIELDS(model::PathFacts, round_trip, tried_at, silent_at, losses, lost_at);
 
 ETCDMON_FIELDS(model::MemberView, values, recent, latencies, read_probe_median_1m_ms,
                metrics_time_1m, durations, scrapes, scrape_failures, malformed_lines,

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/log.hpp"
@@ -48,6 +50,7 @@ class EndpointConnection {
   const std::vector<net::Certificate>& peer_certificates() const {
     return connection_.peer_certificates();
   }
+  std::optional<std::uint32_t> lost_packets() const { return connection_.lost_packets(); }
 
  private:
   rpc::Connection connection_;

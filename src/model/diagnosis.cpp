@@ -38,6 +38,13 @@ bool is_symptom(CauseKind kind) {
   return kind == CauseKind::kUnknown || kind >= CauseKind::kLeader;
 }
 
+bool CauseKey::agrees_with(const CauseKey& other) const {
+  return kind == other.kind &&
+         (std::ranges::includes(members, other.members) ||
+          std::ranges::includes(other.members, members)) &&
+         (culprit.starts_with(other.culprit) || other.culprit.starts_with(culprit));
+}
+
 std::string_view Diagnosis::statement() const {
   const auto end = text.find(". ");
   return std::string_view(text).substr(0, end == std::string::npos ? end : end + 1);

@@ -73,22 +73,49 @@ struct CauseEvidence {
   bool operator==(const CauseEvidence&) const = default;
 };
 
+/// The identity of a cause. Its sentences are only for people, so rewording them changes nothing.
+struct CauseKey {
+  CauseKind kind = CauseKind::kUnknown;
+  std::vector<std::string> members{};  ///< names, sorted; empty: the whole cluster
+  /// What the kind leaves open, from the general to the specific: "live keys /reports/scan/".
+  /// Empty: nothing more is known.
+  std::string culprit{};
+
+  /// Whether both can be the same cause, with more or less detail: the kind is the same, the
+  /// members of one include those of the other, and one culprit begins with the other.
+  bool agrees_with(const CauseKey& other) const;
+  bool operator==(const CauseKey&) const = default;
+};
+
+/// Culprits that change what a cause can produce.
+namespace culprits {
+/// Of kDisk: fsyncs take longer than an election timeout.
+inline constexpr std::string_view kStall = "stall";
+/// Of kNetwork. Without one of these, links between members are slow or lose packets.
+inline constexpr std::string_view kCut = "cut";
+inline constexpr std::string_view kMonitorLink = "monitor";
+/// Of kLoad.
+inline constexpr std::string_view kConnections = "connections";
+}  // namespace culprits
+
 /// If the cause is not known, `text` is empty, and `evidence` has the values that changed most.
 struct Diagnosis {
   CauseKind kind = CauseKind::kUnknown;
   std::string text{};  ///< "The disk of m2 is slow." Further sentences add details.
   Certainty certainty = Certainty::kPossible;
   std::vector<CauseEvidence> evidence{};
-  // Next steps need the following. They are not saved with an incident.
-  std::string member{};  ///< name; empty: several, or none
+  std::string member{};  ///< name of the one on which to take the next step; empty: any
   std::string peer{};    ///< at the other end of a link of `member`; empty: not a single link
   bool blocks = false;   ///< `member` runs, but completes no request
   /// A second cause that the evidence does not rule out. `text` names both.
   CauseKind alternative = CauseKind::kUnknown;
+  std::vector<std::string> members{};  ///< as in CauseKey
+  std::string culprit{};               ///< as in CauseKey
 
+  CauseKey key() const { return {kind, members, culprit}; }
   bool is_known() const { return kind != CauseKind::kUnknown; }
   bool is_confident() const { return is_known() && certainty != Certainty::kPossible; }
-  /// The first sentence of `text`. Two diagnoses with the same statement name the same cause.
+  /// The first sentence of `text`, for titles and lists. Compare causes by key().
   std::string_view statement() const;
   bool operator==(const Diagnosis&) const = default;
 };

@@ -153,12 +153,15 @@ struct CertificateFacts {
   WallTime not_after;
 };
 
-/// TCP handshakes with a member, which its host's kernel answers without any help from etcd. They
-/// are made only while the member answers slowly or not at all.
+/// The network between the monitor and a member, as the two kernels see it without any help from
+/// etcd. TCP handshakes are made only while the member answers slowly or not at all.
 struct PathFacts {
-  std::optional<Duration> round_trip;   ///< of the last one; nullopt: it failed, or is outdated
-  std::optional<SteadyTime> tried_at;   ///< the last one
-  std::optional<SteadyTime> silent_at;  ///< the last one that had no answer
+  std::optional<Duration> round_trip;   ///< of the last handshake; nullopt: failed, or outdated
+  std::optional<SteadyTime> tried_at;   ///< the last handshake
+  std::optional<SteadyTime> silent_at;  ///< the last handshake that had no answer
+  /// Pulses that succeeded only after a retransmission, since there were none for a while.
+  std::uint32_t losses = 0;
+  std::optional<SteadyTime> lost_at{};  ///< the last of these
 };
 
 /// Everything observed of one member.

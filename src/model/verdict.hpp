@@ -74,6 +74,8 @@ struct MemberAssessment {
   /// matter.
   Duration distance{0};
   bool receives_snapshot = false;  ///< a peer reports that it is sending one
+  /// The monitor's own link to it loses packets, so slow probes say nothing about etcd.
+  bool has_lossy_link = false;
 };
 
 struct QuorumAssessment {

@@ -122,6 +122,9 @@ class Connection {
   bool up() const;
   /// The server's certificates of the current or last connection; empty without TLS.
   const std::vector<net::Certificate>& peer_certificates() const;
+  /// How many packets of the current connection were lost on their way to the server. nullopt:
+  /// there is no connection, or the system does not count them.
+  std::optional<std::uint32_t> lost_packets() const;
   const ConnectionOptions& options() const;
 
  private:

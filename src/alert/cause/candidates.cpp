@@ -37,10 +37,11 @@ void Candidate::add_detail(std::string_view sentence) {
 
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
                          std::string text) {
-  return candidates.emplace_back(Candidate{.cause = {.kind = kind,
-                                                     .text = std::move(text),
-                                                     .certainty = model::Certainty::kLikely,
-                                                     .member = std::move(member)}});
+  auto& found = candidates.emplace_back(Candidate{
+      .cause = {.kind = kind, .text = std::move(text), .certainty = model::Certainty::kLikely}});
+  if (!member.empty()) found.cause.members = {member};
+  found.cause.member = std::move(member);
+  return found;
 }
 
 const Circumstances& Patient::circumstances() const {

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "alert/cause/diagnosis.hpp"
+#include "alert/cause/explains.hpp"
 
 namespace etcdmon::alert {
 
@@ -58,11 +59,10 @@ bool corrects(const RecordedCause& later, const RecordedCause& guess) {
   if (guess.diagnosis.kind != CauseKind::kDatabase) return lasted < kFirstValues;
   // The content of a database is known as soon as its keys were read. What a quick repair leaves
   // behind does not explain the alarm.
-  return lasted < kFollowsDirectly && std::ranges::all_of(
-                                          guess.alerts,
-                                          [&later](const std::string& alert) {
-                                            return std::ranges::count(later.alerts, alert) > 0;
-                                          });
+  return lasted < kFollowsDirectly &&
+         std::ranges::all_of(guess.alerts, [&later](const std::string& alert) {
+           return std::ranges::count(later.alerts, alert) > 0;
+         });
 }
 
 auto rank_of(const RecordedCause& record, const CauseQuestion& question) {
@@ -93,6 +93,29 @@ const RecordedCause* leading_cause(std::span<const RecordedCause> records,
     const auto* cause = &record;
     while (const auto* const correction = correction_of(*cause, records)) cause = correction;
     if (best == nullptr || rank_of(*cause, question) > rank_of(*best, question)) best = cause;
+  }
+  return best;
+}
+
+const RecordedCause* cause_of(const Effect& effect, std::span<const RecordedCause> records,
+                              std::optional<WallTime> at) {
+  if (at && effect.until && *at > *effect.until) at.reset();
+  const auto rank = [&](const RecordedCause& record) {
+    const auto depth = depth_of(record.diagnosis);
+    const bool holds = at ? record.overlaps(*at, *at) : !effect.until && !record.until;
+    return std::tuple(
+        std::ranges::count(record.alerts, effect.alert) > 0,
+        holds && depth != Depth::kSymptom && record.diagnosis.kind != CauseKind::kSnapshot, depth,
+        -record.since.time_since_epoch());
+  };
+  const RecordedCause* best = nullptr;
+  for (const auto& record : records) {
+    if (!explains(record, effect) ||
+        (at && !record.overlaps(*at - kFirstValues, *at + kFirstValues)))
+      continue;
+    const auto* cause = &record;
+    while (const auto* const correction = correction_of(*cause, records)) cause = correction;
+    if (best == nullptr || rank(*cause) > rank(*best)) best = cause;
   }
   return best;
 }

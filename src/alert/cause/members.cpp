@@ -82,7 +82,8 @@ model::Diagnosis cause_among(const Patient& patient, const std::vector<std::size
   return {.kind = CauseKind::kMemberDown,
           .text = last + " stopped responding.",
           .certainty = model::Certainty::kCertain,
-          .member = last};
+          .member = last,
+          .members = {last}};
 }
 
 void add_other_members(const Patient& patient, const std::vector<std::size_t>& missing,

@@ -144,6 +144,7 @@ void add_cut_links(const Patient& patient, Candidates& candidates) {
     if (candidates.empty() || candidates.back().cause.kind != CauseKind::kNetwork)
       add_candidate(candidates, CauseKind::kNetwork, {},
                     "Messages between members are not getting through.");
+    candidates.back().cause.culprit = model::culprits::kCut;
     candidates.back().weigh(kLikely, fmt::format("{} is running, but its messages do not reach {}",
                                                  patient.name(*a), patient.name(*b)));
   }

@@ -313,6 +313,7 @@ void add_stalled_disks(const Patient& patient, Candidates& candidates) {
                     : add_candidate(candidates, CauseKind::kDisk, {},
                                     "The disks of several members have stalled.");
   found.cause.blocks = true;
+  found.cause.culprit = model::culprits::kStall;
   for (const auto i : stalled) {
     found.weigh(kSign, fmt::format("{} serves its metrics, but has not completed an fsync for {}",
                                    patient.name(i),
