@@ -33,6 +33,8 @@ struct ChannelHealth {
   std::uint64_t delivered = 0;
   std::uint64_t failed = 0;  ///< attempts
   std::uint64_t dead = 0;    ///< messages that this process gave up
+  /// Outcome::refused of the newest attempt: the channel works for its other recipients.
+  std::vector<std::string> refused{};
 };
 
 /// Tries each notification until the receiver accepts it. Rejected and expired notifications become

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "async/retry.hpp"
 #include "base/clock.hpp"
@@ -27,6 +28,8 @@ struct Outcome {
   std::optional<std::chrono::seconds> retry_after;  ///< as the service asked
   /// Notification::undelivered after this attempt.
   std::map<std::string, std::string> undelivered{};
+  /// The recipients that the server has refused, if it has accepted the mail for the others.
+  std::vector<std::string> refused{};
 
   bool delivered() const { return kind == Kind::kDelivered; }
   bool operator==(const Outcome&) const = default;

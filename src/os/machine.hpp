@@ -10,6 +10,8 @@ namespace etcdmon::os {
 
 /// Empty if the system does not return one.
 std::string host_name();
+/// With the domain, as `hostname -f` prints it; host_name() if none is known. May block on DNS.
+std::string full_host_name();
 
 struct Uptime {
   std::string boot{};                ///< identifies the start of the machine; empty: unknown
