@@ -82,7 +82,7 @@ ETCDMON_FIELDS(model::PathFacts, round_trip, tried_at, silent_at, losses, lost_a
 ETCDMON_FIELDS(model::MemberView, values, recent, latencies, read_probe_median_1m_ms,
                metrics_time_1m, durations, scrapes, scrape_failures, malformed_lines,
                read_latency_source, write_latency_source, client_connections_source, short_values,
-               reads_fail, writes_fail, trends, counters);
+               reads_fail, writes_fail, has_lossy_link, trends, counters);
 ETCDMON_FIELDS(model::MemberTrends, rises, exits);
 ETCDMON_FIELDS(model::Rise, indicator, usual, now, since);
 ETCDMON_FIELDS(model::MemoryBeforeExit, usual, last, at);

@@ -115,6 +115,7 @@ struct MemberView {
   /// By the judgement. Such requests have no latency.
   bool reads_fail = false;
   bool writes_fail = false;
+  bool has_lossy_link = false;  ///< as in MemberAssessment: the latency of probes is not etcd's
   std::shared_ptr<const MemberTrends> trends{};      ///< nullptr: it has no baseline yet
   std::shared_ptr<const MemberCounters> counters{};  ///< nullptr: nothing was counted yet
 };
