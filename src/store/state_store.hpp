@@ -106,7 +106,8 @@ class StateStore {
   };
 
   /// Blocks. Errors: kDataLoss: the file is damaged; kFailedPrecondition: it was written by a newer
-  /// version, or another monitor uses it; kPermissionDenied, kResourceExhausted, kNotFound.
+  /// version, or another monitor uses it; kAborted: a monitor that is starting has not created it
+  /// yet; kPermissionDenied, kResourceExhausted, kNotFound.
   static Result<std::unique_ptr<StateStore>> open(const Options& options);
   ~StateStore();
   StateStore(const StateStore&) = delete;

@@ -30,6 +30,8 @@ struct AlertmanagerOptions : HttpServiceOptions {
 std::unique_ptr<Channel> make_alertmanager(const AlertmanagerOptions& options,
                                            const ChannelDependencies& dependencies);
 
+/// Where alerts are posted, for one of `urls`.
+std::string alertmanager_push_url(std::string_view url);
 /// The body of POST /api/v2/alerts. Alertmanager resolves firing alerts at `fires_until`.
 std::string alertmanager_push_body(const std::vector<model::NotifiedAlert>& alerts,
                                    std::string_view external_url, WallTime fires_until);
