@@ -14,6 +14,9 @@ namespace etcdmon::app {
 /// Read if it exists and --config is not given.
 constexpr std::string_view kDefaultConfigFile = "config.yaml";
 
+/// The file of the systemd unit.
+constexpr std::string_view kServiceConfigFile = "/etc/etcd-monitor/config.yaml";
+
 /// The default of etcdctl, used if no cluster is configured.
 constexpr std::string_view kDefaultEndpoint = "127.0.0.1:2379";
 
@@ -21,6 +24,14 @@ struct LoadRequest {
   std::vector<std::string> arguments;  ///< without the program and the command
   config::Environment environment;
   config::ReadFile read_file = config::read_file;
+};
+
+/// The checksum of the configuration file, of one of its sections, or of a file that it names. It
+/// depends on neither comments nor the place of the file, so two processes can compare what they
+/// have read without showing it.
+struct ConfigDigest {
+  std::string part;  ///< "alerts", or the path of a file; empty: the whole configuration file
+  std::string sha256;
 };
 
 struct Loaded {
@@ -31,6 +42,8 @@ struct Loaded {
   std::vector<std::string>
       files;  ///< configuration and secret files; a change of one needs a reload
   bool has_default_endpoint = false;  ///< no flag, variable or file names a cluster
+  std::string config_file;            ///< as it was named; empty: none was read
+  std::vector<ConfigDigest> digests;  ///< of `files`, as they were read
 };
 
 /// Pure except for `read_file`. A reload repeats the request and compares the settings with

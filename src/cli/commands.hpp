@@ -12,6 +12,7 @@ namespace etcdmon::cli {
 Command demo_command();
 Command config_command();
 Command run_command();
+Command doctor_command();
 Command login_command();
 Command logout_command();
 

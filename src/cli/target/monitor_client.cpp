@@ -88,8 +88,8 @@ std::string MonitorClient::shown_url() const {
   return net::redacted_url(Secret(address_.url));
 }
 
-Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_view path,
-                                               std::string body) const {
+Result<net::HttpReply> MonitorClient::send(std::string method, std::string_view path,
+                                           std::string body) const {
   Loop loop(1);
   net::OutboundTransport outbound(loop.get_executor());
   net::HttpClient http(outbound);
@@ -101,8 +101,13 @@ Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_v
   if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
   if (!address_.token.empty())
     request.headers.emplace_back("Authorization", Secret("Bearer " + address_.token.reveal()));
-  auto reply = run_on(
-      loop, http.send(std::move(request), std::chrono::steady_clock::now() + choice_.timeout));
+  return run_on(loop,
+                http.send(std::move(request), std::chrono::steady_clock::now() + choice_.timeout));
+}
+
+Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_view path,
+                                               std::string body) const {
+  auto reply = send(std::move(method), path, std::move(body));
   if (!reply) {
     const auto* const hint =
         reply.error().cause == Cause::kTls

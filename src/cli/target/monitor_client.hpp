@@ -54,6 +54,9 @@ class MonitorClient {
   /// For answers that are not JSON. Errors: the same.
   Result<std::string> text(std::string_view path) const;
 
+  /// The response as it is, whoever has sent it. Errors: those of net::HttpClient.
+  Result<net::HttpReply> send(std::string method, std::string_view path, std::string body) const;
+
   /// The names of its clusters.
   Result<std::vector<std::string>> clusters() const;
 
