@@ -331,4 +331,14 @@ void DeliveryWorker::note_delivered(std::string_view channel) {
   }
 }
 
+void DeliveryWorker::note_failed(std::string_view channel, const std::string& why) {
+  for (const auto& lane : lanes_) {
+    if (lane->lane.name != channel) continue;
+    auto& health = lane->health;
+    health.last_failed = clock_.now().wall;
+    health.last_error = why;
+    if (!health.failing_since) health.failing_since = health.last_failed;
+  }
+}
+
 }  // namespace etcdmon::notify

@@ -84,6 +84,8 @@ class DeliveryWorker {
   std::vector<ChannelHealth> health() const;
   /// A message that was not in the outbox was delivered.
   void note_delivered(std::string_view channel);
+  /// Such a message was not. The channel counts as failing until its next delivery.
+  void note_failed(std::string_view channel, const std::string& why);
 
  private:
   struct LaneState;
