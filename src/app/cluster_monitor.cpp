@@ -276,8 +276,7 @@ Task<> ClusterMonitor::run() {
     const auto now = std::chrono::steady_clock::now();
     // An alert must fire when its wait is over, not at the next pulse.
     const auto due = engine_.next_due().value_or(SteadyTime::max());
-    const auto wait_until =
-        std::min({step_by_, now + longest_wait(options_.collect.monitoring), due});
+    const auto wait_until = std::min({step_by_, now + longest_wait(collector_.monitoring()), due});
     if (wait_until > now) {
       changed_.reset();
       co_await changed_.wait_until(wait_until);
@@ -297,15 +296,15 @@ void ClusterMonitor::step() {
   const auto now = SystemClock{}.now();
   auto view = std::make_shared<model::ClusterView>();
   view->observation = collector_.observe(now);
-  auto judgement =
-      collect::judge(std::move(judged_), view->observation, options_.collect.monitoring);
+  const auto monitoring = collector_.monitoring();
+  auto judgement = collect::judge(std::move(judged_), view->observation, monitoring);
   judged_ = std::move(judgement.state);
   collector_.set_metrics_needed_soon(judgement.needs_metrics_soon);
   view->assessment = std::move(judgement.assessment);
   view->members = collector_.member_views(now);
   model::copy_states(view->assessment, view->members);
   view->metrics = collect::combine(view->observation, view->members);
-  view->metrics.windows = collect::now_windows_of(options_.collect.monitoring);
+  view->metrics.windows = collect::now_windows_of(monitoring, view->members);
   view->circumstances = reports_.circumstances;
   const auto cause = alert::diagnose(alert::symptoms_of(*view));
   if (data_loss() || has_older_data(view->assessment)) update_recovery();
@@ -346,7 +345,7 @@ void ClusterMonitor::step() {
   collector_.measure_pauses(view->maintenance != nullptr);
   // Only the daemon has a notifier, so commands and the library never record.
   if (listener_.notifier != nullptr)
-    record_step(*view, options_.collect.monitoring, options_.collect.known, started_);
+    record_step(*view, monitoring, options_.collect.known, started_);
   const bool settled = is_settled(*view);
   if (view->assessment.healthy) decided_.set();
   if (settled) view_ = std::move(view);

@@ -56,15 +56,15 @@ Collector::Collector(Executor executor, net::Resolver& resolver, Schedule& sched
                .privileged_tokens = nullptr,
                .logger = logger_,
                .scope = scope_,
-               .handshakes = schedule.handshakes(),
+               .schedule = schedule,
                .member_list = {},
                .changed = {},
                .answered = {},
                .failed = {}},
       membership_(context_.options.endpoints),
-      watches_(context_, schedule),
+      watches_(context_),
       hashes_(logger_),
-      latencies_(context_, watches_, schedule.probe_budget()) {
+      latencies_(context_, watches_) {
   context_.tokens = tokens_for(context_.options.credentials);
   context_.privileged_tokens = tokens_for(context_.options.privileged);
   if (!context_.privileged_tokens) context_.privileged_tokens = context_.tokens;
@@ -97,11 +97,12 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   if (!context_.options.discovery_srv.empty()) scope_.spawn("discovery", discover());
   update_watches();
 
-  const auto every = [this](milliseconds interval, std::string_view what, auto method) {
+  const auto every = [this](milliseconds interval, std::string_view what, Paced paced,
+                            auto method) {
     auto phase = phase_of(context_.options.cluster + "/" + std::string(what), interval);
     phase -= phase % kWakeGrid;
     const auto job = schedule_.every(
-        interval, phase, [this, method](const Timeline::Due& due) { (this->*method)(due); });
+        interval, phase, paced, [this, method](const Timeline::Due& due) { (this->*method)(due); });
     jobs_.push_back(job);
     return job;
   };
@@ -109,16 +110,16 @@ void Collector::start(std::function<void(Urgency)> on_change) {
   const bool pulse_on = monitoring.pulse_interval.count() > 0;
   const auto pulse_job =
       every(pulse_on ? monitoring.pulse_interval : monitoring.health_check_interval, "pulse",
-            &Collector::on_pulse_due);
+            Paced::kAsPulse, &Collector::on_pulse_due);
   // The first judgement must not wait for the first interval.
   schedule_.bring_forward(pulse_job, steady_clock::now());
-  health_check_job_ =
-      every(monitoring.health_check_interval, "health", &Collector::on_health_check_due);
-  const auto latency_job =
-      every(latency_probe_interval(monitoring), "latency", &Collector::on_latency_probe_due);
+  health_check_job_ = every(monitoring.health_check_interval, "health", Paced::kAsOthers,
+                            &Collector::on_health_check_due);
+  const auto latency_job = every(latency_probe_interval(monitoring), "latency", Paced::kAsOthers,
+                                 &Collector::on_latency_probe_due);
   schedule_.bring_forward(latency_job, steady_clock::now() + kFirstLatencyProbe);
   if (monitoring.hash_check_interval.count() > 0)
-    every(monitoring.hash_check_interval, "hash", &Collector::on_hash_check_due);
+    every(monitoring.hash_check_interval, "hash", Paced::kNever, &Collector::on_hash_check_due);
 }
 
 Task<> Collector::stop() {
@@ -170,9 +171,15 @@ Task<> Collector::discover() {
   }
 }
 
+void Collector::follow_pace() {
+  const auto windows = schedule_.pace().windows();
+  if (std::exchange(windows_, windows) == windows) return;
+  for (const auto& watch : watches_.list()) watch->scraper().follow_pace();
+}
+
 void Collector::on_pulse_due(const Timeline::Due& due) {
   const Duration lag = steady_clock::now() - due.scheduled;
-  context_.own_delay = lag;
+  follow_pace();
   missed_ticks_ += due.missed;
   if (pulses_.running) {
     ++missed_ticks_;
@@ -192,8 +199,8 @@ Task<> Collector::pulse(Duration lag) {
   co_await async::when_all(std::move(requests));
   pulses_.running = false;
   pulses_.last_lag = lag;
-  pulses_.last_void =
-      lag > kMaxOwnDelay || std::ranges::any_of(watches, &MemberWatch::discarded_pulse);
+  pulses_.last_void = lag > kMaxOwnDelay + schedule_.pace().slack() ||
+                      std::ranges::any_of(watches, &MemberWatch::discarded_pulse);
   if (pulses_.last_void) ++pulses_.voided;
   ++pulses_.completed;
   follow_up();
@@ -367,7 +374,8 @@ void Collector::on_latency_probe_due(const Timeline::Due& due) {
   latencies_.claim_budget();
   scope_.spawn("read probe", latencies_.probe_read(watches_.list()));
   scope_.spawn("write probe", latencies_.probe_write(watches_.list()));
-  schedule_.bring_forward(due.id, latencies_.next_run(steady_clock::now()));
+  if (!schedule_.pace().is_overloaded())
+    schedule_.bring_forward(due.id, latencies_.next_run(steady_clock::now()));
 }
 
 void Collector::measure_pauses(bool is_on) {
@@ -377,7 +385,7 @@ void Collector::measure_pauses(bool is_on) {
   pause_job_.reset();
   if (!is_on) return;
   const auto phase = phase_of(context_.options.cluster + "/pauses", PauseMeter::kInterval);
-  pause_job_ = schedule_.every(PauseMeter::kInterval, phase,
+  pause_job_ = schedule_.every(PauseMeter::kInterval, phase, Paced::kNever,
                                [this](const Timeline::Due& due) { on_pause_watch_due(due); });
 }
 
@@ -407,7 +415,10 @@ model::Observation Collector::observe(Now now) const {
   observation.cluster = context_.options.cluster;
   observation.at = now;
   observation.members.reserve(watches.size());
-  for (const auto& watch : watches) observation.members.push_back(watch->facts());
+  for (const auto& watch : watches) {
+    auto& asked = observation.members.emplace_back(watch->facts()).asked_since;
+    if (asked) *asked += schedule_.own_delay().waited(*asked, now.steady);
+  }
   observation.membership = membership_.facts();
   observation.endpoints = membership_.endpoints();
   observation.rivals = rivals_.found();

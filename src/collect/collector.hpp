@@ -48,6 +48,8 @@ class Collector {
 
   /// All facts at `now`. Members are sorted by id, unidentified endpoints come last.
   model::Observation observe(Now now) const;
+  /// The intervals that observe() achieves: longer than configured if the monitor is overloaded.
+  MonitoringOptions monitoring() const { return context_.paced_monitoring(); }
   /// In the order of observe().members.
   std::vector<model::MemberView> member_views(Now now) const;
 
@@ -86,6 +88,7 @@ class Collector {
   void update_watches();
   Task<> discover();
 
+  void follow_pace();
   void on_pulse_due(const Timeline::Due& due);
   Task<> pulse(Duration lag);
   Task<> pulse_new_member(WatchPtr watch);
@@ -130,6 +133,7 @@ class Collector {
   DistributionCheck distribution_;
   HashCheck hashes_;
   LatencyProbes latencies_;
+  Slowdown windows_;  ///< that the members' metrics use
   PulseRounds pulses_;
   HealthChecks health_checks_;
   std::vector<Timeline::JobId> jobs_;

@@ -17,6 +17,8 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr milliseconds kLatencyInterval{6'000};
+// Per second. With the regular reads, that is more than 100 in ten minutes.
+constexpr double kReadsOfQuietMember = 1.0 / 8;
 constexpr int kPulsesBetweenWrites = 4;
 // Short enough that several pulses remain between two writes.
 constexpr milliseconds kProbeJitter{2'000};
@@ -90,6 +92,18 @@ model::NowWindows now_windows_of(const MonitoringOptions& options) {
   return windows;
 }
 
+model::NowWindows now_windows_of(const MonitoringOptions& options,
+                                 std::span<const model::MemberView> members) {
+  auto windows = now_windows_of(options);
+  for (const auto& member : members) {
+    for (const auto& latency : member.latencies) {
+      if (latency.source == model::LatencySummary::Source::kProbe)
+        windows.probes = std::max(windows.probes, latency.window);
+    }
+  }
+  return windows;
+}
+
 std::string reason_against(WriteProbe kind, const std::vector<const model::MemberFacts*>& cluster) {
   for (const auto* member : cluster) {
     // An endpoint without a known member may lead to another cluster.
@@ -114,11 +128,10 @@ std::string reason_against(WriteProbe kind, const std::vector<const model::Membe
   return {};
 }
 
-LatencyProbes::LatencyProbes(const WatchContext& context, const MemberWatches& watches,
-                             ProbeBudget& budget)
+LatencyProbes::LatencyProbes(const WatchContext& context, const MemberWatches& watches)
     : context_(context),
       watches_(watches),
-      budget_(budget),
+      budget_(context.schedule.probe_budget()),
       interval_(latency_probe_interval(context.options.monitoring)) {
   if (!context.options.monitoring.latency_probe)
     availability_.write.unavailable = "monitoring.latency_probe is false";
@@ -144,20 +157,33 @@ void LatencyProbes::release_budget() {
   budget_.resize(std::exchange(additional_.claimed_members, 0), 0);
 }
 
+// For the whole cluster, in a second.
+double LatencyProbes::additional_rate() const {
+  if (context_.schedule.pace().is_overloaded()) return 0;
+  const auto now = steady_clock::now();
+  const bool is_needed =
+      additional_.writes.is_open() ||
+      std::ranges::any_of(watches_.list(), [now](const WatchPtr& watch) {
+        return watch->answers_reads(now) && watch->scraper().metrics().needs_samples(now);
+      });
+  return (is_needed ? budget_.rate() : std::min(budget_.rate(), kReadsOfQuietMember)) *
+         static_cast<double>(additional_.claimed_members);
+}
+
 // A probe does not wait for earlier ones. Otherwise a stall would be a single sample, however long
 // it lasts.
 Task<> LatencyProbes::send_additional(ProbeKind kind) {
   const bool is_write = kind == ProbeKind::kWrite;
   std::size_t turn = 0;
   while (!is_write || additional_.writes.is_open()) {
-    const double rate = budget_.rate() * static_cast<double>(additional_.claimed_members);
+    const double rate = additional_rate();
     if (rate == 0) break;
     const auto gap = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(1 / rate));
     co_await async::sleep_for(gap / 2 + random_below(gap));
     const auto& watches = watches_.list();
     if (watches.empty() || (is_write && !additional_.writes.take_turn(rate))) continue;
     const auto& watch = watches[turn++ % watches.size()];
-    if (!watch->has_read_recently(steady_clock::now())) continue;
+    if (!watch->answers_reads(steady_clock::now())) continue;
     context_.scope.spawn("additional probe",
                          is_write ? additional_write(watch) : additional_read(watch));
   }

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <random>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,21 +22,26 @@ std::chrono::milliseconds latency_probe_interval(const MonitoringOptions& option
 /// model::now_windows(), with room for three probes if they are rare.
 model::NowWindows now_windows_of(const MonitoringOptions& options);
 
+/// The same, with the longest window that the probes of one of the `members` cover.
+model::NowWindows now_windows_of(const MonitoringOptions& options,
+                                 std::span<const model::MemberView> members);
+
 /// Why this write must not be sent to `cluster`; empty: it may. etcd raises the NOSPACE alarm when
 /// a Put exceeds the quota, even if it never runs.
 std::string reason_against(WriteProbe kind, const std::vector<const model::MemberFacts*>& cluster);
 
 /// Sends reads and writes to one voter after the other. The judge and the rules use the regular
-/// probes. Additional ones, as many as the budget allows, are only samples for the percentiles.
+/// probes. Additional ones are only samples for the percentiles. A cluster gets as many as the
+/// budget allows while a member needs samples, and otherwise just enough for a P99 of ten minutes.
 ///
 /// Each probe waits for a random time. One that followed an answer would always find etcd awake,
 /// and one at fixed times could miss regular pauses, such as those of a CPU limit.
 ///
 /// Threads:  the loop only.
-/// Lifetime: context, watches and budget outlive it; its tasks have ended before destruction.
+/// Lifetime: context and watches outlive it; its tasks have ended before destruction.
 class LatencyProbes {
  public:
-  LatencyProbes(const WatchContext& context, const MemberWatches& watches, ProbeBudget& budget);
+  LatencyProbes(const WatchContext& context, const MemberWatches& watches);
 
   /// Claims a share of the budget for the present members, and starts the additional probes if
   /// there is one.
@@ -66,6 +72,7 @@ class LatencyProbes {
   Duration random_below(Duration limit);
   Task<> write(WatchPtr watch, WriteProbe kind);
   void note_write(const MemberWatch& watch, WriteProbe kind, const model::ProbeOutcome& outcome);
+  double additional_rate() const;
   bool& is_sending(ProbeKind kind);
   void start_additional(ProbeKind kind);
   Task<> send_additional(ProbeKind kind);

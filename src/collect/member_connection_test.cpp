@@ -24,9 +24,11 @@ TEST(MemberConnection, ForgetsAConnectionWithTheUrlThatItUsed) {
   for (const auto& row : table) {
     net::Resolver resolver(loop.get_executor());
     async::TaskScope scope(loop.get_executor(), {});
-    HandshakeTurns turns;
-    WatchContext context{
-        .executor = loop.get_executor(), .resolver = resolver, .scope = scope, .handshakes = turns};
+    Schedule schedule(loop.get_executor());
+    WatchContext context{.executor = loop.get_executor(),
+                         .resolver = resolver,
+                         .scope = scope,
+                         .schedule = schedule};
     model::MemberFacts facts;
     MemberConnection connection(context, facts, {service, own});
     connection.start({}, {});

@@ -18,8 +18,9 @@ using std::chrono::steady_clock;
 
 namespace {
 
-MemberMetricsOptions metrics_options(const CollectOptions& options) {
-  const auto& monitoring = options.monitoring;
+MemberMetricsOptions metrics_options(const WatchContext& context) {
+  const auto& options = context.options;
+  const auto monitoring = context.paced_monitoring();
   MemberMetricsOptions metrics;
   metrics.pool = options.line_pool;
   // A value becomes unknown after three failed scrapes in a row.
@@ -37,8 +38,12 @@ MemberMetricsOptions metrics_options(const CollectOptions& options) {
 }  // namespace
 
 MemberScraper::MemberScraper(WatchContext& context, model::MemberFacts& facts)
-    : context_(context), facts_(facts), metrics_(metrics_options(context.options)) {
+    : context_(context), facts_(facts), metrics_(metrics_options(context)) {
   wanted_.want(context_.options.wanted);
+}
+
+void MemberScraper::follow_pace() {
+  metrics_.set_options(metrics_options(context_));
 }
 
 void MemberScraper::close() {
@@ -77,7 +82,7 @@ Result<void> MemberScraper::connect(Page& page, const std::string& url) const {
 Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline deadline) {
   const std::string url = urls_[url_index];
   if (const auto connected = connect(page_, url); !connected) co_return connected.error();
-  const auto began = steady_clock::now();
+  const auto stopwatch = context_.schedule.time_request(deadline - steady_clock::now());
   metrics_.on_scrape_start();
   const auto answer = co_await page_.client->get(deadline);
   if (!answer) co_return answer.error();
@@ -87,7 +92,8 @@ Task<std::optional<Error>> MemberScraper::fetch(std::size_t url_index, Deadline 
   }
   const auto ended = steady_clock::now();
   const auto wall = SystemClock{}.now().wall;
-  if (!metrics_.on_page(answer->body, ended, wall, ended - began, facts_.entry.id)) {
+  const auto took = stopwatch.stop(answer).outcome.rtt();
+  if (!metrics_.on_page(answer->body, ended, wall, took, facts_.entry.id)) {
     const auto other = metrics_.other_member();
     if (!other.none()) {
       if (url_index == 0 && context_.seen) context_.seen(facts_.endpoint, other);
@@ -176,8 +182,8 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
   update_urls();
   if (urls_.empty()) co_return;
   scraping_ = true;
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + timeout;
+  const auto stopwatch = context_.schedule.time_request(timeout);
+  const auto deadline = stopwatch.deadline();
   auto error = co_await fetch(url_index_, deadline);
   if (error && urls_.size() > 1 && steady_clock::now() < deadline) {
     const auto other = (url_index_ + 1) % urls_.size();
@@ -190,11 +196,12 @@ Task<> MemberScraper::scrape(milliseconds timeout) {
     }
   }
   scraping_ = false;
-  if (closed_ || (error && is_own_delay(*error, deadline))) co_return;
+  auto timed = stopwatch.stop(error);
+  if (closed_ || timed.is_void) co_return;
   // Without reason for haste, the next regular judgement reads the page.
   const bool awaited = error || !facts_.metrics || facts_.missed != 0 || context_.metrics_awaited;
   facts_.metrics_url = urls_[url_index_];
-  facts_.scrape = model::ProbeOutcome{sent, steady_clock::now(), error};
+  facts_.scrape = std::move(timed.outcome);
   if (error) {
     metrics_.on_failure();
     keep_wanted({});

@@ -27,6 +27,8 @@ class MemberScraper {
   Task<> scrape(std::chrono::milliseconds timeout);
   Task<> scrape_node(std::chrono::milliseconds timeout);
   void close();
+  /// Adapts the windows of the metrics to WatchContext::paced_monitoring().
+  void follow_pace();
   bool scraping() const { return scraping_; }
   /// Gives the kept series the member's present name. To be called when it becomes known: until the
   /// next page, rules would name an endpoint.

@@ -31,16 +31,6 @@ constexpr std::size_t kReconnectAfterOthers = 5;
 constexpr std::chrono::seconds kNewConnectionAgain{5};
 constexpr std::uint32_t kMissesOfLostMember = 3;
 
-model::ProbeOutcome outcome(SteadyTime sent, std::optional<Error> error) {
-  return model::ProbeOutcome{sent, steady_clock::now(), std::move(error)};
-}
-
-template <class T>
-std::optional<Error> error_of(const Result<T>& result) {
-  if (result) return std::nullopt;
-  return result.error();
-}
-
 // Closing a connection cancels its calls, which says nothing about the member.
 bool is_cancelled(const Error& error) {
   return error.code == ErrorCode::kCancelled;
@@ -165,36 +155,36 @@ Task<> MemberWatch::pulse() {
   const auto connection = connection_.current();
   discarded_pulse_ = false;
   if (!connection || facts_.asked_since) co_return;
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + kPulseDeadline;
-  facts_.asked_since = sent;
-  auto status = co_await connection->client().status(deadline);
+  const auto stopwatch = context_.schedule.time_request(kPulseDeadline);
+  facts_.asked_since = stopwatch.sent();
+  auto status = co_await connection->client().status(stopwatch.deadline());
   if (!status && etcd::is_not_authorised(status.error()) && read_by_other_member_) {
-    auto other = co_await find_other_member(connection, sent, deadline);
+    auto other = co_await find_other_member(connection, stopwatch.sent(), stopwatch.deadline());
     if (other) status = *std::move(other);
   }
   facts_.asked_since.reset();
   if (connection != connection_.current()) co_return;
+  const auto timed = stopwatch.stop(status);
   if (status) {
+    status->received = std::clamp(timed.outcome.finished, status->sent, status->received);
     const bool has_new_page =
         facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
-    on_status(*status);
+    on_status(*status, timed.is_measured);
     if (has_timed_out(facts_.scrape) ||
         (has_new_page && may_lack_descriptors(view(SystemClock{}.now()))))
       context_.scope.spawn("new connection", shared_from_this(), check_new_connections());
   } else {
     if (is_cancelled(status.error())) co_return;
-    discarded_pulse_ =
-        is_own_delay(status.error(), deadline) || connection_.awaits_handshake(status.error());
+    discarded_pulse_ = timed.is_void || connection_.awaits_handshake(status.error());
     if (discarded_pulse_) co_return;
-    on_missed(status.error(), sent, steady_clock::now());
+    on_missed(timed.outcome);
   }
   check_path_if_slow();
   context_.changed(Urgency::kSoon);
 }
 
 void MemberWatch::check_path_if_slow() {
-  if (context_.own_delay <= kMaxMeasuredDelay && needs_path_check(facts_, steady_clock::now()))
+  if (needs_path_check(facts_, steady_clock::now()))
     context_.scope.spawn("path check", shared_from_this(), check_path(context_.resolver, facts_));
 }
 
@@ -224,7 +214,7 @@ void MemberWatch::forget_other_member() {
   facts_.answered_cluster = {};
 }
 
-void MemberWatch::on_status(const model::StatusSample& sample) {
+void MemberWatch::on_status(const model::StatusSample& sample, bool is_measured) {
   context_.answered(url(), sample);
   if (!facts_.entry.id.none() && sample.member_id != facts_.entry.id) {
     on_other_member(sample);
@@ -238,13 +228,14 @@ void MemberWatch::on_status(const model::StatusSample& sample) {
       facts_.status->raft_term != sample.raft_term) {
     leader_view_changed_ = facts_.status.has_value();
   }
-  add_latency(ProbeKind::kStatus, sample.rtt(), sample.received);
+  if (is_measured) scraper_.metrics().on_probe(ProbeKind::kStatus, sample.rtt(), sample.received);
   facts_.status = sample;
   ++facts_.answers;
 }
 
-void MemberWatch::add_latency(ProbeKind kind, Duration took, SteadyTime ended) {
-  if (context_.own_delay <= kMaxMeasuredDelay) scraper_.metrics().on_probe(kind, took, ended);
+void MemberWatch::add_latency(ProbeKind kind, const TimedRequest& probe) {
+  if (probe.is_measured)
+    scraper_.metrics().on_probe(kind, probe.outcome.rtt(), probe.outcome.finished);
 }
 
 // Another member answers, for instance behind a load balancer. This counts once all URLs were
@@ -263,8 +254,9 @@ void MemberWatch::on_other_member(const model::StatusSample& sample) {
   if (urls > 1 || other_members_ % kReconnectAfterOthers == 0) connection_.try_next_url();
 }
 
-void MemberWatch::on_missed(const Error& error, SteadyTime sent, SteadyTime now) {
-  facts_.pulse = model::ProbeOutcome{sent, now, error};
+void MemberWatch::on_missed(const model::ProbeOutcome& pulse) {
+  const auto& error = *pulse.error;
+  facts_.pulse = pulse;
   scraper_.metrics().on_failed_probe(ProbeKind::kStatus);
   if (error.cause == Cause::kNone) {
     // An answer with an error proves that the member is alive.
@@ -287,11 +279,11 @@ Task<> MemberWatch::second_probe() {
   const auto connection = connection_.current();
   if (probing_ || !connection) co_return;
   probing_ = true;
-  const auto sent = steady_clock::now();
-  const auto status = co_await connection_.status_on_new_connection(url(), sent + kPulseDeadline);
+  const auto stopwatch = context_.schedule.time_request(kPulseDeadline);
+  const auto status = co_await connection_.status_on_new_connection(url(), stopwatch.deadline());
   probing_ = false;
   if (connection != connection_.current() || facts_.missed == 0) co_return;
-  facts_.second_probe = outcome(sent, error_of(status));
+  facts_.second_probe = stopwatch.stop(status).outcome;
   // The member answers on a new connection, so only the old one is dead.
   if (status) connection->reconnect();
   context_.changed(Urgency::kNow);
@@ -323,7 +315,7 @@ Task<> MemberWatch::read_rejected_certificate() {
 // The monitor's connections last for months, while applications need new ones all the time.
 Task<> MemberWatch::check_new_connections() {
   const auto now = SystemClock{}.now();
-  const auto interval = context_.options.monitoring.health_check_interval;
+  const auto interval = context_.paced_monitoring().health_check_interval;
   // Health checks are more frequent while the cluster is in trouble.
   Duration pause = interval / 2;
   const bool is_urgent =
@@ -332,7 +324,7 @@ Task<> MemberWatch::check_new_connections() {
   const bool is_due = now.steady - last_new_connection(facts_) >= pause;
   if (checks_new_connections_ || !is_due || !answering()) co_return;
   const bool takes_turns = !is_urgent && !facts_.certificates.empty();
-  if (takes_turns && !context_.handshakes.is_turn_of(facts_, interval, now)) co_return;
+  if (takes_turns && !context_.schedule.handshakes().is_turn_of(facts_, interval, now)) co_return;
   checks_new_connections_ = true;
   // A single failure proves nothing, so the first attempt need not wait for the dial timeout.
   auto attempt = co_await try_new_connection(read_timeout());
@@ -349,25 +341,25 @@ Task<> MemberWatch::check_new_connections() {
 // The kernel completes a TCP handshake also for a process that accepts no connections. A TLS
 // handshake or an answer proves that it does.
 Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + timeout;
+  const auto stopwatch = context_.schedule.time_request(timeout);
   const auto endpoint = net::parse_endpoint(facts_.endpoint);
-  std::optional<Error> error;
+  TimedRequest timed;
   if (endpoint && endpoint->tls) {
-    const auto shaken = co_await certificates_.handshake(*endpoint, deadline);
-    error = error_of(shaken);
+    const auto shaken = co_await certificates_.handshake(*endpoint, stopwatch.deadline());
+    timed = stopwatch.stop(shaken);
   } else {
-    const auto status = co_await connection_.status_on_new_connection(url(), deadline);
-    error = error_of(status);
+    const auto status = co_await connection_.status_on_new_connection(url(), stopwatch.deadline());
+    timed = stopwatch.stop(status);
   }
+  auto& error = timed.outcome.error;
   // If the monitor was late, the attempt proves nothing, and the last result still holds.
-  if (error && (is_own_delay(*error, deadline) ||
-                (error->cause == Cause::kTimeout && net::are_handshakes_busy())))
+  if (timed.is_void || (error && error->cause == Cause::kTimeout && net::are_handshakes_busy()))
     error = facts_.new_connection ? facts_.new_connection->error : std::nullopt;
   // Either etcd sent the error, or it lies with the monitor or its resolver.
   const bool is_no_fault = error && (error->cause == Cause::kNone ||
                                      error->cause == Cause::kLocal || error->cause == Cause::kDns);
-  co_return outcome(sent, is_no_fault ? std::nullopt : std::move(error));
+  if (is_no_fault) error.reset();
+  co_return std::move(timed.outcome);
 }
 
 Task<> MemberWatch::read_local_members(MemberConnection::Ptr connection) {
@@ -407,16 +399,16 @@ Duration MemberWatch::read_timeout() const {
 
 Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency consistency) {
   const bool linearizable = consistency == etcd::Consistency::kLinearizable;
-  const auto sent = steady_clock::now();
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   // Applications wait longer than the monitor, so a slow read must not be taken for a failed one.
   const bool may_be_slow = (!result || result->rtt() >= model::kSlowAnswer) && facts_.missed == 0 &&
                            facts_.status && !facts_.status->leader.none();
-  const auto deadline = sent + (may_be_slow ? 2 : 1) * read_timeout();
+  const auto stopwatch = context_.schedule.time_request((may_be_slow ? 2 : 1) * read_timeout());
   auto request = probe_request(consistency);
-  const auto reply = co_await connection->client().range(std::move(request), deadline);
-  if (connection != connection_.current()) co_return;
-  if (!reply && (is_cancelled(reply.error()) || is_own_delay(reply.error(), deadline))) co_return;
+  const auto reply = co_await connection->client().range(std::move(request), stopwatch.deadline());
+  const auto timed = stopwatch.stop(reply);
+  if (connection != connection_.current() || timed.is_void) co_return;
+  if (!reply && is_cancelled(reply.error())) co_return;
   // A proxy may send each request to another member.
   const auto expected = facts_.entry.id;
   if (reply && !expected.none() && reply->header.member_id != expected) {
@@ -424,18 +416,18 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
     co_return;
   }
   const bool was_ok = result && result->ok();
-  result = outcome(sent, error_of(reply));
+  result = timed.outcome;
   // Otherwise the slowest member would have no measurement at all.
   const bool is_still_slow =
-      !reply && linearizable && result->finished >= deadline &&
+      !reply && linearizable && steady_clock::now() >= stopwatch.deadline() &&
       facts_.missed < kMissesOfLostMember &&
       view(SystemClock{}.now()).read_probe_median_1m_ms >= model::kSlowAnswer.count();
   const auto kind = linearizable ? ProbeKind::kLinearizableRead : ProbeKind::kSerializableRead;
   if (reply || is_still_slow)
-    add_latency(kind, result->rtt(), result->finished);
-  else if (!linearizable || !add_sample(kind, *result))
+    add_latency(kind, timed);
+  else if (!linearizable || !add_sample(kind, timed))
     scraper_.metrics().on_failed_probe(kind);
-  if (reply && linearizable) last_read_at_ = result->finished;
+  if (reply && linearizable) reads_answered_until_ = SteadyTime::max();
   // The next regular judgement reads another success.
   if (!was_ok || !reply) context_.changed(Urgency::kSoon);
 }
@@ -443,66 +435,67 @@ Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency con
 Task<std::optional<model::ProbeOutcome>> MemberWatch::write(WriteProbe kind) {
   const auto connection = connection_.current();
   if (!connection) co_return std::nullopt;
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + read_timeout();
-  std::optional<Error> error;
+  const auto stopwatch = context_.schedule.time_request(read_timeout());
+  const auto deadline = stopwatch.deadline();
+  TimedRequest timed;
   if (kind == WriteProbe::kEmpty) {
     const auto reply = co_await connection->client().empty_write(deadline);
-    error = error_of(reply);
+    timed = stopwatch.stop(reply);
   } else {
     const auto reply =
         co_await connection->client().write_probe(std::string(kWriteProbeKey), deadline);
-    error = error_of(reply);
+    timed = stopwatch.stop(reply);
   }
   if (connection != connection_.current()) co_return std::nullopt;
-  if (error && (is_cancelled(*error) || is_own_delay(*error, deadline))) co_return std::nullopt;
-  facts_.write_probe = outcome(sent, std::move(error));
+  const auto& error = timed.outcome.error;
+  if (timed.is_void || (error && is_cancelled(*error))) co_return std::nullopt;
+  facts_.write_probe = timed.outcome;
   if (facts_.write_probe->ok()) {
-    add_latency(ProbeKind::kWrite, facts_.write_probe->rtt(), facts_.write_probe->finished);
-  } else if (!add_sample(ProbeKind::kWrite, *facts_.write_probe)) {
+    add_latency(ProbeKind::kWrite, timed);
+  } else if (!add_sample(ProbeKind::kWrite, timed)) {
     scraper_.metrics().on_failed_probe(ProbeKind::kWrite);
   }
   co_return facts_.write_probe;
 }
 
 // A probe that fails after a long wait counts with that time, or the slowest would be missing.
-bool MemberWatch::add_sample(ProbeKind kind, const model::ProbeOutcome& probe) {
+bool MemberWatch::add_sample(ProbeKind kind, const TimedRequest& timed) {
+  const auto& probe = timed.outcome;
   if (!probe.ok() && probe.rtt() < ProbeWindow::kStall) return false;
-  if (context_.own_delay <= kMaxMeasuredDelay)
-    scraper_.metrics().on_sample(kind, probe.rtt(), probe.finished);
+  if (timed.is_measured) scraper_.metrics().on_sample(kind, probe.rtt(), probe.finished);
   return true;
 }
 
-bool MemberWatch::has_read_recently(SteadyTime now) const {
-  return last_read_at_ && now - *last_read_at_ < model::kLongestStall && facts_.answered_by.none();
+bool MemberWatch::answers_reads(SteadyTime now) const {
+  return now < reads_answered_until_ && facts_.answered_by.none();
 }
 
 Task<std::optional<std::int64_t>> MemberWatch::sample_read() {
   const auto connection = connection_.current();
   if (!connection) co_return std::nullopt;
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + model::kLongestStall;
+  const auto stopwatch = context_.schedule.time_request(model::kLongestStall);
+  reads_answered_until_ = std::min(reads_answered_until_, stopwatch.deadline());
   auto request = probe_request(etcd::Consistency::kLinearizable);
-  const auto reply = co_await connection->client().range(std::move(request), deadline);
-  if (!reply && is_own_delay(reply.error(), deadline)) co_return std::nullopt;
+  const auto reply = co_await connection->client().range(std::move(request), stopwatch.deadline());
+  const auto timed = stopwatch.stop(reply);
+  if (timed.is_void) co_return std::nullopt;
   if (reply && !id().none() && reply->header.member_id != id()) co_return std::nullopt;
-  add_sample(ProbeKind::kLinearizableRead, outcome(sent, error_of(reply)));
-  if (!reply && etcd::is_not_authorised(reply.error())) last_read_at_.reset();
+  add_sample(ProbeKind::kLinearizableRead, timed);
+  if (!reply && etcd::is_not_authorised(reply.error())) reads_answered_until_ = {};
   if (!reply) co_return std::nullopt;
-  last_read_at_ = steady_clock::now();
+  reads_answered_until_ = SteadyTime::max();
   co_return reply->header.revision;
 }
 
 Task<std::optional<model::ProbeOutcome>> MemberWatch::sample_write() {
   const auto connection = connection_.current();
   if (!connection) co_return std::nullopt;
-  const auto sent = steady_clock::now();
-  const auto deadline = sent + model::kLongestStall;
-  const auto reply = co_await connection->client().empty_write(deadline);
-  if (!reply && is_own_delay(reply.error(), deadline)) co_return std::nullopt;
-  auto probe = outcome(sent, error_of(reply));
-  add_sample(ProbeKind::kWrite, probe);
-  co_return probe;
+  const auto stopwatch = context_.schedule.time_request(model::kLongestStall);
+  const auto reply = co_await connection->client().empty_write(stopwatch.deadline());
+  auto timed = stopwatch.stop(reply);
+  if (timed.is_void) co_return std::nullopt;
+  add_sample(ProbeKind::kWrite, timed);
+  co_return std::move(timed.outcome);
 }
 
 Task<> MemberWatch::check_advertised() {
@@ -532,8 +525,9 @@ Task<> MemberWatch::check_advertised() {
 Task<std::string> MemberWatch::problem_with(std::string advertised) {
   if (!net::parse_endpoint(advertised))
     co_return "advertised client URL " + advertised + " is not a usable URL";
-  const auto deadline = steady_clock::now() + context_.options.dial_timeout;
-  const auto status = co_await connection_.status_on_new_connection(advertised, deadline);
+  const auto stopwatch = context_.schedule.time_request(context_.options.dial_timeout);
+  const auto status =
+      co_await connection_.status_on_new_connection(advertised, stopwatch.deadline());
   if (!status && status.error().cause != Cause::kNone)
     co_return fmt::format("advertised client URL {}: {}", advertised, status.error().message);
   // Otherwise the other cluster would be taken for this member as soon as it stops.

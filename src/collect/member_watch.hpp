@@ -63,9 +63,9 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   Task<std::optional<std::int64_t>> sample_read();
   /// The same for an empty write. nullopt: as for write().
   Task<std::optional<model::ProbeOutcome>> sample_write();
-  /// Whether a linearizable read has succeeded within model::kLongestStall. After that time, the
-  /// member has an outage and no latency.
-  bool has_read_recently(SteadyTime now) const;
+  /// Whether a linearizable read has succeeded, and later samples have not been failing for
+  /// model::kLongestStall. After that time, the member has an outage and no latency.
+  bool answers_reads(SteadyTime now) const;
   /// If the member is asked at another URL: whether its advertised client URLs work. Once for each
   /// list of URLs.
   Task<> check_advertised();
@@ -109,12 +109,12 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
                                                              SteadyTime sent, Deadline deadline);
   void forget_old_endpoint();
   void forget_other_member();
-  void on_status(const model::StatusSample& sample);
-  void add_latency(ProbeKind kind, Duration took, SteadyTime ended);
+  void on_status(const model::StatusSample& sample, bool is_measured);
+  void add_latency(ProbeKind kind, const TimedRequest& probe);
   /// False: the probe has no latency.
-  bool add_sample(ProbeKind kind, const model::ProbeOutcome& probe);
+  bool add_sample(ProbeKind kind, const TimedRequest& timed);
   void on_other_member(const model::StatusSample& sample);
-  void on_missed(const Error& error, SteadyTime sent, SteadyTime now);
+  void on_missed(const model::ProbeOutcome& pulse);
   Task<> second_probe();
   Task<> check_new_connections();
   Task<> read_rejected_certificate();
@@ -133,7 +133,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   MemberCertificates certificates_;
   std::size_t other_members_ = 0;  ///< URLs in a row at which another member answered
   AdvertisedUrls advertised_;
-  std::optional<SteadyTime> last_read_at_;  ///< of a linearizable read that succeeded
+  SteadyTime reads_answered_until_{};  ///< see answers_reads()
   bool read_by_other_member_ = false;
   bool reading_ = false;
   bool probing_ = false;

@@ -20,13 +20,14 @@ constexpr std::chrono::seconds kShortestScrapeInterval{2};
 constexpr milliseconds kScrapeGroup{100};
 // A process that is always busy must read its first pages too.
 constexpr std::chrono::seconds kFirstPageWaits{30};
+constexpr milliseconds kBusyFromLag{50};
 
 // The first page of a member needs new connections and is parsed in full. After a start with
 // thousands of members, that would delay the answers which show whether their clusters work.
 bool must_wait(const model::MemberFacts& member, const Timeline::Due& due) {
   const auto now = steady_clock::now();
   return !member.scrape && now - member.connection.since < kFirstPageWaits &&
-         (now - due.scheduled > kMaxMeasuredDelay || net::are_handshakes_busy());
+         (now - due.scheduled > kBusyFromLag || net::are_handshakes_busy());
 }
 
 }  // namespace
@@ -110,8 +111,9 @@ void MemberWatches::schedule_scrapes(const WatchPtr& watch) {
   auto phase = phase_of(fmt::format("{}/{}/metrics", context_.options.cluster, to_hex(watch->id())),
                         interval);
   phase -= phase % kScrapeGroup;
-  const auto job = schedule_.every(
-      interval, phase, [this, watch](const Timeline::Due& due) { on_scrape_due(watch, due); });
+  const auto job =
+      schedule_.every(interval, phase, Paced::kAsOthers,
+                      [this, watch](const Timeline::Due& due) { on_scrape_due(watch, due); });
   scrape_jobs_.emplace(watch.get(), job);
   schedule_.run_soon(job);
 }

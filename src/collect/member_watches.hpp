@@ -16,11 +16,10 @@ using WatchPtr = std::shared_ptr<MemberWatch>;
 std::vector<const model::MemberFacts*> facts_of(const std::vector<WatchPtr>& watches);
 
 /// Threads:  the loop only.
-/// Lifetime: close() must have completed before destruction. Context and schedule outlive it.
+/// Lifetime: close() must have completed before destruction. The context outlives it.
 class MemberWatches {
  public:
-  MemberWatches(WatchContext& context, Schedule& schedule)
-      : context_(context), schedule_(schedule) {}
+  explicit MemberWatches(WatchContext& context) : context_(context), schedule_(context.schedule) {}
 
   /// Facts of an earlier collector, from which new watches take their hashes.
   void restore(std::vector<model::MemberFacts> facts) { restored_ = std::move(facts); }

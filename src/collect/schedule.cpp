@@ -15,10 +15,19 @@ SteadyTime Timeline::to_slot(SteadyTime when) {
   return SteadyTime(slots * kSlot);
 }
 
-SteadyTime Timeline::next_tick(const Job& job, SteadyTime after) {
+int Timeline::factor_of(const Job& job) const {
+  if (job.paced == Paced::kNever) return 1;
+  return job.paced == Paced::kAsPulse ? slowdown_.pulse : slowdown_.others;
+}
+
+SteadyTime Timeline::next_tick(JobId id, const Job& job, SteadyTime after) const {
   const auto since_phase = after.time_since_epoch() - job.phase;
-  const auto ticks =
+  auto ticks =
       since_phase / job.interval + (since_phase % job.interval == Duration::zero() ? 0 : 1);
+  // The ids of one kind of job have a regular pattern, so their turns come from a hash.
+  const auto turn = static_cast<std::int64_t>((id * 0x9E3779B97F4A7C15U) >> 40U);
+  const int factor = factor_of(job);
+  while ((ticks + turn) % factor != 0) ++ticks;
   return SteadyTime(job.phase + ticks * job.interval);
 }
 
@@ -27,10 +36,10 @@ void Timeline::enqueue(JobId id, Job& job, SteadyTime when) {
   job.position = queue_.emplace(to_slot(when), id);
 }
 
-Timeline::JobId Timeline::add(Duration interval, Duration phase, SteadyTime now) {
+Timeline::JobId Timeline::add(Duration interval, Duration phase, SteadyTime now, Paced paced) {
   const JobId id = ++last_id_;
-  auto& job = jobs_.emplace(id, Job{interval, phase, {}, {}}).first->second;
-  enqueue(id, job, next_tick(job, now));
+  auto& job = jobs_.emplace(id, Job{interval, phase, paced, {}, {}}).first->second;
+  enqueue(id, job, next_tick(id, job, now));
   return id;
 }
 
@@ -39,6 +48,11 @@ void Timeline::remove(JobId id) {
   if (job == jobs_.end()) return;
   queue_.erase(job->second.position);
   jobs_.erase(job);
+}
+
+void Timeline::slow_down(Slowdown slowdown, SteadyTime now) {
+  slowdown_ = slowdown;
+  for (const auto& [id, job] : jobs_) bring_forward(id, next_tick(id, job, now));
 }
 
 void Timeline::bring_forward(JobId id, SteadyTime when) {
@@ -61,9 +75,9 @@ std::vector<Timeline::Due> Timeline::pop_due(SteadyTime now) {
     queue_.erase(queue_.begin());
     auto& job = jobs_.at(id);
     const auto scheduled = job.next;
-    const auto late = static_cast<std::uint64_t>((now - scheduled) / job.interval);
+    const auto late = static_cast<std::uint64_t>((now - scheduled) / job.interval / factor_of(job));
     due.push_back(Due{id, scheduled, late});
-    enqueue(id, job, next_tick(job, now + Duration(1)));
+    enqueue(id, job, next_tick(id, job, now + Duration(1)));
   }
   return due;
 }
@@ -77,10 +91,10 @@ Duration phase_of(std::string_view name, Duration interval) {
   return Duration(static_cast<std::int64_t>(hash % static_cast<std::uint64_t>(interval.count())));
 }
 
-Timeline::JobId Schedule::every(Duration interval, Duration phase, Job job) {
-  const auto id = timeline_.add(interval, phase, std::chrono::steady_clock::now());
+Timeline::JobId Schedule::every(Duration interval, Duration phase, Paced paced, Job job) {
+  const auto id = timeline_.add(interval, phase, std::chrono::steady_clock::now(), paced);
   jobs_.emplace(id, std::make_shared<Job>(std::move(job)));
-  timer_.cancel();
+  plan_wake_up();
   return id;
 }
 
@@ -91,21 +105,41 @@ void Schedule::cancel(Timeline::JobId id) {
 
 void Schedule::bring_forward(Timeline::JobId id, SteadyTime when) {
   timeline_.bring_forward(id, when);
-  timer_.cancel();
+  plan_wake_up();
 }
 
 void Schedule::run_soon(Timeline::JobId id) {
   timeline_.run_soon(id, std::chrono::steady_clock::now());
-  timer_.cancel();
+  plan_wake_up();
+}
+
+Stopwatch Schedule::time_request(Duration timeout) {
+  const auto now = std::chrono::steady_clock::now();
+  if (own_delay_->start(now)) plan_wake_up();
+  return {own_delay_, now, timeout, pace_.slack()};
+}
+
+void Schedule::plan_wake_up() {
+  if (std::min(timeline_.next(), own_delay_->next_beat()) < timer_.expiry()) timer_.cancel();
+}
+
+void Schedule::follow_pace(const std::vector<Timeline::Due>& due, SteadyTime now) {
+  const auto before = std::pair(pace_.requests(), pace_.is_overloaded());
+  if (due.empty() || !pace_.on_wake_up(due.size(), now - due.front().scheduled, now)) return;
+  if (pace_.requests() != before.first) timeline_.slow_down(pace_.requests(), now);
+  if (on_pace_ && std::pair(pace_.requests(), pace_.is_overloaded()) != before) on_pace_(pace_);
 }
 
 Task<> Schedule::run() {
   while (!stopped_) {
-    timer_.expires_at(timeline_.next());
+    timer_.expires_at(std::min(timeline_.next(), own_delay_->next_beat()));
     co_await timer_.async_wait(as_result);
     const asio::cancellation_state state = co_await asio::this_coro::cancellation_state;
     if (state.cancelled() != asio::cancellation_type::none) co_return;
-    const auto due = timeline_.pop_due(std::chrono::steady_clock::now());
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= own_delay_->next_beat()) own_delay_->beat(now, own_delay_.use_count() > 1);
+    const auto due = timeline_.pop_due(now);
+    follow_pace(due, now);
     auto slice_end = std::chrono::steady_clock::now() + std::chrono::milliseconds(2);
     for (const auto& tick : due) {
       const auto job = jobs_.find(tick.id);

@@ -7,14 +7,20 @@
 #include <map>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "collect/handshake_turns.hpp"
+#include "collect/pace.hpp"
 #include "collect/probe_budget.hpp"
+#include "collect/stopwatch.hpp"
 
 namespace etcdmon::collect {
+
+/// Which factor of a Slowdown stretches the interval of a job.
+enum class Paced : std::uint8_t { kNever, kAsPulse, kAsOthers };
 
 /// Computes when jobs are due, without a clock of its own. Times are rounded up to slots of 10 ms,
 /// so that jobs which are due at about the same time run together. A late job runs once and then
@@ -31,8 +37,11 @@ class Timeline {
   };
 
   /// Runs at all times t with t mod `interval` = `phase`, from `now` on.
-  JobId add(Duration interval, Duration phase, SteadyTime now);
+  JobId add(Duration interval, Duration phase, SteadyTime now, Paced paced = Paced::kNever);
   void remove(JobId id);
+  /// With a factor of n, a job keeps every nth of its runs. The jobs take turns, so that the load
+  /// stays even. Runs that are already planned are not postponed.
+  void slow_down(Slowdown slowdown, SteadyTime now);
   /// Moves the next run forward to `when`; later runs stay as they are.
   void bring_forward(JobId id, SteadyTime when);
 
@@ -50,16 +59,19 @@ class Timeline {
   struct Job {
     Duration interval;
     Duration phase;
+    Paced paced;
     SteadyTime next;
     Queue::iterator position;
   };
 
   void enqueue(JobId id, Job& job, SteadyTime when);
   static SteadyTime to_slot(SteadyTime when);
-  static SteadyTime next_tick(const Job& job, SteadyTime after);
+  int factor_of(const Job& job) const;
+  SteadyTime next_tick(JobId id, const Job& job, SteadyTime after) const;
 
   std::map<JobId, Job> jobs_;
   Queue queue_;
+  Slowdown slowdown_;
   SteadyTime last_start_;
   JobId last_id_ = 0;
 };
@@ -67,7 +79,8 @@ class Timeline {
 /// A phase in [0, interval) that only depends on `name`. Many names are distributed evenly.
 Duration phase_of(std::string_view name, Duration interval);
 
-/// Runs the jobs of a Timeline on a timer.
+/// Runs the jobs of a Timeline on a timer. It also knows how late the loop is: for each request
+/// (OwnDelay), and in general (Pace).
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() before destruction. What a job refers to outlives the job.
@@ -79,7 +92,7 @@ class Schedule {
   Schedule(const Schedule&) = delete;
   Schedule& operator=(const Schedule&) = delete;
 
-  Timeline::JobId every(Duration interval, Duration phase, Job job);
+  Timeline::JobId every(Duration interval, Duration phase, Paced paced, Job job);
   void cancel(Timeline::JobId id);
   void bring_forward(Timeline::JobId id, SteadyTime when);
   void run_soon(Timeline::JobId id);
@@ -87,10 +100,23 @@ class Schedule {
   Task<> run();
   void stop();
 
+  /// Call it directly before a request is sent.
+  Stopwatch time_request(Duration timeout);
+  const OwnDelay& own_delay() const { return *own_delay_; }
+  const Pace& pace() const { return pace_; }
+  /// `listener` is called when Pace::requests() or Pace::is_overloaded() has changed.
+  void on_pace(std::function<void(const Pace&)> listener) { on_pace_ = std::move(listener); }
+
   HandshakeTurns& handshakes() { return handshakes_; }
   ProbeBudget& probe_budget() { return probe_budget_; }
 
  private:
+  void plan_wake_up();
+  void follow_pace(const std::vector<Timeline::Due>& due, SteadyTime now);
+
+  std::shared_ptr<OwnDelay> own_delay_ = std::make_shared<OwnDelay>();  ///< with each Stopwatch
+  Pace pace_;
+  std::function<void(const Pace&)> on_pace_;
   HandshakeTurns handshakes_;
   ProbeBudget probe_budget_;
   Timer timer_;

@@ -57,6 +57,33 @@ TEST(Timeline, RunSoonStartsOneJobEvery2Milliseconds) {
   EXPECT_EQ(timeline.next(), SteadyTime(4s));
 }
 
+TEST(Timeline, ASlowdownThinsOutEachKindOfJobEvenly) {
+  Timeline timeline;
+  std::map<Timeline::JobId, Paced> kinds;
+  for (int cluster = 0; cluster < 600; ++cluster) {
+    for (const auto paced : {Paced::kAsPulse, Paced::kAsOthers, Paced::kNever})
+      kinds[timeline.add(1s, 0s, SteadyTime(1s), paced)] = paced;
+  }
+  const auto runs_at = [&](SteadyTime now) {
+    std::map<Paced, int> runs;
+    for (const auto& due : timeline.pop_due(now)) {
+      EXPECT_EQ(due.missed, 0U);
+      ++runs[kinds.at(due.id)];
+    }
+    return runs;
+  };
+  timeline.slow_down({.pulse = 2, .others = 3}, SteadyTime(1s));
+  EXPECT_EQ(runs_at(SteadyTime(1s)).at(Paced::kAsOthers), 600) << "they were already planned";
+  for (auto now = SteadyTime(2s); now < SteadyTime(8s); now += 1s) {
+    const auto runs = runs_at(now);
+    EXPECT_NEAR(runs.at(Paced::kAsPulse), 300, 30);
+    EXPECT_NEAR(runs.at(Paced::kAsOthers), 200, 30);
+    EXPECT_EQ(runs.at(Paced::kNever), 600);
+  }
+  timeline.slow_down({}, SteadyTime(7500ms));
+  EXPECT_EQ(runs_at(SteadyTime(8s)).at(Paced::kAsOthers), 600);
+}
+
 TEST(PhaseOf, IsStableAndInside) {
   EXPECT_EQ(phase_of("prod/8e9e05c52164694d", 10s), phase_of("prod/8e9e05c52164694d", 10s));
   for (const auto* name : {"a", "b", "c", ""}) {

@@ -47,10 +47,12 @@ MemberMetrics::MemberMetrics(MemberMetricsOptions options)
       node_(options_.data_dir),
       periods_(options_.scrape_interval, options_.probe_window, options_.page_stale_after) {
   probes_.fill(ProbeWindow(std::max(ProbeWindow::kWindow, options_.probe_window)));
-  // These windows have samples that the rules do not read, and only have to outlast a period.
-  const auto period = std::max<Duration>(kLongestPeriod, options_.page_stale_after);
-  for (const auto kind : {ProbeKind::kLinearizableRead, ProbeKind::kWrite})
-    probes_.at(static_cast<std::size_t>(kind)) = ProbeWindow(period + options_.probe_window);
+}
+
+void MemberMetrics::set_options(MemberMetricsOptions options) {
+  options_ = std::move(options);
+  periods_.set_intervals(options_.scrape_interval, options_.probe_window,
+                         options_.page_stale_after);
 }
 
 // The start time is computed from the host's wall clock, which may be set without a restart. So a
@@ -173,10 +175,9 @@ void MemberMetrics::on_node_page(std::string_view body, SteadyTime at) {
 }
 
 void MemberMetrics::on_probe(ProbeKind kind, Duration took, SteadyTime ended) {
-  constexpr std::chrono::milliseconds kSlowRead{100};
   if (kind == ProbeKind::kLinearizableRead) {
     regular_.reads.add(took, ended);
-    if (took > kSlowRead) regular_.slow_read_at = ended;
+    if (took > ProbeWindow::kSlow) regular_.slow_read_at = ended;
   }
   if (kind == ProbeKind::kWrite) regular_.writes.add(took, ended);
   on_sample(kind, took, ended);
@@ -198,6 +199,15 @@ bool MemberMetrics::needs_another_read(SteadyTime last_read, SteadyTime now) con
   constexpr std::chrono::seconds kPause{3};
   return regular_.slow_read_at && now - *regular_.slow_read_at < ProbeWindow::kShortWindow &&
          now - last_read >= kPause;
+}
+
+bool MemberMetrics::needs_samples(SteadyTime now) const {
+  constexpr double kRequestsOfUsedMember = 1;  // per second
+  const auto& reads = probes_.at(static_cast<std::size_t>(ProbeKind::kLinearizableRead));
+  const auto& writes = probes_.at(static_cast<std::size_t>(ProbeKind::kWrite));
+  const auto lately = now - ProbeWindow::kShortWindow;
+  return page_.view.recent.requests >= kRequestsOfUsedMember || !reads.window_of_p99(now) ||
+         reads.has_slow(lately, now) || writes.has_slow(lately, now);
 }
 
 bool MemberMetrics::is_page_fresh(SteadyTime now) const {

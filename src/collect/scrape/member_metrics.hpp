@@ -47,6 +47,9 @@ class MemberMetrics {
  public:
   explicit MemberMetrics(MemberMetricsOptions options = {});
 
+  /// Takes the intervals and windows of `options`.
+  void set_options(MemberMetricsOptions options);
+
   /// Where the connections to the member count their requests.
   const std::shared_ptr<OwnRequests>& own_requests() const { return clients_.own_requests; }
   LeaseCount& leases() { return clients_.leases; }
@@ -71,6 +74,9 @@ class MemberMetrics {
   /// Whether an additional linearizable read is due, if the last one ended at `last_read`. After a
   /// slow one, the five regular reads of a minute are too few for a reliable median.
   bool needs_another_read(SteadyTime last_read, SteadyTime now) const;
+  /// Whether the percentiles should be those of the last minute: clients use the member, a probe
+  /// was slow, or there are too few samples.
+  bool needs_samples(SteadyTime now) const;
 
   /// The metrics at `now`. Rates and quantiles are computed once for each page, not here.
   model::MemberView view(Now now, const std::optional<model::StatusSample>& status) const;

@@ -107,6 +107,19 @@ ProbeWindow::Quantiles ProbeWindow::quantiles_since(SteadyTime from) const {
   return {probes.size(), quantile(probes, 0.50), quantile(probes, 0.95), quantile(probes, 0.99)};
 }
 
+std::optional<Duration> ProbeWindow::window_of_p99(SteadyTime now) const {
+  if (times_.size() < kSamplesForP99) return std::nullopt;
+  const auto oldest = base_ + milliseconds(times_[times_.size() - kSamplesForP99]);
+  const Duration window = std::chrono::ceil<std::chrono::minutes>(now - oldest);
+  return window <= kWindow ? std::optional(window) : std::nullopt;
+}
+
+bool ProbeWindow::has_slow(SteadyTime from, SteadyTime to) const {
+  const auto slow = LogLinearBuckets::index_of(static_cast<std::uint64_t>(Duration(kSlow).count()));
+  const auto probes = std::span(buckets_).first(first_from(to)).subspan(first_from(from));
+  return std::ranges::any_of(probes, [slow](std::uint16_t bucket) { return bucket > slow; });
+}
+
 std::optional<SteadyTime> ProbeWindow::last_at() const {
   if (times_.empty()) return std::nullopt;
   return base_ + milliseconds(times_.back());

@@ -26,6 +26,8 @@ class ProbeWindow {
   static constexpr std::size_t kSamplesForP99 = 100;
   /// A probe that takes this long is shown in the percentiles, however few probes there are.
   static constexpr std::chrono::seconds kStall{1};
+  /// A probe that takes longer is slow.
+  static constexpr std::chrono::milliseconds kSlow{100};
   /// Beyond this the oldest are dropped.
   static constexpr std::size_t kMaxSamples = 12'000;
 
@@ -42,6 +44,10 @@ class ProbeWindow {
   const Quantiles& quantiles(SteadyTime now) const;
   /// Of the probes that ended at or after `from`, however few there are.
   Quantiles quantiles_since(SteadyTime from) const;
+  /// The whole minutes before `now` that hold kSamplesForP99 probes. nullopt: kWindow does not.
+  std::optional<Duration> window_of_p99(SteadyTime now) const;
+  /// Whether a probe that ended in [from, to) was slow.
+  bool has_slow(SteadyTime from, SteadyTime to) const;
   /// When the newest probe ended.
   std::optional<SteadyTime> last_at() const;
   /// In seconds, over the last kShortWindow; nullopt without a probe. `share`: 0.5 for the median.

@@ -49,6 +49,14 @@ ShortPeriods::ShortPeriods(Duration scrape_interval, Duration probe_window,
                            Duration page_stale_after)
     : interval_(scrape_interval), probe_window_(probe_window), stale_after_(page_stale_after) {}
 
+void ShortPeriods::set_intervals(Duration scrape_interval, Duration probe_window,
+                                 Duration page_stale_after) {
+  interval_ = scrape_interval;
+  probe_window_ = probe_window;
+  stale_after_ = page_stale_after;
+  valid_until_ = SteadyTime::min();
+}
+
 // Scrapes are late, fail, or are repeated during an incident, so pages cannot be counted.
 SteadyTime ShortPeriods::page_nearest_to(SteadyTime time) const {
   return *std::ranges::min_element(
@@ -93,6 +101,17 @@ bool ShortPeriods::is_current(std::optional<SteadyTime> page, Duration lifetime,
   return true;
 }
 
+// A quiet cluster gets few probes, so its window grows until it has enough for a P99. It never
+// grows into a slow time that is over.
+Duration ShortPeriods::window_of_samples(SteadyTime now, const ProbeWindows& probes) const {
+  const auto& reads = probes.at(static_cast<std::size_t>(ProbeKind::kLinearizableRead));
+  const auto& writes = probes.at(static_cast<std::size_t>(ProbeKind::kWrite));
+  const auto window = std::max(probe_window_, reads.window_of_p99(now).value_or(probe_window_));
+  const auto from = now - window;
+  const auto to = now - probe_window_;
+  return reads.has_slow(from, to) || writes.has_slow(from, to) ? probe_window_ : window;
+}
+
 void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const NodeMetrics& node) {
   const auto windows = model::now_windows(interval_);
   const auto slack = interval_ / 2;  // for scrapes that are late
@@ -114,11 +133,13 @@ void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const Node
   assign_host_traffic(node, is_current(node.last_at(), interval_ + slack, now), interval_ + slack,
                       values->last_interval);
 
+  const auto of_samples = window_of_samples(now, probes);
   for (std::size_t i = 0; i < kProbeKinds; ++i) {
     const auto& kind = probe_metrics()[i];
+    const auto window = kind.samples ? of_samples : probe_window_;
     ProbeWindow::Quantiles all;
     ProbeWindow::Quantiles last;
-    if (has_latency_[i]) all = probes[i].quantiles_since(now - probe_window_);
+    if (has_latency_[i]) all = probes[i].quantiles_since(now - window);
     if (all.count != 0) {
       // A probe stands for the intervals until the next one.
       last = probes[i].quantiles_since(
@@ -127,7 +148,7 @@ void ShortPeriods::update(SteadyTime now, const ProbeWindows& probes, const Node
         drop_unfounded(all.count, all);
         drop_unfounded(all.count, last);
       }
-      latencies.push_back(summary_of_probes(kind.operation, probe_window_, all));
+      latencies.push_back(summary_of_probes(kind.operation, window, all));
     }
     kind.assign(all, values->now);
     kind.assign(last, values->last_interval);

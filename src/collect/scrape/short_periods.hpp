@@ -19,6 +19,7 @@ class ShortPeriods {
  public:
   ShortPeriods(Duration scrape_interval, Duration probe_window, Duration page_stale_after);
 
+  void set_intervals(Duration scrape_interval, Duration probe_window, Duration page_stale_after);
   void on_restart() { pages_.clear(); }
   /// `series` has the page as its last row.
   void on_page(const Digest& digest, const series::MemberSeries& series, SteadyTime at);
@@ -33,6 +34,7 @@ class ShortPeriods {
 
  private:
   SteadyTime page_nearest_to(SteadyTime time) const;
+  Duration window_of_samples(SteadyTime now, const ProbeWindows& probes) const;
   void update(SteadyTime now, const ProbeWindows& probes, const NodeMetrics& node);
   bool is_current(std::optional<SteadyTime> page, Duration lifetime, SteadyTime now);
 

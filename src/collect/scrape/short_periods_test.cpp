@@ -205,6 +205,45 @@ TEST(ShortPeriods, ALateRowOfTheHistoryStillHasAStall) {
   }
 }
 
+TEST(ShortPeriods, TheWindowOfAQuietMemberGrowsToHoldAP99) {
+  CountingMember member;
+  const auto read = [&member](int count, Duration gap, Duration took = 2ms) {
+    for (int i = 0; i < count; ++i) {
+      member.wait(gap);
+      member.metrics().on_sample(ProbeKind::kLinearizableRead, took, member.now());
+    }
+    return member.metrics().view({member.now(), {}}, {}).latencies.front().window;
+  };
+  const auto needs_samples = [&member] { return member.metrics().needs_samples(member.now()); };
+  EXPECT_EQ(read(50, 500ms), 1min);
+  EXPECT_TRUE(needs_samples());
+  EXPECT_EQ(read(50, 500ms), 1min);
+  EXPECT_FALSE(needs_samples());
+  EXPECT_EQ(read(200, 5s), 9min);
+  EXPECT_NEAR(member.get(Period::kNow, Metric::kProbeReadP99).value_or(0), 0.002, 1e-4);
+
+  EXPECT_EQ(read(5, 500ms, 300ms), 8min);
+  EXPECT_TRUE(needs_samples());
+  EXPECT_NEAR(member.get(Period::kNow, Metric::kProbeReadP99).value_or(0), 0.3, 0.003);
+  EXPECT_EQ(read(13, 5s), 1min) << "the slow time is over";
+  EXPECT_FALSE(needs_samples());
+
+  member.scrape();
+  member.puts(1'000);
+  member.scrape();
+  EXPECT_TRUE(needs_samples());
+}
+
+TEST(ShortPeriods, FollowASlowerPace) {
+  CountingMember member;
+  member.metrics().set_options({.page_stale_after = 210s, .scrape_interval = 60s});
+  member.puts(600);
+  member.scrape(60s);
+  member.wait(55s);
+  for (const auto period : {Period::kNow, Period::kLastInterval})
+    EXPECT_EQ(member.get(period, Metric::kRequestRate), 10);
+}
+
 TEST(ShortPeriods, RulesDoNotReadAdditionalProbes) {
   CountingMember member;
   member.metrics().on_probe(ProbeKind::kLinearizableRead, 2ms, member.now());
