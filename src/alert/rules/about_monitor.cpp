@@ -53,6 +53,21 @@ std::vector<Rule> declare_rules_about_monitor() {
        .next = without_command("Fix the cause named in the alert. Rows that are still waiting "
                                "are then written automatically."),
        .relations = {.cause = kNoCause}},
+      // The start of a monitor with thousands of members may overload it for a minute.
+      {.name = kMonitorOverloaded,
+       .help = "The monitor lacks CPU time, and checks its clusters less often than configured.",
+       .tuning = after(2min, 1min),
+       .from_monitor = true,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "The monitor is overloaded.",
+                   .impact = "Cluster problems are detected later.",
+                   .past = {"The monitor was overloaded.",
+                            "Cluster problems may have been detected late."}},
+       .ended = {Condition::kNone,
+                 "The monitor is checking at the configured intervals again, after {duration}."},
+       .next = without_command("Raise the monitor's CPU limit. If it already uses a whole core, "
+                               "divide the clusters among several monitors."),
+       .relations = {.cause = kNoCause}},
       // A failover of PostgreSQL takes up to two minutes.
       {.name = kPostgresUnavailable,
        .help = "A monitor of the fleet cannot use PostgreSQL.",

@@ -17,6 +17,7 @@ inline constexpr std::string_view kChannelBroken = "ChannelBroken";
 inline constexpr std::string_view kFleetClockDiffers = "FleetClockDiffers";
 inline constexpr std::string_view kFleetConfigDiffers = "FleetConfigDiffers";
 inline constexpr std::string_view kHistoryDropped = "HistoryDropped";
+inline constexpr std::string_view kMonitorOverloaded = "MonitorOverloaded";
 inline constexpr std::string_view kPostgresUnavailable = "PostgresUnavailable";
 inline constexpr std::string_view kStandbyMissing = "StandbyMissing";
 inline constexpr std::string_view kStateNotSaved = "StateNotSaved";

@@ -4,7 +4,9 @@
 #include <chrono>
 #include <utility>
 
+#include "alert/rules/about_monitor.hpp"
 #include "app/cluster_options.hpp"
+#include "app/daemon/overload.hpp"
 #include "app/notifications.hpp"
 #include "async/when_all.hpp"
 #include "base/version.hpp"
@@ -86,6 +88,10 @@ void MonitoredClusters::index() {
 
 void MonitoredClusters::start() {
   runs_ = true;
+  schedule_.on_pace([this](const collect::Pace& pace) {
+    notifications_.monitor_alerts().set_findings(alert::kMonitorOverloaded,
+                                                 overload_findings(pace, settings_.monitoring));
+  });
   scope_.spawn("schedule", schedule_.run());
   scope_.spawn("huge pages", heap_.run());
   for (const auto& cluster : clusters_) start(*cluster);
@@ -144,7 +150,7 @@ ClusterMonitor* MonitoredClusters::find(std::string_view name) const {
 std::vector<notify::ClusterStatus> MonitoredClusters::statuses() {
   std::vector<model::ClusterViewPtr> views;
   for (const auto& cluster : clusters_) views.push_back(cluster->view());
-  const auto& monitoring = settings_.monitoring;
+  const auto monitoring = schedule_.pace().achieved(settings_.monitoring);
   const Duration interval = monitoring.pulse_interval > Milliseconds(0)
                                 ? monitoring.pulse_interval
                                 : monitoring.health_check_interval;
