@@ -251,8 +251,8 @@ run_part() {
       scripts/lint/tidy.sh --all
       ;;
     fuzz-*) fuzz_half "${1#fuzz-}" ;;
-    perf-monitor) measure detection alerting rules scraping cost_to_etcd parse status_api ;;
-    perf-scale) measure fleet largest dashboards growth history ;;
+    perf-monitor) measure detection alerting rules scraping parse status_api ;;
+    perf-scale) measure fleet largest overload dashboards growth history ;;
     perf-clients) measure calls ctl files bench bench_tls check_perf honesty ;;
     perf-control) CONTROL_MINUTES=${CONTROL_MINUTES:-45} measure control ;;
   esac

@@ -9,8 +9,8 @@ import argparse
 import sys
 import time
 
-from driver import (alerting, bench, burst, calls, change_log, check_perf, control, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, parse, past, previous, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
+from driver import (alerting, bench, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
+                    largest, overload, parse, past, previous, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
 from harness import Missing
 
 NUMBERS = {
@@ -23,14 +23,15 @@ NUMBERS = {
     "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
     "idle": (previous.measure_idle, "CPU for one idle cluster, beside that release and Prometheus"),
     "static": (static.measure, "CPU of the static program, against the package's: the benchmark, and a thousand members"),
-    "largest": (largest.measure, "CPU for ten thousand"),
+    "largest": (largest.measure, "health, detection and CPU with ten thousand"),
+    "overload": (overload.measure, "what a monitor says whose CPU limit is too small"),
     "largest_memory": (largest.measure_memory, "their memory after an hour"),
     "largest_page": (largest.measure_page, "the memory for reading their /metrics"),
     "dashboards": (dashboards.measure, "`/health` and the event loop with 200 clusters, 5 000 alerts and 500 open dashboards"),
     "burst": (burst.measure, "how long 5 000 alerts that begin at once hold the event loop"),
     "growth": (growth.measure, "what 10 and 100 times as many clusters, alerts and dashboards cost"),
     "scraping": (scraping.measure, "CPU of a scrape, against Prometheus"),
-    "cost_to_etcd": (scraping.measure_cost_to_etcd, "what a scrape costs etcd, against Prometheus"),
+    "cost_to_etcd": (cost_to_etcd.measure, "what all requests add to an idle etcd, beside the previous release and Prometheus"),
     "sampling": (sampling.measure, "what sampling the writes costs the member that is read"),
     "history": (history.measure, "what a thousand members cost in SQLite, PostgreSQL and TimescaleDB; questions"),
     "parse": (parse.measure, "reading a page, hot"),

@@ -4,9 +4,9 @@ import contextlib
 import http.client
 import time
 from pathlib import Path
-from typing import Iterator
+from typing import Dict, Iterator, Sequence
 
-from harness import wait_for
+from harness import etcds, wait_for
 
 from .measuring import Spread, scratch, window
 from .monitor import Monitor, config_file
@@ -26,15 +26,15 @@ def age(monitor: Monitor) -> float:
 
 
 @contextlib.contextmanager
-def watching(clusters: int, **monitoring: str) -> Iterator[Monitor]:
+def watching(clusters: int, real: Sequence[Dict] = (), **monitoring: str) -> Iterator[Monitor]:
     """A monitor that has found all clusters healthy."""
     with scratch() as top:
         folder = Path(top)
         half = clusters // 2
         with Sims(folder, half, MEMBERS) as one, Sims(folder, clusters - half, MEMBERS, first=half + 1) as other:
-            config = config_file(folder / "largest.yaml", one.configured() + other.configured(), None, **monitoring)
+            config = config_file(folder / "largest.yaml", [*one.configured(), *other.configured(), *real], None, **monitoring)
             with Monitor([f"--config={config}"], folder, read_stdout=False, name="largest") as monitor:
-                wait_for(lambda: healthy(monitor) == clusters, 120, "all clusters to be healthy", 0.5)
+                wait_for(lambda: healthy(monitor) == clusters, 120, "all clusters to be healthy", 2)
                 yield monitor
 
 
@@ -56,19 +56,30 @@ def download_metrics(monitor: Monitor) -> tuple[float, float, float]:
 def measure(quick: bool) -> Section:
     section = Section(
         "largest", "Ten thousand members in one process",
-        f"{CLUSTERS} clusters of {MEMBERS} simulated members, default cadences. CPU of the monitor's process over a minute that begins half a minute after "
-        "all are healthy. The monitor has two connections to each member, and the machine allows 20 000 to a process.",
+        f"{CLUSTERS} clusters of {MEMBERS} simulated members and a real cluster of three, with default settings. The measurement takes two minutes, and begins 30 s after "
+        "all clusters are healthy. Then a real follower is killed. The monitor has two connections to each member, and the machine allows 20,000 to a process.",
         quick=quick)
     clusters = CLUSTERS // (10 if quick else 1)
-    with watching(clusters) as monitor:
+    with scratch() as top, etcds.Cluster(etcds.versions()[-1], Path(top)) as real, watching(clusters, [{"name": "real", "endpoints": real.urls.split(",")}]) as monitor:
         ready = age(monitor)
         time.sleep(5 if quick else 30)
-        windows = [window([monitor.pid], 5) for _ in range(2 if quick else 12)]
-        still = healthy(monitor)
+        windows, counts = [], []
+        for _ in range(2 if quick else 12):
+            windows.append(window([monitor.pid], 10))
+            counts.append(healthy(monitor))
+        alerts = monitor.api.json("/api/v1/alerts?cluster=real")["alerts"]
+        victim = next(name for name in real.names if name != real.leader())
+        killed = real.kill(victim)
+        wait_for(lambda: monitor.members("real")[victim]["reach"] == "unreachable", 60, "the killed member to be seen", 0.05)
+        seen = time.monotonic() - killed
+        scrape_interval = monitor.api.json("/api/v1/metrics/current?cluster=real")["windows"]["rates_seconds"] / 3
     cores = Spread([w.cpu[0] / w.seconds * 100 for w in windows])
-    section.row(f"CPU of a core, {clusters * MEMBERS} members", "≤ 50 %", f"{cores.text(2)} %", cores.median <= 50)
-    section.row("clusters that are still shown as healthy", "all", f"{still} of {clusters}", still == clusters)
-    section.notes.append(f"All clusters were healthy {ready:.0f} s after the start.")
+    section.row(f"clusters that are shown as healthy, the fewest of {len(counts)} readings", "all", f"{min(counts)} of {clusters}", min(counts) == clusters)
+    section.row("member killed → API", "≤ 10 s", f"{seen:.2f} s", seen <= 10)
+    section.row("time between two scrapes of a member", "10 s", f"{scrape_interval:.0f} s", scrape_interval == 10)
+    section.row("CPU of the monitor", "≤ 50 %", f"{cores.text(2)} % of a core", cores.median <= 50)
+    section.notes.append(f"All clusters were healthy {ready:.0f} s after the start. Healthy in each reading: {counts}.")
+    section.notes += [alert["summary"] for alert in alerts]
     return section
 
 

@@ -1,15 +1,15 @@
-"""What a scrape costs us and Prometheus, on the same pages; and what it costs etcd."""
+"""What a scrape costs us and Prometheus, on the same pages."""
 
 import time
 from pathlib import Path
 from typing import List, Optional
 
-from harness import Http, Program, etcds, free_port, tool, wait_for
+from harness import Http, Program, free_port, tool, wait_for
 
 from .measuring import Spread, ratios, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section
-from .sims import Sims, load
+from .sims import Sims
 
 INTERVAL = 2
 CLUSTERS, MEMBERS = 20, 5
@@ -29,8 +29,7 @@ KEPT_BY_US = (
 
 
 class Prometheus(Program):
-    def __init__(self, folder: Path, targets: List[str], interval: float, keep: Optional[str] = None, copies: int = 1,
-                 rule_file: Optional[str] = None, alertmanager: Optional[str] = None):
+    def __init__(self, folder: Path, targets: List[str], interval: float, keep: Optional[str] = None, rule_file: Optional[str] = None, alertmanager: Optional[str] = None):
         folder = Path(folder)
         self.port = free_port()
         lines = ["global:", f"  scrape_interval: {interval}s", f"  scrape_timeout: {interval}s", f"  evaluation_interval: {interval}s"]
@@ -38,12 +37,10 @@ class Prometheus(Program):
             lines += [f"rule_files: ['{rule_file}']"]
         if alertmanager:
             lines += ["alerting:", "  alertmanagers:", f"  - static_configs: [{{targets: ['{alertmanager}']}}]"]
-        lines += ["scrape_configs:"]
-        for copy in range(copies):
-            lines += [f"- job_name: etcd{copy}", "  static_configs:", "  - targets:"]
-            lines += [f"    - {target}" for target in targets]
-            if keep:
-                lines += ["  metric_relabel_configs:", "  - source_labels: [__name__]", f"    regex: '{keep}'", "    action: keep"]
+        lines += ["scrape_configs:", "- job_name: etcd", "  static_configs:", "  - targets:"]
+        lines += [f"    - {target}" for target in targets]
+        if keep:
+            lines += ["  metric_relabel_configs:", "  - source_labels: [__name__]", f"    regex: '{keep}'", "    action: keep"]
         config = folder / "prometheus.yml"
         config.write_text("\n".join(lines) + "\n")
         data = folder / f"prometheus-{self.port}"
@@ -149,53 +146,3 @@ def as_fraction(spread: Spread) -> str:
 
 
 # --- what it costs etcd --------------------------------------------------------------------------
-
-COPIES = 50
-
-
-def measure_cost_to_etcd(quick: bool) -> Section:
-    section = Section(
-        "cost_to_etcd", "What a scrape costs etcd",
-        f"One real member, whose counters come from an earlier load, is scraped {COPIES} times a second: by a monitor that has it as {COPIES} clusters, "
-        f"and by Prometheus with {COPIES} jobs. The cost is etcd's CPU time for each page, less its idle CPU time. Prometheus requests gzip, "
-        "and the monitor does not.", quick=quick)
-    rounds, seconds = (2, 4) if quick else (5, 6)
-    with scratch() as top:
-        for version in etcds.versions():
-            folder = Path(top) / version.minor
-            folder.mkdir()
-            with etcds.Cluster(version, folder, members=1) as cluster:
-                load(cluster, folder, 3_000)
-                ours, theirs = [], []
-                for _ in range(rounds):
-                    time.sleep(0.5)
-                    rest = window(cluster.pids, seconds / 2).cpu[0] / (seconds / 2)
-                    ours.append(cost(cluster, rest, seconds, scraping_monitor(folder, many(cluster), "1s")))
-                    theirs.append(cost(cluster, rest, seconds, Prometheus(folder, [f"127.0.0.1:{cluster.ports['m1']}"], 1,
-                                                                          copies=COPIES)))
-            ratio = ratios(ours, theirs)
-            section.row(f"cost of a scrape to etcd {version.minor} ÷ Prometheus's", "≤ 0.85", ratio.text(2), ratio.median <= 0.85)
-            section.notes.append(f"etcd {version.name}, µs for each page: {Spread(ours).text(3)} for the monitor, {Spread(theirs).text(3)} for Prometheus.")
-    return section
-
-
-def many(cluster: etcds.Cluster) -> List[dict]:
-    return [{"name": f"copy{i}", "endpoints": [cluster.url("m1")]} for i in range(COPIES)]
-
-
-def pages_served(cluster: etcds.Cluster) -> float:
-    """By etcd's own count."""
-    for line in cluster.page("m1").decode().splitlines():
-        if line.startswith('promhttp_metric_handler_requests_total{code="200"}'):
-            return float(line.rsplit(" ", 1)[1])
-    raise ValueError("etcd does not count its pages")
-
-
-def cost(cluster: etcds.Cluster, rest: float, seconds: float, scraper: Program) -> float:
-    """Microseconds of etcd's CPU for a page; ends the scraper."""
-    with scraper:
-        time.sleep(4)
-        before = pages_served(cluster)
-        seen = window(cluster.pids, seconds)
-        pages = pages_served(cluster) - before
-    return (seen.cpu[0] - rest * seen.seconds) / pages * 1e6
