@@ -45,6 +45,7 @@ jobs:
             build/*/Testing/Temporary/LastTest.log
             build/coverage/report/
             build/fuzz/crashes/
+            build/matrix/
             build/perf/*.md
 
   matrix:

@@ -21,6 +21,7 @@ repairs       every repair of real clusters, on etcd 3.4 to 3.7
 faults        repairs during random faults
 calibration   the twenty metrics against independent measurements, on etcd 3.4 to 3.7
 explain       the diagnosis of real incidents
+score         how often the messages, `status`, incidents and `explain` name the true cause of random faults
 on-call       the notifications of a week on real clusters, and of an upgrade during incidents
 undelete      `ctl undelete` of a namespace, a definition and a Helm release on real Kubernetes
 deletions     a deleted namespace is saved on real Kubernetes, churn is not reported, and a write loop is named
@@ -156,6 +157,12 @@ run_part() {
       scripts/fetch/get-etcd-3.5.sh
       build_program
       /usr/bin/python3 -B tests/e2e/explain_test.py "$program"
+      ;;
+    score)
+      scripts/install-deps.sh --matrix
+      scripts/fetch/get-etcd-3.5.sh
+      build_program
+      /usr/bin/python3 -B tests/matrix/score.py --program "$program"
       ;;
     on-call)
       prepare_clusters

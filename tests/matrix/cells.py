@@ -3,6 +3,7 @@
 import importlib
 import pkgutil
 import random
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -10,6 +11,7 @@ from pathlib import Path
 import deployments
 import stories
 from rig import versions
+from scoring import sequence
 
 GROUPS = ("members", "network", "resources", "data", "operations")
 
@@ -43,6 +45,7 @@ class Cell:
     auto: bool = False
     seed: int | None = None  # of the overlap
     records: bool = False
+    sequence: Sequence = ()  # the steps of a part of the score, instead of a story
 
     @property
     def deployment(self):
@@ -50,7 +53,7 @@ class Cell:
 
     @property
     def story(self):
-        return all_stories()[self.name.partition("/")[2]]
+        return sequence.STORY if self.sequence else all_stories()[self.name.partition("/")[2]]
 
     @property
     def etcd(self):

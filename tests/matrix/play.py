@@ -19,6 +19,7 @@ from rig.monitor import WEBHOOK_PORT
 from rig.network import Network
 from rig.stage import Stage
 from rig.waiting import Repeating, poll, require
+from scoring import faults
 
 # Rates need two scrapes.
 WARM_UP = 22
@@ -127,6 +128,25 @@ def play(cell, deployment, record):
     read_final_state(stage)
 
 
+def play_sequence(cell, deployment, record, path):
+    stage = Stage(deployment, record)
+    record.members = [member.name for member in deployment.members]
+    deployment.start()
+    faults.prepare(stage)
+    receive_notifications(record)
+    Applications(deployment.members, record.requests, keys=60).add_service(deployment.members, (faults.SERVICE, faults.SERVICE_PASSWORD))
+    deployment.monitor.install()
+    record.began = time.time()
+    observe(stage)
+    with Repeating(lambda: record.save(path), 60):
+        later_looks = cell.story.play(stage, cell.sequence)
+        # The rest of the time has no faults, and would double the size of the recording.
+        shutil.copy(deployment.monitor.steps, path.with_suffix(".steps"))
+        for look in later_looks:
+            look.join()
+    record.ended = time.time()
+
+
 def main(options, path):
     cell, record = Cell(**options | {"program": Path(options["program"])}), Record(began=time.time())
 
@@ -143,9 +163,12 @@ def main(options, path):
     deployment = None
     try:
         deployment = cell.deployment(Network(folder), cell)
-        play(cell, deployment, record)
-        if cell.records:
-            shutil.copy(deployment.monitor.steps, path.with_suffix(".steps"))
+        if cell.sequence:
+            play_sequence(cell, deployment, record, path)
+        else:
+            play(cell, deployment, record)
+            if cell.records:
+                shutil.copy(deployment.monitor.steps, path.with_suffix(".steps"))
     except Exception as error:
         fail(error)
     record.save(path)

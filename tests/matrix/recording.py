@@ -45,8 +45,8 @@ def reduce(text, notes):
         before = step
 
 
-def keep(cell, record, steps):
-    """Replaces the recording of the cell's story. `steps` is the monitor's file."""
+def keep(cell, record, steps, file):
+    """Writes the recording to `file`. `steps` is the monitor's file."""
     notes = [(0, f"{cell.name}, etcd {cell.version} {cell.variant}".strip()), *((at, text.strip()) for at, text in record.notes if NOTE.match(text))]
     text = "".join(f"{line}\n" for line in reduce(steps.read_text(), notes))
-    (FOLDER / f"{cell.story.name}.gz").write_bytes(gzip.compress(text.encode(), mtime=0))
+    file.write_bytes(gzip.compress(text.encode(), mtime=0))

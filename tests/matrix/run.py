@@ -132,7 +132,7 @@ class Play:
 
     def keep_recording(self):
         if self.cell.records and self.result in (OK, KNOWN):
-            recording.keep(self.cell, self._record(), self._steps)
+            recording.keep(self.cell, self._record(), self._steps, recording.FOLDER / f"{self.cell.story.name}.gz")
 
     def _record(self):
         if self.path.exists():
@@ -174,14 +174,18 @@ def print_table(cells, plays):
         print(f"{story:22}{''.join(f'{result:13}' for result in row)}".rstrip())
 
 
+def require_namespaces():
+    if subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True).returncode:
+        sys.exit(f"{Path(sys.argv[0]).name}: cannot create namespaces; run it as root")
+
+
 def main():
     options, cells = parse_arguments()
     if options.list:
         for cell in cells:
             print(cell.name + (f": left out, {cell.left_out()}" if cell.left_out() else ""))
         return 0
-    if subprocess.run(["unshare", "--net", "--mount", "true"], capture_output=True).returncode:
-        sys.exit("run.py: cannot create namespaces; run it as root")
+    require_namespaces()
     failures = known.load()
     plays = [Play(cell, options.output, n, failures) for n in range(options.repeat) for cell in cells if not cell.left_out()]
     for play in plays if options.resume else ():

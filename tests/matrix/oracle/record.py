@@ -21,7 +21,7 @@ class Request(NamedTuple):
 
 
 class Fault(NamedTuple):
-    cause: str         # a key of causes.ACCEPTED
+    cause: str         # a key of causes.ACCEPTED; in a sequence, of scoring.faults.FAULTS
     members: list
     began: float
     ended: float
@@ -53,6 +53,19 @@ class Comparison(NamedTuple):
     until: float = 0
 
 
+class Look(NamedTuple):
+    """The views of the score, when they were asked about one fault."""
+    at: float
+    fault: float       # when it began
+    is_later: bool     # False: during the fault
+    status: dict
+    status_text: str
+    explain: dict
+    explain_text: str
+    alerts: list
+    incidents: list
+
+
 class Typed(NamedTuple):
     at: float
     host: str
@@ -81,6 +94,7 @@ class Record:
     statuses: list = field(default_factory=list)
     messages: list = field(default_factory=list)
     comparisons: list = field(default_factory=list)
+    looks: list = field(default_factory=list)
     typed: list = field(default_factory=list)
     followed: list = field(default_factory=list)
     restarts: list = field(default_factory=list)      # times at which the monitor was restarted
@@ -109,7 +123,7 @@ class Record:
     def load(cls, path):
         fields = json.loads(path.read_text())
         rows = {"faults": Fault, "requests": Request, "processes": Processes, "statuses": Seen, "messages": Seen,
-                "comparisons": Comparison, "typed": Typed, "followed": Followed}
+                "comparisons": Comparison, "looks": Look, "typed": Typed, "followed": Followed}
         return cls(**fields | {name: [row(*values) for values in fields[name]] for name, row in rows.items()})
 
 

@@ -34,8 +34,9 @@ def prefix_range(prefix):
 class Client:
     """Keeps its connection to one member, and its login, until a request fails."""
 
-    def __init__(self, member, timeout=TIMEOUT):
+    def __init__(self, member, timeout=TIMEOUT, login=None):
         self._member, self._timeout, self._connection, self._token = member, timeout, None, None
+        self._login = login  # a user and a password; None: root
         self.latency = None  # of the last request, without the connection and the login
 
     def call(self, path, **body):
@@ -43,10 +44,10 @@ class Client:
 
     def send(self, path, **body):
         """Returns the answer unparsed."""
-        password = self._member.deployment.root_password
+        user, password = self._login or ("root", self._member.deployment.root_password)
         try:
             if password and not self._token:
-                self._token = json.loads(self._post("auth/authenticate", {"name": "root", "password": password}))["token"]
+                self._token = json.loads(self._post("auth/authenticate", {"name": user, "password": password}))["token"]
             return self._post(path, body)
         except Failed:
             self._token = None
@@ -93,9 +94,14 @@ class Applications:
 
     PREFIX = "/app/"
 
-    def __init__(self, members, log):
-        self._log, self._numbers = log, itertools.count()
+    def __init__(self, members, log, keys=None):
+        """With a number of `keys`, the writers overwrite these. Otherwise each write creates a key."""
+        self._log, self._numbers = log, itertools.cycle(range(keys)) if keys else itertools.count()
         self._threads = [Repeating(partial(request, member, Client(member)), 1) for member in members for request in (self._write, self._read)]
+
+    def add_service(self, members, login):
+        """A second writer for each member, with its own user."""
+        self._threads += [Repeating(partial(self._write, member, Client(member, login=login)), 0.6) for member in members]
 
     def _write(self, member, client):
         key = f"{self.PREFIX}{next(self._numbers)}"

@@ -1,0 +1,148 @@
+#!/usr/bin/python3
+"""Stages a random sequence of faults on real etcd, and counts how often each view names the true cause. Needs root, and 21 minutes.
+
+examples:
+  score.py                       a new seed
+  score.py --seed 7 --list       the faults of a seed
+  score.py --seed 7 --resume     classify the answers of an earlier run again
+
+exit codes:
+  0  no answer is wrong, and at least 70 % are right
+  1  the goal is missed, the monitor crashed, or the rig could not finish
+  2  invalid arguments
+  3  the goal is missed, but the machine was overloaded
+"""
+
+import argparse
+import random
+import sys
+import textwrap
+import time
+from collections import Counter
+from pathlib import Path
+
+import overload
+import recording
+import schedule
+import transcript
+from cells import Cell
+from rig import versions
+from run import Play, require_namespaces
+from scoring import answers, replayed, sequence
+from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, label
+
+GOAL = 0.7
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("--seed", type=int, default=random.randrange(1_000_000), help="selects the faults, their members and the pauses (default: random)")
+    add("--faults", type=int, choices=range(1, 101), default=22, metavar="N", help="default: 22")
+    add("--parts", type=int, choices=range(1, 21), default=4, metavar="N", help="clusters that share the faults, side by side (default: 4)")
+    add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None), help="default: the newest")
+    add("--list", action="store_true", help="print the faults of each part")
+    add("--resume", action="store_true", help="keep the records of an earlier run with this seed")
+    add("--timeline", type=argparse.FileType(), metavar="FILE", help="classify the timeline of a replay instead; fails if an answer is wrong")
+    add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
+    add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts, recordings and logs")
+    options = parser.parse_args()
+    if not (options.list or options.timeline):
+        if not options.etcd:
+            parser.error("etcd is not installed; run scripts/install-deps.sh")
+        if not options.program.exists():
+            parser.error(f"{options.program} does not exist; run make build")
+    return options
+
+
+def describe(answer):
+    said = "\n".join(map(str, answer.said)) or "(nothing)"
+    heading = f"{label(answer.fault)}, {answer.view}{' ten minutes later' if answer.is_later else ''}: {answer.result}"
+    return f"{': '.join(filter(None, (heading, answer.reason)))}\n{textwrap.indent(said, '    ')}\n"
+
+
+def table(given):
+    rows = [("", *RESULTS, "share right")]
+    for view in (*VIEWS, "all"):
+        counts = Counter(answer.result for answer in given if view in (answer.view, "all"))
+        rows.append((view, *(counts[result] for result in RESULTS), f"{counts[RIGHT] / counts.total():.0%}" if counts else "-"))
+    return "".join(f"{view:10}{''.join(f'{value:>13}' for value in values)}\n" for view, *values in rows)
+
+
+def meets_goal(given):
+    counts = Counter(answer.result for answer in given)
+    return bool(counts) and not counts[WRONG] and counts[RIGHT] >= GOAL * counts.total()
+
+
+class Part(Play):
+    """The faults of one cluster."""
+
+    answers, errors, late_seconds = None, (), 0
+
+    def resume(self):
+        record = self._record()
+        if not record.error and record.late_seconds is not None:
+            self._judge(record)
+
+    def _judge(self, record):
+        self.answers, self.late_seconds = list(answers.answers_in(record)), record.late_seconds
+        self.errors = [*self._crashes(), *(record.error or "").strip().splitlines()[-1:]]
+        worst_first = sorted(self.answers, key=lambda answer: -RESULTS.index(answer.result))
+        self.path.with_suffix(".txt").write_text("".join(map(describe, worst_first)) + f"\n{transcript.render(record, ())}")
+        if self._steps.exists():
+            recording.keep(self.cell, record, self._steps, self.path.with_suffix(".gz"))
+
+
+def play_side_by_side(parts):
+    with overload.Probe() as probe:
+        for part in parts:
+            part.start()
+            time.sleep(schedule.START_INTERVAL)
+        while parts:
+            time.sleep(schedule.START_INTERVAL)
+            for part in [part for part in parts if part.has_ended()]:
+                parts.remove(part)
+                part.finish(probe.samples())
+
+
+def judge_timeline(timeline):
+    given = list(replayed.answers_in(timeline))
+    wrong = [answer for answer in given if answer.result == WRONG]
+    print("".join(map(describe, wrong)), end="")
+    # A timeline in another format, or without any cause, must not pass.
+    if not any(answer.result == RIGHT for answer in given):
+        sys.exit(f"score.py: none of the {len(given)} answers in the timeline is right")
+    return 1 if wrong else 0
+
+
+def main():
+    options = parse_arguments()
+    if options.timeline:
+        return judge_timeline(options.timeline.read())
+    drawn = sequence.draw(options.seed, options.faults, options.parts)
+    print(f"Seed {options.seed} (+: during the previous fault)")
+    for number, steps in enumerate(drawn, 1):
+        print(f"  part {number}: {' '.join('+' * step.joins + step.kind for step in steps)}", flush=True)
+    if options.list:
+        return 0
+    require_namespaces()
+    parts = [Part(Cell(f"secured/seed{options.seed}-part{number}", options.etcd, options.program.resolve(), records=True, sequence=steps),
+                  options.output, 0, ()) for number, steps in enumerate(drawn, 1)]
+    for part in parts if options.resume else ():
+        part.resume()
+    play_side_by_side([part for part in parts if part.answers is None])
+    given = [answer for part in parts for answer in part.answers]
+    print("\n" + "".join(describe(answer) for answer in given if answer.result == WRONG) + "\n" + table(given))
+    for part in parts:
+        print(f"{part.path.with_suffix('.txt')}: the scheduling delay was high in up to {part.late_seconds} of {overload.WINDOW} seconds")
+        print("".join(f"  FAILED: {error}\n" for error in part.errors), end="")
+    if any(part.errors for part in parts):
+        return 1
+    return 0 if meets_goal(given) else 3 if any(part.late_seconds > overload.TOLERATED for part in parts) else 1
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("\nscore.py: interrupted")
