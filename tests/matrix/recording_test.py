@@ -34,7 +34,7 @@ class Kept(unittest.TestCase):
             self.assertEqual({file.stem for file in recording.FOLDER.glob(pattern)}, set(all_stories()), f"see {recording.FOLDER}/README.md")
 
     def test_all_files_have_at_most_5_mb(self):
-        self.assertLessEqual(sum(file.stat().st_size for file in recording.FOLDER.iterdir()), 5_000_000)
+        self.assertLessEqual(sum(file.stat().st_size for file in recording.FOLDER.rglob("*.*")), 5_000_000)
 
 
 if __name__ == "__main__":

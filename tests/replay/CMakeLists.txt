@@ -1,6 +1,6 @@
 # Replays the recordings in tests/data/stories.
 etcdmon_test(replay_test SOURCES check_test.cpp known_differences.cpp moved_story.cpp pair_test.cpp reader.cpp reader_test.cpp replay.cpp
-             replay_test.cpp stories.cpp timeline.cpp
+             replay_test.cpp sequences_test.cpp stories.cpp timeline.cpp
              LIBS etcdmon_app nlohmann_json::nlohmann_json yaml-cpp ZLIB::ZLIB)
 target_include_directories(replay_test PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 
