@@ -67,6 +67,30 @@ TEST(DistributionDefaults, FollowFromTheFilesOfTheHost) {
     EXPECT_EQ(implied_settings(files, flags), expected);
 }
 
+TEST(DistributionDefaults, DoNotDependOnLineEndsQuotesOrComments) {
+  const std::string kubeadm = "/etc/kubernetes/pki/etcd/healthcheck-client.crt";
+  for (const std::string_view end : {"\n", "\r\n", "\r"}) {
+    for (const std::string_view item :
+         {"--election-timeout=2500", "\"--election-timeout=2500\"", "'--election-timeout=2500'",
+          "--election-timeout=\"2500\"", "--election-timeout=2500  # slow disks"}) {
+      const auto pod = fmt::format(
+          "spec:{0}  containers:{0}  - command:{0}    - etcd{0}    - {1}{0}"
+          "    # - --election-timeout=9000{0}",
+          end, item);
+      EXPECT_EQ(implied_settings({{kubeadm, ""}, {"/etc/kubernetes/manifests/etcd.yaml", pod}}, {}),
+                "|" + kubeadm + "||2.5s|16MiB")
+          << pod;
+    }
+    for (const std::string_view value : {"2500", " 2500 # slow disks", "\"2500\" # slow disks"}) {
+      const auto env = fmt::format(
+          "\uFEFFETCD_ELECTION_TIMEOUT={1}{0}ETCDCTL_CACERT=/ca{0}export ETCDCTL_CERT='/a #1'{0}"
+          "ETCDCTL_KEY=/key{0}#ETCD_ELECTION_TIMEOUT=9000{0}",
+          end, value);
+      EXPECT_EQ(implied_settings({{"/etc/etcd.env", env}}, {}), "systemd|/a #1||2.5s|16MiB") << env;
+    }
+  }
+}
+
 TEST(DistributionDefaults, FollowFromTheConfiguredDistribution) {
   const std::pair<std::string, std::string> table[] = {
       {"etcd: {endpoints: [a], distribution: k3s}", "k3s||http://{host}:2381/metrics|5s|64MiB"},

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <vector>
 
 #include "base/trim.hpp"
+#include "config/yaml.hpp"
 #include "distribution/detail/known.hpp"
 #include "distribution/presets.hpp"
 
@@ -14,16 +16,57 @@ namespace {
 
 using Found = Result<std::optional<LocalMember>>;
 
-// The rest of the last line that starts with `prefix`, without quotes. Empty: there is none.
-std::string_view value_after(std::string_view prefix, std::string_view text) {
+// Without a byte order mark, and with LF for CR. The empty lines that CRLF leaves do no harm.
+std::string with_plain_lines(std::string text) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
+  std::ranges::replace(text, '\r', '\n');
+  return text;
+}
+
+// Without its quotes, and without a comment after it.
+std::string_view unquoted_value(std::string_view text) {
+  if (text.starts_with('"') || text.starts_with('\''))
+    return text.substr(1, text.find(text.front(), 1) - 1);
+  return trim(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
+}
+
+// The last value of a variable in an environment file. Empty: there is none.
+std::string_view value_of_variable(std::string_view name, std::string_view text) {
+  constexpr std::string_view kExport = "export ";
   std::string_view value;
   while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    const auto line = trim(text.substr(0, end));
-    if (line.starts_with(prefix)) value = trim(line.substr(prefix.size()), " \"'");
-    text.remove_prefix(std::min(end + 1, text.size()));
+    auto line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    line = trim(line);
+    if (line.starts_with(kExport)) line.remove_prefix(kExport.size());
+    const auto equals = line.find('=');
+    if (equals != std::string_view::npos && trim(line.substr(0, equals)) == name)
+      value = unquoted_value(trim(line.substr(equals + 1)));
   }
   return value;
+}
+
+void add_scalars(const config::Node& node, std::vector<std::string_view>& scalars) {
+  if (node.children.empty()) scalars.emplace_back(node.text);
+  for (const auto& child : node.children) add_scalars(child, scalars);
+}
+
+// The value follows the flag in the same item of a list or in the next one, and a variable's value
+// follows its name. Empty: there is none, or the manifest is invalid.
+std::string election_timeout_of_pod(std::string_view manifest) {
+  constexpr std::string_view kFlag = "--election-timeout=";
+  const auto pod = config::parse_yaml(manifest);
+  std::vector<std::string_view> scalars;
+  if (pod) add_scalars(*pod, scalars);
+  std::string_view value;
+  std::string_view previous;
+  for (const auto scalar : scalars) {
+    if (scalar.starts_with(kFlag)) value = unquoted_value(scalar.substr(kFlag.size()));
+    if (previous == "--election-timeout" || previous == "ETCD_ELECTION_TIMEOUT") value = scalar;
+    previous = scalar;
+  }
+  return std::string(value);
 }
 
 // etcd does not start with more than 50 s.
@@ -43,15 +86,16 @@ Found absent_or_unreadable(const Error& error) {
 // The names of the certificates contain the host's name in the Ansible inventory, so only this
 // file tells them. Its template is roles/etcd/templates/etcd.env.j2.
 Found find_kubespray(const ReadFile& read_file) {
-  const auto text = read_file("/etc/etcd.env");
-  if (!text) return absent_or_unreadable(text.error());
+  const auto file = read_file("/etc/etcd.env");
+  if (!file) return absent_or_unreadable(file.error());
+  const auto text = with_plain_lines(*file);
   LocalMember member{
       .installer = "Kubespray",
       .distribution = detail::systemd().name,
-      .ca_file = std::string(value_after("ETCDCTL_CACERT=", *text)),
-      .cert_file = std::string(value_after("ETCDCTL_CERT=", *text)),
-      .key_file = std::string(value_after("ETCDCTL_KEY=", *text)),
-      .election_timeout = election_timeout_in(value_after("ETCD_ELECTION_TIMEOUT=", *text))};
+      .ca_file = std::string(value_of_variable("ETCDCTL_CACERT", text)),
+      .cert_file = std::string(value_of_variable("ETCDCTL_CERT", text)),
+      .key_file = std::string(value_of_variable("ETCDCTL_KEY", text)),
+      .election_timeout = election_timeout_in(value_of_variable("ETCD_ELECTION_TIMEOUT", text))};
   if (member.ca_file.empty() || member.cert_file.empty() || member.key_file.empty())
     return std::optional<LocalMember>();
   return std::optional(std::move(member));
@@ -75,7 +119,7 @@ Found find_kubeadm(const ReadFile& read_file) {
   ETCDMON_TRY(auto member, find_by_certificate(detail::kubeadm(), "kubeadm", read_file));
   if (!member) return member;
   if (const auto pod = read_file("/etc/kubernetes/manifests/etcd.yaml"))
-    member->election_timeout = election_timeout_in(value_after("- --election-timeout=", *pod));
+    member->election_timeout = election_timeout_in(election_timeout_of_pod(with_plain_lines(*pod)));
   return member;
 }
 
