@@ -1,6 +1,8 @@
 #include "net/mailer.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <memory>
 #include <utility>
 
@@ -9,18 +11,31 @@
 #include "base/base64.hpp"
 #include "base/printable_text.hpp"
 #include "net/detail/curl_thread.hpp"
+#include "net/percent_encoding.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::net {
 
 namespace {
+
+// libcurl would greet with the first label only, which strict servers reject. A slow name server
+// must not delay the other transfers or the end of the process, so the lookup has its own thread.
+std::string name_for_greeting() {
+  constexpr std::chrono::milliseconds kLookupWithin{500};
+  static const auto& lookup =
+      *new std::shared_future<std::string>(std::async(std::launch::async, os::full_host_name));
+  return lookup.wait_for(kLookupWithin) == std::future_status::ready ? lookup.get()
+                                                                     : os::host_name();
+}
 
 // Runs on the curl thread; the closure owns the data that it refers to.
 void prepare(const Mail& mail, detail::Transfer& transfer, CURL* handle) {
   const bool implicit = mail.security == SmtpSecurity::kImplicit;
   const auto host =
       mail.server.find(':') == std::string::npos ? mail.server : fmt::format("[{}]", mail.server);
+  const auto hello = mail.hello.empty() ? percent_encoded(name_for_greeting()) : mail.hello;
   const auto url =
-      fmt::format("{}://{}:{}/{}", implicit ? "smtps" : "smtp", host, mail.port, mail.hello);
+      fmt::format("{}://{}:{}/{}", implicit ? "smtps" : "smtp", host, mail.port, hello);
   detail::set_option(handle, CURLOPT_URL, url.c_str());
   detail::set_option(handle, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
   if (mail.security != SmtpSecurity::kNone)

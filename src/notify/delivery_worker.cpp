@@ -301,6 +301,7 @@ void DeliveryWorker::record_health(LaneState& lane, const Outcome& outcome) {
   ++health.failed;
   health.last_failed = now;
   health.last_error = outcome.why;
+  health.refused = outcome.refused;
   const bool first = !health.failing_since;
   if (first) health.failing_since = now;
   if (outcome.kind == Outcome::Kind::kRejected) {
@@ -321,6 +322,7 @@ void DeliveryWorker::record_health(LaneState& lane, const Outcome& outcome) {
 void DeliveryWorker::record_delivery(ChannelHealth& health) {
   health.last_delivered = clock_.now().wall;
   health.broken = false;
+  health.refused.clear();
   if (std::exchange(health.failing_since, std::nullopt))
     logger_.info("notifications are being delivered again", {{"channel", health.channel}});
 }

@@ -12,6 +12,7 @@
 #include "notify/email/mail_document.hpp"
 #include "notify/email/mail_sender.hpp"
 #include "notify/testing/samples.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::test {
 namespace {
@@ -105,6 +106,7 @@ TEST_F(EmailTest, ItIsSentWithStartTlsAndALogin) {
     const auto mail = received();
     EXPECT_EQ(mail["user"], "monitor");
     EXPECT_EQ(mail["tls"], true);
+    EXPECT_EQ(mail["hello"], os::full_host_name());
     EXPECT_EQ(mail["from"], "etcd-monitor@example.com");
     EXPECT_EQ(mail["to"], (json{"ops-team@example.com", "sre-team@example.com"}));
   }
@@ -137,7 +139,9 @@ TEST_F(EmailTest, TextAndHtmlHaveTheAlertAndAGroupIsOneThread) {
 
 TEST_F(EmailTest, AServerWithoutTlsIsUsedOnlyIfAllowed) {
   use("bare");
-  expect_refused(Kind::kRetry, 0, "does not offer STARTTLS");
+  expect_refused(
+      Kind::kRetry, 0,
+      "does not offer STARTTLS; to send without encryption, set `alerts.email.tls: none`");
   options_.tls = notify::EmailTls::kNone;
   options_.username.clear();
   EXPECT_TRUE(send().delivered());
@@ -148,6 +152,15 @@ TEST_F(EmailTest, ACertificateOfAnUnknownAuthorityIsRefused) {
   const net::test::Authority other("other authority");
   options_.ca_file = folder_.write("other.pem", other.pem());
   expect_refused(Kind::kRetry, 0, "certificate");
+  expect_refused(Kind::kRetry, 0, "set `alerts.email.ca_file`");
+}
+
+TEST_F(EmailTest, TheWrongKindOfTlsNamesTheSetting) {
+  options_.tls = notify::EmailTls::kImplicit;
+  expect_refused(Kind::kRetry, 0, "set `alerts.email.tls: starttls`");
+  options_.tls = notify::EmailTls::kNone;
+  options_.username.clear();
+  expect_refused(Kind::kRetry, 530, "set `alerts.email.tls: starttls`");
 }
 
 TEST_F(EmailTest, AWrongPasswordIsRetried) {
@@ -240,6 +253,7 @@ TEST_F(EmailTest, AnUnknownRecipientDoesNotAffectTheOthers) {
   EXPECT_EQ(outcome.kind, Kind::kRejected);
   EXPECT_THAT(outcome.why, testing::AllOf(HasSubstr("unknown@example.com: "), HasSubstr("550"),
                                           Not(HasSubstr("ops-team"))));
+  EXPECT_THAT(outcome.refused, testing::ElementsAre("unknown@example.com"));
   EXPECT_EQ(received()["to"], json{"ops-team@example.com"});
 }
 

@@ -95,7 +95,7 @@ class Alertmanager final : public Channel {
                                              now + kMissedResends * options_.resend_every);
     std::vector<Task<Result<net::HttpReply>>> posts;
     for (const auto& url : options_.urls) {
-      auto request = json_request(Secret(url + "/api/v2/alerts"), body);
+      auto request = json_request(Secret(alertmanager_push_url(url)), body);
       request.user = options_.username;
       request.password = options_.password;
       posts.push_back(dependencies_.send(std::move(request), deadline));
@@ -138,6 +138,13 @@ const config::Schema& AlertmanagerOptions::schema() {
 
 std::vector<config::ValidationError> AlertmanagerOptions::check() const {
   return check_required(enabled, {{"urls", urls.empty()}});
+}
+
+std::string alertmanager_push_url(std::string_view url) {
+  constexpr std::string_view kPath = "/api/v2/alerts";
+  while (url.ends_with('/')) url.remove_suffix(1);
+  if (url.ends_with(kPath)) url.remove_suffix(kPath.size());
+  return fmt::format("{}{}", url, kPath);
 }
 
 std::string alertmanager_push_body(const std::vector<NotifiedAlert>& alerts,

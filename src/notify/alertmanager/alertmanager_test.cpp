@@ -26,5 +26,10 @@ TEST(Alertmanager, FiringAlertsEndUnlessTheyAreSentAgain) {
   EXPECT_EQ(corrected.at(0).at("endsAt"), corrected.at(0).at("startsAt"));
 }
 
+TEST(Alertmanager, AUrlMayEndWithASlashOrThePathOfTheApi) {
+  for (const std::string end : {"", "/", "//", "/api/v2/alerts", "/api/v2/alerts/"})
+    EXPECT_EQ(alertmanager_push_url("http://am:9093/am" + end), "http://am:9093/am/api/v2/alerts");
+}
+
 }  // namespace
 }  // namespace etcdmon::notify

@@ -57,6 +57,11 @@ ValueError host_error(const std::string& text) {
              : ValueError("is not a valid host name");
 }
 
+ValueError server_error(const std::string& text) {
+  if (text.empty() || parse_mail_server(text, 1)) return std::nullopt;
+  return "is not a valid host name; use smtp.example.com or smtp.example.com:25";
+}
+
 ValueError token_url_error(const std::string& url) {
   if (url.empty()) return std::nullopt;
   constexpr std::string_view kHttp = "http://";
@@ -125,6 +130,9 @@ class Recipients {
     Outcome result{.kind = is_temporary ? Outcome::Kind::kRetry : Outcome::Kind::kRejected,
                    .status = status_,
                    .why = truncated(std::move(why_), kMaxWhy)};
+    if (left_.size() < count_) {
+      for (const auto& [recipient, reason] : left_) result.refused.push_back(recipient);
+    }
     if (waiting().size() < count_) result.undelivered = std::move(left_);
     return result;
   }
@@ -218,8 +226,10 @@ const config::Schema& EmailOptions::schema() {
   using config::field;
   static const auto kSchema = channel_schema<T>(
       "Send alerts by email.",
-      {field("smtp_server", &T::smtp_server, "Host name of the mail server.").rule(host_error),
-       field("smtp_port", &T::smtp_port, "Port of the mail server.").min(1),
+      {field("smtp_server", &T::smtp_server, "Mail server: `host` or `host:port`.")
+           .rule(server_error),
+       field("smtp_port", &T::smtp_port, "Port of the mail server, unless `smtp_server` has one.")
+           .min(1),
        field("tls", &T::tls,
              "auto: implicit TLS on port 465, STARTTLS on other ports; the server must support it. "
              "none: no encryption."),
@@ -232,7 +242,7 @@ const config::Schema& EmailOptions::schema() {
        field("password", &T::password, "Password of that user.").env_named("SMTP_PASSWORD"),
        field("oauth2", &T::oauth2,
              "Log in as `username` with an OAuth2 access token (XOAUTH2) instead of a password."),
-       field("hello", &T::hello, "Host name to send in EHLO. Empty: this host's name.")
+       field("hello", &T::hello, "Host name to send in EHLO. Empty: this host's full name.")
            .rule(host_error),
        field("from", &T::from,
              "Address of the sender: `etcd-monitor@example.com`, or `etcd monitor "
@@ -256,7 +266,9 @@ std::vector<config::ValidationError> EmailOptions::check() const {
 }
 
 std::string email_warning(const EmailOptions& options) {
-  if (options.password.empty() || to_lower(options.smtp_server) != "smtp.office365.com") return {};
+  const auto server = parse_mail_server(options.smtp_server, options.smtp_port);
+  if (options.password.empty() || !server || to_lower(server->host) != "smtp.office365.com")
+    return {};
   return "Exchange Online is turning off password authentication: use `oauth2` instead";
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/testing/design_tokens.hpp"
+#include "notify/email/mail_document.hpp"
 #include "notify/email/mail_html.hpp"
 #include "notify/email/mail_sender.hpp"
 #include "notify/email/mailbox.hpp"
@@ -65,6 +66,30 @@ TEST(Email, APasswordForExchangeOnlineGetsAWarning) {
   EXPECT_EQ(email_warning(options), "");
   options.password = Secret("secret");
   EXPECT_THAT(email_warning(options), HasSubstr("use `oauth2`"));
+}
+
+TEST(Email, TheServerMayHaveAPort) {
+  using enum net::SmtpSecurity;
+  const struct {
+    const char* text;
+    const char* host;
+    int port;
+    net::SmtpSecurity security;
+  } table[] = {{"mail", "mail", 587, kStartTls},     {"mail:25", "mail", 25, kStartTls},
+               {"mail:465", "mail", 465, kImplicit}, {"fd00::25", "fd00::25", 587, kStartTls},
+               {"[::1]", "::1", 587, kStartTls},     {"[::1]:25", "::1", 25, kStartTls}};
+  EmailOptions options;
+  options.from = "etcd-monitor@example.com";
+  for (const auto& [text, host, port, security] : table) {
+    options.smtp_server = text;
+    const auto mail = mail_through(options);
+    EXPECT_EQ(mail.server, host);
+    EXPECT_EQ(mail.port, port) << text;
+    EXPECT_EQ(mail.security, security) << text;
+  }
+  for (const auto* const text : {"mail:", "mail:0", "mail:smtp", "mail:70000", ":25", "[::1",
+                                 "smtp://mail", "smtp://mail:25", "ann@mail"})
+    EXPECT_FALSE(parse_mail_server(text, 587)) << text;
 }
 
 TEST(Email, TheHtmlHasTheColoursOfTheDashboard) {

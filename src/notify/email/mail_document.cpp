@@ -1,6 +1,8 @@
 #include "notify/email/mail_document.hpp"
 
+#include <algorithm>
 #include <array>
+#include <charconv>
 #include <ctime>
 
 #include <fmt/format.h>
@@ -41,11 +43,10 @@ std::string date_text(WallTime now) {
                      utc.tm_hour, utc.tm_min, utc.tm_sec);
 }
 
-net::SmtpSecurity security_of(const EmailOptions& options) {
-  switch (options.tls) {
+net::SmtpSecurity security_of(EmailTls tls, std::uint16_t port) {
+  switch (tls) {
     case EmailTls::kAuto:
-      return options.smtp_port == kImplicitTlsPort ? net::SmtpSecurity::kImplicit
-                                                   : net::SmtpSecurity::kStartTls;
+      return port == kImplicitTlsPort ? net::SmtpSecurity::kImplicit : net::SmtpSecurity::kStartTls;
     case EmailTls::kStartTls:
       return net::SmtpSecurity::kStartTls;
     case EmailTls::kImplicit:
@@ -58,11 +59,29 @@ net::SmtpSecurity security_of(const EmailOptions& options) {
 
 }  // namespace
 
+std::optional<MailServer> parse_mail_server(std::string_view text, std::uint16_t port) {
+  auto host = text;
+  const auto colon = text.rfind(':');
+  if (colon != std::string_view::npos &&
+      (std::ranges::count(text, ':') == 1 || text.substr(0, colon).ends_with(']'))) {
+    host = text.substr(0, colon);
+    const auto* const end = text.data() + text.size();
+    const auto [last, error] = std::from_chars(text.data() + colon + 1, end, port);
+    if (error != std::errc{} || last != end || port == 0) return std::nullopt;
+  }
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  if (host.empty() || host.find_first_of(" \t\r\n/@[]") != std::string_view::npos)
+    return std::nullopt;
+  return MailServer{std::string(host), port};
+}
+
 net::Mail mail_through(const EmailOptions& options) {
+  const auto server =
+      parse_mail_server(options.smtp_server, options.smtp_port).value_or(MailServer());
   constexpr std::array kAuth = {"", "PLAIN", "LOGIN"};
-  net::Mail mail{.server = options.smtp_server,
-                 .port = options.smtp_port,
-                 .security = security_of(options),
+  net::Mail mail{.server = server.host,
+                 .port = server.port,
+                 .security = security_of(options.tls, server.port),
                  .user = options.username,
                  .password = options.password,
                  .auth = kAuth.at(static_cast<std::size_t>(options.auth)),

@@ -1,6 +1,8 @@
 // notify/email/mail_document.hpp: a mail with a text and an HTML part.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +19,14 @@ struct MailDocument {
   std::string text;
   std::string html;
 };
+
+struct MailServer {
+  std::string host;
+  std::uint16_t port = 0;
+};
+/// Reads "host", "host:25", "::1" or "[::1]:25". `port` applies if the text has none.
+/// nullopt: the text is none of these.
+std::optional<MailServer> parse_mail_server(std::string_view text, std::uint16_t port);
 
 /// Server, login and sender of the options, without recipients and message.
 net::Mail mail_through(const EmailOptions& options);

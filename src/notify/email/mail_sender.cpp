@@ -31,6 +31,28 @@ Duration token_lifetime(const nlohmann::json& answer) {
       static_cast<std::int64_t>(std::clamp(seconds.get<double>(), 0.0, kLongestSeconds)));
 }
 
+// Empty: the failure has nothing to do with TLS.
+std::string_view tls_fix(const net::Mail& mail, const net::MailReply& reply) {
+  using enum net::SmtpSecurity;
+  constexpr int kMustUseTls = 530;
+  constexpr int kPortWithImplicitTls = 465;
+  const auto says = [&reply](std::string_view text) {
+    return reply.error.message.find(text) != std::string::npos;
+  };
+  if (says("its certificate is not accepted") || says("CA cert"))
+    return "set `alerts.email.ca_file` to the CA that signed the server's certificate, and "
+           "`smtp_server` to a name in that certificate";
+  if (says("does not offer STARTTLS"))
+    return "to send without encryption, set `alerts.email.tls: none`";
+  if (mail.security == kImplicit && reply.error.cause == Cause::kTls)
+    return "if this port uses STARTTLS, set `alerts.email.tls: starttls`";
+  if (mail.security == kNone && reply.code == kMustUseTls)
+    return "if the server requires encryption, set `alerts.email.tls: starttls`";
+  if (mail.security != kImplicit && mail.port == kPortWithImplicitTls && reply.code == 0)
+    return "port 465 usually needs `alerts.email.tls: implicit`";
+  return reply.error.cause == Cause::kTls ? "check `alerts.email.tls` and the port" : "";
+}
+
 }  // namespace
 
 Result<AccessToken> parse_access_token(const net::HttpReply& reply, const Secret& client_secret) {
@@ -87,7 +109,9 @@ Task<net::MailReply> MailSender::send(net::Mail mail, Deadline deadline) {
     mail.auth = "XOAUTH2";
     mail.access_token = token_;
   }
-  auto reply = co_await mailer_.send(std::move(mail), deadline);
+  auto reply = co_await mailer_.send(mail, deadline);
+  if (const auto fix = tls_fix(mail, reply); !reply.ok && !fix.empty())
+    reply.error.message += fmt::format("; {}", fix);
   // It may have been revoked, or lack a permission that has been granted since.
   if (!reply.ok && reply.error.code == ErrorCode::kUnauthenticated) token_ = {};
   co_return reply;

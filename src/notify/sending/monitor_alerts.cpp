@@ -10,6 +10,7 @@
 #include "alert/rules/about_monitor.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
+#include "model/texts.hpp"
 #include "os/machine.hpp"
 
 namespace etcdmon::notify {
@@ -21,6 +22,9 @@ using namespace std::chrono_literals;
 // After an outage of the network, all channels recover within this time.
 constexpr std::chrono::minutes kSettled{1};
 constexpr std::chrono::minutes kConfirmWithin{5};
+
+constexpr std::string_view kBeforeRefused = "The mail server refuses ";
+constexpr std::string_view kAfterRefused = ". The other recipients still receive alerts.";
 
 std::vector<alert::ActiveRule> active_rules_about_monitor() {
   std::vector<alert::ActiveRule> rules;
@@ -39,16 +43,28 @@ model::Advice test_of_channel(const std::string& name, const alert::EtcdAccess& 
           .touches = "nothing: it sends a test message"};
 }
 
+std::string describe_failure(const ChannelHealth& health, Duration lasted) {
+  if (!health.refused.empty())
+    return fmt::format("{}{}{}", kBeforeRefused, model::join_names(health.refused), kAfterRefused);
+  const auto minutes = std::chrono::floor<std::chrono::minutes>(lasted);
+  if (minutes < 1min) return fmt::format("Alerts are not reaching {}.", health.channel);
+  return fmt::format("Alerts have not reached {} for {}.", health.channel, human_duration(minutes));
+}
+
+// After a restart, only the saved alert says that the channel works for the other recipients.
+std::vector<std::string> refused_in(std::string_view summary) {
+  if (!summary.starts_with(kBeforeRefused) || !summary.ends_with(kAfterRefused)) return {};
+  summary.remove_prefix(kBeforeRefused.size());
+  return {std::string(summary.substr(0, summary.rfind(kAfterRefused)))};
+}
+
 alert::Finding finding_about(const ChannelHealth& health, const alert::ChannelFilter& filter,
                              const alert::EtcdAccess& access, Now now) {
   const auto& name = health.channel;
   const auto lasted = now.wall - health.failing_since.value_or(now.wall);
-  const auto minutes = std::chrono::floor<std::chrono::minutes>(lasted);
   return {.subject = name,
           .severity = alert::severity_if_broken(filter),
-          .summary = minutes < 1min ? fmt::format("Alerts are not reaching {}.", name)
-                                    : fmt::format("Alerts have not reached {} for {}.", name,
-                                                  human_duration(minutes)),
+          .summary = describe_failure(health, lasted),
           .detail = health.last_error.empty() ? "" : "The last error: " + health.last_error,
           .labels = {{"channel", name}},
           .since = now.steady - lasted,
@@ -72,8 +88,10 @@ std::vector<ChannelHealth> MonitorAlerts::restore(const AlertNotifier::Saved& sa
   for (const auto& [id, record] : engine_.state()) {
     const auto& alert = record.alert;
     if (alert.rule != alert::kChannelBroken) continue;
-    broken.push_back(
-        {.channel = alert.subject, .broken = true, .failing_since = alert.pending_since});
+    broken.push_back({.channel = alert.subject,
+                      .broken = true,
+                      .failing_since = alert.pending_since,
+                      .refused = refused_in(alert.summary)});
     broken_.insert(alert.subject);
   }
   avoided_ = broken_;
@@ -101,7 +119,9 @@ void MonitorAlerts::set_channels(const std::vector<ChannelHealth>& channels) {
   std::vector<alert::Finding> findings;
   for (const auto& health : channels) {
     const bool failed_lately = health.last_failed && now.wall - *health.last_failed < kSettled;
-    if (health.failing_since || failed_lately) unreliable.insert(health.channel);
+    // The other recipients can tell the one who is refused.
+    const bool reaches_some = !health.refused.empty();
+    if ((health.failing_since || failed_lately) && !reaches_some) unreliable.insert(health.channel);
     if (!health.broken) continue;
     broken.insert(health.channel);
     findings.push_back(finding_about(health, notifier_.router().options().filter_of(health.channel),

@@ -125,6 +125,17 @@ TEST_F(MonitorAlertsTest, ABrokenChannelIsOneMessageAndItsRecoveryAnother) {
   EXPECT_THAT(messages(1h), IsEmpty());
 }
 
+TEST_F(MonitorAlertsTest, OneRefusedRecipientIsReportedToTheOthers) {
+  start({"email"});
+  fail("email");
+  health_.front().refused = {"ann@example.com"};
+  EXPECT_THAT(messages(20min), ElementsAre("email: The mail server refuses ann@example.com. The "
+                                           "other recipients still receive alerts."));
+  start({"email"});
+  EXPECT_THAT(messages(1h), IsEmpty());
+  EXPECT_THAT(alerts_->active()->front()->summary, HasSubstr("refuses ann@example.com. The"));
+}
+
 TEST_F(MonitorAlertsTest, TheTestOfAChannelUsesTheMonitorsFile) {
   invocations_->config_file = "/srv/my monitor.yaml";
   start({"slack", "email"});

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <ctime>
+#include <netdb.h>
 #include <string>
 #include <sys/random.h>
 #include <unistd.h>
@@ -17,6 +18,19 @@ std::string host_name() {
   std::array<char, 256> name{};
   if (::gethostname(name.data(), name.size() - 1) != 0) return {};
   return name.data();
+}
+
+std::string full_host_name() {
+  auto name = host_name();
+  if (name.empty() || name.find('.') != std::string::npos) return name;
+  addrinfo hints{};
+  hints.ai_flags = AI_CANONNAME;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(name.c_str(), nullptr, &hints, &found) != 0) return name;
+  const std::string canonical = found->ai_canonname == nullptr ? "" : found->ai_canonname;
+  ::freeaddrinfo(found);
+  // /etc/hosts may list the name as an alias of localhost.localdomain.
+  return canonical.starts_with(name + ".") ? canonical : name;
 }
 
 std::string random_bytes(std::size_t count) {

@@ -28,6 +28,14 @@ std::string host_name() {
                                                                            : "";
 }
 
+std::string full_host_name() {
+  std::array<wchar_t, 256> name{};
+  DWORD size = name.size();
+  return ::GetComputerNameExW(ComputerNameDnsFullyQualified, name.data(), &size)
+             ? to_utf8(name.data())
+             : host_name();
+}
+
 Uptime read_uptime() {
   constexpr auto kKey =
       LR"(SYSTEM\CurrentControlSet\Control\Session Manager\Memory Management\PrefetchParameters)";

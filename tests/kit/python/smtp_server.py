@@ -5,7 +5,7 @@ smtp_server.py CERTIFICATE KEY PASSWORD
 
 Prints one line of JSON with the ports: "starttls" (login required, after STARTTLS), "open" (STARTTLS, no login), "implicit"
 (TLS from the start, login required), "bare" (no TLS at all), "silent" (accepts connections, and sends nothing). Then prints
-a line for each accepted mail: {"server", "from", "to", "user", "tls", "data"}. Refuses recipients unknown@… for good, later@…
+a line for each accepted mail: {"server", "hello", "from", "to", "user", "tls", "data"}. Refuses recipients unknown@… for good, later@…
 temporarily, and the data of senders spam@…. Serves until its standard input ends.
 
 "oauth2" is like "starttls", but accepts only XOAUTH2, as Exchange Online does. "issuer" is its token endpoint (HTTPS), for the
@@ -66,7 +66,7 @@ class Handler:
         if envelope.mail_from.startswith("spam@"):
             return "554 we do not like it"
         login = session.auth_data.decode() if session.auth_data else ""
-        print(json.dumps({"server": self.name, "from": envelope.mail_from, "to": envelope.rcpt_tos, "user": login,
+        print(json.dumps({"server": self.name, "hello": session.host_name, "from": envelope.mail_from, "to": envelope.rcpt_tos, "user": login,
                           "tls": session.ssl is not None, "data": envelope.content.decode(),
                           "token": getattr(session, "token", None)}), flush=True)
         if envelope.mail_from.startswith("revoke@"):
