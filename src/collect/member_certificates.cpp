@@ -46,6 +46,7 @@ void MemberCertificates::update() {
   add_metrics_certificate(shown, before);
   const auto& tls = context_.options.tls;
   if (tls && tls->own_certificate()) add(CertificateFacts::kOwn, *tls->own_certificate());
+  if (shown && shown->authority) add(CertificateFacts::kAuthority, *shown->authority);
 }
 
 void MemberCertificates::on_connected() {

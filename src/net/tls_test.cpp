@@ -97,6 +97,17 @@ TEST_F(Tls, ConnectsAndShowsTheCertificate) {
   EXPECT_LT(left, 70min);
 }
 
+TEST_F(Tls, OnlyTheAuthorityThatSignedTheCertificateIsShown) {
+  const Authority unused("an old CA");
+  const TlsPeer peer({.identity = authority_.issue()});
+  const auto both = folder_.write("both.pem", unused.pem() + authority_.pem());
+  const auto authority =
+      hello(context({.ca_file = both}), peer.port()).certificates.at(0).authority;
+  ASSERT_NE(authority, nullptr);
+  EXPECT_EQ(authority->subject, "CN=the CA");
+  EXPECT_EQ(hello(context(trusting(unused)), peer.port()).certificates.at(0).authority, nullptr);
+}
+
 TEST_F(Tls, ChecksNamesToo) {
   const TlsPeer peer({.identity = authority_.issue()});
   EXPECT_EQ(hello(context(trusting(authority_)), peer.port(), "localhost").text, "hello");
@@ -248,7 +259,9 @@ TEST_F(Tls, SessionsAreResumedAndShared) {
     for (int i = 0; i < 3; ++i) {
       const auto outcome = hello(tls, peer.port());
       EXPECT_EQ(outcome.text, "hello");
-      EXPECT_EQ(outcome.certificates.size(), 1U);
+      ASSERT_EQ(outcome.certificates.size(), 1U);
+      ASSERT_NE(outcome.certificates[0].authority, nullptr);
+      EXPECT_EQ(outcome.certificates[0].authority->subject, "CN=the CA");
     }
     EXPECT_EQ(peer.handshakes(), 3);
     EXPECT_EQ(peer.resumed(), 2);

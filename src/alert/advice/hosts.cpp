@@ -39,6 +39,16 @@ Advice renew_certificate(const AdviceCase& about) {
         .command = "openssl x509 -noout -subject -dates -in " + shell_word(about.access.cert_file),
         .touches = "nothing"};
   }
+  if (about.subject == model::CertificateFacts::kAuthority) {
+    const auto& file = about.access.ca_file;
+    return {.text =
+                "Renew the CA certificate. Give it to all members and clients, including this "
+                "monitor, and restart the members one at a time.",
+            .host = about.access.monitor_host,
+            .command =
+                file.empty() ? "" : "openssl x509 -noout -subject -dates -in " + shell_word(file),
+            .touches = file.empty() ? "" : "nothing"};
+  }
   const auto* const member = member_in(about);
   // After a restart of the monitor, it knows no member while all certificates have expired.
   if (member == nullptr) {

@@ -49,14 +49,17 @@ bool is_at_risk(const ClusterView& cluster) {
 // The certificate that a finding names; nullptr if it is not known.
 const model::CertificateFacts* certificate_of(std::string_view subject,
                                               const ClusterView& cluster) {
+  const model::CertificateFacts* first = nullptr;
   for (const auto& member : cluster.observation.members) {
     for (const auto& certificate : member.certificates) {
-      const bool is_own = subject == certificate.where;
-      if (is_own || subject == fmt::format("{} {}", subject_of(member), certificate.where))
-        return &certificate;
+      const bool is_named = subject == certificate.where ||
+                            subject == fmt::format("{} {}", subject_of(member), certificate.where);
+      // While the CA is being replaced, the members have different ones.
+      if (is_named && (first == nullptr || certificate.not_after < first->not_after))
+        first = &certificate;
     }
   }
-  return nullptr;
+  return first;
 }
 
 // The other members reached it before the monitor lost them too, and have not reported again yet.

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 namespace {
 
 // A verdict names the member and the use of its certificate: "infra3 client url". Only the
-// monitor's own certificate belongs to no member.
+// monitor's own certificate and the CA belong to no member.
 bool has_expired(const model::Verdict& verdict, const model::Observation& seen) {
   return std::ranges::any_of(seen.members, [&](const model::MemberFacts& member) {
     if (!verdict.member.none() && verdict.member != member.entry.id) return false;
@@ -54,6 +54,7 @@ void expired_certificates(const RuleInput& input, std::vector<Finding>& findings
 std::string describe_certificate(std::string_view subject) {
   using model::CertificateFacts;
   if (subject == CertificateFacts::kOwn) return "This monitor's client certificate for";
+  if (subject == CertificateFacts::kAuthority) return "The CA certificate of";
   const bool of_metrics = subject.ends_with(CertificateFacts::kMetricsUrl);
   const auto use = of_metrics ? CertificateFacts::kMetricsUrl : CertificateFacts::kClientUrl;
   return fmt::format("The TLS certificate of {}{} of", of_metrics ? "the metrics URL of " : "",

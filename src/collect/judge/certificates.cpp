@@ -29,6 +29,17 @@ std::string describe_expiry(Duration left) {
                      human_duration(whole < hours(48) ? whole : whole - whole % hours(24)));
 }
 
+std::string describe_use(const CheckContext& context, const Subject& subject,
+                         std::string_view where) {
+  if (where == CertificateFacts::kOwn)
+    return fmt::format("This monitor's client certificate for {}", context.input.cluster());
+  if (where == CertificateFacts::kAuthority)
+    return fmt::format("The CA certificate of {}", context.input.cluster());
+  return fmt::format("The TLS certificate of {}{}",
+                     where == CertificateFacts::kMetricsUrl ? "the metrics URL of " : "",
+                     context.input.name_of(subject));
+}
+
 }  // namespace
 
 bool has_expired_certificate(const Subject& subject, WallTime now) {
@@ -47,25 +58,19 @@ void report_certificates(const CheckContext& context, VerdictCollector& verdicts
       const auto life = certificate.not_after - certificate.not_before;
       const bool early = now < certificate.not_before;
       if (!early && left > std::min<Duration>(kCertificateExpiresSoon, life / kSoonPart)) continue;
-      // The monitor's own certificate is used at every member, but is one finding.
-      const bool own = certificate.where == CertificateFacts::kOwn;
-      const auto what = own ? std::string(CertificateFacts::kOwn)
-                            : fmt::format("{} {}", subject.label, certificate.where);
+      // The monitor's own certificate and the CA are used at every member, but are one finding.
+      const bool is_shared = certificate.where == CertificateFacts::kOwn ||
+                             certificate.where == CertificateFacts::kAuthority;
+      const auto what =
+          is_shared ? certificate.where : fmt::format("{} {}", subject.label, certificate.where);
       const bool very_soon = left <= std::min<Duration>(kExpiresVerySoon, life / kVerySoonPart);
       const auto severity = early || very_soon ? Severity::kCritical : Severity::kWarning;
       verdicts.add(
           {Check::kCertificateExpiry,
            severity,
-           own ? MemberId{} : subject.facts->entry.id,
+           is_shared ? MemberId{} : subject.facts->entry.id,
            what,
-           fmt::format("{} {}.",
-                       own ? fmt::format("This monitor's client certificate for {}",
-                                         context.input.cluster())
-                           : fmt::format("The TLS certificate of {}{}",
-                                         certificate.where == CertificateFacts::kMetricsUrl
-                                             ? "the metrics URL of "
-                                             : "",
-                                         context.input.name_of(subject)),
+           fmt::format("{} {}.", describe_use(context, subject, certificate.where),
                        early ? "is not valid yet" : describe_expiry(left)),
            fmt::format("{}, valid from {} to {}: subject {}, issued by {}.", certificate.where,
                        to_rfc3339(certificate.not_before), to_rfc3339(certificate.not_after),

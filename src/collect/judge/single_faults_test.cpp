@@ -85,6 +85,11 @@ TEST_F(SingleFaults, Certificates) {
   }
   cluster.run(1);
   EXPECT_EQ(cluster.problems(), "CertificateExpiry(our client certificate)");
+  for (std::size_t i = 0; i < 3; ++i) facts(i).certificates[0].where = "certificate authority";
+  cluster.run(1);
+  EXPECT_EQ(cluster.problems(), "CertificateExpiry(certificate authority)");
+  EXPECT_THAT(cluster.verdict(Check::kCertificateExpiry, "certificate authority").summary,
+              HasSubstr("The CA certificate of "));
 }
 
 TEST_F(SingleFaults, ADelayedMemberStillNamesAClearedAlarm) {

@@ -82,6 +82,13 @@ std::vector<Certificate> to_certificates(const STACK_OF(X509) * chain) {
   return certificates;
 }
 
+std::shared_ptr<const Certificate> first_expiring_authority(const STACK_OF(X509) * chain) {
+  const auto all = to_certificates(chain);
+  if (all.size() < 2) return nullptr;
+  return std::make_shared<const Certificate>(
+      *std::ranges::min_element(all.begin() + 1, all.end(), {}, &Certificate::not_after));
+}
+
 Result<std::vector<X509Ptr>> parse_certificates(std::string_view pem) {
   ERR_clear_error();
   const BioPtr in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));

@@ -1,6 +1,7 @@
 // net/detail/certificate.hpp: converts OpenSSL's certificates to plain values, and reads PEM.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,8 @@ namespace etcdmon::net::detail {
 
 Certificate to_certificate(X509* certificate);
 std::vector<Certificate> to_certificates(const STACK_OF(X509) * chain);
+/// The CA of a chain that expires first. Null: the chain has only the peer's own certificate.
+std::shared_ptr<const Certificate> first_expiring_authority(const STACK_OF(X509) * chain);
 
 /// Every certificate of a PEM text, in its order. Errors: kInvalidArgument, without a file name, if
 /// there is none or one is invalid.

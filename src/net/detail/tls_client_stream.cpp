@@ -62,20 +62,27 @@ struct TlsClientStream::Callbacks {
   // Stores the session. With TLS 1.3 this happens while reading, after the handshake.
   static int new_session(SSL* ssl, SSL_SESSION* session) {
     TlsClientStream* stream = stream_of(ssl);
-    stream->context_->keep_session(stream->server_, SslSessionPtr(session), stream->generation_);
+    stream->context_->keep_session(stream->server_, {SslSessionPtr(session), stream->authority_},
+                                   stream->generation_);
     return 1;
   }
 
   static int verify(int accepted, X509_STORE_CTX* store) {
-    if (accepted == 1) return 1;
     const auto* ssl = static_cast<const SSL*>(
         X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
     TlsClientStream* stream = stream_of(ssl);
-    stream->certificates_ = to_certificates(X509_STORE_CTX_get0_untrusted(store));
+    // The server's own certificate is checked last, and the dates only in a complete chain.
+    const int error = X509_STORE_CTX_get_error(store);
+    const bool has_chain = accepted == 1 ? X509_STORE_CTX_get_error_depth(store) == 0
+                                         : error == X509_V_ERR_CERT_HAS_EXPIRED ||
+                                               error == X509_V_ERR_CERT_NOT_YET_VALID;
+    stream->authority_ =
+        has_chain ? first_expiring_authority(X509_STORE_CTX_get0_chain(store)) : nullptr;
+    if (accepted == 1) return 1;
+    stream->set_certificates(X509_STORE_CTX_get0_untrusted(store));
     if (X509* refused = X509_STORE_CTX_get_current_cert(store); refused != nullptr) {
-      stream->refused_ =
-          std::make_unique<Refused>(X509_STORE_CTX_get_error(store),
-                                    X509_STORE_CTX_get_error_depth(store), to_certificate(refused));
+      stream->refused_ = std::make_unique<Refused>(error, X509_STORE_CTX_get_error_depth(store),
+                                                   to_certificate(refused));
     }
     return 0;
   }
@@ -99,9 +106,15 @@ TlsClientStream::TlsClientStream(Socket socket, const asio::ip::tcp::endpoint& p
   set_server_name(options);
   if (!options.alpn.empty()) offer(options.alpn);
   if (!options.resume) context_->forget_session(server_);
-  if (SSL_SESSION* session = context_->session(server_); session != nullptr) {
-    SSL_set_session(ssl_.get(), session);
+  if (const auto* const session = context_->session(server_); session != nullptr) {
+    SSL_set_session(ssl_.get(), session->native.get());
+    authority_ = session->authority;
   }
+}
+
+void TlsClientStream::set_certificates(const STACK_OF(X509) * chain) {
+  certificates_ = to_certificates(chain);
+  if (!certificates_.empty()) certificates_.front().authority = authority_;
 }
 
 void TlsClientStream::set_server_name(const ConnectOptions& options) {
@@ -134,7 +147,7 @@ TlsClientStream::Step TlsClientStream::shake_hands(std::string_view doing) {
   const int result = SSL_do_handshake(ssl_.get());
   if (result == 1) {
     established_ = true;
-    certificates_ = to_certificates(SSL_get_peer_cert_chain(ssl_.get()));
+    set_certificates(SSL_get_peer_cert_chain(ssl_.get()));
     return Step::kDone;
   }
   const int error = SSL_get_error(ssl_.get(), result);

@@ -44,6 +44,7 @@ class TlsClientStream final : public TlsStream {
   };
 
   void set_server_name(const ConnectOptions& options);
+  void set_certificates(const STACK_OF(X509) * chain);
   void offer(const std::vector<std::string>& protocols);
   TlsFailure diagnose(int ssl_error) const;
   Error explain_failure(std::string_view doing, int ssl_error) override;
@@ -54,6 +55,7 @@ class TlsClientStream final : public TlsStream {
   std::string server_;       // key in the session cache: "host:port"
   std::string server_name_;  // the verified name
   std::unique_ptr<Refused> refused_;
+  std::shared_ptr<const Certificate> authority_;
 };
 
 }  // namespace etcdmon::net::detail

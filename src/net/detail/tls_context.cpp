@@ -92,12 +92,13 @@ Result<void> OpensslClientContext::load_authorities(SSL_CTX* context) const {
   return {};
 }
 
-SSL_SESSION* OpensslClientContext::session(const std::string& server) const {
+const OpensslClientContext::Session* OpensslClientContext::session(
+    const std::string& server) const {
   const auto found = sessions_.find(server);
-  return found == sessions_.end() ? nullptr : found->second.get();
+  return found == sessions_.end() ? nullptr : &found->second;
 }
 
-void OpensslClientContext::keep_session(const std::string& server, SslSessionPtr session,
+void OpensslClientContext::keep_session(const std::string& server, Session session,
                                         std::uint64_t generation) {
   if (generation != generation_) return;
   if (sessions_.size() >= kMaxSessions && !sessions_.contains(server)) sessions_.clear();

@@ -32,9 +32,14 @@ class OpensslClientContext final : public TlsContext, private ReloadableFiles {
   /// Number of contexts so far. A session is only valid with the context that created it, since its
   /// certificate was verified with the authorities of that time.
   std::uint64_t generation() const { return generation_; }
+  /// A resumed handshake verifies nothing, so the CA of the full one is kept with its session.
+  struct Session {
+    SslSessionPtr native;
+    std::shared_ptr<const Certificate> authority;
+  };
   /// The session to resume with this server; nullptr: none.
-  SSL_SESSION* session(const std::string& server) const;
-  void keep_session(const std::string& server, SslSessionPtr session, std::uint64_t generation);
+  const Session* session(const std::string& server) const;
+  void keep_session(const std::string& server, Session session, std::uint64_t generation);
   void forget_session(const std::string& server) { sessions_.erase(server); }
 
  private:
@@ -54,7 +59,7 @@ class OpensslClientContext final : public TlsContext, private ReloadableFiles {
   TlsOptions options_;
   Loaded loaded_;
   std::uint64_t generation_ = 0;
-  std::unordered_map<std::string, SslSessionPtr> sessions_;
+  std::unordered_map<std::string, Session> sessions_;
 };
 
 }  // namespace etcdmon::net::detail
