@@ -54,8 +54,13 @@ Result<void> check_and_migrate(Database& database) {
   return detail::migrate(database, detail::state_steps());
 }
 
+Error monitor_is_starting() {
+  return {ErrorCode::kAborted, "the monitor has not finished starting", Cause::kLocal};
+}
+
 Result<void> check_same_version(Database& database) {
   ETCDMON_TRY(const auto version, detail::version_of(database));
+  if (version == 0) return monitor_is_starting();
   if (version == static_cast<std::int64_t>(detail::state_steps().size())) return {};
   return Error{ErrorCode::kFailedPrecondition,
                "the running monitor has a different version than this command", Cause::kLocal};
@@ -421,6 +426,8 @@ Result<std::unique_ptr<StateStore>> StateStore::open(const Options& options) {
   if (!exclusive) {
     ETCDMON_TRY(const auto origin, read_origin(options.path));
     if (!origin.copied_from.empty()) return is_standby(options.path, origin.copied_from);
+    std::error_code unknown;
+    if (!std::filesystem::exists(options.path, unknown) && !unknown) return monitor_is_starting();
   }
   if (exclusive && options.path != kMemory)
     detail::set_aside_foreign_log(options.path, tables->clock->now().wall);

@@ -97,7 +97,7 @@ class WithoutDatabaseNightly(LeaseCase):
         status, problem = self.silence(self.a)
         self.assertEqual(status, 503)
         self.assertIn("provisional", problem["detail"])
-        self.assertIn("provisional", self.a.command("token", "revoke", "early").stderr)
+        self.assertRegex(self.a.command("token", "revoke", "early").stderr, "(?s)provisional.*run this command on the standby too")
         self.wait("the alert", lambda: self.receiver.pages()["PostgresUnavailable"], 150)
         gate.open()
         self.wait("it to stand by", self.a.stands_by, 40)

@@ -10,6 +10,7 @@
 #include "kit/command.hpp"
 #include "kit/manual_clock.hpp"
 #include "kit/temp_dir.hpp"
+#include "store/fleet/state_copy.hpp"
 #include "store/state_file.hpp"
 #include "store/state_writer.hpp"
 
@@ -179,6 +180,15 @@ TEST_F(StateStoreTest, ACommandChangesRecordsOfARunningMonitor) {
   const auto alone = StateStore::open({.path = path(), .monitor_may_run = true});
   ASSERT_TRUE(alone);
   EXPECT_FALSE((*alone)->is_monitor_running());
+}
+
+TEST_F(StateStoreTest, ACommandDoesNotCreateTheFileOfAMonitorThatIsStarting) {
+  const auto starting = store::StateCopy::open(path());
+  ASSERT_TRUE(starting);
+  const auto command = StateStore::open({.path = path(), .monitor_may_run = true});
+  ASSERT_FALSE(command);
+  EXPECT_EQ(command.error().code, ErrorCode::kAborted) << command.error().message;
+  EXPECT_FALSE(std::filesystem::exists(path()));
 }
 
 TEST_F(StateStoreTest, TheAuditLogIsReadNewestFirst) {

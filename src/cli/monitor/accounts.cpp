@@ -72,13 +72,24 @@ Result<std::unique_ptr<store::StateStore>> open_store(const AccountOptions& opti
     return usage_error(
         "authentication is off. Set `api.auth.enabled: true` in the configuration (--config) and "
         "restart the monitor, or specify its data directory with --storage-directory");
-  return store::StateStore::open({.path = path, .monitor_may_run = true});
+  // The first monitor of a fleet waits for the lease before it creates the file.
+  constexpr std::chrono::seconds kMonitorStartsWithin{45};
+  const auto deadline = std::chrono::steady_clock::now() + kMonitorStartsWithin;
+  for (bool is_first = true;; is_first = false) {
+    auto store = store::StateStore::open({.path = path, .monitor_may_run = true});
+    if (store || store.error().code != ErrorCode::kAborted) return store;
+    if (std::chrono::steady_clock::now() >= deadline)
+      return command_error("{}; see its log", store.error().message);
+    if (is_first) fmt::print(stderr, "Waiting for the monitor to start...\n");
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
 }
 
 // Saves the record with its entry in the audit log, and prints `done` when it has taken effect.
 // `result`: further members of the JSON output.
-Result<Exit> save(const AccountOptions& options, Kind kind, store::StateStore& store,
-                  store::Change change, std::string_view done, json result = json::object()) {
+Result<Exit> save(const AccountOptions& options, Kind kind,
+                  std::unique_ptr<store::StateStore> store, store::Change change,
+                  std::string_view done, json result = json::object()) {
   const auto now = SystemClock{}.now().wall;
   change.audit.push_back({.at = now,
                           .who = login_name(),
@@ -86,8 +97,10 @@ Result<Exit> save(const AccountOptions& options, Kind kind, store::StateStore& s
                           .remote = "this machine",
                           .what = fmt::format("{} {}", noun_of(kind), options.command),
                           .target = options.name()});
-  if (auto saved = store.save(change); !saved) return saved.error();
-  if (store.is_monitor_running()) {
+  if (auto saved = store->save(change); !saved) return saved.error();
+  const bool is_monitor_running = store->is_monitor_running();
+  store.reset();  // a monitor that is starting needs the lock
+  if (is_monitor_running) {
     // The next command of a script may already use the account.
     std::this_thread::sleep_for(2 * api::kAccountInterval);
     fmt::print(stderr, "{}\n", done);
@@ -96,7 +109,12 @@ Result<Exit> save(const AccountOptions& options, Kind kind, store::StateStore& s
     fmt::print(stderr, "{} No monitor is running with {}; the change applies when one starts.\n",
                done, path);
   }
-  warn_if_provisional(options.settings(), now);
+  const bool ends_access = !change.remove.empty() || options.command == "passwd";
+  if (warn_if_provisional(options.settings(), now) && ends_access)
+    print_warning(
+        "until then, the standby still accepts the old {}: run this command on the standby too. "
+        "That works once it monitors on its own, 30 seconds after it has lost PostgreSQL",
+        kind == Kind::kUser ? "password" : "token");
   if (!options.accounts().enabled)
     fmt::print(
         stderr,
@@ -179,23 +197,23 @@ Result<Exit> add_user(const NewAccountOptions& options) {
   if (auto free = not_in_settings(options, Kind::kUser); !free) return free.error();
   ETCDMON_TRY(auto roles, wanted_roles(options));
   ETCDMON_TRY(auto hash, new_password());
-  ETCDMON_TRY(const auto store, open_store(options));
+  ETCDMON_TRY(auto store, open_store(options));
   ETCDMON_TRY(const auto known, find(*store, Kind::kUser, options.name()));
   if (known) return usage_error("user {} already exists", options.name());
   const User user{.name = options.name(), .password = std::move(hash), .roles = std::move(roles)};
-  return save(options, Kind::kUser, *store, {.put = {record_of(user)}},
+  return save(options, Kind::kUser, std::move(store), {.put = {record_of(user)}},
               fmt::format("User {} added ({}).", user.name, fmt::join(user.roles, ", ")));
 }
 
 Result<Exit> change_password(const AccountOptions& options) {
   if (auto free = not_in_settings(options, Kind::kUser); !free) return free.error();
   ETCDMON_TRY(auto hash, new_password());
-  ETCDMON_TRY(const auto store, open_store(options));
+  ETCDMON_TRY(auto store, open_store(options));
   ETCDMON_TRY(const auto known, find(*store, Kind::kUser, options.name()));
   if (!known) return usage_error("unknown user {}", options.name());
   ETCDMON_TRY(auto user, auth::parse_user(*known));
   user.password = std::move(hash);
-  return save(options, Kind::kUser, *store, {.put = {record_of(user)}},
+  return save(options, Kind::kUser, std::move(store), {.put = {record_of(user)}},
               fmt::format("Password changed for {}.", user.name));
 }
 
@@ -207,13 +225,13 @@ Result<Exit> create_token(const NewTokenOptions& options) {
                  .hash = auth::hash_api_token(secret.reveal()),
                  .roles = std::move(roles)};
   if (options.expires) token.expires = SystemClock{}.now().wall + *options.expires;
-  ETCDMON_TRY(const auto store, open_store(options));
+  ETCDMON_TRY(auto store, open_store(options));
   ETCDMON_TRY(const auto known, find(*store, Kind::kApiToken, options.name()));
   if (known) return usage_error("token {} already exists: revoke it first", options.name());
   const auto done = fmt::format(
       "Token {} created ({}). It is shown only once; pass it to `etcd-monitor login URL`.",
       token.name, fmt::join(token.roles, ", "));
-  auto saved = save(options, Kind::kApiToken, *store, {.put = {record_of(token)}}, done,
+  auto saved = save(options, Kind::kApiToken, std::move(store), {.put = {record_of(token)}}, done,
                     {{"token", secret.reveal()}});
   if (!saved || options.output.is_json()) return saved;
   // Printed alone on standard output, for TOKEN=$(...). It is never shown again.
@@ -224,10 +242,10 @@ Result<Exit> create_token(const NewTokenOptions& options) {
 template <Kind Account>
 Result<Exit> remove_account(const AccountOptions& options) {
   if (auto free = not_in_settings(options, Account); !free) return free.error();
-  ETCDMON_TRY(const auto store, open_store(options));
+  ETCDMON_TRY(auto store, open_store(options));
   ETCDMON_TRY(const auto known, find(*store, Account, options.name()));
   if (!known) return usage_error("unknown {} {}", noun_of(Account), options.name());
-  return save(options, Account, *store, {.remove = {{Account, options.name()}}},
+  return save(options, Account, std::move(store), {.remove = {{Account, options.name()}}},
               Account == Kind::kUser ? fmt::format("User {} removed.", options.name())
                                      : fmt::format("Token {} revoked.", options.name()));
 }

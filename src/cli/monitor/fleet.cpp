@@ -188,21 +188,22 @@ Task<Result<bool>> wait_for_audit_entry(store::OwnerTable& table, WallTime at) {
 
 }  // namespace
 
-void warn_if_provisional(const app::Settings& settings, WallTime at) {
+bool warn_if_provisional(const app::Settings& settings, WallTime at) {
   std::string why = "this directory belongs to a fleet, which is not enabled in this configuration";
   if (settings.fleet.enabled) {
     const auto stored = with_fleet_table(
         settings, [at](store::OwnerTable& table) { return wait_for_audit_entry(table, at); });
-    if (stored.value_or(false)) return;
+    if (stored.value_or(false)) return false;
     why = stored ? "it is not in PostgreSQL yet" : printable_line(stored.error().message);
   } else {
     const auto origin = store::read_origin(state_path(settings).value_or(std::string()));
-    if (!origin || !origin->is_in_fleet()) return;
+    if (!origin || !origin->is_in_fleet()) return false;
   }
   fmt::print(stderr,
              "warning: the change is provisional ({}). Only this machine has it; the fleet applies "
              "it as soon as this monitor connects to PostgreSQL\n",
              why);
+  return true;
 }
 
 Command fleet_command() {

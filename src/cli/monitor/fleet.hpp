@@ -7,7 +7,8 @@
 namespace etcdmon::cli {
 
 /// After a change of state.db whose entry in the audit log has the time `at`. In a fleet, waits
-/// some seconds for PostgreSQL to have the change, and prints a warning if it does not.
-void warn_if_provisional(const app::Settings& settings, WallTime at);
+/// some seconds for PostgreSQL to have the change, and prints a warning if it does not. Returns
+/// whether it has warned.
+bool warn_if_provisional(const app::Settings& settings, WallTime at);
 
 }  // namespace etcdmon::cli
