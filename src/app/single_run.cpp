@@ -8,6 +8,7 @@
 #include "alert/rules/reported.hpp"
 #include "collect/judge/durations.hpp"
 #include "collect/membership.hpp"
+#include "etcd/errors.hpp"
 #include "model/slow_answer.hpp"
 
 namespace etcdmon::app {
@@ -202,7 +203,7 @@ bool SingleRun::is_complete(const model::ClusterView& view, SteadyTime now) {
   if (!view.assessment.service.settled || awaits_other_cluster(view)) return false;
   if (!first_settled_) first_settled_ = now;
   return now - *first_settled_ >= time_for_details(view) && now >= signs_end_ &&
-         !awaits_confirmation(view);
+         !awaits_confirmation(view) && members_without_latency(rules_, view).empty();
 }
 
 SteadyTime SingleRun::default_deadline(Duration usual) const {
@@ -242,6 +243,25 @@ std::vector<UncheckedRule> unchecked_rules(std::span<const alert::RuleStatus> ru
     if (std::ranges::count(unchecked, rule) == 0) unchecked.push_back(std::move(rule));
   }
   return unchecked;
+}
+
+std::vector<std::string> members_without_latency(std::span<const alert::ActiveRule> rules,
+                                                 const model::ClusterView& view) {
+  std::vector<std::string> names;
+  const bool is_needed = std::ranges::any_of(rules, [](const alert::ActiveRule& active) {
+    return !active.user && active.rule->name == "HighLatency" && active.tuning.enabled;
+  });
+  if (!is_needed || view.assessment.healthy != true) return names;
+  for (std::size_t i = 0; i < view.members.size(); ++i) {
+    const auto& member = view.assessment.members[i];
+    const auto& read = view.observation.members[i].linearizable_read;
+    // Health is unknown until each voter that can be read from has been asked.
+    if (!member.voter || !member.state.has_status() || !read) continue;
+    const bool is_refused = read->error && (etcd::is_not_authorised(*read->error) ||
+                                            etcd::is_unknown_user(*read->error));
+    if (!is_refused && !view.members[i].read_probe_median_1m_ms) names.push_back(member.name);
+  }
+  return names;
 }
 
 std::vector<model::AlertPtr> current_alerts(const model::ClusterView& view) {

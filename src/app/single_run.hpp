@@ -35,6 +35,7 @@ class SingleRun {
   SteadyTime default_deadline(Duration usual) const;
   /// The configured rules with shorter waits. `view`: the newest one.
   std::vector<alert::ActiveRule> final_rules(const model::ClusterView& view) const;
+  const std::vector<alert::ActiveRule>& rules() const { return rules_; }
 
  private:
   bool awaits_confirmation(const model::ClusterView& view) const;
@@ -69,6 +70,11 @@ struct UncheckedRule {
 /// are those after the last step.
 std::vector<UncheckedRule> unchecked_rules(std::span<const alert::RuleStatus> rules,
                                            const model::ClusterView& view);
+
+/// The voters of a healthy cluster whose read latency the rules need, and do not have yet. Without
+/// those that do not allow the read.
+std::vector<std::string> members_without_latency(std::span<const alert::ActiveRule> rules,
+                                                 const model::ClusterView& view);
 
 /// The warnings and critical alerts whose problem exists now, the most severe first.
 std::vector<model::AlertPtr> current_alerts(const model::ClusterView& view);

@@ -52,9 +52,10 @@ struct LimitFlag {
   std::optional<bool> (*is_exceeded)(const LimitFacts& facts);
 };
 
+constexpr std::string_view kLatencyFlag = "max-latency-ms";
+
 constexpr auto kLimitFlags = std::to_array<LimitFlag>({
-    {"max-latency-ms",
-     [](const LimitFacts& facts) { return exceeds_limit_of("HighLatency", facts); }},
+    {kLatencyFlag, [](const LimitFacts& facts) { return exceeds_limit_of("HighLatency", facts); }},
     {"max-db-size-mb", &exceeds_database_size},
     {"min-available-nodes", &lacks_available_voters},
     {"max-leader-changes",
@@ -78,6 +79,15 @@ void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleSt
     const auto flag = std::ranges::find(kLimitFlags, limit.flag, &LimitFlag::name);
     limit.is_exceeded = flag->is_exceeded({limits, rules, result});
   }
+}
+
+void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result) {
+  if (exit_code_of(result, std::nullopt) != Exit::kOk) return;
+  result.without_latency = app::members_without_latency(rules, result.view);
+  if (result.without_latency.empty()) return;
+  result.view.assessment.healthy.reset();
+  for (auto& limit : result.limits)
+    if (limit.flag == kLatencyFlag) limit.is_exceeded.reset();
 }
 
 Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail_on) {

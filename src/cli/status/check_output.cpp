@@ -116,6 +116,9 @@ json next_step_json(const std::optional<model::NextStep>& next) {
 model::Headline headline_of_check(const CheckResult& result) {
   constexpr std::string_view kSince = "{since}";
   auto headline = alert::headline_of(result.view);
+  if (!result.without_latency.empty())
+    headline.impact = fmt::format("The read latency of {} could not be measured in time.",
+                                  model::join_names(result.without_latency));
   const auto at = headline.impact.find(kSince);
   const bool is_new = headline.tone != model::Tone::kUnknown && headline.since >= result.started;
   if (at == std::string::npos || !is_new) return headline;
@@ -212,13 +215,39 @@ Words exceeded_limit_sentences(const CheckResult& result) {
   return sentences;
 }
 
+struct WorstFinding {
+  model::Severity severity = model::Severity::kInfo;
+  std::string summary{};  ///< empty: there is no warning
+};
+
+// Alerts decide the state of the plugin, except that few of them fire while health is unknown.
+WorstFinding worst_finding_in(const model::ClusterView& view) {
+  WorstFinding worst;
+  if (const auto alerts = app::current_alerts(view); !alerts.empty())
+    worst = {alerts.front()->severity, alerts.front()->summary};
+  const auto& judged = view.assessment;
+  if (judged.healthy == true || (judged.healthy && !worst.summary.empty())) return worst;
+  for (const auto& verdict : judged.verdicts)
+    if (verdict.severity > worst.severity) worst = {verdict.severity, verdict.summary};
+  return worst;
+}
+
 }  // namespace
 
 std::string check_summary(const CheckResult& result) {
-  auto out = fmt::format("{}: {}", result.view.cluster,
-                         headline_sentences(headline_of_check(result), result.view));
-  for (const auto& sentence : exceeded_limit_sentences(result)) out += " " + sentence;
-  return out;
+  const auto headline = headline_of_check(result);
+  const auto worst = worst_finding_in(result.view);
+  Words sentences{headline_sentences(headline, result.view)};
+  // The headline is about applications, so a critical finding may be worse than what it says.
+  const bool leads = worst.severity == model::Severity::kCritical &&
+                     headline.tone != model::Tone::kCritical &&
+                     headline.tone != model::Tone::kUnknown;
+  if (sentences.front().find(worst.summary) == std::string::npos)
+    sentences.insert(leads ? sentences.begin() : sentences.end(), printable_line(worst.summary));
+  for (auto& sentence : exceeded_limit_sentences(result)) sentences.push_back(std::move(sentence));
+  for (const auto& limit : result.limits)
+    if (!limit.is_exceeded) sentences.push_back(fmt::format("Not checked: --{}.", limit.flag));
+  return fmt::format("{}: {}", result.view.cluster, fmt::join(sentences, " "));
 }
 
 std::string check_text(const CheckResult& result) {
@@ -255,10 +284,15 @@ json check_json(const CheckResult& result) {
       {"leader", assessment.leader.leader ? json(to_hex(*assessment.leader.leader)) : json()},
       {"cause", json::parse(api::rest::cause_json(view))},
       {"next", next_step_json(view.next)}};
-  for (const auto* const list : {"members", "verdicts", "alerts", "silent", "exceeded_limits",
-                                 "not_checked", "rules_not_checked"})
+  for (const auto* const list : {"members", "addresses", "verdicts", "alerts", "silent",
+                                 "exceeded_limits", "not_checked", "rules_not_checked"})
     out[list] = json::array();
   for (const auto& member : assessment.members) {
+    // It is not known that a member has ever been there.
+    if (member.id.none() && !member.state.responds()) {
+      out["addresses"].push_back({{"address", member.name}, {"note", member.reason}});
+      continue;
+    }
     out["members"].push_back({{"id", to_hex(member.id)},
                               {"name", member.name},
                               {"state", model::name_of(member.state.kind)},

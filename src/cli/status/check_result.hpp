@@ -29,6 +29,7 @@ struct CheckResult {
   std::vector<app::UncheckedRule> unchecked{};
   std::vector<GivenLimit> limits{};
   std::vector<SilentServer> silent{};
+  Words without_latency{};  ///< the members whose read latency was not measured in time
   WallTime started{};
 };
 
@@ -38,12 +39,17 @@ std::vector<GivenLimit> given_limits(const config::ParsedFlags& given);
 void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleStatus> rules,
                   CheckResult& result);
 
+/// Makes the health unknown if the time was over before the read latency was measured, unless an
+/// exceeded limit has decided the result. Call it after judge_limits().
+void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result);
+
 /// `fail_on`: the least severe alert that fails the check.
 Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail_on);
 
 std::string check_text(const CheckResult& result);
 nlohmann::json check_json(const CheckResult& result);
-/// The cluster's name, its headline and the exceeded limits, on one line and without colours.
+/// The cluster's name, its headline, the worst finding and the limits that were not met or not
+/// checked, on one line and without colours.
 std::string check_summary(const CheckResult& result);
 
 /// CRITICAL for what the monitor reports as critical; otherwise WARNING for what fails the check

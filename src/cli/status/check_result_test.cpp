@@ -56,6 +56,7 @@ struct CheckScene : alert::Scene {
     step();
     result.unchecked = app::unchecked_rules(engine.status(), view);
     judge_limits(thresholds, engine.status(), result);
+    require_latency(rules, result);
     return result;
   }
 
@@ -66,6 +67,11 @@ struct CheckScene : alert::Scene {
   void limit_latency_below_reads() {
     thresholds.max_latency = 1ms;
     flags.values.push_back({"max-latency-ms", "1"});
+  }
+
+  void discard_latency_of(std::size_t member) {
+    seen.members[member].linearizable_read.emplace();
+    members[member].read_probe_median_1m_ms.reset();
   }
 
   config::ParsedFlags flags;
@@ -119,6 +125,24 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
        s.timeout = 2s;
      },
      "Not checked: --max-latency-ms; HighLatency (found, but not confirmed yet)"},
+    {"the latency is measured late",
+     [](CheckScene& s) {
+       s.limit_latency_below_reads();
+       for (std::size_t i = 0; i < s.members.size(); ++i) s.discard_latency_of(i);
+       s.later = [late = s.now.steady + 4s](CheckScene& scene) {
+         if (scene.now.steady < late) return;
+         for (auto& member : scene.members) member.read_probe_median_1m_ms = 2;
+       };
+     },
+     "--max-latency-ms=1 is not met", 1, 1, 1},
+    {"the latency is never measured", [](CheckScene& s) { s.discard_latency_of(1); },
+     "could not be measured in time.", 2, 2, 2},
+    {"reads are not allowed",
+     [](CheckScene& s) {
+       s.discard_latency_of(1);
+       s.seen.members[1].linearizable_read->error = Error{ErrorCode::kPermissionDenied, "denied"};
+     },
+     "prod: Healthy."},
     {"the rule of a limit is disabled",
      [](CheckScene& s) {
        s.limit_latency_below_reads();
@@ -196,8 +220,18 @@ TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
          auto& verdict = s.assessment.verdicts.emplace_back();
          verdict.check = model::Check::kEndpointUnusable;
          verdict.severity = Severity::kCritical;
+         verdict.summary = "TLS fails at m1.";
        },
-       2, "ETCD CRITICAL - prod: Status unknown.", ""},
+       2, "ETCD CRITICAL - prod: Status unknown.", "TLS fails at m1. |"},
+      {[](CheckScene& s) {
+         lose_members(s, 1);
+         s.thresholds.max_db_size = Bytes{1U << 20U};
+       },
+       2, "ETCD CRITICAL - prod: The database", ""},
+      {[](CheckScene& s) { s.flags.values.push_back({"max-leader-changes", "3"}); }, 0, "ETCD OK",
+       "Not checked: --max-leader-changes. |"},
+      {[](CheckScene& s) { s.discard_latency_of(1); }, 3,
+       "ETCD UNKNOWN - prod: Status unknown. The read latency of ", ""},
       {[](CheckScene& s) { s.assessment.healthy.reset(); }, 3,
        "ETCD UNKNOWN - prod: Status unknown.", "| db_size="}};
   for (const auto& [arrange, exit, start, part] : table) {
@@ -265,6 +299,19 @@ TEST(CheckResult, CountsTheInfoAlertsThatItHides) {
   const auto result = scene.run();
   EXPECT_THAT(check_text(result), HasSubstr("1 info alert is not shown: add -o json"));
   EXPECT_EQ(check_json(result)["info_alerts"][0]["rule"], "QuotaSteps");
+}
+
+TEST(CheckResult, DoesNotListAnAddressAsAMember) {
+  auto result = CheckScene().run();
+  auto& address = result.view.assessment.members.emplace_back();
+  address.name = "http://10.0.0.9:2379";
+  address.reason = "connection refused";
+  result.view.observation.members.emplace_back();
+  result.view.members.emplace_back();
+  const auto page = check_json(result);
+  EXPECT_EQ(page["members"].size(), 3U);
+  EXPECT_EQ(page["addresses"].dump(),
+            R"([{"address":"http://10.0.0.9:2379","note":"connection refused"}])");
 }
 
 TEST(CheckResult, ListsWhatIsNotCheckedInJson) {
