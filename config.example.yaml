@@ -4,7 +4,7 @@
 
 clusters:
   - name: default
-    endpoints: [127.0.0.1:2379]      # list all members; with TLS: https://etcd1:2379
+    endpoints: [127.0.0.1:2379]      # all members, as `config init` writes them; with TLS: https://etcd1:2379
     #dial_timeout: 5s
     #user: etcd-monitor              # if etcd requires a login
     #password_file: /run/secrets/etcd-password

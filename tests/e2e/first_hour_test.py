@@ -153,8 +153,11 @@ class Secured(Terminal):
         self.webhook = f"{self.slack.url}/planted-webhook"
 
     def test_config_init_with_a_login(self) -> None:
-        self.type(f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --user=etcd-monitor --password-file=password "
-                  f"--slack={self.webhook}")
+        init = (f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --user=etcd-monitor --password-file=password "
+                f"--slack={self.webhook}")
+        self.type(f'{init}  # "some features stay off" "For key usage" "privileged:" "Backups are off"')
+        self.type(f'{init}  # exit code 1: "config.yaml already has these settings"')
+        self.type('etcd-monitor backup now --backup-directory=backups  # exit code 1: "root role, which the user etcd-monitor does not have"')
         self.type("etcd-monitor alerts test slack")
         self.assertEqual(len(self.slack.requests), 1)
         self.start("etcd-monitor", ready="found default: 3 members")
@@ -168,6 +171,17 @@ class Secured(Terminal):
         self.type(f'etcd-monitor config init --endpoints={self.address}  # exit code 1: "config.yaml exists; use --force"')
         configuration.write_text(configuration.read_text().replace("enabled: true", "enabled: false"))
         self.type('etcd-monitor config check  # "warning: alerts.slack is configured but not enabled"')
+
+    def test_the_commands_that_config_init_prints_turn_on_the_features(self) -> None:
+        printed = self.type(f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --user=etcd-monitor --password-file=password "
+                            '--backup-directory=backups  # "EVERY BACKUP FAILS"')
+        for arguments in re.findall(r"^ +etcdctl --user=root (.*)", printed, re.MULTILINE):
+            self.type(f"{self.root} {arguments}" + " --interactive=false <password" * arguments.startswith("user add"))
+        line = re.findall(r"^ +privileged: .*\n", printed, re.MULTILINE)[0].replace("FILE", "password")
+        configuration = self.folder / "config.yaml"
+        configuration.write_text(configuration.read_text().replace("    user:", line + "    user:"))
+        self.assertNotIn("stay off", self.type("etcd-monitor check permissions"))
+        self.type(f'etcd-monitor backup now  # "saved {self.folder}/backups/"')
 
     def test_errors_name_the_flag(self) -> None:
         other = self.folder / "other"

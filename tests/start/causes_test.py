@@ -4,6 +4,7 @@
 Each case runs in namespaces of its own, two at a time. It uses the newest etcd, and the one before it where it needs two.
 """
 
+import json
 import os
 import signal
 import subprocess
@@ -585,6 +586,42 @@ def all_addresses_have_changed(stage):
     stage.update_ssh()
     stage.start_all()
     stage.expect("peer-url-outdated", ALL)
+
+
+# The same census in other commands
+
+
+@case
+def config_init_and_check_count_the_members(stage):
+    first, second, third = stage.serve()
+    urls = [member.url(2379) for member in stage.members]
+    program = (stage.folder / "bin/etcd-monitor").resolve()
+
+    def written(flags="", host=None):
+        printed = stage.type(f'cd "$(mktemp -d)"; {program} config init {flags} >&2; cat config.yaml', host)
+        return [line.strip(' -"') for line in printed.splitlines() if line.lstrip().startswith("- ") and ":23" in line]
+
+    def checked(flags="", host=None):
+        page = json.loads(stage.type(f"{program} check -o json {flags} || true", host))
+        return {member["name"]: member["state"] for member in page["members"]}, [each["address"] for each in page["addresses"]]
+
+    assert written(f"--endpoints={urls[1]}") == [urls[1], urls[0], urls[2]]
+    assert written(host="m1") == urls, "its own address is of more use than loopback"
+    refusal = stage.type(f"! {program} config init --endpoints={first.url(2380)} 2>&1 && test ! -e config.yaml")
+    assert f"peer port; use the client port: --endpoints={','.join(urls)}" in refusal, refusal
+
+    first.stop()
+    require(lambda: second.etcdctl("put", "/after", "m1"), 60, "a new leader")
+    assert written(host="m1") == urls[1:]
+    assert checked(host="m1") == ({"m1": "down", "m2": "serving", "m3": "serving"}, [])
+
+    first.configure(listen_client_urls="http://127.0.0.1:2379")
+    first.start()
+    require(lambda: first.log().count("ready to serve") > 2, 60, "the start of m1")
+    stranger = f"http://{third.host.address}:2479"
+    assert written(f"--endpoints={urls[1]},{stranger}") == urls[1:]
+    found = checked(f"--endpoints={urls[1]},{stranger}")
+    assert found == ({"m1": "out_of_reach", "m2": "serving", "m3": "serving"}, [stranger]), found
 
 
 def play(name, program):

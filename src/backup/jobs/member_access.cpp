@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "async/blocking_pool.hpp"
 #include "async/run_on.hpp"
 #include "etcd/cluster_connection.hpp"
@@ -39,6 +41,17 @@ Task<Result<void>> read_any_key(etcd::ClusterConnection& connection) {
   co_return Result<void>{};
 }
 
+Error with_missing_role(Error error, const std::string& user) {
+  if (error.cause != Cause::kNone || error.message.find("permission denied") == std::string::npos)
+    return error;
+  error.message = fmt::format(
+      "a snapshot needs etcd's root role, which {} does not have ({}). Set `privileged` in the "
+      "cluster's configuration to a user with that role; `etcd-monitor check permissions` shows "
+      "how",
+      user.empty() ? "the user in the client certificate" : "the user " + user, error.message);
+  return error;
+}
+
 }  // namespace
 
 Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,
@@ -52,7 +65,7 @@ Result<void> receive_snapshot(Job& job, const MemberAccess& access, const Source
   if (done) {
     const auto saved = job.wait(etcd::save_snapshot(
         connection, pool, {.path = path, .on_progress = job.options().progress}));
-    if (!saved) done = saved.error();
+    if (!saved) done = with_missing_role(saved.error(), access.login.user);
   }
   job.end_progress();
   run_on(loop, pool.close(std::chrono::steady_clock::now() + kShortCall));

@@ -18,12 +18,14 @@
 #include "cli/command/command.hpp"
 #include "cli/output/json.hpp"
 #include "cli/status/check.hpp"
-#include "cli/status/check_hosts.hpp"
+#include "cli/target/census.hpp"
 #include "cli/target/inspection.hpp"
 #include "config/describe.hpp"
 #include "config/secret_text.hpp"
+#include "config/yaml.hpp"
 #include "distribution/local_member.hpp"
 #include "distribution/presets.hpp"
+#include "model/texts.hpp"
 #include "os/temporary_file.hpp"
 
 namespace etcdmon::cli {
@@ -118,6 +120,8 @@ struct InitOptions : PrintOptions {
   };
 
   SettingsFlags connection{*this, {"Connection"}};
+  SettingsFlags monitor{*this,
+                        {"backup-directory", "backup-etcd-dir", "storage-directory", "api-host"}};
   Switch force{*this, "force", "Write the file even if it exists, or if the test fails."};
   std::list<ChannelFlag> channels;
 
@@ -188,12 +192,32 @@ config::Node initial_channels(const InitOptions& options) {
   return channels;
 }
 
+void add_monitor_sections(const app::Settings& settings, config::Node& root) {
+  const auto section_with = [](const char* key, config::Node value) {
+    auto section = config::Node::map();
+    section.set(key, std::move(value));
+    return section;
+  };
+  if (settings.api.host != app::Settings().api.host)
+    root.set("api", section_with("host", config::Node::text_of(settings.api.host)));
+  if (!settings.storage.directory.empty())
+    root.set("storage", section_with("directory", absolute_path_node(settings.storage.directory)));
+  auto backup = config::Node::map();
+  if (!settings.backup.directory.empty())
+    backup.set("directory", absolute_path_node(settings.backup.directory));
+  auto programs = config::Node::list();
+  for (const auto& path : settings.backup.verify.etcd_dir) programs.add(absolute_path_node(path));
+  if (!programs.children.empty()) backup.set("verify", section_with("etcd_dir", programs));
+  if (!backup.children.empty()) root.set("backup", std::move(backup));
+}
+
 std::string initial_configuration(const StartUp& start, const app::ClusterSettings& cluster,
                                   const config::Node& channels) {
   auto clusters = config::Node::list();
   clusters.add(initial_cluster_section(start, cluster));
   auto root = config::Node::map();
   root.set("clusters", std::move(clusters));
+  add_monitor_sections(start.loaded.settings, root);
   if (!channels.children.empty()) root.set("alerts", channels);
   return fmt::format("# `etcd-monitor config docs` describes every key.\n{}{}",
                      config::to_yaml(root), channels.children.empty() ? kChannelExample : "");
@@ -248,27 +272,39 @@ std::string initial_monitoring_section(const app::Settings& wanted, const app::S
   return lines.empty() ? lines : "monitoring:\n" + lines;
 }
 
-// With these endpoints, commands also work while the member on this host is down.
-Words endpoints_of_answering_members(const model::ClusterView& view) {
-  Words endpoints;
-  for (const auto& member : view.observation.members)
-    if (member.answers > 0 && !member.endpoint.empty()) endpoints.push_back(member.endpoint);
-  return endpoints;
-}
-
 // With -o json, standard output has only the result of the test.
 void print_finding(const InitOptions& options, const std::string& text) {
   fmt::print(options.output.is_json() ? stderr : stdout, "{}", text);
 }
 
-// Loading the settings has applied what this host has. False: it has no known installation.
-bool report_local_member(const InitOptions& options) {
-  if (!options.start.loaded.has_default_endpoint) return false;
+// With all members, commands also work while one is down. The user's endpoints stay, since they may
+// be the only way to a member.
+Words endpoints_of_all_members(const InitOptions& options, const app::ClusterSettings& cluster) {
+  if (!cluster.discovery_srv.empty()) return cluster.endpoints;
+  const bool keeps_given = !options.start.loaded.has_default_endpoint;
+  auto endpoints = keeps_given ? cluster.endpoints : Words();
+  Words unreached;
+  for (const auto& member : take_census(cluster)) {
+    if (member.url.empty())
+      unreached.push_back(member.name);
+    else if (!keeps_given || !member.is_given)
+      endpoints.push_back(member.url);
+  }
+  if (endpoints.empty()) endpoints = cluster.endpoints;
+  auto text = "Endpoints: " + fmt::to_string(fmt::join(endpoints, ", "));
+  if (!unreached.empty()) text += ". Could not reach " + model::join_names(unreached) + ".";
+  print_finding(options, fmt::format("\n{}\n", printable_line(text)));
+  return endpoints;
+}
+
+// Loading the settings has applied what this host has.
+void report_local_member(const InitOptions& options) {
+  if (!options.start.loaded.has_default_endpoint) return;
   const auto found = distribution::find_local_member(options.start.request.read_file);
   if (!found) {
     print_warning("{}", found.error().message);
     print_warning("run this command as root to use the etcd certificates of this host");
-    return false;
+    return;
   }
   const auto& member = *found;
   if (!member) {
@@ -277,7 +313,7 @@ bool report_local_member(const InitOptions& options) {
         fmt::format("Found no etcd of kubeadm, Kubespray, k3s or RKE2 on this host. Trying {}; "
                     "--endpoints selects another address.\n\n",
                     app::kDefaultEndpoint));
-    return false;
+    return;
   }
   const auto& cluster = options.settings().clusters.front();
   const std::pair<std::string_view, std::string> rows[] = {
@@ -291,7 +327,6 @@ bool report_local_member(const InitOptions& options) {
   for (const auto& [label, value] : rows)
     if (!value.empty()) text += fmt::format("  {:<18}{}\n", label, printable_line(value));
   print_finding(options, text + "\n");
-  return true;
 }
 
 // The test of the connection does not read the metrics.
@@ -313,7 +348,32 @@ Result<void> write_private_file(const std::string& path, const std::string& text
                Cause::kLocal};
 }
 
-void print_steps_after_init(const std::string& path, const config::Node& channels) {
+// A list or a section of the file may have more entries than `wanted`.
+bool includes_settings(const config::Node& present, const config::Node& wanted) {
+  if (wanted.children.empty()) return present.text == wanted.text;
+  return std::ranges::all_of(wanted.children, [&present](const config::Node& each) {
+    return std::ranges::any_of(present.children, [&each](const config::Node& other) {
+      return other.key == each.key && includes_settings(other, each);
+    });
+  });
+}
+
+Result<void> refuse_to_replace(const std::string& path, const std::string& text, bool is_forced) {
+  std::error_code ignored;
+  const auto existing = std::filesystem::status(path, ignored);
+  if (!exists(existing)) return {};
+  if (!is_regular_file(existing)) return command_error("--config: {} is not a regular file", path);
+  if (is_forced) return {};
+  const auto present = config::parse_yaml(config::read_file(path).value_or(""));
+  const auto wanted = config::parse_yaml(text);
+  if (present && wanted && includes_settings(*present, *wanted))
+    return command_error("{} already has these settings, and was not changed", path);
+  return command_error(
+      "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
+}
+
+void print_steps_after_init(const std::string& path, const config::Node& channels,
+                            bool takes_backups) {
   const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
   fmt::print("\nWrote {}. ", path);
   if (channels.children.empty()) {
@@ -324,7 +384,11 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   }
   for (const auto& channel : channels.children)
     fmt::print("    etcd-monitor alerts test {}{}\n", channel.key, flag);
-  fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
+  if (!takes_backups) fmt::print("Backups are off; --backup-directory=DIR turns them on.\n");
+  fmt::print(
+      "Start the monitor:\n    etcd-monitor{0}\n"
+      "Then check that everything works:\n    etcd-monitor doctor{0}\n",
+      flag);
 }
 
 Result<Exit> write_initial_configuration(const InitOptions& options) {
@@ -344,15 +408,12 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
     print_issues(loaded.issues);
     return Exit::kUsage;
   }
-  std::error_code ignored;
-  const auto existing = std::filesystem::status(path, ignored);
-  if (exists(existing) && !is_regular_file(existing))
-    return command_error("--config: {} is not a regular file", path);
-  if (exists(existing) && !options.force) {
-    return command_error(
-        "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
+  if (const auto free = refuse_to_replace(path, text, options.force); !free) return free.error();
+  report_local_member(options);
+  if (const auto ports = reject_peer_ports(loaded.settings.clusters.front()); !ports) {
+    if (!options.force) return ports.error();
+    print_error(ports.error());
   }
-  const bool is_etcd_host = report_local_member(options);
   const auto tested = check_permissions(loaded.settings, kCheckTimeout, options.output.is_json());
   if (!tested) print_error(tested.error());
   const bool works = tested && *tested == Exit::kOk;
@@ -361,17 +422,15 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   }
   const auto view = works ? observe_tested_cluster(loaded.settings) : nullptr;
   if (view) warn_about_hidden_metrics(cluster, *view);
-  if (view && is_etcd_host) {
-    if (auto all = endpoints_of_answering_members(*view); !all.empty())
-      cluster.endpoints = std::move(all);
-    const auto list = fmt::to_string(fmt::join(cluster.endpoints, ", "));
-    print_finding(options, fmt::format("\nEndpoints of the members: {}\n", printable_line(list)));
+  if (works) {
+    cluster.endpoints = endpoints_of_all_members(options, loaded.settings.clusters.front());
     text = initial_configuration(options.start, cluster, channels);
   }
   const auto written = write_private_file(
       path, text + initial_monitoring_section(options.settings(), loaded.settings, view));
   if (!written) return written.error();
-  if (!options.output.is_json()) print_steps_after_init(path, channels);
+  if (!options.output.is_json())
+    print_steps_after_init(path, channels, loaded.settings.backup.is_configured());
   return Exit::kOk;
 }
 
@@ -383,8 +442,9 @@ Command config_init_command() {
       .summary = "test the connection flags, and write a short configuration with a channel",
       .action = write_initial_configuration,
       .about =
-          "Tests the connection to etcd, then writes the connection and channel settings to "
-          "./config.yaml, or to --config. The file\nis readable only by its owner. Channel flags "
+          "Tests the connection to etcd, then writes the settings and all members that it can "
+          "reach to ./config.yaml, or to --config. The file is readable only by its owner. Channel "
+          "flags "
           "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
           "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\nWithout "
           "any endpoints, it looks for the etcd of kubeadm, Kubespray, k3s or RKE2 on this host, "
@@ -392,7 +452,7 @@ Command config_init_command() {
           "code 0: written; 1: the test failed, or the file cannot be written; 2: invalid flags.",
       .examples =
           "  etcd-monitor config init --cluster-name=prod --config=/etc/etcd-monitor/config.yaml\n"
-          "  etcd-monitor config init --endpoints=etcd1:2379 "
+          "  etcd-monitor config init --endpoints=etcd1:2379 --backup-directory=backups \\\n      "
           "--slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
           "--cert=client.crt --key=client.key \\\n"

@@ -20,6 +20,7 @@
 #include "cli/status/check_hosts.hpp"
 #include "cli/status/check_result.hpp"
 #include "cli/status/follow_up.hpp"
+#include "cli/target/census.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "config/list.hpp"
 #include "etcd/member_connections.hpp"
@@ -173,6 +174,7 @@ Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
   const auto rules = monitor.rules();
   result.unchecked = app::unchecked_rules(rules, result.view);
   judge_limits(limits, rules, result);
+  require_latency(cluster.run.rules(), result);
 }
 
 // Compacting and defragmenting may free nothing: then the next step names the keys.

@@ -204,13 +204,6 @@ Result<startup::StartFacts> collect_start_facts(const app::ClusterSettings& clus
 
 }  // namespace
 
-Words endpoints_beside_default(const StartUp& start) {
-  if (!start.loaded.has_default_endpoint) return {};
-  auto options =
-      survey_options(start.loaded.settings.clusters.front(), {.timeout = std::chrono::seconds(10)});
-  return options ? startup::find_other_members(*std::move(options)) : Words();
-}
-
 Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
                          const HostsRequest& request) {
   auto exit = Exit::kOk;

@@ -21,8 +21,4 @@ struct HostsRequest {
 Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
                          const HostsRequest& request);
 
-/// If the user has named no endpoint and the member on this machine is down: the client URLs of the
-/// other members that answer. Otherwise none.
-Words endpoints_beside_default(const StartUp& start);
-
 }  // namespace etcdmon::cli

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstdio>
+#include <limits>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -10,6 +11,7 @@
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/errors.hpp"
 #include "etcd/permissions.hpp"
 
 namespace etcdmon::cli {
@@ -27,7 +29,8 @@ struct LoginPermissions {
   std::string user;
   bool privileged = false;
   std::vector<Permission> permissions;
-  std::string rejection;  ///< etcd's reason, if it has rejected the user or the password
+  std::string rejection;          ///< etcd's reason, if it has rejected the user or the password
+  bool may_not_read_all = false;  ///< etcd has refused to read all keys
 
   std::string title() const { return user.empty() ? "no login" : user; }
   /// The width of its column.
@@ -38,8 +41,7 @@ struct LoginPermissions {
 struct MemberPermissions {
   std::string endpoint;
   std::vector<LoginPermissions>
-      logins;               ///< the ordinary login, then the privileged one if there is one
-  bool wants_hash = false;  ///< the hash check is on, and uses the ordinary login
+      logins;  ///< the ordinary login, then the privileged one if there is one
 };
 
 bool any_member_answered(const std::vector<Permission>& permissions) {
@@ -61,7 +63,15 @@ Task<LoginPermissions> ask(etcd::EndpointConnection& link, etcd::LoginToCheck lo
   LoginPermissions answers;
   answers.user = login.user;
   answers.permissions = co_await etcd::check_permissions(client, login, deadline);
-  if (!login.tokens || !any_member_answered(answers.permissions)) co_return answers;
+  if (!any_member_answered(answers.permissions)) co_return answers;
+  // etcd rejects this revision after it has checked the permission, and before it reads a key.
+  etcd::RangeRequest all{.key = std::string(1, '\0'),
+                         .range_end = std::string(1, '\0'),
+                         .consistency = etcd::Consistency::kSerializable};
+  all.revision = std::numeric_limits<std::int64_t>::max();
+  const auto read = co_await client.range(std::move(all), deadline);
+  answers.may_not_read_all = !read && etcd::is_not_authorised(read.error());
+  if (!login.tokens) co_return answers;
   // The client logs in only after a refusal, so the password may be untested so far.
   const std::string no_token;
   const auto token = co_await client.token(no_token, deadline);
@@ -79,7 +89,7 @@ Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOpt
     auto endpoint = net::parse_endpoint(url);
     if (!endpoint) continue;
     if (!endpoint->scheme_given) endpoint->tls = !options.plain_by_default;
-    out = {endpoint->url(), {}, hash_check && !two_logins};
+    out = {endpoint->url(), {}};
     etcd::EndpointConnection link(
         executor, resolver, {std::move(*endpoint), options.tls, options.dial_timeout, nullptr},
         Logger{});
@@ -174,13 +184,29 @@ void print_unanswered(const MemberPermissions& result) {
              fix.empty() ? "Check `--endpoints`, and that etcd is running at that address." : fix);
 }
 
-void print_optional_hash_check(const MemberPermissions& result) {
-  const auto& hash = result.logins.front().permissions.back();
-  if (!result.wants_hash || hash.verdict != Verdict::kDenied || exit_code_of(result) != Exit::kOk)
-    return;
+void print_features_that_stay_off(const MemberPermissions& result, bool takes_backups) {
+  const auto& ordinary = result.logins.front();
+  // HashKV needs the root role in every version.
+  const bool lacks_root =
+      result.logins.size() == 1 && ordinary.permissions.back().verdict == Verdict::kDenied;
+  if (exit_code_of(result) != Exit::kOk || (!lacks_root && !ordinary.may_not_read_all)) return;
+  fmt::print("\n  This user is sufficient for monitoring, but some features stay off.\n");
+  if (ordinary.may_not_read_all) {
+    fmt::print(
+        "  For key usage and the history of writes, let it read all keys, including Secrets:\n"
+        "    etcdctl --user=root role add etcd-monitor-read\n"
+        "    etcdctl --user=root role grant-permission --prefix etcd-monitor-read read ''\n"
+        "    etcdctl --user=root user grant-role {} etcd-monitor-read\n",
+        ordinary.user.empty() ? "NAME_IN_THE_CERTIFICATE" : shell_word(ordinary.user));
+  }
+  if (!lacks_root) return;
   fmt::print(
-      "  This user is sufficient for monitoring. Hash checks, backups and repairs require a second "
-      "user with the root role\n  (`privileged` in the configuration).\n");
+      "  For backups, repairs and hash checks, create a second user with the root role:\n"
+      "    etcdctl --user=root user add etcd-monitor-root\n"
+      "    etcdctl --user=root user grant-role etcd-monitor-root root\n"
+      "  Then add that user to the cluster in the configuration{}:\n"
+      "    privileged: {{user: etcd-monitor-root, password_file: FILE}}\n",
+      takes_backups ? ". Until then, EVERY BACKUP FAILS" : "");
 }
 
 void print_rejection(const LoginPermissions& login) {
@@ -198,7 +224,7 @@ void print_rejection(const LoginPermissions& login) {
       shell_word(login.user));
 }
 
-void print_text(const std::string& cluster, const MemberPermissions& result) {
+void print_text(const std::string& cluster, const MemberPermissions& result, bool takes_backups) {
   if (result.logins.empty()) {
     fmt::print("{}: no endpoint; set --endpoints\n", cluster);
     return;
@@ -221,7 +247,7 @@ void print_text(const std::string& cluster, const MemberPermissions& result) {
   }
   for (std::size_t row = 0; row < result.logins.front().permissions.size(); ++row)
     print_row(result, row);
-  print_optional_hash_check(result);
+  print_features_that_stay_off(result, takes_backups);
   if (const auto fix = fix_for(result); !fix.empty()) fmt::print("\n  Next: {}\n", fix);
 }
 
@@ -263,7 +289,7 @@ Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, 
     if (as_json) {
       all.push_back(to_json(cluster.name, result));
     } else {
-      print_text(cluster.name, result);
+      print_text(cluster.name, result, settings.backup.is_configured());
     }
   }
   if (as_json) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
