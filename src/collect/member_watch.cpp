@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
-#include "collect/path_check.hpp"
 #include "model/slow_answer.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
@@ -169,6 +168,7 @@ Task<> MemberWatch::pulse() {
     status->received = std::clamp(timed.outcome.finished, status->sent, status->received);
     const bool has_new_page =
         facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
+    losses_.add_pulse(connection->lost_packets(), facts_, status->received);
     on_status(*status, timed.is_measured);
     if (has_timed_out(facts_.scrape) ||
         (has_new_page && may_lack_descriptors(view(SystemClock{}.now()))))

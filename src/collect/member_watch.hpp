@@ -13,6 +13,7 @@
 #include "collect/member_connection.hpp"
 #include "collect/member_scraper.hpp"
 #include "collect/membership.hpp"
+#include "collect/path_check.hpp"
 #include "collect/watch_context.hpp"
 #include "model/cluster_view.hpp"
 #include "model/member.hpp"
@@ -134,6 +135,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   std::size_t other_members_ = 0;  ///< URLs in a row at which another member answered
   AdvertisedUrls advertised_;
   SteadyTime reads_answered_until_{};  ///< see answers_reads()
+  LossCounter losses_;
   bool read_by_other_member_ = false;
   bool reading_ = false;
   bool probing_ = false;

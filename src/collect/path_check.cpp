@@ -1,5 +1,6 @@
 #include "collect/path_check.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "net/endpoint.hpp"
@@ -20,6 +21,10 @@ constexpr auto kBetweenHandshakesIfExplained = 10min;
 constexpr auto kHandshakeTimeout = 2500ms;
 // A page of metrics needs several round trips.
 constexpr int kRoundTripsOfAnswer = 4;
+// Longer than a link that loses one packet in a hundred usually goes without a loss.
+constexpr auto kLossCounts = 3min;
+// Of a round trip. Members that are all this far away share the monitor's long link.
+constexpr auto kLongLink = 20ms;
 
 }  // namespace
 
@@ -67,6 +72,33 @@ Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts) {
   facts.path.round_trip = stream ? os::round_trip_time((*stream)->native_handle()) : std::nullopt;
   const auto cause = stream ? Cause::kNone : stream.error().cause;
   if (cause == Cause::kTimeout || cause == Cause::kUnreachable) facts.path.silent_at = began;
+}
+
+void LossCounter::add_pulse(std::optional<std::uint32_t> lost, model::MemberFacts& facts,
+                            SteadyTime now) {
+  auto& path = facts.path;
+  if (std::exchange(connects_, facts.connection.connects) != facts.connection.connects)
+    lost_.reset();
+  if (path.lost_at && now - *path.lost_at > kLossCounts) path.losses = 0;
+  // What is lost during an outage says nothing about a link that works again.
+  if (lost_ && lost > lost_ && facts.missed == 0) {
+    ++path.losses;
+    path.lost_at = now;
+  }
+  lost_ = std::max(lost_, lost);
+}
+
+bool is_own_link_lossy(const model::Observation& seen) {
+  int members = 0;
+  int lossy = 0;
+  int far = 0;
+  for (const auto& member : seen.members) {
+    if (member.connection.state != model::ConnectionFacts::State::kUp) continue;
+    ++members;
+    lossy += member.path.losses > 0 && member.path.lost_at >= seen.at.steady - kLossCounts ? 1 : 0;
+    far += member.path.round_trip >= kLongLink ? 1 : 0;
+  }
+  return members > 1 && lossy > 0 && (lossy == members || far == members);
 }
 
 }  // namespace etcdmon::collect

@@ -1,9 +1,12 @@
 // collect/path_check.hpp: tells a slow network from a slow process.
 #pragma once
 
+#include <cstdint>
+#include <optional>
+
 #include "async/task.hpp"
 #include "collect/watch_context.hpp"
-#include "model/member.hpp"
+#include "model/observation.hpp"
 
 namespace etcdmon::collect {
 
@@ -13,5 +16,21 @@ bool needs_path_check(model::MemberFacts& facts, SteadyTime now);
 
 /// Opens and closes one TCP connection, and updates `facts.path`.
 Task<> check_path(net::Resolver& resolver, model::MemberFacts& facts);
+
+/// Counts the pulses to one member that lost a packet, and still succeeded.
+class LossCounter {
+ public:
+  /// Call it after each successful pulse, before `facts` has it. `lost`: all packets that the
+  /// connection has lost; nullopt: not known.
+  void add_pulse(std::optional<std::uint32_t> lost, model::MemberFacts& facts, SteadyTime now);
+
+ private:
+  std::optional<std::uint32_t> lost_{};
+  std::uint64_t connects_ = 0;
+};
+
+/// Whether the monitor's own link loses packets. Losses on the way to only one member may be those
+/// of its network, which applications notice too.
+bool is_own_link_lossy(const model::Observation& seen);
 
 }  // namespace etcdmon::collect

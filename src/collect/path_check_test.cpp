@@ -35,6 +35,48 @@ TEST(PathCheck, IsMadeOnlyWhileAMemberIsSlow) {
   }
 }
 
+TEST(LossCounter, CountsOnlyLossesOfALinkThatWorks) {
+  const SteadyTime now{24h};
+  model::MemberFacts facts;
+  LossCounter counter;
+  const auto pulse = [&](std::optional<std::uint32_t> lost, Duration after) {
+    counter.add_pulse(lost, facts, now + after);
+    return facts.path.losses;
+  };
+  EXPECT_EQ(pulse(2, 0s), 0U) << "they were lost before";
+  EXPECT_EQ(pulse(4, 1s), 1U);
+  EXPECT_EQ(pulse(std::nullopt, 2s), 1U);
+  EXPECT_EQ(pulse(4, 3s), 1U);
+  facts.missed = 3;
+  EXPECT_EQ(pulse(9, 8s), 1U) << "an outage";
+  facts.missed = 0;
+  EXPECT_EQ(pulse(9, 4min), 0U);
+}
+
+TEST(OwnLink, IsLossyIfAllMembersAreAlike) {
+  const struct {
+    const char* name;
+    std::vector<std::uint32_t> losses;
+    Duration round_trip;
+    bool expected;
+  } table[] = {{"no losses", {0, 0, 0}, 160ms, false},
+               {"to all members", {1, 2, 1}, 1ms, true},
+               {"the network of two members", {5, 5, 0}, 1ms, false},
+               {"on a long link to all", {1, 0, 0}, 160ms, true},
+               {"nothing to compare with", {5}, 160ms, false}};
+  for (const auto& row : table) {
+    model::Observation seen;
+    for (const auto losses : row.losses) {
+      auto& member = seen.members.emplace_back();
+      member.connection.state = model::ConnectionFacts::State::kUp;
+      member.path = {.round_trip = row.round_trip, .losses = losses, .lost_at = seen.at.steady};
+    }
+    EXPECT_EQ(is_own_link_lossy(seen), row.expected) << row.name;
+    seen.at.steady += 4min;
+    EXPECT_FALSE(is_own_link_lossy(seen)) << row.name;
+  }
+}
+
 TEST(PathCheck, IsMadeWhenConnectionsTimeOut) {
   for (const auto cause : {Cause::kTimeout, Cause::kRefused}) {
     model::MemberFacts facts;

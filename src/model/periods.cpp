@@ -24,6 +24,11 @@ bool is_latency_of_failures(const MemberView& member, Metric metric) {
   return member.writes_fail && (timed == Timed::kServerWrite || timed == Timed::kProbeWrite);
 }
 
+bool is_latency_of_own_link(const MemberView& member, Metric metric) {
+  const auto quantile = member.has_lossy_link ? quantile_of(metric) : std::nullopt;
+  return quantile && quantile->timed >= Timed::kProbeRead;
+}
+
 // The slowest member may have too few probes for a percentile, but its lower ones still count.
 double with_lower_percentiles(Period period, std::span<const MemberView> members, Metric metric,
                               double total) {
@@ -72,7 +77,9 @@ std::optional<double> value_in(Period period, const MemberView& member, Metric m
     const bool has_ended = definition.total == MetricTotal::kSum && is_member_down(member);
     return has_ended ? std::nullopt : member.values.get(metric);
   }
-  if (is_member_down(member) || is_latency_of_failures(member, metric)) return std::nullopt;
+  if (is_member_down(member) || is_latency_of_failures(member, metric) ||
+      is_latency_of_own_link(member, metric))
+    return std::nullopt;
   if (!member.short_values) return member.values.get(metric);
   const auto& [now, last_interval] = *member.short_values;
   const auto& values = period == Period::kNow ? now : last_interval;

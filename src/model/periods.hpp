@@ -23,7 +23,8 @@ enum class Period : std::uint8_t {
 /// minute.
 NowWindows now_windows(Duration scrape_interval);
 
-/// Only kRules has rates of a member that is down, and latencies of requests that fail.
+/// Only kRules has rates of a member that is down, latencies of requests that fail, and those of
+/// probes over a lossy link.
 std::optional<double> value_in(Period period, const MemberView& member, Metric metric);
 MetricValues values_in(Period period, const MemberView& member);
 

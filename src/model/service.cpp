@@ -90,6 +90,7 @@ void copy_states(const Assessment& judged, std::span<MemberView> members) {
     members[i].reads_fail = judged.service.reads == false ||
                             std::ranges::count(judged.partition.cut_off, member.name) > 0;
     members[i].writes_fail = members[i].reads_fail || judged.service.writes == false;
+    members[i].has_lossy_link = member.has_lossy_link;
     members[i].values.assign(Metric::kStateCode, code_of(member.state.kind));
     if (member.state.contact != Contact::kUntried)
       members[i].values.set(Metric::kUp, member.state.responds() ? 1 : 0);

@@ -40,6 +40,9 @@ void set_acknowledgement_timeout(SocketHandle socket, std::chrono::milliseconds 
 void set_low_water(SocketHandle socket, std::size_t bytes);
 /// The kernel's estimate.
 std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket);
+/// Sent packets that were lost: retransmissions, except for those that the peer has reported as
+/// duplicates. nullopt: the system does not count both.
+std::optional<std::uint32_t> lost_packets(SocketHandle socket);
 
 struct SocketWait {
   SocketHandle socket = -1;

@@ -7,6 +7,7 @@
 
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
+#include "os/socket.hpp"
 #include "rpc/detail/calls.hpp"
 #include "rpc/detail/http2_connection.hpp"
 
@@ -75,6 +76,11 @@ class Connection::Core final : public Http2ConnectionOwner {
   Task<Result<std::string>> unary(Call call);
   Task<Result<std::unique_ptr<MessageStream>>> open(Call call, HalfClose half_close);
   bool up() const { return current_ && current_->state() == Http2Session::State::kUp; }
+
+  std::optional<std::uint32_t> lost_packets() const {
+    const auto* const stream = up() ? current_->stream() : nullptr;
+    return stream == nullptr ? std::nullopt : os::lost_packets(stream->native_handle());
+  }
 
   const ConnectionOptions& options() const { return options_; }
   const std::vector<net::Certificate>& certificates() const { return certificates_; }
@@ -292,6 +298,9 @@ bool Connection::up() const {
 }
 const std::vector<net::Certificate>& Connection::peer_certificates() const {
   return core_->certificates();
+}
+std::optional<std::uint32_t> Connection::lost_packets() const {
+  return core_->lost_packets();
 }
 const ConnectionOptions& Connection::options() const {
   return core_->options();

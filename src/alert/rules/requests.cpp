@@ -57,6 +57,8 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
                                            last_interval(view, Metric::kServerWriteP99))});
       continue;
     }
+    // The slowest probes over such a link are those that waited for a retransmission.
+    if (view.has_lossy_link) continue;
     auto read = view.values.get(Metric::kProbeReadP99);
     if (!read) read = view.values.get(Metric::kProbeReadP95);
     if (const auto slowest = larger(read, view.values.get(Metric::kProbeStatusP99))) {

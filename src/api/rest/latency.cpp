@@ -24,7 +24,8 @@ void write_summary(JsonWriter& json, const LatencySummary& summary) {
 bool is_outdated(const LatencySummary& summary, const model::MemberView& member) {
   const bool is_read = summary.operation == "read" || summary.operation == "linearizable_read";
   return member.values.get(model::Metric::kUp) == 0.0 || (is_read && member.reads_fail) ||
-         (summary.operation == "write" && member.writes_fail);
+         (summary.operation == "write" && member.writes_fail) ||
+         (summary.source == LatencySummary::Source::kProbe && member.has_lossy_link);
 }
 
 void write_source(JsonWriter& json, std::string_view source, const model::NowWindows& windows) {

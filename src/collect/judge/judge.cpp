@@ -4,6 +4,7 @@
 
 #include "collect/judge/checks.hpp"
 #include "collect/judge/steps.hpp"
+#include "collect/path_check.hpp"
 #include "model/service.hpp"
 
 namespace etcdmon::collect {
@@ -37,6 +38,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     lead = &*context.input.subjects[*leader].facts->status;
   std::vector<model::MemberAssessment> found;
   found.reserve(context.memory.members.size());
+  const bool has_lossy_link = is_own_link_lossy(context.input.observation);
   for (std::size_t i = 0; i < context.memory.members.size(); ++i) {
     const auto& subject = context.input.subjects[i];
     const auto& memory = context.memory.members[i];
@@ -53,6 +55,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.state = judge_member(context, i, verdicts);
     member.distance = distance_to(*subject.facts);
     member.receives_snapshot = receives_snapshot(context.input, context.memory.members, member.id);
+    member.has_lossy_link = has_lossy_link;
     member.restarts_15m = memory.starts.recent.size();
     const auto& status = subject.facts->status;
     if (lead && status) {

@@ -5,6 +5,7 @@
 #include "collect/judge/checks.hpp"
 #include "collect/judge/links.hpp"
 #include "collect/membership.hpp"
+#include "collect/path_check.hpp"
 #include "model/service.hpp"
 #include "net/endpoint.hpp"
 
@@ -50,7 +51,9 @@ State find_state(const CheckContext& context, std::size_t i,
   if (do_requests_fail(context, i, verdicts)) return State::kFailing;
   if (!is_alive(reach.reach)) return reach.takes_part() ? State::kOutOfReach : State::kUnknown;
   if (!is_tested) return State::kUnknown;
-  if (is_busy(reach.reach) || reach.requests.is_slow(input.now)) return State::kSlow;
+  if (is_busy(reach.reach) ||
+      (reach.requests.is_slow(input.now) && !is_own_link_lossy(input.observation)))
+    return State::kSlow;
   return State::kServing;
 }
 

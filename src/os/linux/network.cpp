@@ -1,5 +1,9 @@
 // The network functions that differ between POSIX systems.
+#include <algorithm>
+#include <array>
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <optional>
@@ -21,6 +25,20 @@ std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
   socklen_t size = sizeof(info);
   if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return std::nullopt;
   return std::chrono::microseconds(info.tcpi_rtt);
+}
+
+std::optional<std::uint32_t> lost_packets(SocketHandle socket) {
+  // The kernel's tcp_info since Linux 4.19. That of glibc ends with tcpi_total_retrans.
+  struct alignas(8) {
+    std::array<std::byte, 100> before;
+    std::uint32_t total_retrans;
+    std::array<std::byte, 112> between;
+    std::uint32_t dsack_dups;
+  } info{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || size < sizeof(info))
+    return std::nullopt;
+  return info.total_retrans - std::min(info.total_retrans, info.dsack_dups);
 }
 
 const std::optional<std::string>& system_authorities() {

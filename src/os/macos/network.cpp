@@ -24,6 +24,10 @@ std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
   return std::chrono::milliseconds(info.tcpi_srtt);
 }
 
+std::optional<std::uint32_t> lost_packets(SocketHandle /*socket*/) {
+  return std::nullopt;
+}
+
 SrvAnswer look_up_srv(const std::string& name) {
   return macos::query_srv(name, std::chrono::seconds(10));
 }

@@ -94,6 +94,10 @@ std::optional<std::chrono::microseconds> round_trip_time(SocketHandle socket) {
   return std::chrono::microseconds(facts.round_trip_us);
 }
 
+std::optional<std::uint32_t> lost_packets(SocketHandle /*socket*/) {
+  return std::nullopt;
+}
+
 bool wait_for_sockets(std::span<SocketWait> sockets, std::chrono::milliseconds timeout) {
   if (sockets.empty()) {  // an error for WSAPoll()
     ::Sleep(static_cast<DWORD>(timeout.count()));
