@@ -52,13 +52,24 @@ void DatabaseSizes::add(SteadyTime at, double bytes) {
   while (at - sizes_.front().at > kKeptFor) sizes_.pop_front();
 }
 
+void DatabaseSizes::add_content(SteadyTime at, double file_bytes, std::optional<double> keys) {
+  constexpr double kMuchLess = 0.8;
+  // The few keys of locks and leases come and go all the time.
+  constexpr double kManyKeys = 50;
+  const bool were_deleted =
+      keys && keys_ && *keys < kMuchLess * *keys_ && *keys_ - *keys >= kManyKeys;
+  if (were_deleted || file_bytes < kMuchLess * file_bytes_) undone_at_ = at;
+  file_bytes_ = file_bytes;
+  if (keys) keys_ = keys;
+}
+
 DatabaseSizes::Growth DatabaseSizes::growth() const {
   auto smallest = last_;
   std::optional<double> before;
   for (const auto& size : sizes_) {
     if (last_.at - size.at > kGrowthWindow) {
       before = std::max(before.value_or(0), size.bytes);
-    } else if (size.bytes < smallest.bytes) {
+    } else if (size.at >= undone_at_ && size.bytes < smallest.bytes) {
       smallest = size;
     }
   }
@@ -67,7 +78,7 @@ DatabaseSizes::Growth DatabaseSizes::growth() const {
   double rise = 0;
   double highest = last_.bytes;
   for (const auto& size : sizes_ | std::views::reverse) {
-    if (last_.at - size.at > kEndedAfter) break;
+    if (last_.at - size.at > kEndedAfter || size.at < undone_at_) break;
     highest = std::max(highest, size.bytes);
     rise = std::max(rise, highest - size.bytes);
   }

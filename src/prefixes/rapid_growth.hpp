@@ -15,6 +15,8 @@ namespace etcdmon::prefixes {
 class DatabaseSizes {
  public:
   void add(SteadyTime at, double bytes);
+  /// Call it before add(). A defragmentation or a mass deletion ends the growth before it.
+  void add_content(SteadyTime at, double file_bytes, std::optional<double> keys);
 
   struct Growth {
     double bytes = 0;
@@ -33,6 +35,9 @@ class DatabaseSizes {
   };
   std::deque<Size> sizes_{};
   Size last_{};
+  double file_bytes_ = 0;
+  std::optional<double> keys_{};
+  SteadyTime undone_at_{};
 };
 
 /// Whether `bytes` within ten minutes are worth an alert.

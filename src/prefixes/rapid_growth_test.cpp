@@ -44,6 +44,26 @@ TEST(DatabaseSizes, GrowBeyondWhatTheNextCompactionFrees) {
   EXPECT_EQ(DatabaseSizes().growth().bytes, 0);
 }
 
+TEST(DatabaseSizes, DoNotGrowAfterADeletionOrARepair) {
+  const struct {
+    const char* name;
+    double file, keys;
+    bool grows;
+  } table[] = {{"a pause", 600, 1000, true},
+               {"a few keys were deleted", 600, 960, true},
+               {"most were", 600, 20, false},
+               {"a defragmentation", 400, 1000, false}};
+  for (const auto& row : table) {
+    DatabaseSizes sizes;
+    for (auto at = 0s; at <= 130s; at += 1s) {
+      const bool is_over = at > 120s;
+      sizes.add_content(kStart + at, is_over ? row.file : 600, is_over ? row.keys : 1000);
+      sizes.add(kStart + at, 3 * static_cast<double>(std::min(at, 120s).count()));
+    }
+    EXPECT_EQ(sizes.growth().bytes > 0, row.grows) << row.name;
+  }
+}
+
 TEST(DatabaseSizes, AQuietTimeDoesNotDiluteTheRate) {
   DatabaseSizes sizes;
   for (auto at = 0s; at <= 9min; at += 1s)

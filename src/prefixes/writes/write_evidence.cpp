@@ -46,8 +46,12 @@ WriteEvidence::WriteEvidence(std::string cluster, const SamplerParts& parts, con
     : cluster_(std::move(cluster)), parts_(parts), log_(log), scope_(scope) {}
 
 void WriteEvidence::add(const model::ClusterView& view) {
-  if (const auto in_use = view.metrics.db_size_in_use)
-    sizes_.add(view.observation.at.steady, static_cast<double>(*in_use));
+  const auto& metrics = view.metrics;
+  if (!metrics.db_size_in_use) return;
+  const auto now = view.observation.at.steady;
+  sizes_.add_content(now, static_cast<double>(metrics.db_size.value_or(0)),
+                     metrics.totals.get(model::Metric::kKeys));
+  sizes_.add(now, static_cast<double>(*metrics.db_size_in_use));
 }
 
 void WriteEvidence::add(const ReadPlan& plan) {
