@@ -113,7 +113,8 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
 model::NextStep AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
   const auto* const member = input.assessment.find_member(cause.member);
   const auto rule = rule_for_cause(cause);
-  const auto facts = diagnosed_facts(input, filling_);
+  auto facts = diagnosed_facts(input, filling_);
+  if (cause.culprit == model::culprits::kMonitorLink) facts.cause = cause;
   return {std::string(rule), cause.member, model::Severity::kWarning,
           advise({.facts = facts,
                   .access = access_,

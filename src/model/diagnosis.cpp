@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 namespace etcdmon::model {
 
 namespace {
@@ -43,6 +46,10 @@ bool CauseKey::agrees_with(const CauseKey& other) const {
          (std::ranges::includes(members, other.members) ||
           std::ranges::includes(other.members, members)) &&
          (culprit.starts_with(other.culprit) || other.culprit.starts_with(culprit));
+}
+
+std::string CauseKey::to_text() const {
+  return fmt::format("{} {}: {}", name_of(kind), fmt::join(members, ","), culprit);
 }
 
 std::string_view Diagnosis::statement() const {

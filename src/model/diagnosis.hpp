@@ -84,18 +84,29 @@ struct CauseKey {
   /// Whether both can be the same cause, with more or less detail: the kind is the same, the
   /// members of one include those of the other, and one culprit begins with the other.
   bool agrees_with(const CauseKey& other) const;
+  /// "disk m2,m3: stall". A key with a more specific culprit begins with this text.
+  std::string to_text() const;
   bool operator==(const CauseKey&) const = default;
 };
 
-/// Culprits that change what a cause can produce.
+/// The general part of a culprit. These words are stored, so they never change.
 namespace culprits {
 /// Of kDisk: fsyncs take longer than an election timeout.
 inline constexpr std::string_view kStall = "stall";
-/// Of kNetwork. Without one of these, links between members are slow or lose packets.
+/// Of kNetwork.
+inline constexpr std::string_view kSlowLinks = "slow";
 inline constexpr std::string_view kCut = "cut";
 inline constexpr std::string_view kMonitorLink = "monitor";
 /// Of kLoad.
 inline constexpr std::string_view kConnections = "connections";
+/// Of kMemberDown. Without one of these, members just stopped responding.
+inline constexpr std::string_view kProcess = "process";
+inline constexpr std::string_view kHost = "host";
+/// Of kDatabase. The keys follow after a space, if they are known.
+inline constexpr std::string_view kLiveKeys = "live keys";
+inline constexpr std::string_view kOldRevisions = "old revisions";
+inline constexpr std::string_view kFreePages = "free pages";
+inline constexpr std::string_view kWrites = "writes";
 }  // namespace culprits
 
 /// If the cause is not known, `text` is empty, and `evidence` has the values that changed most.

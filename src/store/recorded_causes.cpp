@@ -11,6 +11,7 @@
 
 #include "base/rfc3339.hpp"
 #include "model/event.hpp"
+#include "model/keyless_causes.hpp"
 #include "store/history/shared_events.hpp"
 
 namespace etcdmon::store {
@@ -47,6 +48,8 @@ json cause_to_json(const RecordedCause& cause) {
            {"text", diagnosis.text},
            {"certainty", name_of(diagnosis.certainty)},
            {"member", diagnosis.member},
+           {"members", diagnosis.members},
+           {"culprit", diagnosis.culprit},
            {"evidence", std::move(evidence)},
            {"since", to_rfc3339(cause.since)},
            {"until", time_or_null(cause.until)},
@@ -72,6 +75,9 @@ std::optional<RecordedCause> cause_from_json(const json& object) {
         .is_end_known = object.value("end_known", true),
         .alerts = object.value("alert_ids", std::vector<std::string>()),
         .severity = parse_severity(object.value("severity", ""))};
+    cause.diagnosis.members = object.value("members", std::vector<std::string>());
+    cause.diagnosis.culprit = object.value("culprit", "");
+    if (!object.contains("members")) model::derive_key(cause.diagnosis);
     const auto* const load = std::ranges::find(kRisenLoads, object.value("load", ""));
     if (load != kRisenLoads.end())
       cause.load = static_cast<model::RisenLoad>(load - kRisenLoads.begin());
@@ -100,11 +106,13 @@ std::optional<RecordedCause> cause_of_event(const EventLogEntry& event) {
   if (event.type != name_of(model::EventKind::kCauseFound)) return std::nullopt;
   // Release 0.5.0 recorded likely causes with their member, and no end.
   const auto member = detail.is_object() ? detail.value("member", json()) : json();
-  return RecordedCause{.diagnosis = {.kind = model::parse_cause_kind(event.subject),
-                                     .text = event.text,
-                                     .certainty = model::Certainty::kLikely,
-                                     .member = member.is_string() ? member.get<std::string>() : ""},
-                       .since = event.at};
+  RecordedCause cause{.diagnosis = {.kind = model::parse_cause_kind(event.subject),
+                                    .text = event.text,
+                                    .certainty = model::Certainty::kLikely,
+                                    .member = member.is_string() ? member.get<std::string>() : ""},
+                      .since = event.at};
+  model::derive_key(cause.diagnosis);
+  return cause;
 }
 
 std::string to_event_detail(const RecordedCause& cause) {
@@ -128,12 +136,11 @@ std::vector<RecordedCause> causes_in(std::span<const EventLogEntry> events,
   const auto add = [&](RecordedCause cause) {
     if (!cause.overlaps(from, to)) return;
     const bool is_known = std::ranges::any_of(all, [&cause](const RecordedCause& other) {
-      // Monitors that share a database find a cause at different times. The sentence about writes
-      // changes with their rate.
+      // Monitors that share a database find a cause at different times.
       return std::chrono::abs(other.since - cause.since) < SharedEvents::kApart &&
-             other.diagnosis.kind == cause.diagnosis.kind &&
              other.is_rise_of_reads() == cause.is_rise_of_reads() &&
-             (!cause.is_cause() || other.diagnosis.statement() == cause.diagnosis.statement());
+             other.diagnosis.members == cause.diagnosis.members &&
+             other.diagnosis.key().agrees_with(cause.diagnosis.key());
     });
     if (!is_known) all.push_back(std::move(cause));
   };

@@ -18,7 +18,9 @@ RecordedCause slow_disk(std::optional<Duration> lasted = {}) {
                         .text = "The disk of m1 is slow.",
                         .certainty = model::Certainty::kLikely,
                         .evidence = {{.text = "It is full", .metric = "up", .at = kCauseBegan}},
-                        .member = "m1"},
+                        .member = "m1",
+                        .members = {"m1"},
+                        .culprit = "stall"},
           .since = kCauseBegan,
           .until = lasted ? std::optional(kCauseBegan + *lasted) : std::nullopt,
           .alerts = {"0a"},
@@ -70,8 +72,16 @@ TEST(RecordedCauses, IncludeThoseOfRelease050) {
     ASSERT_EQ(found.size(), 1U) << detail;
     EXPECT_EQ(found[0].diagnosis.kind, model::CauseKind::kCpu);
     EXPECT_EQ(found[0].diagnosis.statement(), "m1 is not getting enough CPU.");
+    EXPECT_THAT(found[0].diagnosis.members, ElementsAre("m1"));
     EXPECT_FALSE(found[0].is_end_known);
   }
+}
+
+TEST(RecordedCauses, OfRelease070GetAKey) {
+  const auto cause = cause_of_event(
+      {.detail = R"({"kind": "disk", "text": "The disks of m1 and m2 are slow.", "member": "m1",
+                     "evidence": [], "since": "2027-01-01T00:00:00Z"})"});
+  EXPECT_THAT(cause.value().diagnosis.members, ElementsAre("m1", "m2"));
 }
 
 TEST(RecordedCauses, AreSavedUntilTheyHaveEnded) {

@@ -12,7 +12,6 @@
 
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/cause/diagnosis.hpp"
-#include "alert/cause/leading_cause.hpp"
 #include "alert/engine.hpp"
 #include "insight/explain/explain.hpp"
 #include "insight/incident/recorded_cause.hpp"

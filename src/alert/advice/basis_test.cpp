@@ -29,11 +29,12 @@ TEST(Basis, OfAFullDatabaseIsItsRemedyAndItsCulprit) {
 TEST(Basis, OfSlowRequestsIsTheirCause) {
   AdvisedCluster cluster;
   EXPECT_TRUE(basis_for(cluster, "HighLatency").is_tentative);
-  const std::string statement = "The disk of s1 is slow.";
-  cluster.facts.cause = {.kind = model::CauseKind::kDisk, .text = statement + " It takes 2 s."};
-  EXPECT_EQ(basis_for(cluster, "HighLatency"), (Basis{statement, true}));
+  cluster.facts.cause = {
+      .kind = model::CauseKind::kDisk, .text = "The disk of s1 is slow.", .members = {"s1"}};
+  EXPECT_EQ(basis_for(cluster, "HighLatency"), (Basis{"disk s1: ", true}));
   cluster.facts.cause.certainty = model::Certainty::kLikely;
-  EXPECT_EQ(basis_for(cluster, "HighLatency"), Basis{statement});
+  cluster.facts.cause.text = "s1 has a slow disk.";
+  EXPECT_EQ(basis_for(cluster, "HighLatency"), Basis{"disk s1: "}) << "whatever its words";
   cluster.facts.cause.kind = model::CauseKind::kMemberDown;
   EXPECT_TRUE(basis_for(cluster, "HighLatency").is_tentative);
   EXPECT_EQ(basis_for(cluster.down("s2"), "MemberUnreachable"), Basis{});

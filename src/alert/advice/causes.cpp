@@ -5,7 +5,7 @@
 
 #include "alert/advice/clients.hpp"
 #include "alert/advice/steps.hpp"
-#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/explains.hpp"
 #include "alert/rule.hpp"
 #include "distribution/process_name.hpp"
 
@@ -110,14 +110,12 @@ Advice look_in_log(const AdviceCase& about, const std::string& finding) {
 
 // nullptr: none explains the case.
 const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
-  const auto* const rule = find_rule(about.rule);
   const auto* member = member_in(about);
   const auto& members = about.facts.members;
   if (about.subject.empty() && std::ranges::count(members, false, &AdvisedMember::runs) == 1)
     member = &*std::ranges::find(members, false, &AdvisedMember::runs);
   for (const auto& cause : about.facts.stated) {
-    if (rule != nullptr &&
-        explains_topic(cause, rule->topic, member == nullptr ? "" : member->name))
+    if (sustains(cause.key(), about.rule, member == nullptr ? about.subject : member->name))
       return &cause;
   }
   return nullptr;

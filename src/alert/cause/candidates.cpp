@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
+#include "alert/rules/readings.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 
@@ -33,6 +34,19 @@ void Candidate::weigh(int weight, std::string evidence) {
 
 void Candidate::add_detail(std::string_view sentence) {
   if (!sentence.empty()) details.append(" ").append(sentence);
+}
+
+void Candidate::blame_keys(std::string_view keys, std::string_view sentence) {
+  add_detail(sentence);
+  if (!sentence.empty() && !std::exchange(blames_keys, true))
+    cause.culprit.append(" ").append(keys);
+}
+
+Candidate& Candidate::identify(std::vector<std::string> members, std::string_view culprit) {
+  std::ranges::sort(members);
+  cause.members = std::move(members);
+  cause.culprit = culprit;
+  return *this;
 }
 
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
@@ -116,6 +130,12 @@ std::optional<double> Patient::handshake(std::size_t i) const {
   // A fast handshake with a published port or a tunnel says nothing about the way behind it.
   constexpr double kFast = 0.02;
   return facts(i).fallback && seconds < kFast ? std::nullopt : std::optional(seconds);
+}
+
+std::optional<double> Patient::usual_pulse(std::size_t i) const {
+  const auto median = last_minute(view(i), model::Timed::kProbeStatus, 0.5);
+  if (!median) return std::nullopt;
+  return *median - std::chrono::duration<double>(judged(i).distance).count();
 }
 
 bool Patient::was_silent(std::size_t i) const {

@@ -31,14 +31,19 @@ struct Candidate {
   /// The kind of request that a load consists of.
   std::optional<model::Indicator> work{};
   std::string details{};  ///< sentences that follow the text, each after a space
+  bool blames_keys = false;
 
+  /// Completes the key of the cause. `members` need not be sorted.
+  Candidate& identify(std::vector<std::string> members, std::string_view culprit = {});
   /// Ignores an empty one.
   void add_detail(std::string_view sentence);
+  /// A detail that blames some keys, which become part of the culprit unless it has others.
+  void blame_keys(std::string_view keys, std::string_view sentence);
   /// Negative points speak against the cause.
   void weigh(int weight, std::string evidence);
 };
 using Candidates = std::vector<Candidate>;
-/// `member`: its name; empty: several.
+/// `member`: its name; empty: several. Until identify() is called, it is the one in the key.
 Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
                          std::string text);
 
@@ -98,6 +103,8 @@ class Patient {
   bool is_comparable(const Highest& answer) const;
   /// Seconds of a TCP handshake with its host; nullopt: unknown, or a proxy may answer instead.
   std::optional<double> handshake(std::size_t i) const;
+  /// Seconds of the median Status call of the last minute, without the monitor's round trip.
+  std::optional<double> usual_pulse(std::size_t i) const;
   /// Whether a handshake had no answer within the last minutes.
   bool was_silent(std::size_t i) const;
   /// Whether the last minute's values include its start, during which any member is slow.
@@ -115,6 +122,8 @@ class Patient {
 void add_stalled_disks(const Patient& patient, Candidates& candidates);
 void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_slow_resources(const Patient& patient, Candidates& candidates);
+/// Only the observation, for a status in which no cause is known.
+void add_slow_member(const Patient& patient, Candidates& candidates);
 // trends.cpp
 void add_risen_load(const Patient& patient, Candidates& candidates);
 // stated.cpp
@@ -122,6 +131,7 @@ void add_elections(const Patient& patient, Candidates& candidates);
 // network.cpp
 void add_slow_network(const Patient& patient, Candidates& candidates);
 void add_cut_links(const Patient& patient, Candidates& candidates);
+void add_lossy_monitor_link(const Patient& patient, Candidates& candidates);
 // members.cpp: a member that does not answer, or has too many connections or slow watchers.
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
 void add_expired_certificate(const Patient& patient, std::size_t member, Candidates& candidates);

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "alert/basis.hpp"
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
+#include "alert/rule.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -36,8 +37,15 @@ std::size_t sentences_in(std::string_view text) {
 
 // The record keeps the evidence from the start of the problem, unless more has become known.
 bool says_more(const model::Diagnosis& later, const model::Diagnosis& earlier) {
-  return std::pair(later.certainty, sentences_in(later.text)) >
-         std::pair(earlier.certainty, sentences_in(earlier.text));
+  return std::tuple(later.certainty, later.blocks, sentences_in(later.text)) >
+         std::tuple(earlier.certainty, earlier.blocks, sentences_in(earlier.text));
+}
+
+// What an alert has counted had a cause of its own, and not the one that is found minutes later.
+bool is_about_present(const model::Alert& alert, WallTime now) {
+  const auto* const rule = find_rule(alert.rule);
+  return !alert.cleared_at && rule != nullptr &&
+         (!rule->counts_past || now - alert.pending_since <= kFoundAgainWithin);
 }
 
 model::Event event_about(const RecordedCause& record, const std::string& cluster, EventKind kind,
@@ -91,9 +99,9 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
                          std::vector<model::Event>& events) {
   const auto now = view.assessment.at;
   RuleDiagnoses diagnoses(symptoms_of(view));
-  found_cause(of_status, nullptr, view);
+  if (!is_observation(of_status)) found_cause(of_status, nullptr, view);
   for (const auto& alert : *view.alerts) {
-    if (!alert->cleared_at)
+    if (is_about_present(*alert, now.wall))
       found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), view);
   }
   if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
@@ -103,24 +111,24 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
   publish();
 }
 
-CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis,
-                                           const std::string& group, Now now,
+CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, Now now,
                                            model::RisenLoad load) {
   const RecordedCause fresh{.diagnosis = diagnosis, .since = now.wall, .load = load};
   // Searches from the end, where the latest culprit is.
   const auto last = std::find_if(entries_.rbegin(), entries_.rend(), [&](const Entry& each) {
     const auto& known = each.record.diagnosis;
-    return each.may_continue && known.kind == diagnosis.kind &&
-           each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
-           Basis{group}.agrees_with(each.group) &&
-           (!known.is_known() || known.statement() == diagnosis.statement());
+    return each.may_continue && each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
+           known.members == diagnosis.members && known.key().agrees_with(diagnosis.key());
   });
   auto* entry = last == entries_.rend() ? nullptr : &*last;
   if (entry == nullptr) {
     entry = &entries_.emplace_back(Entry{.record = fresh, .first_found = now.steady});
     note_change(*entry);
   }
-  if (!group.empty()) entry->group = group;
+  if (auto& culprit = entry->record.diagnosis.culprit; culprit.size() < diagnosis.culprit.size()) {
+    culprit = diagnosis.culprit;
+    note_change(*entry);
+  }
   if (std::exchange(entry->record.until, std::nullopt)) note_change(*entry);
   entry->record.is_end_known = true;
   entry->is_found = true;
@@ -132,15 +140,14 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis,
 void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* alert,
                                 const model::ClusterView& view) {
   if (!diagnosis.is_known()) return;
-  const auto culprit =
-      view.circumstances ? view.circumstances->culprit_in(diagnosis.text) : std::string();
-  auto& entry = found(diagnosis, culprit, view.assessment.at);
+  auto& entry = found(diagnosis, view.assessment.at);
   auto& record = entry.record;
   // The figures of a database that was half full do not describe the full one.
   const bool is_critical_now = alert != nullptr && alert->severity == model::Severity::kCritical &&
                                record.severity < alert->severity &&
                                !says_more(record.diagnosis, diagnosis);
   if (is_critical_now || says_more(diagnosis, record.diagnosis)) {
+    diagnosis.culprit = record.diagnosis.culprit;
     record.diagnosis = std::move(diagnosis);
     note_change(entry);
   }
@@ -163,10 +170,11 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   // A rise is still reported for some minutes after its end.
   if (writes.until && std::exchange(ended_rise_, writes.since) == writes.since) return;
   for (auto& other : entries_) {
-    if (!other.record.is_cause() && !other.group.empty() && other.group != writes.group)
+    const auto& group = other.record.diagnosis.culprit;
+    if (!other.record.is_cause() && !group.empty() && group != writes.group)
       other.may_continue = false;
   }
-  auto& entry = found({.text = writes.sentence}, writes.group, now);
+  auto& entry = found({.text = writes.sentence, .culprit = writes.group}, now);
   // The history of writes has weighed them already, and knows when they rose and fell.
   entry.is_urgent = true;
   if (!entry.is_recorded) entry.record.since = std::min(writes.since, now.wall);
@@ -180,7 +188,7 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
 void CauseRecorder::found_reads(const RisenReads& reads, Now now) {
   if (reads.sentence.empty()) return;
   const model::Diagnosis rise{.text = reads.sentence, .member = reads.member};
-  auto& entry = found(rise, {}, now, reads.load);
+  auto& entry = found(rise, now, reads.load);
   entry.is_urgent = true;
   if (!entry.is_recorded) entry.record.since = std::min(reads.since, now.wall);
   entry.record.is_end_known = !reads.has_become_usual;

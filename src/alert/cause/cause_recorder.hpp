@@ -48,16 +48,14 @@ class CauseRecorder {
     WallTime last_found{};
     SteadyTime ends_at{};    ///< unless it is found again
     double peak_writes = 0;  ///< per second, of a rise of writes
-    std::string group{};     ///< the keys that it blames; empty: not known
     bool is_found = false;   ///< in this step
     bool is_urgent = false;  ///< it need not hold
     bool is_recorded = false;
     bool may_continue = true;  ///< false: what is found now is a new one
   };
 
-  /// The same cause with another `group` is a new record.
-  Entry& found(const model::Diagnosis& diagnosis, const std::string& group, Now now,
-               model::RisenLoad load = {});
+  /// A cause with other members, or another culprit, is a new record.
+  Entry& found(const model::Diagnosis& diagnosis, Now now, model::RisenLoad load = {});
   void found_cause(model::Diagnosis diagnosis, const model::Alert* alert,
                    const model::ClusterView& view);
   void found_writes(const LeadingWrites& writes, Now now);

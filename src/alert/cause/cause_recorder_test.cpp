@@ -159,16 +159,30 @@ TEST_F(CauseRecorderTest, RecordsARiseOfReadsBesideOneOfWrites) {
 
 TEST_F(CauseRecorderTest, RecordsTheSameCauseAgainIfItHasAnotherCulprit) {
   const auto fill = [this](Duration from, const std::string& prefix) {
-    const auto sentence = prefix + " has most of the data.";
-    view_.circumstances =
-        std::make_shared<const Circumstances>(Circumstances{.filling = {prefix, sentence}});
     return run(from, from + 19s,
-               {.kind = CauseKind::kDatabase, .text = "Live keys fill it. " + sentence});
+               {.kind = CauseKind::kDatabase,
+                .text = prefix + " has most of the data.",
+                .culprit = "live keys " + prefix});
   };
   EXPECT_THAT(fill(0s, "/events/"), ElementsAre(testing::HasSubstr("/events/ has")));
   EXPECT_THAT(fill(20s, "/events/batch/"), IsEmpty());
   EXPECT_THAT(fill(40s, "/reports/"), ElementsAre(testing::HasSubstr("/reports/ has")));
   EXPECT_EQ(only_record().until, at(39s).wall);
+}
+
+TEST_F(CauseRecorderTest, KnowsACauseByItsKey) {
+  run(0s, 20s, disk());
+  auto cause = disk();
+  cause.text = "m1 has a slow disk.";
+  cause.culprit = model::culprits::kStall;
+  EXPECT_THAT(run(21s, 40s, cause), IsEmpty());
+  EXPECT_EQ(only_record().diagnosis.key(), cause.key());
+  cause.members = {"m2"};
+  EXPECT_THAT(run(41s, 60s, cause), ElementsAre(testing::StartsWith("41 cause_found")));
+}
+
+TEST_F(CauseRecorderTest, DoesNotRecordAnObservation) {
+  EXPECT_THAT(run(0s, 60s, {.kind = CauseKind::kLatency, .text = "m1 is slow."}), IsEmpty());
 }
 
 TEST_F(CauseRecorderTest, ContinuesAfterARestart) {

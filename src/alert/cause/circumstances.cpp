@@ -38,6 +38,7 @@ bool is_backup_load(const Patient& patient, Indicator work) {
 }
 
 void blame_own_work(const Patient& patient, CauseKind kind, SteadyTime since, Candidate& found) {
+  found.identify({});
   found.cause.kind = kind;
   found.cause.text =
       fmt::format("A {} that this monitor runs is keeping etcd busy.", name_of(kind));
@@ -74,20 +75,11 @@ void name_clients(const Patient& patient, Indicator work, Candidate& found) {
   } else if (!writes.until &&
              (work == Indicator::kReceivedBytes ||
               (writes.has_risen && (work == Indicator::kWrites || work == Indicator::kEvents)))) {
-    found.add_detail(writes.sentence);
+    found.blame_keys(writes.group, writes.sentence);
   }
 }
 
 }  // namespace
-
-std::string Circumstances::culprit_in(std::string_view text) const {
-  const auto quotes = [text](const std::string& sentence) {
-    return !sentence.empty() && text.find(sentence) != std::string_view::npos;
-  };
-  if (quotes(filling.sentence)) return filling.prefix;
-  if (quotes(retained_writes.sentence)) return retained_writes.group;
-  return quotes(recent_writes.sentence) ? recent_writes.group : std::string();
-}
 
 void add_sources_of_work(const Patient& patient, Candidates& candidates) {
   const auto& known = patient.circumstances();

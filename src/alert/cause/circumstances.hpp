@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "alert/cause/leading_writes.hpp"
@@ -46,8 +45,6 @@ struct Circumstances {
   std::optional<SteadyTime> backup_since{};
   std::optional<SteadyTime> repair_since{};
 
-  /// The keys that `text` blames by quoting one of these sentences; empty: it quotes none.
-  std::string culprit_in(std::string_view text) const;
   bool operator==(const Circumstances&) const = default;
 };
 

@@ -13,6 +13,21 @@ namespace etcdmon::alert {
 
 namespace {
 
+constexpr double kLargestValue = 1.5 * 1024 * 1024;  // by default
+
+// The alarm stays until someone disarms it, also after the quota was raised or space was freed.
+bool is_alarm_outdated(const Patient& patient) {
+  using model::Metric;
+  constexpr double kRoomy = 0.9;
+  const auto fullest = patient.highest(0, [&patient](std::size_t i) -> std::optional<double> {
+    const auto size = patient.view(i).values.get(Metric::kDbSize);
+    const auto quota = patient.view(i).values.get(Metric::kDbQuota);
+    return size && quota > 0.0 ? std::optional((*size + kLargestValue) / *quota) : std::nullopt;
+  });
+  return fullest && fullest->value < kRoomy &&
+         patient.assessment().has_verdict(model::Check::kAlarmNospace);
+}
+
 // From etcd's counts of keys and revisions. False: what filled the database is no longer there.
 bool add_counted_content(const Patient& patient, Candidates& candidates) {
   using model::Metric;
@@ -20,19 +35,20 @@ bool add_counted_content(const Patient& patient, Candidates& candidates) {
       1, [&patient](std::size_t i) { return patient.view(i).values.get(Metric::kDbSize); });
   if (!size) return true;
   const auto& values = patient.view(size->member).values;
-  const auto add = [&candidates](std::string text, int points, std::string evidence) {
+  const auto add = [&candidates](std::string_view culprit, std::string text, int points,
+                                 std::string evidence) {
     add_candidate(candidates, model::CauseKind::kDatabase, {}, std::move(text))
+        .identify({}, culprit)
         .weigh(points, std::move(evidence));
   };
   const auto in_use = values.get(Metric::kDbSizeInUse);
   const bool is_mostly_free = in_use && *in_use < size->value / 2;
   // etcd reuses free pages, so that space was freed after the alarm. What is left after a
-  // compaction or a defragmentation is not what filled the database.
-  if (patient.assessment().has_verdict(model::Check::kAlarmNospace) &&
-      (is_mostly_free || 2 * size->value < values.get(Metric::kDbQuota)))
-    return false;
+  // compaction is not what filled the database.
+  if (is_mostly_free && patient.assessment().has_verdict(model::Check::kAlarmNospace)) return false;
   if (is_mostly_free) {
-    add("The database file has not been defragmented, and most of it is free space.", kLikely,
+    add(model::culprits::kFreePages,
+        "The database file has not been defragmented, and most of it is free space.", kLikely,
         fmt::format("{} of {} are in use", human_bytes(static_cast<std::uint64_t>(*in_use)),
                     human_bytes(static_cast<std::uint64_t>(size->value))));
     candidates.back().add_detail(patient.circumstances().deletion);
@@ -55,16 +71,17 @@ bool add_counted_content(const Patient& patient, Candidates& candidates) {
   const double most_keys = *keys + uncounted;
   // The counts do not tell how large the values are, so only a clear difference decides.
   constexpr double kClear = 5;
-  constexpr double kLargestValue = 1.5 * 1024 * 1024;  // by default
   constexpr double kWrittenOnce = 1.1;
   if (kept > kClear * most_keys && 2 * most_keys * kLargestValue < size->value)
-    add("Old revisions of keys are filling the database.", kLikely, evidence);
+    add(model::culprits::kOldRevisions, "Old revisions of keys are filling the database.", kLikely,
+        evidence);
   else if (kept > kClear * most_keys)
-    add("Old revisions of keys, or some large values, are filling the database.", kSign, evidence);
+    add(model::culprits::kOldRevisions,
+        "Old revisions of keys, or some large values, are filling the database.", kSign, evidence);
   else if (kClear * kept < *keys)
-    add("Live keys are filling the database.", kLikely, evidence);
+    add(model::culprits::kLiveKeys, "Live keys are filling the database.", kLikely, evidence);
   else if (*compacted == 0 && kept <= kWrittenOnce * *keys)
-    add("Live keys are filling the database.", kSign, evidence);
+    add(model::culprits::kLiveKeys, "Live keys are filling the database.", kSign, evidence);
   return true;
 }
 
@@ -75,9 +92,10 @@ std::string group_named(std::string_view prefix) {
 }
 
 Candidate& add_filling_writes(std::string_view prefix, Candidates& candidates) {
-  return add_candidate(
-      candidates, model::CauseKind::kDatabase, {},
-      fmt::format("Writes to {} are filling the database.", printable_line(group_named(prefix))));
+  return add_candidate(candidates, model::CauseKind::kDatabase, {},
+                       fmt::format("Writes to {} are filling the database.",
+                                   printable_line(group_named(prefix))))
+      .identify({}, fmt::format("{} {}", model::culprits::kWrites, group_named(prefix)));
 }
 
 std::string as_evidence(std::string sentence) {
@@ -88,6 +106,7 @@ std::string as_evidence(std::string sentence) {
 }  // namespace
 
 void add_database_content(const Patient& patient, Candidates& candidates) {
+  if (is_alarm_outdated(patient)) return;
   const auto& known = patient.circumstances();
   Candidates counted;
   const bool is_in_use = add_counted_content(patient, counted);
@@ -95,12 +114,13 @@ void add_database_content(const Patient& patient, Candidates& candidates) {
   if (is_in_use && !known.filling.sentence.empty()) {
     auto& found = add_candidate(candidates, model::CauseKind::kDatabase, {},
                                 "Live keys are filling the database.");
-    found.add_detail(known.filling.sentence);
+    found.identify({}, model::culprits::kLiveKeys);
+    found.blame_keys(known.filling.prefix, known.filling.sentence);
     found.add_detail(known.retained_writes.sentence);
     found.weigh(kLikely, "The keys and their current values take up most of the space in use");
   } else if (!counted.empty()) {
     auto& found = candidates.emplace_back(std::move(counted.front()));
-    if (is_in_use) found.add_detail(known.retained_writes.sentence);
+    if (is_in_use) found.blame_keys(known.retained_writes.group, known.retained_writes.sentence);
   } else if (is_in_use) {
     add_database_growth(patient, std::nullopt, candidates);
   }
@@ -120,7 +140,7 @@ void add_database_growth(const Patient& patient, std::optional<std::string_view>
     if (Basis{group_named(growing->prefix)}.agrees_with(writes.group))
       found.add_detail(writes.sentence);
     found.weigh(kLikely, as_evidence(growing->sentence));
-  } else if (!prefix && !writes.group.empty()) {
+  } else if (!prefix && !writes.group.empty() && !writes.until) {
     // Keys that are written most need not be those that stay.
     auto& found = add_filling_writes(writes.group, candidates);
     found.add_detail(writes.sentence);

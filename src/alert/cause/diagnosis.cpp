@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
+#include "alert/cause/explains.hpp"
+#include "alert/headline/cause_problem.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
 
@@ -69,72 +71,21 @@ std::optional<std::size_t> member_of(const Patient& patient, std::string_view su
   return subject.empty() && count == 1 ? missing : std::nullopt;
 }
 
-constexpr std::string_view kCertificateExpired = "CertificateExpired";
-
-// The other rules of the topic are about compactions and free space.
-bool is_about_writes(const Rule& rule) {
-  return rule.name == kPrefixGrowth || rule.name == "etcdExcessiveDatabaseGrowth";
-}
-
-// Healthy clusters have alerts too, for example about their release. These must cost nothing.
-bool can_be_diagnosed(const Rule& rule) {
-  using enum Topic;
-  const auto points_to = rule.relations.cause;
-  switch (rule.topic) {
-    case kGrowth:
-      return is_about_writes(rule);
-    case kCertificate:
-      return rule.name == kCertificateExpired;
-    case kOwn:
-    case kCorruptAlarm:
-    case kDifferentData:
-    case kMonitorIsolated:
-    case kMonitorSlow:
-      return points_to == CauseKind::kWatcher || points_to == CauseKind::kLoad ||
-             points_to == CauseKind::kErrors;
-    default:
-      return true;
-  }
-}
-
-bool concerns_raft(Topic topic) {
-  using enum Topic;
-  return topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
-         topic == kCutOffMember || topic == kSymptom;
-}
-
-// Whether the reason for slow requests also explains the problem of this rule.
-bool explains_rule(const Diagnosis& of_requests, const Patient& patient, const Rule& rule,
-                   std::optional<std::size_t> member) {
-  using enum Topic;
-  const auto topic = rule.topic;
-  const auto kind = of_requests.kind;
-  // A starved leader keeps its role, but commits nothing.
-  if ((concerns_raft(topic) && of_requests.blocks) ||
-      (topic == kNoQuorum && kind == CauseKind::kCpu))
+// A member that is merely slow still responds, and only the one with the load is overwhelmed by it.
+bool suffices(const Diagnosis& of_requests, const Patient& patient, Topic topic,
+              std::optional<std::size_t> member) {
+  if (of_requests.blocks || (topic != Topic::kLostMember && topic != Topic::kCutOffMember &&
+                             topic != Topic::kFewerMembers))
     return true;
-  const bool is_of_member = member && of_requests.member == patient.name(*member);
-  if (!of_requests.is_known() || (topic != kDisk && topic != kSymptom && !is_of_member))
-    return false;
-  const auto points_to = rule.relations.cause;
-  const bool is_starved = kind == CauseKind::kCpu || kind == CauseKind::kLoad ||
-                          kind == CauseKind::kLargeReads || kind == CauseKind::kBenchmark ||
-                          kind == CauseKind::kBackup;
-  const bool is_effect = topic == kDisk || topic == kSymptom || topic == kLostMember ||
-                         topic == kCutOffMember || points_to == CauseKind::kWatcher;
-  // A slow member still answers.
-  const bool suffices = of_requests.blocks || topic != kLostMember ||
-                        (is_starved && member && patient.judged(*member).state.is_up()) ||
-                        points_to == CauseKind::kDisk;
-  const bool is_unrelated = topic == kDisk && (kind == CauseKind::kNetwork || is_symptom(kind));
-  return is_effect && suffices && !is_unrelated;
+  return member && patient.judged(*member).state.is_up() &&
+         (!of_requests.members.empty() || of_requests.member == patient.name(*member));
 }
 
 Candidates candidates_for_rule(const Patient& patient, const Rule& rule, std::string_view subject) {
   using enum Topic;
   const auto topic = rule.topic;
   Candidates candidates;
-  if (concerns_raft(topic)) add_cut_links(patient, candidates);
+  if (topic != kLostMember && topic != kFewerMembers) add_cut_links(patient, candidates);
   if (const auto member = member_of(patient, subject)) {
     if (topic == kLostMember || topic == kFewerMembers)
       add_lost_member(patient, *member, candidates);
@@ -149,6 +100,9 @@ Candidates candidates_for_rule(const Patient& patient, const Rule& rule, std::st
     if (subject.starts_with(subject_of(patient.facts(i)) + ' '))
       add_expired_certificate(patient, i, candidates);
   }
+  std::erase_if(candidates, [&](const Candidate& each) {
+    return !sustains(each.cause.key(), rule.name, subject);
+  });
   return candidates;
 }
 
@@ -185,8 +139,21 @@ Diagnosis diagnose_requests(const Symptoms& symptoms) {
 Diagnosis diagnose(const Symptoms& symptoms) {
   auto cause = diagnose_requests(symptoms);
   auto stated = stated_causes(symptoms);
-  if (cause.blocks || stated.empty()) return cause;
-  return std::move(stated.front());
+  if (!cause.blocks && !stated.empty()) return std::move(stated.front());
+  if (cause.is_known()) return cause;
+  const Patient patient(symptoms);
+  Candidates rest;
+  add_slow_member(patient, rest);
+  if (rest.empty()) add_lossy_monitor_link(patient, rest);
+  return choose(std::move(rest));
+}
+
+Diagnosis cause_of_status(const model::ClusterView& view) {
+  auto found = diagnose(symptoms_of(view));
+  if (!found.is_known() || is_observation(found)) return {};
+  const auto& problem = view.next;
+  if (!problem || problem->rule == rule_for_cause(found)) return found;
+  return diagnose(symptoms_of(view), problem->rule, problem->subject);
 }
 
 Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_view subject) {
@@ -195,20 +162,25 @@ Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_
 
 Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   const auto* const known = find_rule(rule);
-  if (known == nullptr || !can_be_diagnosed(*known)) return {};
+  // Healthy clusters have alerts too, for example about their release. These must cost nothing.
+  if (known == nullptr || !has_causes(rule)) return {};
   const Patient patient(symptoms_);
   const auto topic = known->topic;
   const auto member = member_of(patient, subject);
+  const auto about = member && topic != Topic::kNoQuorum ? subject_of(patient.facts(*member))
+                                                         : std::string(subject);
+  const auto fits = [&](const Diagnosis& cause) { return sustains(cause.key(), rule, about); };
   if (!shared_) shared_ = Shared{diagnose_requests(symptoms_), stated_causes(symptoms_)};
   const auto& of_requests = shared_->of_requests;
-  for (const auto& stated : shared_->stated) {
-    if (!of_requests.blocks && explains_topic(stated, topic, member ? patient.name(*member) : ""))
-      return stated;
-  }
-  auto cause = explains_rule(of_requests, patient, *known, member)
-                   ? of_requests
-                   : choose(candidates_for_rule(patient, *known, subject));
-  if (cause.blocks || (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers)) return cause;
+  if (of_requests.blocks && fits(of_requests)) return of_requests;
+  const auto stated = std::ranges::find_if(shared_->stated, fits);
+  if (stated != shared_->stated.end()) return *stated;
+  auto cause = choose(candidates_for_rule(patient, *known, subject));
+  // What was measured about a member or a link says more than slowness does, except about slowness.
+  if ((!cause.is_confident() || topic == Topic::kSymptom) && fits(of_requests) &&
+      suffices(of_requests, patient, topic, member))
+    cause = of_requests;
+  if (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers) return cause;
   return with_missing_members(patient, std::move(cause), topic == Topic::kNoQuorum);
 }
 
@@ -225,10 +197,10 @@ Diagnosis stated_by(const model::Alert& alert) {
             .text = alert.summary + ' ' + alert.detail,
             .certainty = Certainty::kCertain};
   }
-  const bool is_observation = rule != nullptr && (rule->measures() || rule->needs_answer ||
-                                                  rule->relations.chain == Chain::kLeadership ||
-                                                  std::ranges::count(kObserved, rule->topic) > 0);
-  if (is_observation || alert.detail.empty()) return {};
+  const bool only_observes = rule != nullptr && (rule->measures() || rule->needs_answer ||
+                                                 rule->relations.chain == Chain::kLeadership ||
+                                                 std::ranges::count(kObserved, rule->topic) > 0);
+  if (only_observes || alert.detail.empty()) return {};
   return {.kind = CauseKind::kAlert, .text = alert.detail, .certainty = Certainty::kCertain};
 }
 

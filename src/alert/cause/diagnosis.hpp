@@ -5,7 +5,6 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/rule_topic.hpp"
 #include "model/cluster_view.hpp"
 #include "model/diagnosis.hpp"
 
@@ -32,11 +31,18 @@ model::Diagnosis diagnose_requests(const Symptoms& symptoms);
 /// What etcd's own metrics state about one member: it receives a snapshot, its memory grows before
 /// each exit, or it is reaching a smaller quota than the others have.
 std::vector<model::Diagnosis> stated_causes(const Symptoms& symptoms);
-/// Whether one of stated_causes() explains an alert of this topic. `member`: its name, if any.
-bool explains_topic(const model::Diagnosis& stated, Topic topic, std::string_view member);
 
-/// The one of these that the status of the cluster shows.
+/// The one of these that can give a cluster its headline. Without one, the result may be that the
+/// monitor's own link loses packets, or just the observation that a member is slow.
 model::Diagnosis diagnose(const Symptoms& symptoms);
+/// Whether diagnose() has only observed something. That is never shown or recorded as a cause.
+inline bool is_observation(const model::Diagnosis& found) {
+  return found.kind == model::CauseKind::kLatency;
+}
+
+/// The cause of the problem that the headline and the next step are about. Unknown unless
+/// diagnose() finds one, since these already state the causes of other problems.
+model::Diagnosis cause_of_status(const model::ClusterView& view);
 
 /// Why a built-in rule finds its problem. Unknown if nothing more is known than the alert says.
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,

@@ -306,7 +306,7 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
   const std::vector<Times> second_is_slow{{}, {.read = 160, .sync = 90, .metrics = 300}, {}};
   expect_causes({
       {"large reads", second_is_slow, reads(12), "large_reads likely infra2",
-       "infra2 sends 120 MB per second, 10 MB for an average read"},
+       "infra2 sends 120 MB per second to clients, and serves 12 reads per second"},
       {"one read of the monitor was fast",
        {{}, {.metrics = 300}, {}},
        [&](Scene& s) {
@@ -342,6 +342,13 @@ TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
        [&](Scene& s) {
          reads(12, 12)(s);
          s.members[0].recent.client_received_bytes = s.members[1].recent.client_sent_bytes;
+       },
+       ""},
+      {"each of a few large values goes to 20 watchers", second_is_slow,
+       [&](Scene& s) {
+         reads(12, 120)(s);
+         s.members[0].recent.client_received_bytes = 6e6;
+         s.members[1].values.set(Metric::kPutRate, 6);
        },
        ""},
       {"a client downloads a snapshot", second_is_slow,

@@ -46,38 +46,38 @@ constexpr Harms kConnections = 1U << 12U;  // a member accepts no new ones, or s
 constexpr Harms kExpiredCertificate = 1U << 13U;
 constexpr Harms kSpace = 1U << 14U;  // the database is full, or nearly
 constexpr Harms kGrowth = 1U << 15U;
-constexpr Harms kMonitorIsolated = 1U << 16U;
 constexpr Harms kExpiredLeases = 1U << 17U;
+constexpr Harms kBusy = 1U << 16U;  // the database of a member is locked
 
-constexpr Harms kRequests = kSlowness | kFailures | kElections | kExpiredLeases;
-constexpr Harms kNotServing = kStuck | kCutOff | kFewerMembers | kSideEffect;
+constexpr Harms kOwnRequests = kSlowness | kFailures;
+constexpr Harms kRequests = kOwnRequests | kElections;
+constexpr Harms kStandstill = kRequests | kOutage | kExpiredLeases;
+constexpr Harms kNotServing = kStuck | kBusy | kCutOff | kFewerMembers | kSideEffect;
 constexpr Harms kLost = kGone | kNotServing;
+constexpr Harms kOverwhelmed = kStuck | kBusy | kCutOff | kSlowWatchers;
 // Their rules read the values of a minute or more, so they may begin after a short cause has ended.
-constexpr Harms kMeasuredLate = kRequests | kSlowDisk | kSideEffect | kSlowWatchers | kGrowth;
-constexpr Harms kOfWork = kRequests | kSlowDisk | kSlowWatchers;
+constexpr Harms kMeasuredLate = kRequests | kExpiredLeases | kSlowDisk | kSlowWatchers | kGrowth;
 
 constexpr auto kProducts = std::to_array<Products>({
     {CauseKind::kDisk, culprits::kStall, kNotServing | kSlowDisk | kSlowWatchers,
-     kRequests | kOutage | kPartition | kCutOff | kSideEffect},
-    {CauseKind::kDisk, {}, kSlowDisk | kCutOff | kSlowWatchers, kRequests},
-    {CauseKind::kCpu, {}, kNotServing | kSlowDisk | kSlowWatchers, kRequests | kOutage},
-    {CauseKind::kNetwork, culprits::kMonitorLink, kGone | kStuck | kSideEffect | kFewerMembers,
-     kMonitorIsolated},
-    {CauseKind::kNetwork, culprits::kCut, kLost,
-     kRequests | kOutage | kPartition | kCutOff | kSideEffect},
+     kStandstill | kPartition | kCutOff | kSideEffect},
+    {CauseKind::kDisk, {}, kSlowDisk | kBusy | kCutOff | kSlowWatchers, kRequests},
+    {CauseKind::kCpu, {}, kOverwhelmed | kSlowDisk, kStandstill},
+    {CauseKind::kNetwork, culprits::kMonitorLink, kGone | kStuck | kFewerMembers | kSlowness},
+    {CauseKind::kNetwork, culprits::kCut, kLost | kRequests, kOutage | kPartition, kStandstill},
     {CauseKind::kNetwork, {}, kCutOff | kSlowWatchers, kRequests},
-    {CauseKind::kMemberDown, {}, kLost, 0, kRequests | kOutage},
-    {CauseKind::kDiskFull, {}, kLost, 0, kRequests | kOutage},
-    {CauseKind::kMemory, {}, kLost | kRequests, 0, kRequests | kOutage},
-    {CauseKind::kSnapshot, {}, kLost | kRequests},
+    {CauseKind::kMemberDown, {}, kLost, 0, kStandstill},
+    {CauseKind::kDiskFull, {}, kLost, 0, kStandstill},
+    {CauseKind::kMemory, {}, kLost | kOwnRequests, 0, kStandstill},
+    {CauseKind::kSnapshot, {}, kLost | kOwnRequests},
     {CauseKind::kCertificate, {}, kExpiredCertificate | kLost | kConnections},
-    {CauseKind::kDefragmentation, {}, kStuck | kCutOff | kSlowWatchers, kRequests | kSlowDisk},
-    {CauseKind::kCompaction, {}, 0, kOfWork},
+    {CauseKind::kDefragmentation, {}, kBusy | kCutOff | kSlowDisk | kSlowWatchers, kRequests},
+    {CauseKind::kCompaction, {}, 0, kRequests | kSlowDisk},
     {CauseKind::kLoad, culprits::kConnections, kConnections | kCutOff},
-    {CauseKind::kLoad, {}, kStuck | kCutOff, kOfWork},
-    {CauseKind::kLargeReads, {}, kStuck | kCutOff, kOfWork},
-    {CauseKind::kBackup, {}, kStuck | kCutOff, kOfWork},
-    {CauseKind::kBenchmark, {}, kStuck | kCutOff, kOfWork},
+    {CauseKind::kLoad, {}, kOverwhelmed, kRequests | kSlowDisk},
+    {CauseKind::kLargeReads, {}, kOverwhelmed | kSlowDisk, kRequests},
+    {CauseKind::kBackup, {}, kOverwhelmed, kRequests | kSlowDisk},
+    {CauseKind::kBenchmark, {}, kOverwhelmed, kRequests | kSlowDisk},
     {CauseKind::kWatcher, {}, kSlowWatchers},
     {CauseKind::kDatabase, {}, 0, kSpace | kGrowth},
     {CauseKind::kQuota, {}, 0, kSpace},
@@ -102,6 +102,8 @@ Harms harm_of(std::string_view name) {
       return harm::kOutage;
     case Topic::kLostMember:
       if (points_to == CauseKind::kErrors) return harm::kConnections;
+      if (points_to == CauseKind::kDisk || points_to == CauseKind::kDefragmentation)
+        return harm::kBusy;
       return name == "MemberUnreachable" || name == "MemberUnstarted" || name == "CrashLoop"
                  ? harm::kGone
                  : harm::kStuck;
@@ -126,8 +128,6 @@ Harms harm_of(std::string_view name) {
       return name == "PrefixGrowth" || name == "etcdExcessiveDatabaseGrowth" ? harm::kGrowth : 0;
     case Topic::kCertificate:
       return name == "CertificateExpired" ? harm::kExpiredCertificate : 0;
-    case Topic::kMonitorIsolated:
-      return harm::kMonitorIsolated;
     default:
       if (name == "LeasesExpired") return harm::kExpiredLeases;
       if (name == "FdHigh") return harm::kConnections;
@@ -166,6 +166,14 @@ Effect effect_of(const model::Alert& alert) {
           .alert = alert.id};
 }
 
+bool has_causes(std::string_view rule) {
+  return harm_of(rule) != 0;
+}
+
+bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
+  return (lasting_products(cause, subject) & harm_of(rule)) != 0;
+}
+
 bool can_produce(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
   return ((lasting_products(cause, subject) | products_of(cause).at_first) & harm_of(rule)) != 0;
 }
@@ -177,9 +185,12 @@ bool explains(const model::RecordedCause& cause, const Effect& effect) {
   const auto delay = (kind & harm::kMeasuredLate) != 0 ? kMeasuredWithin : kJudgedWithin;
   if (!cause.overlaps(effect.since - delay, effect.until.value_or(WallTime::max()))) return false;
   if (std::ranges::count(cause.alerts, effect.alert) > 0) return true;
-  const bool lasts = (lasting_products(key, effect.subject) & kind) != 0;
-  if (lasts) return cause.since <= effect.since + kDiagnosedWithin;
-  return cause.since <= effect.since + kJudgedWithin && effect.since <= cause.since + delay;
+  // Which member a cause of the whole cluster hits, only a diagnosis can say.
+  const auto row = products_of(key);
+  const auto lasting = key.members.empty() ? row.anywhere : lasting_products(key, effect.subject);
+  if ((lasting & kind) != 0) return cause.since <= effect.since + kDiagnosedWithin;
+  return (row.at_first & kind) != 0 && cause.since <= effect.since + kJudgedWithin &&
+         effect.since <= cause.since + delay;
 }
 
 }  // namespace etcdmon::alert

@@ -25,6 +25,11 @@ struct Effect {
 /// The result refers to the strings of `alert`.
 Effect effect_of(const model::Alert& alert);
 
+/// Whether the table has any cause for the problems of this rule.
+bool has_causes(std::string_view rule);
+/// Whether the cause can produce the problem for as long as it lasts. A member that stops makes
+/// requests fail only at first.
+bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject);
 /// Whether kind and members fit, at any time. False for the rules of users.
 bool can_produce(const model::CauseKey& cause, std::string_view rule, std::string_view subject);
 
@@ -37,5 +42,10 @@ bool explains(const model::RecordedCause& cause, const Effect& effect);
 const model::RecordedCause* cause_of(const Effect& effect,
                                      std::span<const model::RecordedCause> records,
                                      std::optional<WallTime> at = {});
+
+/// The better diagnosis of the same problem that directly followed a first guess. nullptr: `guess`
+/// was not corrected.
+const model::RecordedCause* correction_of(const model::RecordedCause& guess,
+                                          std::span<const model::RecordedCause> records);
 
 }  // namespace etcdmon::alert

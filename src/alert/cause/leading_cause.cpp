@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <tuple>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/cause/explains.hpp"
 
 namespace etcdmon::alert {
@@ -59,10 +58,11 @@ bool corrects(const RecordedCause& later, const RecordedCause& guess) {
   if (guess.diagnosis.kind != CauseKind::kDatabase) return lasted < kFirstValues;
   // The content of a database is known as soon as its keys were read. What a quick repair leaves
   // behind does not explain the alarm.
-  return lasted < kFollowsDirectly &&
-         std::ranges::all_of(guess.alerts, [&later](const std::string& alert) {
-           return std::ranges::count(later.alerts, alert) > 0;
-         });
+  return lasted < kFollowsDirectly && std::ranges::all_of(
+                                          guess.alerts,
+                                          [&later](const std::string& alert) {
+                                            return std::ranges::count(later.alerts, alert) > 0;
+                                          });
 }
 
 auto rank_of(const RecordedCause& record, const CauseQuestion& question) {
@@ -114,20 +114,12 @@ const RecordedCause* cause_of(const Effect& effect, std::span<const RecordedCaus
         (at && !record.overlaps(*at - kFirstValues, *at + kFirstValues)))
       continue;
     const auto* cause = &record;
-    while (const auto* const correction = correction_of(*cause, records)) cause = correction;
+    for (const auto* next = correction_of(*cause, records);
+         next != nullptr && explains(*next, effect); next = correction_of(*cause, records))
+      cause = next;
     if (best == nullptr || rank(*cause) > rank(*best)) best = cause;
   }
   return best;
-}
-
-model::Diagnosis cause_of_status(const model::ClusterView& view) {
-  auto found = diagnose(symptoms_of(view));
-  if (!found.is_known() || !view.causes) return found;
-  const auto now = view.assessment.at.wall;
-  const auto* const leading = leading_cause(*view.causes, {.from = now, .to = now});
-  // A record has the evidence of its start, and the status shows that of the present.
-  if (leading == nullptr || leading->diagnosis.statement() == found.statement()) return found;
-  return leading->diagnosis;
 }
 
 }  // namespace etcdmon::alert

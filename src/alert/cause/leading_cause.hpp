@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/cluster_view.hpp"
+#include "alert/cause/explains.hpp"
 #include "model/recorded_cause.hpp"
 
 namespace etcdmon::alert {
@@ -24,14 +24,5 @@ struct CauseQuestion {
 /// explains more, and began earlier. nullptr: there is none.
 const model::RecordedCause* leading_cause(std::span<const model::RecordedCause> records,
                                           const CauseQuestion& question);
-
-/// The better diagnosis of the same problem that directly followed a first guess. nullptr: `guess`
-/// was not corrected.
-const model::RecordedCause* correction_of(const model::RecordedCause& guess,
-                                          std::span<const model::RecordedCause> records);
-
-/// The cause in the status of a cluster: the leading one of this moment. Unknown unless diagnose()
-/// finds one, since the headline and the next step already state the causes of other problems.
-model::Diagnosis cause_of_status(const model::ClusterView& view);
 
 }  // namespace etcdmon::alert

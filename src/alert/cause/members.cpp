@@ -53,6 +53,7 @@ void add_stopped_process(const Patient& patient, std::size_t member, Candidates&
          .metric = std::string(name_of(Metric::kDiskFree)),
          .member = name});
   }
+  if (!is_full) found.cause.culprit = model::culprits::kProcess;
   found.weigh(kLikely, "Its host is up, but refuses connections on etcd's port");
 }
 
@@ -132,6 +133,12 @@ model::Diagnosis with_missing_members(const Patient& patient, model::Diagnosis f
   auto cause = is_about_one ? std::move(found) : cause_among(patient, missing, suffices);
   if (!suffices) cause.certainty = model::Certainty::kPossible;
   add_other_members(patient, missing, cause);
+  if (cause.kind == CauseKind::kMemberDown && missing.size() > 1) {
+    cause.culprit.clear();
+    cause.members.clear();
+    for (const auto i : missing) cause.members.push_back(patient.name(i));
+    std::ranges::sort(cause.members);
+  }
   return cause;
 }
 
@@ -146,21 +153,23 @@ void add_expired_certificate(const Patient& patient, std::size_t member, Candida
   auto& found = add_candidate(
       candidates, CauseKind::kCertificate, names.size() == 1 ? names.front() : "",
       fmt::format("The TLS certificate of {} has expired.", model::join_names(names)));
-  found.cause.certainty = model::Certainty::kCertain;
+  found.identify(names).cause.certainty = model::Certainty::kCertain;
   found.weigh(kExplainsOthers, "Clients that verify it cannot open new connections");
 }
 
 void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates) {
   const auto& judged = patient.judged(member);
   const auto name = patient.name(member);
-  const auto add = [&](CauseKind kind, int points, std::string_view text, std::string evidence) {
+  const auto add = [&](CauseKind kind, std::string_view culprit, int points, std::string_view text,
+                       std::string evidence) {
     add_candidate(candidates, kind, name, fmt::format(fmt::runtime(text), name))
+        .identify({name}, culprit)
         .weigh(points, std::move(evidence));
   };
   const bool is_flapping = has_verdict(patient, member, model::Check::kMemberFlapping);
   const bool was_silent = patient.was_silent(member);
   if (is_flapping && was_silent) {
-    add(CauseKind::kNetwork, kLikely, "The network of {} keeps going down.",
+    add(CauseKind::kNetwork, model::culprits::kCut, kLikely, "The network of {} keeps going down.",
         "During the outages, its host does not even respond to a TCP handshake, and etcd has not "
         "restarted");
     return;
@@ -171,15 +180,16 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;
   if (judged.state.is_up()) {
     if (judged.cause == Cause::kUnreachable || (is_silent && was_silent))
-      add(CauseKind::kNetwork, kLikely, "The network between this monitor and {} is cut.",
+      add(CauseKind::kNetwork, model::culprits::kMonitorLink, kLikely,
+          "The network between this monitor and {} is cut.",
           "The other members still receive its messages");
   } else if (judged.cause == Cause::kRefused) {
     add_stopped_process(patient, member, candidates);
   } else if (is_silent && was_silent && judged.state == model::State::kDown) {
     // Its peers have lost it too. Otherwise, the monitor itself may be cut off.
     const std::string evidence = "Its host does not respond to a TCP handshake";
-    add(CauseKind::kMemberDown, kSign, "The host of {} is down.", evidence);
-    add(CauseKind::kNetwork, kSign, "The network of {} is down.", evidence);
+    add(CauseKind::kMemberDown, model::culprits::kHost, kSign, "The host of {} is down.", evidence);
+    add(CauseKind::kNetwork, model::culprits::kCut, kSign, "The network of {} is down.", evidence);
   }
 }
 
@@ -203,6 +213,7 @@ void add_clients(const Patient& patient, std::size_t member, CauseKind kind,
     return;
   add_candidate(candidates, CauseKind::kLoad, name,
                 fmt::format("Clients hold too many connections to {}.", name))
+      .identify({name}, model::culprits::kConnections)
       .weigh(kLikely,
              fmt::format("{} of its {} file descriptors are open, and etcd reserves {} for itself",
                          human_number(*open), human_number(*most), kReservedDescriptors));

@@ -8,7 +8,9 @@
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
+#include "alert/rules/readings.hpp"
 #include "base/units.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -50,7 +52,7 @@ void add_slow_link(const Patient& patient, std::size_t a, std::size_t b, Candida
   auto& found =
       add_candidate(candidates, CauseKind::kNetwork, from,
                     fmt::format("The link between {} and {} is slow or losing packets.", from, to));
-  found.cause.peer = to;
+  found.identify({from, to}, model::culprits::kSlowLinks).cause.peer = to;
   found.weigh(kLikely,
               fmt::format("A round trip between them takes {}, and {} through a third member",
                           human_seconds(*time), human_seconds(*detour)));
@@ -86,6 +88,7 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
                                     fmt::format("The network of {} is slow.", name))
                     : add_candidate(candidates, CauseKind::kNetwork, {},
                                     "The network between the members is slow.");
+  found.cause.culprit = model::culprits::kSlowLinks;
   found.weigh(kSign, patient.compare("The round-trip time to the nearest peer", *links));
   const auto answer = patient.view(links->member).metrics_time_1m;
   if (answer && *answer < kPromptAnswer && patient.reads_slowly(links->member))
@@ -108,18 +111,46 @@ void add_slow_path(const Patient& patient, Candidates& candidates) {
       (answer->next && !answer->stands_out(kAnswerStandsOut)))
     return;
   const auto name = patient.name(i);
-  const auto* const text = !is_slow ? "Packets to {} are being lost."
-                           : patient.fastest_link(i) >= kSlowHandshake
-                               ? "The network of {} is slow."
-                               : "The network between this monitor and {} is slow.";
+  const bool is_own_link = is_slow && !(patient.fastest_link(i) >= kSlowHandshake);
+  const auto* const text = is_own_link ? "The network between this monitor and {} is slow."
+                           : is_slow   ? "The network of {} is slow."
+                                       : "Packets to {} are being lost.";
   auto& found =
       add_candidate(candidates, CauseKind::kNetwork, name, fmt::format(fmt::runtime(text), name));
+  found.cause.culprit = is_own_link ? model::culprits::kMonitorLink : model::culprits::kSlowLinks;
   found.weigh(
       kSign,
       fmt::format("A TCP handshake with the host of {}, which does not involve etcd, {}", name,
                   is_slow ? "takes " + human_seconds(handshake) : "recently timed out"));
   found.weigh(patient.is_comparable(*answer) ? 2 : 0,
               patient.compare("The response time of /metrics", *answer));
+}
+
+// The members that have lost all others, or the two ends of the only broken link. Empty: the
+// matrix does not show yet whether the other links of these ends work.
+std::vector<MemberId> ends_of_cut(const model::Assessment& assessment) {
+  const auto& groups = assessment.partition.groups;
+  if (groups.size() == 2 && groups[0].size() > groups[1].size()) return groups[1];
+  const auto& peers = assessment.peers;
+  const auto count = peers.members.size();
+  if (!groups.empty() || peers.cells.size() != count * count) return {};
+  std::vector<MemberId> ends;
+  for (std::size_t a = 0; a < count; ++a) {
+    for (std::size_t b = a + 1; b < count; ++b) {
+      if (peers.at(a, b) == model::LinkState::kUp && peers.at(b, a) == model::LinkState::kUp)
+        continue;
+      if (!ends.empty()) return {};
+      ends = {peers.members[a], peers.members[b]};
+    }
+  }
+  return ends;
+}
+
+std::string describe_cut(const std::vector<std::string>& ends, bool is_one_link) {
+  if (ends.empty()) return "Messages between members are not getting through.";
+  if (is_one_link) return fmt::format("The link between {} is cut.", model::join_names(ends));
+  return fmt::format("{} {} cut off from the other members.", model::join_names(ends),
+                     ends.size() == 1 ? "is" : "are");
 }
 
 }  // namespace
@@ -138,16 +169,40 @@ void add_slow_network(const Patient& patient, Candidates& candidates) {
 void add_cut_links(const Patient& patient, Candidates& candidates) {
   const auto& partition = patient.assessment().partition;
   if (!model::is_cut(partition) || partition.suspected) return;
+  std::vector<std::string> ends;
+  for (const auto id : ends_of_cut(patient.assessment())) {
+    if (const auto end = patient.find(id)) ends.push_back(patient.name(*end));
+  }
+  std::ranges::sort(ends);
+  auto& found = add_candidate(candidates, CauseKind::kNetwork, ends.size() == 1 ? ends.front() : "",
+                              describe_cut(ends, partition.groups.empty()))
+                    .identify(ends, model::culprits::kCut);
   for (const auto& [from, to] : partition.cut_links) {
     const auto [a, b] = std::pair(patient.find(from), patient.find(to));
     if (!a || !b) continue;
-    if (candidates.empty() || candidates.back().cause.kind != CauseKind::kNetwork)
-      add_candidate(candidates, CauseKind::kNetwork, {},
-                    "Messages between members are not getting through.");
-    candidates.back().cause.culprit = model::culprits::kCut;
-    candidates.back().weigh(kLikely, fmt::format("{} is running, but its messages do not reach {}",
-                                                 patient.name(*a), patient.name(*b)));
+    found.weigh(kLikely, fmt::format("{} is running, but its messages do not reach {}",
+                                     patient.name(*a), patient.name(*b)));
   }
+}
+
+void add_lossy_monitor_link(const Patient& patient, Candidates& candidates) {
+  // Seconds. The kernel waits at least this long before it sends a packet again.
+  constexpr double kRetransmission = 0.2;
+  const auto slowest = patient.highest(kRetransmission, [&patient](std::size_t i) {
+    return patient.judged(i).has_lossy_link
+               ? last_minute(patient.view(i), model::Timed::kProbeStatus, 0.99)
+               : std::nullopt;
+  });
+  if (!slowest) return;
+  auto& found = add_candidate(candidates, CauseKind::kNetwork, {},
+                              "The network between this monitor and the members is losing packets.")
+                    .identify({}, model::culprits::kMonitorLink);
+  found.weigh(kSign, "The monitor's own connections needed TCP retransmissions");
+  // Otherwise the network of the members may lose packets too.
+  const auto link =
+      patient.highest(0, [&patient](std::size_t i) { return patient.fastest_link(i); });
+  if (link && link->value < kSlowLink)
+    found.weigh(2, fmt::format("Each member reaches a peer within {}", human_seconds(link->value)));
 }
 
 }  // namespace etcdmon::alert

@@ -38,10 +38,14 @@ constexpr double kMuchWritten = 5e6;
 constexpr double kLittleCpu = 1.5;
 // Seconds. Smaller delays also occur on a host that is only busy.
 constexpr double kClearDelay = 0.2;
+// Seconds of the median Status call.
+constexpr double kSlowPulse = 0.05;
 
 // Seconds. Longer than an election timeout, and than most clients wait.
 constexpr double kPausedSync = 2;
 constexpr auto kStalledSync = 5s;
+// Seconds. The default election timeout: a member whose syncs take longer drops out.
+constexpr double kBlockingSync = 1;
 // A stall is measured from the first page after its beginning to the last one.
 constexpr auto kNoticedSync = 30s;
 // Longer than an election timeout, after which a member without its peers knows no leader.
@@ -141,12 +145,16 @@ void add_compaction(const Patient& patient, Candidates& candidates) {
   found.weigh(kExplainsOthers, patient.compare("The p90 commit latency", *commit));
 }
 
-// Bytes per second. A single watcher of all keys receives as much.
-double written_to_cluster(const Patient& patient) {
-  double bytes = 0;
+// Bytes per second that its watchers may account for. Each of them receives at most what is written
+// to the cluster, and only those that receive an event count.
+double most_sent_to_watchers(const Patient& patient, std::size_t member) {
+  const double events = patient.recent(member).events.value_or(0);
+  if (events <= 0) return 0;
+  double written = 0;
   for (std::size_t i = 0; i < patient.size(); ++i)
-    bytes += patient.recent(i).client_received_bytes.value_or(0);
-  return bytes;
+    written += patient.recent(i).client_received_bytes.value_or(0);
+  const double puts = patient.view(member).values.get(Metric::kPutRate).value_or(0);
+  return written * (puts > 0 ? std::max(1.0, events / puts) : 1);
 }
 
 void add_large_reads(const Patient& patient, Candidates& candidates) {
@@ -163,14 +171,15 @@ void add_large_reads(const Patient& patient, Candidates& candidates) {
   // The same counter has the bytes of watches and snapshots.
   const auto& trends = patient.trends(sent->member);
   if (trends.find(Indicator::kDownloads) != nullptr || recent.events > 10 * reads ||
-      (recent.events > 0 && written_to_cluster(patient) > sent->value / 2))
+      most_sent_to_watchers(patient, sent->member) > sent->value / 2)
     return;
   const auto name = patient.name(sent->member);
   auto& found = add_candidate(candidates, CauseKind::kLargeReads, name,
                               fmt::format("Clients are reading large ranges from {}.", name));
   found.work = Indicator::kSentBytes;
-  found.weigh(kSign, fmt::format("{} sends {} per second, {} for an average read", name,
-                                 bytes_text(sent->value), bytes_text(sent->value / reads)));
+  found.weigh(kSign,
+              fmt::format("{} sends {} per second to clients, and serves {} reads per second", name,
+                          bytes_text(sent->value), human_number(reads)));
   if (patient.reads_slowly(sent->member) || patient.slow_answer(sent->member))
     found.weigh(kExplainsOthers, fmt::format("Small requests to {} are slow too", name));
   else
@@ -192,7 +201,7 @@ void add_large_writes(const Patient& patient, Candidates& candidates) {
   const auto name = patient.name(written->member);
   auto& found = add_candidate(candidates, CauseKind::kLoad, name,
                               "Clients are writing faster than the disks can handle.");
-  found.work = Indicator::kReceivedBytes;
+  found.identify({}, model::culprits::kWrites).work = Indicator::kReceivedBytes;
   found.weigh(kSign, fmt::format("{} receives {} per second from clients", name,
                                  bytes_text(written->value)));
   const bool has_risen = patient.trends(written->member).find(Indicator::kReceivedBytes) != nullptr;
@@ -212,6 +221,23 @@ std::string own_delay(const Patient& patient, const Highest& answer) {
     return fmt::format("It also measures delays itself: its p90 fsync latency is {}",
                        human_seconds(*sync));
   return {};
+}
+
+// A follower with a fast disk measures no delay itself. But its kernel responds at once, which
+// rules out the monitor's link, and its peers wait for it too, which rules out a proxy for clients.
+// Lost packets would delay only some calls.
+std::string delay_for_others(const Patient& patient, std::size_t i) {
+  // Seconds.
+  constexpr double kPromptHandshake = 0.02;
+  constexpr double kSlowPeer = 0.02;
+  const auto handshake = patient.handshake(i);
+  const auto pulse = patient.usual_pulse(i);
+  if (!handshake || *handshake >= kPromptHandshake || patient.facts(i).path.losses > 0 ||
+      !(pulse >= kSlowPulse) || !(patient.fastest_link(i) >= kSlowPeer) ||
+      sync_time(patient, i) >= kSlowSync)
+    return {};
+  return fmt::format("Its host responds within {}, but etcd usually takes {}",
+                     human_seconds(*handshake), human_seconds(*pulse));
 }
 
 // It has work, but no completed sync rules out the disk.
@@ -235,7 +261,8 @@ void add_starved_process(const Patient& patient, Candidates& candidates) {
   });
   if (!cores || !peer || *cores > kLittleCpu * peer->value || !patient.trends(i).rises.empty())
     return;
-  const auto delay = own_delay(patient, *answer);
+  auto delay = own_delay(patient, *answer);
+  if (delay.empty()) delay = delay_for_others(patient, i);
   if (delay.empty() || may_wait_for_disk(patient, i) || patient.was_silent(i)) return;
   const auto name = patient.name(i);
   auto& found =
@@ -277,6 +304,7 @@ void add_slow_disk(const Patient& patient, Candidates& candidates) {
       fmt::format(
           fmt::runtime(slow.size() == 1 ? "The disk of {} is slow." : "The disks of {} are slow."),
           model::join_names(slow)));
+  found.identify(slow, sync->value >= kBlockingSync ? model::culprits::kStall : "");
   found.weigh(stands_out ? kSign + 1 : kSign, patient.compare("The p90 fsync latency", *sync));
   const double median = patient.recent(sync->member).syncs->p50;
   if (median >= kSlowSync)
@@ -313,13 +341,15 @@ void add_stalled_disks(const Patient& patient, Candidates& candidates) {
                     : add_candidate(candidates, CauseKind::kDisk, {},
                                     "The disks of several members have stalled.");
   found.cause.blocks = true;
-  found.cause.culprit = model::culprits::kStall;
+  std::vector<std::string> names;
   for (const auto i : stalled) {
+    names.push_back(patient.name(i));
     found.weigh(kSign, fmt::format("{} serves its metrics, but has not completed an fsync for {}",
                                    patient.name(i),
                                    human_duration(patient.recent(i).since_last_sync.lasted)));
     found.weigh(2, sign_of_waiting(patient, i));
   }
+  found.identify(std::move(names), model::culprits::kStall);
 }
 
 // A process that was stopped during a sync measures the same, so this is never more than possible.
@@ -334,7 +364,20 @@ void add_disk_pause(const Patient& patient, std::size_t member, Candidates& cand
   const auto name = patient.name(member);
   add_candidate(candidates, CauseKind::kDisk, name,
                 fmt::format("The disk of {} stalls at times.", name))
+      .identify({name}, model::culprits::kStall)
       .weigh(kSign, patient.compare("The p99 fsync latency", *slowest));
+}
+
+void add_slow_member(const Patient& patient, Candidates& candidates) {
+  const auto answer = patient.slowest_answer();
+  if (!answer || !answer->stands_out(kAnswerStandsOut) || !patient.is_comparable(*answer)) return;
+  const auto i = answer->member;
+  const bool is_slow_now =
+      patient.reads_slowly(i) || patient.judged(i).state == model::State::kSlow;
+  if (!is_slow_now || !(patient.usual_pulse(i) >= kSlowPulse)) return;
+  const auto name = patient.name(i);
+  add_candidate(candidates, CauseKind::kLatency, name, name + " is responding slowly.")
+      .weigh(kLikely, patient.compare("The response time of /metrics", *answer));
 }
 
 void add_slow_resources(const Patient& patient, Candidates& candidates) {

@@ -57,10 +57,7 @@ void add_smaller_quota(const Patient& patient, std::size_t i, Candidates& candid
   };
   const double quota = quota_of(i).value_or(0);
   const double size = patient.view(i).values.get(model::Metric::kDbSize).value_or(0);
-  if (quota <= 0 ||
-      (size < kNearQuota * quota &&
-       !patient.assessment().has_verdict(model::Check::kAlarmNospace, patient.judged(i).id)))
-    return;
+  if (quota <= 0 || size < kNearQuota * quota) return;
   // Otherwise the others are nearly full too.
   const auto largest = patient.highest(std::max(size, quota) / kNearQuota, quota_of);
   if (!largest) return;
@@ -86,14 +83,6 @@ std::vector<model::Diagnosis> stated_causes(const Symptoms& symptoms) {
   causes.reserve(candidates.size());
   for (auto& candidate : candidates) causes.push_back(std::move(candidate.cause));
   return causes;
-}
-
-bool explains_topic(const model::Diagnosis& stated, Topic topic, std::string_view member) {
-  using enum Topic;
-  if (stated.kind == CauseKind::kQuota) return topic == kFullDatabase || topic == kLittleSpace;
-  return stated.member == member &&
-         (topic == kLostMember || topic == kCutOffMember || topic == kFewerMembers ||
-          topic == kSideEffect || topic == kSymptom);
 }
 
 void add_elections(const Patient& patient, Candidates& candidates) {

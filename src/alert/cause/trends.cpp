@@ -88,6 +88,7 @@ void add_risen_load(const Patient& patient, Candidates& candidates) {
       add_candidate(candidates, model::CauseKind::kLoad, patient.name(work.front().member),
                     fmt::format("Clients are keeping etcd busy with more {} than usual.",
                                 work.front().rise.definition().name));
+  found.identify({}, work.front().rise.definition().name);
   found.work = work.front().rise.indicator;
   for (const auto& [member, rise] : work) found.weigh(0, describe_rise(patient, member, rise));
   found.weigh(kLikely, describe_rise(patient, cpu.member, cpu.rise));

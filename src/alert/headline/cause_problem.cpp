@@ -19,6 +19,9 @@ struct CauseProblem {
 CauseProblem problem_of_cause(const model::Diagnosis& cause) {
   using enum CauseKind;
   constexpr std::string_view kSlowRule = "HighLatency";
+  if (cause.kind == kNetwork && cause.culprit == model::culprits::kMonitorLink)
+    return {"The monitor's own link to etcd is slow.",
+            "Applications work. The monitor's probes do not show their latency.", kSlowRule};
   switch (cause.kind) {
     case kDisk:
       return {cause.is_confident() ? "A disk is slow." : "A disk may be slow.",

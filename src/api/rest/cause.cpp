@@ -1,4 +1,4 @@
-#include "alert/cause/leading_cause.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "api/rest/pages.hpp"
 
 namespace etcdmon::api::rest {

@@ -48,7 +48,10 @@ using model::RecordedCause;
 // It explains the lost quorum, unless `alert` is given. Its text is the name of its kind.
 RecordedCause record_of(CauseKind kind, Certainty certainty, Duration since,
                         std::optional<Duration> until = {}, const std::string& alert = {}) {
-  return {.diagnosis = {.kind = kind, .text = std::string(name_of(kind)), .certainty = certainty},
+  return {.diagnosis = {.kind = kind,
+                        .text = std::string(name_of(kind)),
+                        .certainty = certainty,
+                        .culprit = kind == CauseKind::kDisk ? "stall" : ""},
           .since = kOutageBegan + since,
           .until = until ? std::optional(kOutageBegan + *until) : std::nullopt,
           .alerts = {alert.empty() ? alert::fingerprint("ledger", "QuorumLost", "") : alert}};
@@ -63,15 +66,13 @@ model::Incident diagnosed_outage() {
 TEST(IncidentCause, IsTheRecordOfItsProblem) {
   using enum CauseKind;
   using enum Certainty;
-  auto free_space = record_of(kDatabase, kLikely, 1min);
-  free_space.diagnosis.text = "free space";
   const struct {
     const char* name;
     std::vector<RecordedCause> records;
     const char* expected;
   } table[] = {
       {"none", {}, ""},
-      {"of another incident", {record_of(kDisk, kLikely, 0s, {}, "ff")}, ""},
+      {"it cannot stop a cluster", {record_of(kWatcher, kLikely, 0s, {}, "ff")}, ""},
       {"of an earlier outage", {record_of(kDisk, kLikely, -9min, -4min)}, ""},
       {"after the problem", {record_of(kDisk, kLikely, 11min)}, ""},
       {"of another of its alerts", {record_of(kDisk, kLikely, -1min, {}, "0a")}, "disk"},
@@ -92,16 +93,18 @@ TEST(IncidentCause, IsTheRecordOfItsProblem) {
       {"not how it returned",
        {record_of(kMemberDown, kLikely, 0s, 1min), record_of(kSnapshot, kCertain, 1min)},
        "member_down"},
-      {"not a symptom", {record_of(kLeader, kLikely, 0s), record_of(kCpu, kPossible, 9s)}, "cpu"},
-      {"the database before its repair",
-       {record_of(kDatabase, kPossible, 0s, 1min), free_space},
-       "database"}};
+      {"not a symptom", {record_of(kLeader, kLikely, 0s), record_of(kCpu, kPossible, 9s)}, "cpu"}};
   auto incident = diagnosed_outage();
   incident.effect.until = kOutageBegan + 10min;
   for (const auto& row : table) {
     const auto found = recorded_cause_of(incident, row.records);
     EXPECT_EQ(found ? found->diagnosis.text : "", row.expected) << row.name;
   }
+
+  incident.effect.rule = "AlarmNospace";
+  const std::vector repaired{record_of(kDatabase, kPossible, 0s, 1min),
+                             record_of(kDatabase, kLikely, 1min)};
+  EXPECT_EQ(recorded_cause_of(incident, repaired).value().since, kOutageBegan);
 }
 
 TEST(IncidentCause, StaysIfTheEventLogHasLostIt) {

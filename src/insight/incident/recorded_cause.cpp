@@ -1,10 +1,10 @@
 #include "insight/incident/recorded_cause.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <iterator>
 #include <vector>
 
-#include "alert/cause/leading_cause.hpp"
+#include "alert/cause/explains.hpp"
 #include "alert/engine_state.hpp"
 
 namespace etcdmon::insight {
@@ -13,9 +13,6 @@ namespace {
 
 using model::CauseKind;
 using model::RecordedCause;
-
-// Alerts read the values of a minute or more, so a short cause may end before they begin.
-constexpr std::chrono::seconds kAlertsFollowWithin{75};
 
 std::optional<RecordedCause> stored_record(const model::Incident& incident,
                                            const std::string& problem) {
@@ -29,58 +26,36 @@ std::optional<RecordedCause> stored_record(const model::Incident& incident,
                        .severity = incident.severity};
 }
 
-// An earlier release words the same cause differently. In a database, other words are other keys.
-bool is_still_found(const model::Diagnosis& cause, std::span<const RecordedCause> records) {
-  return cause.kind != CauseKind::kDatabase &&
-         std::ranges::any_of(records, [&cause](const RecordedCause& record) {
-           return !record.until && record.diagnosis.kind == cause.kind &&
-                  record.diagnosis.member == cause.member;
-         });
-}
-
 }  // namespace
 
 std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
                                                std::span<const RecordedCause> records) {
   const auto& effect = incident.effect;
   const auto problem = alert::fingerprint(incident.cluster, effect.rule, effect.subject);
-  auto alerts = incident.alerts;
-  std::erase(alerts, problem);
-  // Its worst problem is over, and a later one keeps it open.
-  if (effect.until && !incident.ended_at && !alerts.empty()) {
-    const auto* const present = alert::leading_cause(
-        records, {.from = WallTime::max(), .to = WallTime::max(), .alerts = alerts});
-    if (present != nullptr && present->since > *effect.until) return *present;
-  }
-  alerts.push_back(problem);
-  const alert::CauseQuestion question{
-      .from = effect.since - kAlertsFollowWithin,
-      .to = effect.until.value_or(incident.ended_at.value_or(WallTime::max())),
-      .alerts = alerts,
-      .problem = problem,
-      .is_open = !effect.until && !incident.ended_at};
+  const alert::Effect asked{.rule = effect.rule,
+                            .subject = effect.subject,
+                            .since = effect.since,
+                            .until = effect.until ? effect.until : incident.ended_at,
+                            .alert = problem};
   std::vector<RecordedCause> related;
-  for (const auto& record : records) {
-    if (record.overlaps(question.from, question.to) &&
-        std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end())
-      related.push_back(record);
-  }
+  std::ranges::copy_if(records, std::back_inserter(related), [&asked](const RecordedCause& each) {
+    return alert::explains(each, asked);
+  });
   const auto same_as = [](const RecordedCause& one) {
-    return [statement = one.diagnosis.statement()](const RecordedCause& other) {
-      return other.diagnosis.statement() == statement;
+    return [key = one.diagnosis.key()](const RecordedCause& other) {
+      return other.diagnosis.members == key.members && other.diagnosis.key().agrees_with(key);
     };
   };
   auto stored = stored_record(incident, problem);
   const bool is_lost = stored && std::ranges::none_of(related, same_as(*stored));
   if (is_lost) {
-    auto lost = *stored;
     // `records` has all causes that are found now.
-    if (!lost.until && !is_still_found(lost.diagnosis, related)) lost.until = lost.since;
-    related.push_back(std::move(lost));
+    related.push_back(*stored);
+    related.back().until = stored->until.value_or(std::max(stored->since, effect.since));
   }
-  const auto* const leading = alert::leading_cause(related, question);
-  if (leading == nullptr || (is_lost && leading == &related.back())) return stored;
-  auto best = *leading;
+  const auto* const found = alert::cause_of(asked, related);
+  if (found == nullptr || (is_lost && found == &related.back())) return stored;
+  auto best = *found;
   // A cause that has returned has not ended.
   for (const auto& record : related) {
     if (same_as(best)(record) && best.until && (!record.until || record.until > best.until))

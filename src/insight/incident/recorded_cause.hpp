@@ -9,7 +9,7 @@
 
 namespace etcdmon::insight {
 
-/// The alert::leading_cause() of its alerts. The cause that is stored with the incident counts as a
+/// The alert::cause_of() its worst problem. The cause that is stored with the incident counts as a
 /// record, since the event log may no longer have it. nullopt: nothing was diagnosed. Pure.
 std::optional<model::RecordedCause> recorded_cause_of(
     const model::Incident& incident, std::span<const model::RecordedCause> records);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "alert/headline/headline.hpp"
+#include "model/keyless_causes.hpp"
 #include "model/verdict.hpp"
 #include "notify/detail/json.hpp"
 #include "store/history/events.hpp"
@@ -152,6 +153,12 @@ void decode_0_1_0(const Json& state, Names channels, Now now, const alert::Routi
   if (!resolved && sent.severity == model::Severity::kCritical) entry.critical_since = firing;
 }
 
+Names bases_in(const Json& state) {
+  auto bases = state.value("bases", Names());
+  for (auto& basis : bases) basis = model::basis_with_key(std::move(basis));
+  return bases;
+}
+
 GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
                         const alert::RoutingOptions& options) {
   GroupEntry entry;
@@ -172,7 +179,7 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
                                             .is_implied = state.value("implied", false),
                                             .returned = state.value("returned", false),
                                             .end_shown = state.value("end_shown", false),
-                                            .bases = state.value("bases", Names())});
+                                            .bases = bases_in(state)});
     }
   } else if (const auto shared = json.find(kSharedState); shared != json.end()) {
     decode_0_1_0(*shared, channels, now, options, entry);
@@ -295,6 +302,8 @@ Json encode(const model::IncidentAnalysis& analysis) {
              {{"kind", name_of(analysis.cause.kind)},
               {"text", analysis.cause.text},
               {"certainty", name_of(analysis.cause.certainty)},
+              {"members", analysis.cause.members},
+              {"culprit", analysis.cause.culprit},
               {"evidence", std::move(evidence)}}},
             {"ended_by", analysis.ended_by}};
   if (analysis.cause_since) json["cause_since"] = count_of(*analysis.cause_since);
@@ -315,6 +324,9 @@ model::IncidentAnalysis decode_analysis(const Json& json) {
                 .evidence = {}},
       .ended_by = json.value("ended_by", ""),
       .budget = {}};
+  analysis.cause.members = cause.value("members", Names());
+  analysis.cause.culprit = cause.value("culprit", "");
+  if (!cause.contains("members")) model::derive_key(analysis.cause);
   for (const auto& each : cause.at("evidence"))
     analysis.cause.evidence.push_back(decode_evidence(each));
   if (const auto at = json.find("cause_since"); at != json.end())

@@ -46,7 +46,7 @@ struct CauseCase {
   std::vector<Times> times;
   std::function<void(Scene&)> change;
   std::string_view expected;
-  std::string_view says = "";  ///< in its text or its evidence
+  std::string_view says = "";  ///< in its text, its evidence or its "[key]"
   std::string_view rule = "";  ///< empty: why requests are slow
   std::string_view subject = "";
   std::function<void(Circumstances&, SteadyTime now)> know{};
@@ -63,13 +63,13 @@ inline void expect_causes(const std::vector<CauseCase>& cases) {
     const auto cause = c.rule.empty() ? diagnose(symptoms) : diagnose(symptoms, c.rule, c.subject);
     EXPECT_EQ(summary_of(cause), c.expected);
     EXPECT_EQ(cause.text.ends_with('.') && !cause.evidence.empty(), cause.is_known());
-    auto all = cause.text;
+    auto all = '[' + cause.key().to_text() + "]\n" + cause.text;
     for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
     if (!cause.is_known()) {
       for (const auto& change : largest_changes(symptoms)) all += '\n' + change.text;
     }
     EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
-    EXPECT_THAT(all, testing::Not(contains_pattern("^Either.*Evidence against")));
+    EXPECT_THAT(all, testing::Not(contains_pattern("\nEither.*Evidence against")));
   }
 }
 

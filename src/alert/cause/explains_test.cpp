@@ -1,0 +1,89 @@
+#include "alert/cause/explains.hpp"
+
+#include <chrono>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "alert/rule.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr WallTime kProblemBegan{1'760'000'000s};
+
+// Times count from the start of the problem.
+model::RecordedCause recorded(const model::CauseKey& key, Duration since,
+                              std::optional<Duration> until = {},
+                              std::vector<std::string> alerts = {}) {
+  return {.diagnosis = {.kind = key.kind,
+                        .certainty = model::Certainty::kLikely,
+                        .members = key.members,
+                        .culprit = key.culprit},
+          .since = kProblemBegan + since,
+          .until = until ? std::optional(kProblemBegan + *until) : std::nullopt,
+          .alerts = std::move(alerts)};
+}
+
+TEST(Explains, NeedsKindMembersAndTimes) {
+  const model::CauseKey disk{CauseKind::kDisk, {"m1"}};
+  const model::CauseKey stall{CauseKind::kDisk, {"m1", "m2"}, "stall"};
+  const model::CauseKey down{CauseKind::kMemberDown, {"m1"}, "process"};
+  const model::CauseKey cut{CauseKind::kNetwork, {"m1"}, "cut"};
+  const model::CauseKey load{CauseKind::kLoad, {}, "writes /jobs/"};
+  const model::CauseKey own_link{CauseKind::kNetwork, {}, "monitor"};
+  const struct {
+    const char* name;
+    model::RecordedCause cause;
+    const char* rule;
+    const char* subject;
+    bool expected;
+  } table[] = {
+      {"a disk slows any member", recorded(disk, -1h), "HighLatency", "m2", true},
+      {"but only its own fsyncs", recorded(disk, -1h), "etcdHighFsyncDurations", "m2", false},
+      {"it does not stop a process", recorded(stall, 0s), "MemberUnreachable", "m1", false},
+      {"a slow one is no outage", recorded(disk, 0s), "QuorumLost", "", false},
+      {"stalled ones are", recorded(stall, 0s), "QuorumLost", "", true},
+      {"a partition deletes nothing", recorded(cut, -1min), "KeysDeleted", "", false},
+      {"a rule of a user", recorded(disk, 0s), "MyRule", "m1", false},
+      {"latency is measured late", recorded(disk, -2min, -1min), "HighLatency", "m1", true},
+      {"but not that late", recorded(disk, -5min, -2min), "HighLatency", "m1", false},
+      {"an outage is not", recorded(stall, -2min, -1min), "QuorumLost", "", false},
+      {"a diagnosis takes a minute", recorded(disk, 1min), "HighLatency", "m1", true},
+      {"the problem is much older", recorded(disk, 5min), "HighLatency", "m1", false},
+      {"unless it was diagnosed", recorded(disk, 5min, {}, {"0a"}), "HighLatency", "m1", true},
+      {"a member has just stopped", recorded(down, -20s), "LeaderChanges", "", true},
+      {"it stopped an hour ago", recorded(down, -1h), "HighLatency", "m2", false},
+      {"it is still down", recorded(down, -1h), "QuorumAtRisk", "", true},
+      {"another one is down", recorded(down, 0s), "MemberUnreachable", "m2", false},
+      {"a member hangs under load", recorded(load, -1min), "MemberHung", "m2", false},
+      {"as was diagnosed", recorded(load, -1min, {}, {"0a"}), "MemberHung", "m2", true},
+      {"the monitor's link", recorded(own_link, -1min), "etcdGRPCRequestsSlow", "m1", false},
+  };
+  for (const auto& row : table) {
+    const Effect effect{row.rule, row.subject, kProblemBegan, {}, "0a"};
+    EXPECT_EQ(explains(row.cause, effect), row.expected) << row.name;
+  }
+}
+
+TEST(Explains, KnowsTheRulesThatItNames) {
+  for (const auto* const rule :
+       {"MemberUnreachable", "MemberUnstarted", "CrashLoop", "PrefixGrowth", "FdHigh",
+        "etcdExcessiveDatabaseGrowth", "CertificateExpired", "LeasesExpired"})
+    EXPECT_TRUE(has_causes(rule)) << rule;
+}
+
+TEST(CauseOf, FollowsTheMomentThatIsAskedAbout) {
+  const std::vector records{recorded({CauseKind::kDisk, {"m1"}}, 0s, 5min, {"0a"}),
+                            recorded({CauseKind::kCpu, {"m2"}}, 10min, 15min, {"0a"}),
+                            recorded({CauseKind::kDatabase}, 0s)};
+  const Effect slow{"HighLatency", "m1", kProblemBegan, kProblemBegan + 20min, "0a"};
+  EXPECT_EQ(cause_of(slow, records), &records.at(0));
+  EXPECT_EQ(cause_of(slow, records, kProblemBegan + 12min), &records.at(1));
+  EXPECT_EQ(cause_of(slow, records, kProblemBegan + 8min), nullptr);
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
