@@ -133,6 +133,9 @@ def main():
     play_side_by_side([part for part in parts if part.answers is None])
     given = [answer for part in parts for answer in part.answers]
     print("\n" + "".join(describe(answer) for answer in given if answer.result == WRONG) + "\n" + table(given))
+    review = parts[0].path.with_name(f"seed{options.seed}-unclassified.txt")
+    review.write_text("".join(f"{sentence}\n" for sentence in answers.unclassified(given)))
+    print(f"{review}: the sentences that count as no statement")
     for part in parts:
         print(f"{part.path.with_suffix('.txt')}: the scheduling delay was high in up to {part.late_seconds} of {overload.WINDOW} seconds")
         print("".join(f"  FAILED: {error}\n" for error in part.errors), end="")

@@ -29,8 +29,9 @@ def incident(title, began, cause=None, alerts=()):
             "likely_cause": cause and {"text": cause}, "alerts": [{"id": each} for each in alerts]}
 
 
-def look(at=1099, status="Healthy.", since=None, explain="The cause is not known.", incidents=(), alerts=()):
-    return Look(at, 1000, at > 1100, {"headline": headline(status, since), "cause": None}, "", {"summary": explain, "findings": []}, "",
+def look(at=1099, status="Healthy.", since=None, explain="The cause is not known.", problems=(), incidents=(), alerts=()):
+    explanation = {"summary": explain, "problems": [{"text": text, "cause": None} for text in problems], "findings": []}
+    return Look(at, 1000, at > 1100, {"headline": headline(status, since), "cause": None}, "", explanation, "",
                 [{"id": each, "state": "firing", "pending_since": time_of(1001)} for each in alerts], list(incidents))
 
 
@@ -56,6 +57,7 @@ class Statements(unittest.TestCase):
                 ("frozen-member etcd1", "Possible cause: the disk of etcd1 has stalled.", WRONG),
                 ("member-cut-off etcd1", "Network fault in prod: etcd1 is cut off from etcd3 and etcd2.", RIGHT),
                 ("member-cut-off etcd1", "Network fault in prod: etcd3 and etcd1 cannot reach each other.", WRONG),
+                ("member-cut-off etcd1", "One member is down.", WRONG),
                 ("cut-link etcd3 etcd1", "Network fault in prod: etcd3 and etcd1 cannot reach each other.", RIGHT),
                 ("two-slow-disks etcd2 etcd3", "The disks of etcd2 and etcd3 are slow.", RIGHT),
                 ("two-slow-disks etcd2 etcd3", "The disk of etcd2 is slow.", NOT_KNOWN),
@@ -71,6 +73,10 @@ class Statements(unittest.TestCase):
                 ("write-storm", "Clients are reading large ranges from etcd1.", WRONG)):
             with self.subTest(truth=truth, text=text):
                 self.assertEqual(answers.classify(fault(truth), [(Said(text), [fault(truth)])])[0], expected)
+
+    def test_unknown_sentences_are_listed(self):
+        answer = answers.Answer(None, STATUS, False, RIGHT, "", [Said("etcd1 is down. Its 2 fans are broken.")])
+        self.assertEqual(answers.unclassified([answer]), ["Its N fans are broken."])
 
     def test_the_table_knows_exactly_the_faults_that_are_staged(self):
         self.assertEqual(set().union(*(each.names for each in statements.STATEMENTS)), set(FAULTS))
@@ -94,6 +100,10 @@ class Views(unittest.TestCase):
                 (EXPLAIN, "slow-disk etcd3", look(explain="Cause: the disk of etcd3 is slow."), RIGHT)):
             with self.subTest(truth=truth, seen=seen):
                 self.assertEqual(self.result(view, truth, seen), expected)
+
+    def test_each_problem_in_explain_must_be_present(self):
+        for problems, expected in ((["etcd1 is down."], RIGHT), (["etcd1 is down.", "The disk of etcd3 is slow."], WRONG)):
+            self.assertEqual(self.result(EXPLAIN, "dead-process etcd1", look(problems=problems)), expected)
 
     def test_an_all_clear_is_wrong_if_clients_suffer(self):
         for error, expected in ((None, NOT_KNOWN), ("authentication failed", WRONG)):

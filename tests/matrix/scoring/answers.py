@@ -68,6 +68,12 @@ def classify(fault, heard, harmed=False):
     return NOT_KNOWN, ""
 
 
+def unclassified(given):
+    """The sentences that the table does not know. A false one among them would go unnoticed."""
+    texts = {text for answer in given for said in answer.said for text in (said.lead, *said.causes)}
+    return sorted({re.sub(r"\d+", "N", sentence) for text in texts for sentence in sentences(text) if not found_in(sentence)})
+
+
 def label(fault):
     return " ".join((fault.cause, *fault.members))
 
@@ -132,8 +138,10 @@ def read_incidents(fault, during, look, record):
 
 def read_explanation(during, look, record):
     present, lead = present_at(during.at, record.faults), look.explain["summary"]
-    causes = [finding["text"] for finding in look.explain["findings"] if finding["certainty"] and seconds_of(finding["at"]) <= during.at
-              and (not finding["ended_at"] or seconds_of(finding["ended_at"]) >= during.at)]
+    # Release 0.7.0 lists no problems.
+    causes = [part["text"] for problem in look.explain.get("problems", ()) for part in (problem, problem["cause"]) if part]
+    causes += [finding["text"] for finding in look.explain["findings"] if finding["certainty"] and seconds_of(finding["at"]) <= during.at
+               and (not finding["ended_at"] or seconds_of(finding["ended_at"]) >= during.at)]
     return Said(lead, tuple(causes), is_ended=bool(ENDED_EARLIER.search(lead)) and not allows_past(during.at, present)), present
 
 

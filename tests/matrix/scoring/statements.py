@@ -35,7 +35,8 @@ STATEMENTS = (
     Statement(r"etcd on {m} (has|had|have) stopped|{m} (has |have )?(crashed|exited)", KILLED, {"rolling-restart"}),
     Statement(r"the hosts? of {m} (is|are|was|were) (down|unreachable)|{m} (cannot|could not) be reached over the network", {"lost-host"}),
     Statement(r"(?<!of ){m} (is|are|was|were|has been|have been) (still )?down", KILLED | {"lost-host"}, SILENT),
-    Statement(r"(one member|\d members) (is|are|was|were|may be) down|one more failure", NO_FAULT, SILENT | CUTS),
+    Statement(r"(one member|\d members) (is|are|was|were) down", NO_FAULT, SILENT),
+    Statement(r"(one member|\d members) may be down|one more failure", NO_FAULT, SILENT | CUTS),
     Statement(r"{m} (had )?stopped responding", {"lost-quorum"}, DISRUPTIONS),
     Statement(r"{m} ((is|are|was|were) not responding|(has|have) not responded|(does|did) not respond)", NO_FAULT, DISRUPTIONS),
     Statement(r"{m} (is|was) (frozen|paused|hanging)", {"frozen-member"}, SLOW),
@@ -44,10 +45,12 @@ STATEMENTS = (
     Statement(r"(keeps|kept) restarting", NO_FAULT),
     Statement(r"(one member|{m}) (keeps|kept) (dropping out|failing)", NO_FAULT, {"slow-disk", "starved-follower"} | CUTS),
     Statement(r"(?<!of ){m} has stalled", NO_FAULT, SLOW | {"frozen-member"}),
-    Statement(r"{m} (is|was) (receiving a snapshot|catching up|behind the leader|not keeping up)", NO_FAULT, DISRUPTIONS),
+    Statement(r"{m} (is|was) responding slowly", NO_FAULT, SLOW | LOAD),
+    Statement(r"({m}|a member) (is|was) (receiving a snapshot|catching up|behind the leader|not keeping up)", NO_FAULT, DISRUPTIONS),
     # The network. A lost host and a frozen member have no links either, but that is not their fault.
     Statement(r"the link between {m} (is|was) (cut|down)|{m} (cannot|could not) reach each other", {"cut-link"}),
-    Statement(r"(?<!monitor and ){m} (is|was) (cut off|isolated)", {"member-cut-off"}, {"cut-link"}),
+    Statement(r"a link between followers (is|was) cut", NO_FAULT, {"cut-link"}),
+    Statement(r"(?<!monitor and ){m} (is|are|was|were) (cut off|isolated)", {"member-cut-off"}, {"cut-link"}),
     Statement(r"network (is|was) partitioned|network fault|messages between members (are|were) not getting through", CUTS),
     Statement(r"network (may be|may have been) partitioned|network between the members .*may be failing", NO_FAULT, CUTS),
     Statement(r"{m} (cannot|could not) reach (the leader|the other|any other|its peers)|{m} (has|had) no leader", NO_FAULT, CUTS | OUTAGES),
@@ -64,14 +67,16 @@ STATEMENTS = (
     Statement(r"database (of \w+ )?(is|was) full|filling the database", {"full-database"}),
     Statement(r"database (of \w+ )?(is nearly full|is [\d.]+ ?% full|has reached|will be full|is growing)", NO_FAULT, WRITES),
     # Clients.
-    Statement(r"(writes|write requests) rose|writing faster than", {"write-storm"}, WRITES),
-    Statement(r"reading large ranges( from {m})?|data sent to clients rose|{m} sends [\d.]+ MB", {"large-reads"}),
-    Statement(r"reads rose", NO_FAULT, {"large-reads"}),
+    Statement(r"(writes|write requests) (rose|reached)|writing faster than|busy with more writes", {"write-storm"}, WRITES),
+    Statement(r"reading large ranges( from {m})?|data sent to clients rose|busy with more outgoing data|{m} sends [\d.]+ MB", {"large-reads"}),
+    Statement(r"reads rose|busy with more reads", NO_FAULT, {"large-reads"}),
+    Statement(r"busy with more logins", NO_FAULT, {"changed-password"}),
     Statement(r"keys\b[^.]* (were|have been) deleted|keys\b[^.]* (disappeared|fell from)|lost [\d,]+ (of its [\d,]+ )?keys", {"deletion"}),
     Statement(r"(requests|logins)\b[^.]* rejected|rejected (requests|logins)|(rejects|is rejecting) [^.]*(requests|logins)|wrong password", {"changed-password"}),
     # Faults that are never staged.
     Statement(r"is (being )?defragment|a compaction is|disk of etcd\d is full|certificate[^.]* expired|memory usage of|too many connections|"
-              r"not reading its events|different data|(two|more than one) leaders?\b|smaller quota|monitor cannot log in", NO_FAULT),
+              r"not reading its events|different data|(two|more than one) leaders?\b|smaller quota|monitor cannot log in|"
+              r"busy with more (lease|watch|new|snapshot)|that this monitor runs", NO_FAULT),
     # What applications notice.
     Statement(r"quorum (is|was) lost|cluster \w+ (is|was) down|not accepting writes", NO_FAULT, OUTAGES),
     Statement(r"^all writes (have )?fail", NO_FAULT, OUTAGES | {"full-database"}),
