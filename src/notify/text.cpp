@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/incident/situation.hpp"
+#include "alert/routing/cluster_alerts.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 #include "net/percent_encoding.hpp"
@@ -297,8 +298,14 @@ std::string title(const Notification& notification) {
   const auto similar = std::ranges::count(incidents, first.resolved(), &NotifiedIncident::resolved);
   auto state = news_of(notification, first);
   if (similar > 1) state += fmt::format(" ({} problems)", similar);
-  auto text = headline_of(state, first);
-  for (const auto& remaining : notification.remains) text += " " + remaining;
+  // A new problem comes before what has ended, and that before the problems that readers know.
+  const auto& remains = notification.remains;
+  const auto known = std::ranges::find_if_not(
+      remains, [](const std::string& each) { return each.starts_with(alert::kNowFiring); });
+  std::vector<std::string> sentences(remains.begin(), known);
+  sentences.push_back(headline_of(state, first));
+  sentences.insert(sentences.end(), known, remains.end());
+  auto text = fmt::format("{}", fmt::join(sentences, " "));
   const bool is_acknowledgement = notification.status == model::NotificationStatus::kAcknowledged;
   if (!is_acknowledgement) append_sentence(text, notification.reason);
   return truncated(std::move(text), kMaxTitle);

@@ -74,6 +74,15 @@ TEST(Text, TitlesAreWhatAPhoneShows) {
             "Resolved: the cluster shop is available again. It was down for 12 min. s3 of shop is "
             "still "
             "down."},
+           {"an end that brings the first news of a dead member",
+            [](auto& n) {
+              n.kind = MessageKind::kResolved;
+              n.alerts[0].resolved = true;
+              n.alerts[0].summary = "s1 of shop is fast again.";
+              n.remains = {"Now firing: s3 of shop is down.", "Not resolved: s2 of shop is slow."};
+            },
+            "Now firing: s3 of shop is down. Resolved: s1 of shop is fast again. Not resolved: s2 "
+            "of shop is slow."},
            {"a reminder",
             [](auto& n) {
               n.kind = MessageKind::kRepeat;

@@ -159,8 +159,8 @@ const FaultCase kFaultCases[] = {
       {3000s, kFailRequests, 0},
       {5400s, kRepairDisk, 3}},
      {"CRITICAL: 54 % of the requests to s1 of shop are failing.",
-      "Resolved: Requests to s1 of shop are succeeding again. The error rate was high for 9 min 40 "
-      "s. Now firing: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Now firing: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Resolved: "
+      "Requests to s1 of shop are succeeding again. The error rate was high for 9 min 40 s.",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s3 of shop is fast again. It was slow for 40 min."}},
     {"DatabaseFillsUpDuringASilence",
@@ -273,8 +273,8 @@ const FaultCase kFaultCases[] = {
     {"SlowDiskWhileRequestsFail",
      {{1200s, kFailRequests, 45}, {2400s, kSlowDisk, 1}, {2454s, kFailRequests, 0}},
      {"CRITICAL: 45 % of the requests to s1 of shop are failing.",
-      "Resolved: Requests to s1 of shop are succeeding again. The error rate was high for 21 min. "
-      "Now firing: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Now firing: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Resolved: "
+      "Requests to s1 of shop are succeeding again. The error rate was high for 21 min.",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 11 min."}},
     {"SlowMemberIsReplaced",
@@ -354,9 +354,9 @@ const FaultCase kFaultCases[] = {
      {{0s, kFailRequests, 51}, {1800s, kStop, 1}, {3000s, kSlowDisk, 2}, {3000s, kFailRequests, 0}},
      {"CRITICAL: 51 % of the requests to s1 of shop are failing.",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: Requests to s2 of shop are succeeding again. The error rate was high for 50 min. "
-      "Now firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Not resolved: "
-      "s1 of shop is down.",
+      "Now firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Resolved: "
+      "Requests to s2 of shop are succeeding again. The error rate was high for 50 min. Not "
+      "resolved: s1 of shop is down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 of shop is responding again. It was down for 30 min. Not resolved: The disk of "
       "s2 of "
@@ -400,9 +400,9 @@ const FaultCase kFaultCases[] = {
       "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
-      "Resolved: the cluster shop is available again. It was down for 10 min. Now firing: The disk "
-      "of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). Not resolved: s3 of shop is "
-      "down.",
+      "Now firing: The disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s). "
+      "Resolved: the cluster shop is available again. It was down for 10 min. Not resolved: s3 of "
+      "shop is down.",
       "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). The diagnosis has "
       "changed since the last notification.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
@@ -505,8 +505,8 @@ const FaultCase kFaultCases[] = {
       {5032s, kStart, 2},
       {5065s, kStart, 3}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Resolved: s2 of shop is responding again. It was down for 1 h 16 min. Now firing: 97 % of "
-      "the requests to s1 of shop are failing. Now firing: s3 of shop is down."}},
+      "Now firing: 97 % of the requests to s1 of shop are failing. Now firing: s3 of shop is down. "
+      "Resolved: s2 of shop is responding again. It was down for 1 h 16 min."}},
     {"CertificateExpiresDuringAReplacement",
      {{2400s, kStop, 3},
       {2400s, kExpire, 89},

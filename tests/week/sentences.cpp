@@ -171,6 +171,9 @@ bool is_of_other_incident(const Statement& statement, const notify::NotifiedInci
 // Takes the reason for sending from "Reminder (4 h): s3 of shop is down." Returns it if it says
 // something about the past. A severity is a label, and the sentence after it says what is resolved.
 std::string take_reason(std::string& title) {
+  // New problems lead a title, but its paragraph is about the end that follows them.
+  static const RE2 kNewFirst("^(Now firing: .*?) (Resolved.*)");
+  RE2::Replace(&title, kNewFirst, "\\2 \\1");
   static const RE2 kReason(
       "^(?:Warning|CRITICAL|Info|Resolved|Escalated|(Acknowledged by [a-z, ]+?|Reminder "
       "\\([^)]+\\)))"

@@ -96,14 +96,15 @@ std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAle
     named.push_back(fact);
     // These sentences are part of a title.
     const auto& title = alert->next.title;
-    const auto* const label =
-        previous == nullptr || previous->had(*alert) ? "Not resolved: " : "Now firing: ";
-    if (texts.size() < kMostRemaining)
-      texts.push_back(label + (title.empty() ? first_sentence(alert->summary) : title));
+    const auto label = previous == nullptr || previous->had(*alert) ? "Not resolved: " : kNowFiring;
+    texts.push_back(std::string(label) + (title.empty() ? first_sentence(alert->summary) : title));
   }
-  if (const auto more = named.size() - texts.size(); more > 0)
-    texts.push_back(
-        fmt::format("{} more {} open.", more, more == 1 ? "problem is" : "problems are"));
+  std::ranges::stable_partition(texts,
+                                [](const auto& text) { return text.starts_with(kNowFiring); });
+  if (texts.size() <= kMostRemaining) return texts;
+  const auto more = texts.size() - kMostRemaining;
+  texts.resize(kMostRemaining);
+  texts.push_back(fmt::format("{} more {} open.", more, more == 1 ? "problem is" : "problems are"));
   return texts;
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "alert/routing/group.hpp"
@@ -51,8 +52,11 @@ class PreviousMessage {
   std::set<std::string> statements_;   ///< the first sentences of the alerts that were found
 };
 
+/// Begins the text of a problem that is new to the reader. Such texts lead the title of a message.
+inline constexpr std::string_view kNowFiring = "Now firing: ";
+
 /// "Not resolved: s3 of shop is down." for the worst of these alerts, without those that others
-/// account for; at most three texts. A problem that `previous` did not have is "Now firing".
+/// account for; at most three texts. Those of problems that `previous` did not have come first.
 std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
                                             const PreviousMessage* previous = nullptr);
 
