@@ -92,7 +92,7 @@ model::Advice AlertAdvice::of(const model::Alert& alert) const {
                         .subject = alert.subject,
                         .member = MemberId{id.value_or(0)},
                         .revision = revision_});
-  advice.title = title_for(alert, advice.text, facts_);
+  advice.title = title_for(alert, facts_);
   return advice;
 }
 

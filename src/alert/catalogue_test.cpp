@@ -75,7 +75,7 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
     EXPECT_TRUE(rule.next.make != nullptr || !rule.next.text.empty());
     if (rule.meaning.problem != ProblemKind::kOther && rule.meaning.headline.empty()) continue;
-    EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze].{4,48}\\."));
+    EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze{].{4,48}\\."));
     EXPECT_THAT(std::string(rule.meaning.impact), matches_pattern("[A-Z].{4,88}\\."));
     const auto& past = rule.meaning.past;
     EXPECT_THAT(std::string(past.headline), matches_pattern("[A-Ze][^{]{4,48}\\."));

@@ -61,10 +61,11 @@ class Engine {
 
   /// Pending and firing alerts, the most severe first, then by rule and subject.
   const model::AlertList& active();
-  /// For the worst finding or firing alert, or else for the `cause` that the status shows; nullopt:
-  /// all is well. `input` is that of the last step.
-  std::optional<model::NextStep> next_step(const RuleInput& input,
-                                           const model::Diagnosis& cause = {});
+  /// For the problem that the headline of `view` names, or else for the worst verdict; nullopt:
+  /// there is nothing to do. `view` has the alerts of the last step, whose input was `input`.
+  /// `cause`: what diagnose() finds in the view.
+  std::optional<model::NextStep> next_step(const model::ClusterView& view, const RuleInput& input,
+                                           const model::Diagnosis& cause = {}) const;
   /// As of the last step, in the same order as events. Valid until the next set_rules().
   std::vector<RuleStatus> status() const;
 

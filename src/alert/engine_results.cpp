@@ -3,16 +3,33 @@
 #include <tuple>
 #include <utility>
 
+#include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
-#include "alert/headline/cause_problem.hpp"
-#include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/headline/problem.hpp"
+#include "alert/incident/situation.hpp"
 
 namespace etcdmon::alert {
 
 using model::Alert;
 using model::AlertState;
 using model::Severity;
+
+namespace {
+
+// An alert that fires keeps its cause while the diagnosis finds none. True: it has another one now.
+bool renew_cause(Alert& alert, RuleDiagnoses& diagnoses) {
+  if (alert.evidence != model::Evidence::kFound) return false;
+  auto found = diagnoses.of(alert.rule, alert.subject);
+  if (!found.is_known())
+    return alert.state == AlertState::kPending && std::exchange(alert.cause, nullptr) != nullptr;
+  if (alert.cause && alert.cause->key() == found.key() && alert.cause->certainty == found.certainty)
+    return false;
+  alert.cause = std::make_shared<const model::Diagnosis>(std::move(found));
+  return true;
+}
+
+}  // namespace
 
 // Reminders and escalations send the next step without a new event.
 void Engine::renew_advice(const RuleInput& input, Events& events) {
@@ -21,9 +38,11 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
       return entry.second.alert.severity > Severity::kInfo;
     });
     const bool changed = advice_.update(input, is_urgent);
+    RuleDiagnoses diagnoses({input.seen, input.assessment, input.members, input.circumstances});
     for (const auto& slot : std::span(slots_).first(built_in_)) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
+        if ((changed || !events.empty()) && renew_cause(alert, diagnoses)) touch(*record);
         // Advice for a member that works again would blame something else.
         const bool is_back =
             slot.active.rule->absence && alert.evidence == model::Evidence::kEnding;
@@ -40,41 +59,36 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
     const auto record = state_.find(event.alert.id);
     event.alert.next =
         record == state_.end() ? SharedValue<model::Advice>() : record->second.alert.next;
+    if (record != state_.end()) event.alert.cause = record->second.alert.cause;
   }
 }
 
-std::optional<model::NextStep> Engine::next_step(const RuleInput& input,
-                                                 const model::Diagnosis& cause) {
-  const auto& verdicts = input.assessment.verdicts;
-  const auto worst = std::ranges::find_if(verdicts, [&cause](const model::Verdict& verdict) {
-    return !outranks(cause, name_of(verdict.check), verdict.severity);
+std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
+                                                 const RuleInput& input,
+                                                 const model::Diagnosis& cause) const {
+  const auto problem = headline_problem(view, cause);
+  if (problem && problem->cause) return advice_.of(cause, input);
+  // Verdicts are sorted by severity, and know the present without waiting. Without a problem, the
+  // first one is a notice, or says why the state of the cluster is unknown.
+  const auto& verdicts = view.assessment.verdicts;
+  const auto verdict = std::ranges::find_if(verdicts, [&problem](const model::Verdict& each) {
+    return !problem || (each.severity >= problem->severity &&
+                        is_same_problem(fact_of(name_of(each.check), each.subject),
+                                        fact_of(problem->rule, problem->subject)));
   });
-  const auto severity = worst == verdicts.end() ? Severity::kInfo : worst->severity;
-  const auto& alerts = active();  // also sorts the records
-  const Alert* best = nullptr;
-  for (const auto* const record : published_.order) {
-    const auto& alert = record->alert;
-    if (alert.severity <= severity || (best != nullptr && alert.severity < best->severity)) break;
-    // An alert fires for some time after its condition has ended.
-    const bool holds =
-        record->last_found == last_step_ && alert.evidence != model::Evidence::kHidden;
-    const bool is_shown =
-        alert.state == AlertState::kFiring ||
-        (!cause.is_known() && requests_fail_now(alert, input.seen, input.members, alerts));
-    if (!holds || !is_shown || alert.next->text.empty() ||
-        outranks(cause, alert.rule, alert.severity))
-      continue;
-    // As in the headline, requests that fail come before problems that harm no request.
-    if (best == nullptr || (impact_of(best->rule, best->subject) == model::Impact::kNone &&
-                            requests_fail_now(alert, input.seen, input.members, alerts)))
-      best = &alert;
+  if (verdict != verdicts.end()) {
+    return model::NextStep{std::string(name_of(verdict->check)), verdict->subject,
+                           verdict->severity, advice_.of(*verdict, input)};
   }
-  if (best != nullptr)
-    return model::NextStep{best->rule, best->subject, best->severity, *best->next};
-  if (worst == verdicts.end())
-    return cause.is_known() ? std::optional(advice_.of(cause, input)) : std::nullopt;
-  return model::NextStep{std::string(model::name_of(worst->check)), worst->subject, worst->severity,
-                         advice_.of(*worst, input)};
+  const auto record = problem ? state_.find(problem->alert_id) : state_.end();
+  if (record == state_.end()) return std::nullopt;
+  const auto& alert = record->second.alert;
+  // An aftermath keeps its step only while its rule finds something: deleted keys are still gone.
+  const bool is_found = record->second.last_found == last_step_ &&
+                        alert.evidence != model::Evidence::kHidden &&
+                        !(problem->until && alert.evidence == model::Evidence::kEnding);
+  if (!is_found || alert.next->text.empty()) return std::nullopt;
+  return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
 }
 
 void Engine::set_incidents(const IncidentIds& incidents) {

@@ -328,10 +328,6 @@ void ClusterMonitor::step() {
     notifier->handle_judgement(name(), view->assessment, judgement.events);
     engine_.set_incidents(notifier->handle_step(name(), alerts, engine_.state()));
   }
-  view->next = engine_.next_step(input, cause);
-  // The step of a verdict has the name of its check, but a loss has its own alert and runbook.
-  if (view->next && data_loss() && view->next->rule == name_of(model::Check::kDataRolledBack))
-    view->next->rule = alert::kDataLost;
   view->alerts = engine_.active();
   view->backup = reports_.backup;
   view->changes = reports_.changes;
@@ -342,6 +338,7 @@ void ClusterMonitor::step() {
   causes_.note(*view, cause, judgement.events);
   view->causes = causes_.current();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
+  view->next = engine_.next_step(*view, input, cause);
   collector_.measure_pauses(view->maintenance != nullptr);
   // Only the daemon has a notifier, so commands and the library never record.
   if (listener_.notifier != nullptr)

@@ -22,8 +22,8 @@ std::string_view ReplayedMonitor::step(const app::RecordedStep& step) {
   model::copy_states(view_.assessment, view_.members);
   const alert::RuleInput input{view_.observation, view_.assessment, view_.members, thresholds_};
   if (app::is_ready_for_rules(view_, started_)) engine_->step(step.seen.at, input);
-  view_.next = engine_->next_step(input, alert::diagnose(alert::symptoms_of(view_)));
   view_.alerts = engine_->active();
+  view_.next = engine_->next_step(view_, input, alert::diagnose(alert::symptoms_of(view_)));
   return change;
 }
 

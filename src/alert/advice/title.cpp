@@ -1,5 +1,6 @@
 #include "alert/advice/title.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -12,10 +13,11 @@ namespace etcdmon::alert {
 
 namespace {
 
-// nullptr: the step blames no single member.
-const model::Diagnosis* find_blame(const std::string& step, const AdviceFacts& facts) {
-  const auto is_blame = [&step](const model::Diagnosis& cause) {
-    return !cause.member.empty() && step.find(cause.text) != std::string::npos;
+// The present diagnosis of the alert's cause, which next steps quote. nullptr: it blames no member.
+const model::Diagnosis* find_blame(const model::Alert& alert, const AdviceFacts& facts) {
+  if (!alert.cause) return nullptr;
+  const auto is_blame = [key = alert.cause->key()](const model::Diagnosis& cause) {
+    return !cause.member.empty() && cause.key().agrees_with(key);
   };
   for (const auto& cause : facts.stated) {
     if (is_blame(cause)) return &cause;
@@ -37,16 +39,6 @@ std::string_view first_member_in(std::string_view text, const AdviceFacts& facts
   return first;
 }
 
-// A cause may concern several members: "The disks of m1 and m2 are slow." That of a quota also
-// names a member for comparison.
-bool is_blamed(std::string_view member, const model::Diagnosis& cause, const AdviceFacts& facts) {
-  if (member == cause.member) return true;
-  const auto text = cause.statement();
-  const auto at = model::find_word(text, member);
-  return cause.kind != model::CauseKind::kQuota && at != std::string_view::npos &&
-         first_member_in(text.substr(at), facts) == member;
-}
-
 std::string problem_without_members(const model::Alert& alert, std::string_view cluster) {
   switch (impact_of(alert.rule, alert.subject)) {
     case model::Impact::kWritesFail:
@@ -66,12 +58,12 @@ std::string problem_without_members(const model::Alert& alert, std::string_view 
 
 }  // namespace
 
-std::string title_for(const model::Alert& alert, const std::string& step,
-                      const AdviceFacts& facts) {
-  const auto* const cause = find_blame(step, facts);
+std::string title_for(const model::Alert& alert, const AdviceFacts& facts) {
+  const auto* const cause = find_blame(alert, facts);
   if (cause == nullptr) return {};
   const auto named = first_member_in(alert.summary, facts);
-  if (named.empty() || is_blamed(named, *cause, facts)) return {};
+  if (named.empty() || named == cause->member || std::ranges::count(cause->members, named) > 0)
+    return {};
   return fmt::format("{} {}: {}", problem_without_members(alert, facts.cluster),
                      label_of(cause->certainty), cause->statement());
 }

@@ -1,4 +1,4 @@
-// alert/advice/title.hpp: keeps a title from naming another member than its next step blames.
+// alert/advice/title.hpp: keeps a title from naming another member than its cause does.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace etcdmon::alert {
 
-/// For model::Advice::title. `step`: the text of the alert's next step.
-std::string title_for(const model::Alert& alert, const std::string& step, const AdviceFacts& facts);
+/// For model::Advice::title.
+std::string title_for(const model::Alert& alert, const AdviceFacts& facts);
 
 }  // namespace etcdmon::alert

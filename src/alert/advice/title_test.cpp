@@ -12,8 +12,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Every rule, about every member, with every kind of cause that the step may name.
-TEST(AlertTitle, NeverNamesAnotherMemberThanTheStepBlames) {
+// Every rule, about every member, with kinds of cause that concern one member.
+TEST(AlertTitle, NeverNamesAnotherMemberThanItsCause) {
   const model::Diagnosis causes[] = {
       {.kind = CauseKind::kDisk,
        .text = "The disk of s1 is slow.",
@@ -36,10 +36,10 @@ TEST(AlertTitle, NeverNamesAnotherMemberThanTheStepBlames) {
         alert.rule = rule.name;
         alert.subject = member;
         alert.summary = member + " of shop has a problem.";
-        const auto step = cluster.advice(rule.name, member).text;
-        const auto title = title_for(alert, step, cluster.facts);
-        const bool blames_other = member != "s1" && step.find(cause.text) != std::string::npos;
-        EXPECT_EQ(!title.empty(), blames_other) << title;
+        EXPECT_EQ(title_for(alert, cluster.facts), "") << "the cause is not that of the alert";
+        alert.cause = std::make_shared<const model::Diagnosis>(cause);
+        const auto title = title_for(alert, cluster.facts);
+        EXPECT_EQ(!title.empty(), member != "s1") << title;
         if (title.empty()) continue;
         ++replaced;
         EXPECT_EQ(model::find_word(title, "s3"), std::string::npos) << title;
@@ -59,9 +59,8 @@ TEST(AlertTitle, TellsSimilarNamesApart) {
   for (const std::string member : {"s1", "s10", "s1-b"}) {
     model::Alert alert;
     alert.summary = member + " of shop is slow.";
-    EXPECT_EQ(title_for(alert, "Its disk is slow. Check it.", cluster.facts).empty(),
-              member == "s1")
-        << member;
+    alert.cause = std::make_shared<const model::Diagnosis>(cluster.facts.cause);
+    EXPECT_EQ(title_for(alert, cluster.facts).empty(), member == "s1") << member;
   }
 }
 
@@ -69,17 +68,20 @@ TEST(AlertTitle, MayNameAnyOfTheMembersThatAreBlamed) {
   const struct {
     CauseKind kind;
     const char* cause;
+    std::vector<std::string> members;
     bool is_replaced;
-  } table[] = {{CauseKind::kDisk, "The disks of s1 and s3 are slow.", false},
-               {CauseKind::kDisk, "The disks of s1 and s2 are slow.", true},
-               {CauseKind::kLoad, "Clients are keeping s1 busy. Most use s3 too.", true},
-               {CauseKind::kQuota, "s1 has a smaller quota than s3.", true}};
+  } table[] = {{CauseKind::kDisk, "The disks of s1 and s3 are slow.", {"s1", "s3"}, false},
+               {CauseKind::kDisk, "The disks of s1 and s2 are slow.", {"s1", "s2"}, true},
+               {CauseKind::kLoad, "Clients are keeping s1 busy. Most use s3 too.", {"s1"}, true},
+               {CauseKind::kQuota, "s1 has a smaller quota than s3.", {"s1"}, true}};
   for (const auto& row : table) {
     AdvisedCluster cluster;
-    cluster.facts.cause = {.kind = row.kind, .text = row.cause, .member = "s1"};
+    cluster.facts.cause = {
+        .kind = row.kind, .text = row.cause, .member = "s1", .members = row.members};
     model::Alert alert;
     alert.summary = "s3 of shop is slow.";
-    EXPECT_EQ(!title_for(alert, row.cause, cluster.facts).empty(), row.is_replaced) << row.cause;
+    alert.cause = std::make_shared<const model::Diagnosis>(cluster.facts.cause);
+    EXPECT_EQ(!title_for(alert, cluster.facts).empty(), row.is_replaced) << row.cause;
   }
 }
 

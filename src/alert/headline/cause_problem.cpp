@@ -1,9 +1,7 @@
 #include "alert/headline/cause_problem.hpp"
 
+#include <memory>
 #include <string>
-
-#include "alert/headline/problem.hpp"
-#include "alert/rule.hpp"
 
 namespace etcdmon::alert {
 
@@ -45,18 +43,6 @@ CauseProblem problem_of_cause(const model::Diagnosis& cause) {
   }
 }
 
-// It may last for weeks, and applications do not notice it.
-bool is_standing_notice(std::string_view name) {
-  using enum Topic;
-  const auto* const rule = find_rule(name);
-  if (rule == nullptr || rule->meaning.problem != ProblemKind::kOther ||
-      rule->meaning.level != model::Impact::kNone ||
-      (rule->check && definition_of(*rule->check).effect == model::CheckEffect::kUnhealthy))
-    return false;
-  return rule->topic == kOwn || rule->topic == kCertificate || rule->topic == kLittleSpace ||
-         rule->topic == kGrowth;
-}
-
 }  // namespace
 
 model::Headline describe_cause(const model::Diagnosis& cause) {
@@ -70,10 +56,17 @@ std::string_view rule_for_cause(const model::Diagnosis& cause) {
   return problem_of_cause(cause).rule;
 }
 
-bool outranks(const model::Diagnosis& cause, std::string_view rule, model::Severity severity) {
-  if (!cause.is_known() || severity == model::Severity::kCritical) return false;
-  return severity == model::Severity::kInfo ||
-         (problem_of_cause(cause).slows_requests && is_standing_notice(rule));
+Problem problem_of(const model::Diagnosis& cause) {
+  return {.rule = std::string(rule_for_cause(cause)),
+          .subject = cause.member,
+          .members = cause.members,
+          .summary = std::string(cause.statement()),
+          .fires = false,
+          .cause = std::make_shared<const model::Diagnosis>(cause)};
+}
+
+bool slows_requests(const model::Diagnosis& cause) {
+  return problem_of_cause(cause).slows_requests;
 }
 
 }  // namespace etcdmon::alert

@@ -4,9 +4,9 @@
 
 #include <string_view>
 
+#include "alert/headline/problem.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
-#include "model/verdict.hpp"
 
 namespace etcdmon::alert {
 
@@ -16,8 +16,10 @@ model::Headline describe_cause(const model::Diagnosis& cause);
 /// The rule or check whose next step and runbook apply. Precondition: the cause is known.
 std::string_view rule_for_cause(const model::Diagnosis& cause);
 
-/// Whether the cause decides the headline and the next step instead of a finding of this rule: slow
-/// requests matter more than an old backup. False if the cause is not known.
-bool outranks(const model::Diagnosis& cause, std::string_view rule, model::Severity severity);
+/// Without its times. Precondition: the cause is known.
+Problem problem_of(const model::Diagnosis& cause);
+
+/// Precondition: the cause is known.
+bool slows_requests(const model::Diagnosis& cause);
 
 }  // namespace etcdmon::alert

@@ -28,7 +28,7 @@ model::ClusterView status_after(Scene& scene, Duration time) {
   view.assessment = scene.assessment;
   view.members = scene.members;
   view.alerts = engine.active();
-  view.next = engine.next_step(scene.input(), diagnose(symptoms_of(view)));
+  view.next = engine.next_step(view, scene.input(), diagnose(symptoms_of(view)));
   return view;
 }
 

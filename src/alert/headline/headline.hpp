@@ -1,6 +1,7 @@
 // alert/headline/headline.hpp: says what a problem means for applications, in two sentences.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -12,9 +13,14 @@
 
 namespace etcdmon::alert {
 
-/// Of a cluster, from its assessment, its observation, its firing alerts and its diagnosis. Info
-/// alerts do not count: they also fire on healthy clusters.
+struct Problem;  // alert/headline/problem.hpp
+
+/// Of a cluster: its worst problem, or else its worst aftermath.
 model::Headline headline_of(const model::ClusterView& cluster);
+/// The problem or aftermath that this headline names; nullopt: it names none. `cause`: what
+/// diagnose() finds in the view.
+std::optional<Problem> headline_problem(const model::ClusterView& cluster,
+                                        const model::Diagnosis& cause);
 
 /// Of an alert in any state. `cluster`: nullptr if it is not known.
 model::Headline headline_of(const model::Alert& alert, const model::ClusterView* cluster);

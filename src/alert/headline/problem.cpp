@@ -7,7 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "alert/headline/cause_problem.hpp"
 #include "alert/headline/names.hpp"
+#include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -119,7 +121,8 @@ std::string fill(std::string_view text, const Problem& problem, std::string_view
                      fmt::arg("number", one ? "One member" : fmt::format("{} members", count)),
                      fmt::arg("are", one ? "is" : "are"), fmt::arg("were", one ? "was" : "were"),
                      fmt::arg("have", one ? "has" : "have"), fmt::arg("it", one ? "it" : "them"),
-                     fmt::arg("limit", limit), fmt::arg("since", "{since}"),
+                     fmt::arg("keep", one ? "keeps" : "keep"), fmt::arg("limit", limit),
+                     fmt::arg("since", "{since}"), fmt::arg("until", "{until}"),
                      fmt::arg("lasted", exact_duration(lasted)));
 }
 
@@ -145,7 +148,7 @@ std::string fit_impact(std::string_view text, std::string_view calm, const Probl
 bool has_text(const Problem& problem) {
   if (problem.meaning == nullptr || problem.meaning->headline.empty()) return false;
   const bool needs_until = problem.meaning->headline.find("{until}") != std::string_view::npos;
-  return !needs_until || problem.until;
+  return !needs_until || problem.expires;
 }
 
 // Otherwise, its impact only says that applications work, and another problem may change that.
@@ -160,9 +163,9 @@ std::string sentence_about_rule(const Problem& problem, std::string_view verb) {
 
 void describe_other(const Problem& problem, Headline& out) {
   if (has_text(problem)) {
-    out.text = problem.method.empty() ? std::string(problem.meaning->headline)
+    out.text = problem.method.empty() ? fill(problem.meaning->headline, problem, {}, {})
                                       : fmt::format("{} requests are failing.", problem.method);
-    out.impact = problem.meaning->impact;
+    out.impact = fill(problem.meaning->impact, problem, {}, {});
     if (!has_own_impact(problem) && problem.otherwise != kApplicationsWork)
       out.impact = problem.otherwise;
   } else if (problem.rule.empty()) {
@@ -178,7 +181,7 @@ void describe_other(const Problem& problem, Headline& out) {
 // Empty: its rule has no such text.
 std::string past_text_of(const Problem& problem) {
   if (problem.kind != kOther) return fit(texts_of(problem).past_text, problem, kLongestText);
-  return std::string(problem.meaning == nullptr ? "" : problem.meaning->past.headline);
+  return fill(problem.meaning == nullptr ? "" : problem.meaning->past.headline, problem, {}, {});
 }
 
 // What applications noticed although the problem did not affect them; empty: not known.
@@ -201,8 +204,9 @@ std::string_view past_otherwise(const Problem& problem, std::string_view unaffec
 
 void describe_end_of_other(const Problem& problem, Duration lasted, Headline& out) {
   if (out.text.empty()) {
-    out.text = problem.rule.empty() ? shorten_sentence(problem.summary, kLongestText)
-                                    : sentence_about_rule(problem, "has ended");
+    out.text = problem.rule.empty() || problem.cause
+                   ? shorten_sentence(problem.summary, kLongestText)
+                   : sentence_about_rule(problem, "has ended");
     return;
   }
   const auto own = problem.meaning->past.impact;
@@ -233,6 +237,39 @@ std::string member_in(std::string_view subject) {
   return std::string(subject);
 }
 
+Problem problem_of(std::string_view rule, std::string_view subject, Severity severity,
+                   WallTime since) {
+  const auto* const built_in = find_rule(rule);
+  Problem problem{.kind = kind_of(rule, subject),
+                  .rule = std::string(rule),
+                  .subject = std::string(subject),
+                  .meaning = built_in == nullptr ? nullptr : &built_in->meaning,
+                  .severity = severity,
+                  .since = since};
+  if (!subject.empty()) problem.members.push_back(member_in(subject));
+  return problem;
+}
+
+void add_past_state(model::State state, Problem& problem) {
+  if (problem.kind != kMemberDown && problem.kind != kOneMoreFailure) return;
+  if (state == model::State::kOutOfReach) problem.kind = kMonitorCutOff;
+  problem.is_unproven = state == model::State::kUnknown;
+}
+
+WallTime estimated_end(std::string_view rule, WallTime resolved_at) {
+  const auto* const built_in = find_rule(rule);
+  return built_in == nullptr ? resolved_at : resolved_at - built_in->tuning.keep;
+}
+
+bool is_loss(const Problem& problem) {
+  return problem.rule == kKeysDeleted || problem.rule == kLeasesExpired;
+}
+
+bool counts_elections(const Problem& problem) {
+  const auto* const rule = find_rule(problem.rule);
+  return rule != nullptr && rule->counts_past && rule->topic == Topic::kSymptom;
+}
+
 Impact level_of(const Problem& problem) {
   if (problem.kind != kOther) return texts_of(problem.kind).level;
   return problem.meaning == nullptr ? Impact::kNone : problem.meaning->level;
@@ -244,16 +281,19 @@ Tone tone_of(const Problem& problem) {
   return is_harmless || problem.severity == Severity::kInfo ? Tone::kNotice : Tone::kWarning;
 }
 
-bool have_same_text(ProblemKind a, ProblemKind b) {
-  return a != kOther && b != kOther && texts_of(a).text == texts_of(b).text;
+bool have_same_text(const Problem& one, const Problem& other) {
+  if (one.kind == kOther || other.kind == kOther)
+    return one.kind == other.kind && one.meaning != nullptr && one.meaning == other.meaning;
+  return texts_of(one.kind).text == texts_of(other.kind).text;
 }
 
 Headline describe(const Problem& problem) {
+  if (problem.cause) return describe_cause(*problem.cause);
   Headline out{.text = {},
                .impact = {},
                .tone = tone_of(problem),
                .since = whole_seconds(problem.since),
-               .until = whole_seconds(problem.until),
+               .until = whole_seconds(problem.expires),
                .level = level_of(problem)};
   if (problem.kind == kOther) {
     describe_other(problem, out);
@@ -270,11 +310,14 @@ Headline describe_recovery(const Problem& problem) {
   if (text.empty()) return describe(problem);
   const bool works_again =
       level_of(problem) != Impact::kNone && problem.otherwise == kApplicationsWork;
-  return {
-      .text = std::move(text),
-      .impact = std::string(works_again ? "Applications are working again." : problem.otherwise),
-      .tone = Tone::kNotice,
-      .since = whole_seconds(problem.since)};
+  // No measurement shows that what was lost is back.
+  const auto impact = is_loss(problem) ? problem.meaning->past.impact
+                      : works_again    ? "Applications are working again."
+                                       : problem.otherwise;
+  return {.text = std::move(text),
+          .impact = std::string(impact),
+          .tone = Tone::kNotice,
+          .since = whole_seconds(problem.since)};
 }
 
 Headline describe_end(const Problem& problem, WallTime ended) {

@@ -1,8 +1,8 @@
-// alert/headline/problem.hpp: the table of headlines: what each kind of problem means for
-// applications.
+// alert/headline/problem.hpp: a problem, and what each kind of problem means for applications.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,29 +10,39 @@
 
 #include "alert/rule.hpp"
 #include "base/clock.hpp"
+#include "model/diagnosis.hpp"
 #include "model/headline.hpp"
+#include "model/state.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::alert {
 
 inline constexpr std::string_view kApplicationsWork = "Applications work.";
+inline constexpr std::string_view kSomeAreSlow = "Some requests are slow.";
 inline constexpr std::string_view kOthersAffect = "Another problem is affecting applications.";
 
 /// Of members that are not available although their processes run.
 enum class StartProgress : std::uint8_t { kNone, kStarting, kCannotJoin };
 
+/// Something that is wrong with a cluster, from `since` until it stops being true. Its alert fires
+/// later and resolves later; after `until`, that alert is only an aftermath.
 struct Problem {
   ProblemKind kind = ProblemKind::kOther;
-  std::string_view rule{};           ///< a rule or a check
+  std::string rule{};      ///< a rule or a check
+  std::string subject{};   ///< as in Alert
+  std::string alert_id{};  ///< of the alert that reports it, or will; empty: there is none
   const Meaning* meaning = nullptr;  ///< of a built-in rule
   model::Severity severity = model::Severity::kWarning;
   std::vector<std::string> members{};  ///< those that the problem concerns, by name
   std::optional<WallTime> since{};
-  std::optional<WallTime> until{};  ///< when an announced problem begins: a certificate expires
-  Duration paused{0};               ///< how long it was over since then
-  std::optional<double> limit{};    ///< seconds that slow requests exceed
-  std::string_view summary{};       ///< of the alert
-  bool fires = true;                ///< false: its alert is still pending
+  std::optional<WallTime> until{};    ///< nullopt: it lasts
+  std::optional<WallTime> expires{};  ///< of the certificate that it concerns
+  Duration paused{0};                 ///< how long it was over since it began
+  std::optional<double> limit{};      ///< seconds that slow requests exceed
+  std::string summary{};              ///< of the alert
+  bool fires = true;                  ///< false: no alert has fired for it
+  /// The diagnosis that implies it, if no rule reports it; otherwise null.
+  std::shared_ptr<const model::Diagnosis> cause{};
   /// Its members may only be slow, or may work although the monitor cannot reach them.
   bool is_unproven = false;
   StartProgress start = StartProgress::kNone;  ///< of all of its members
@@ -49,10 +59,21 @@ ProblemKind kind_of(std::string_view rule, std::string_view subject);
 /// The member that a subject names: "infra2" of "infra2 client url".
 std::string member_in(std::string_view subject);
 
+/// Only what the rule and the subject tell.
+Problem problem_of(std::string_view rule, std::string_view subject, model::Severity severity,
+                   WallTime since);
+/// For a problem that is over: corrects its kind by Alert::member_state.
+void add_past_state(model::State state, Problem& problem);
+/// For alerts that were saved without the end of their problem.
+WallTime estimated_end(std::string_view rule, WallTime resolved_at);
+
+/// Whether it happened at one moment, like a deletion or the expiry of leases.
+bool is_loss(const Problem& problem);
+bool counts_elections(const Problem& problem);
 model::Impact level_of(const Problem& problem);
 model::Tone tone_of(const Problem& problem);
-/// Whether two kinds have the same text, so that they are one problem.
-bool have_same_text(ProblemKind a, ProblemKind b);
+/// Whether one headline names both, for example two members that are down.
+bool have_same_text(const Problem& one, const Problem& other);
 
 model::Headline describe(const Problem& problem);
 /// The problem is over, but its alert still fires.

@@ -62,7 +62,7 @@ TEST(MeaningOfARule, IsTheHeadlineOfItsAlerts) {
     const Problem problem{.rule = "CertificateExpiry",
                           .meaning = &row.meaning,
                           .since = kNoon,
-                          .until = row.until,
+                          .expires = row.until,
                           .summary = "The certificate of s1 expires in 3 days"};
     const auto now = describe(problem);
     EXPECT_EQ(now.text, row.text);

@@ -1,6 +1,7 @@
 // alert/testing/scene.hpp: a cluster with adjustable state, for the tests of this folder.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -88,6 +89,19 @@ struct Scene {
                                    .subject = std::move(subject),
                                    .summary = "the condition holds",
                                    .since = now.steady});
+  }
+
+  /// As ClusterMonitor publishes it after the last step of `engine`.
+  model::ClusterView view(Engine& engine) const {
+    const auto last = input();
+    model::ClusterView out{
+        .cluster = seen.cluster, .observation = seen, .assessment = assessment, .members = members};
+    out.assessment.at = now;
+    out.assessment.healthy = std::ranges::none_of(
+        assessment.verdicts, [](const auto& each) { return counts_against_health(each); });
+    out.alerts = engine.active();
+    out.next = engine.next_step(out, last);
+    return out;
   }
 
   /// The only firing alert of one rule, after the scene has been unchanged for `time`.

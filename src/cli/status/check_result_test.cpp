@@ -44,8 +44,8 @@ struct CheckScene : alert::Scene {
       static_cast<void>(engine.step(now, input()));
       view = {.cluster = "prod", .observation = seen, .assessment = assessment, .members = members};
       view.metrics.db_size = static_cast<std::uint64_t>(*members[0].values.get(Metric::kDbSize));
-      view.next = engine.next_step(input());
       view.alerts = engine.active();
+      view.next = engine.next_step(view, input());
     };
     const auto deadline = now.steady + timeout;
     for (step(); now.steady < deadline && !single.is_complete(view, now.steady); step()) {

@@ -1,0 +1,345 @@
+#include "alert/headline/present_problems.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "alert/cause/diagnosis.hpp"
+#include "alert/engine_state.hpp"
+#include "alert/headline/cause_problem.hpp"
+#include "alert/headline/failed_requests.hpp"
+#include "alert/maintenance/expected_alerts.hpp"
+#include "model/peer_finding.hpp"
+#include "model/recorded_cause.hpp"
+#include "model/service.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+using model::AlertState;
+using model::ClusterView;
+using model::Evidence;
+using model::Impact;
+using model::Severity;
+
+// Elections take less time.
+constexpr std::chrono::seconds kLongElection{5};
+
+// One or two voters can never lose one, so that it is no problem of theirs.
+bool is_at_risk(const ClusterView& cluster) {
+  const auto& quorum = cluster.assessment.quorum;
+  return cluster.assessment.service.reads == true && quorum.voters >= 3 &&
+         quorum.failures_tolerated == 0;
+}
+
+// The certificate that a finding names; nullptr if it is not known.
+const model::CertificateFacts* certificate_of(std::string_view subject,
+                                              const ClusterView& cluster) {
+  const model::CertificateFacts* first = nullptr;
+  for (const auto& member : cluster.observation.members) {
+    for (const auto& certificate : member.certificates) {
+      const bool is_named = subject == certificate.where ||
+                            subject == fmt::format("{} {}", subject_of(member), certificate.where);
+      // While the CA is being replaced, the members have different ones.
+      if (is_named && (first == nullptr || certificate.not_after < first->not_after))
+        first = &certificate;
+    }
+  }
+  return first;
+}
+
+// The other members reached it before the monitor lost them too, and have not reported again yet.
+bool was_reached_by_others(std::string_view name, const ClusterView& cluster) {
+  return std::ranges::any_of(cluster.assessment.verdicts, [&name](const model::Verdict& verdict) {
+    return verdict.monitor_only && verdict.subject == name;
+  });
+}
+
+bool are_only_followers_apart(const ClusterView& cluster) {
+  const auto& assessment = cluster.assessment;
+  return assessment.quorum.has_quorum == true && assessment.leader.leader &&
+         !assessment.partition.cut_links.empty() && assessment.partition.cut_off.empty();
+}
+
+// A member that has never joined may be running.
+void add_wait(MemberId member, const ClusterView& cluster, Problem& problem) {
+  const auto* const finding = model::peer_finding_of(cluster.observation.peer_findings, member);
+  if (finding == nullptr || !finding->waits()) return;
+  problem.kind = ProblemKind::kMemberDown;
+  problem.start = finding->fault.empty() ? StartProgress::kStarting : StartProgress::kCannotJoin;
+}
+
+// What the name of the rule does not tell.
+void add_state(std::string_view subject, const ClusterView& cluster, Problem& problem) {
+  using enum ProblemKind;
+  const auto* const member = cluster.assessment.find_member(subject);
+  const auto state = member == nullptr ? model::MemberState{model::State::kDown} : member->state;
+  switch (problem.kind) {
+    case kMemberDown:
+      if (state == model::State::kOutOfReach || was_reached_by_others(subject, cluster))
+        problem.kind = kMonitorCutOff;
+      else if (is_at_risk(cluster))
+        problem.kind = kOneMoreFailure;
+      problem.is_unproven = state == model::State::kUnknown;
+      if (state == model::State::kStarting)
+        problem.start = state.cannot_join ? StartProgress::kCannotJoin : StartProgress::kStarting;
+      return;
+    case kMemberNotServing:
+      // Applications wait longer than a pulse does.
+      problem.is_unproven = state != model::State::kDown && !state.has_status();
+      return;
+    case kMemberUnstarted:
+      if (member != nullptr) add_wait(member->id, cluster, problem);
+      if (is_at_risk(cluster)) problem.kind = kOneMoreFailure;
+      return;
+    case kNoLeader:
+      if (problem.since && cluster.assessment.at.wall - *problem.since < kLongElection) {
+        problem.kind = kElection;
+        problem.severity = Severity::kWarning;
+      }
+      return;
+    case kCertificateExpired:
+      if (const auto* const expired = certificate_of(subject, cluster))
+        problem.since = expired->not_after;
+      return;
+    case kOther:
+      if (problem.rule == kFailedRequests) problem.method = cluster.metrics.failing_method;
+      if (problem.rule == name_of(model::Check::kPartition)) {
+        problem.members = cluster.assessment.partition.cut_off;
+        if (!problem.members.empty())
+          problem.kind = kNetworkSplit;
+        else if (are_only_followers_apart(cluster))
+          problem.kind = kFollowersApart;
+      } else if (problem.rule == name_of(model::Check::kCertificateExpiry)) {
+        // Applications cannot use one that is not valid yet, so the text of the alert is shown.
+        const auto* const found = certificate_of(subject, cluster);
+        if (found != nullptr && found->not_before <= cluster.assessment.at.wall)
+          problem.expires = found->not_after;
+      }
+      return;
+    default:
+      return;
+  }
+}
+
+// After a start of the monitor, a silent member may be down, or may hang with its clients.
+bool has_unseen_voter(const ClusterView& cluster) {
+  const auto& judged = cluster.assessment.members;
+  const auto& observed = cluster.observation.members;
+  for (std::size_t i = 0; i < std::min(judged.size(), observed.size()); ++i) {
+    if (judged[i].voter && !judged[i].state.responds() &&
+        judged[i].state == model::State::kUnknown && observed[i].answers == 0)
+      return true;
+  }
+  return false;
+}
+
+// Applications may use another address than the monitor does.
+bool concerns_published_port(const model::Verdict& verdict, const ClusterView& cluster) {
+  return verdict.check == model::Check::kNewConnectionsFailing &&
+         std::ranges::any_of(cluster.observation.members, [&](const model::MemberFacts& member) {
+           return member.fallback && subject_of(member) == verdict.subject;
+         });
+}
+
+// What applications notice although a problem does not affect them.
+std::string_view effect_of_others(const ClusterView& cluster) {
+  const auto& assessment = cluster.assessment;
+  const auto& service = assessment.service;
+  const auto is_certain = [&cluster](const model::Verdict& verdict) {
+    return model::fails_requests(verdict) && !concerns_published_port(verdict, cluster);
+  };
+  if (service.impact == Impact::kSomeFail && assessment.partition.cut_off.empty() &&
+      std::ranges::none_of(assessment.verdicts, is_certain))
+    return "Another problem may be affecting applications.";
+  if (service.impact >= Impact::kSomeFail) return kOthersAffect;
+  if (any_requests_fail_now(cluster)) return "Some requests are failing.";
+  if (!service.writes || has_unseen_voter(cluster)) return "Applications may not be working.";
+  return service.impact == Impact::kSlow ? kSomeAreSlow : kApplicationsWork;
+}
+
+// The position of the verdict that an alert reports; the number of verdicts if there is none.
+std::size_t verdict_of(const model::Alert& alert, const ClusterView& cluster) {
+  const auto& verdicts = cluster.assessment.verdicts;
+  const auto found = std::ranges::find_if(verdicts, [&alert](const model::Verdict& verdict) {
+    return name_of(verdict.check) == alert.rule && verdict.subject == alert.subject;
+  });
+  return static_cast<std::size_t>(found - verdicts.begin());
+}
+
+// Whether the share of a member that the rule measures, such as that of its quota, is within the
+// limit now.
+bool is_within_limit(const model::Alert& alert, const ClusterView& cluster) {
+  const auto* const rule = find_rule(alert.rule);
+  const bool has_share =
+      rule != nullptr && rule->chart && rule->chart->whole != model::Metric::kCount;
+  if (!has_share || !alert.threshold) return false;
+  const auto& members = cluster.observation.members;
+  const auto found = std::ranges::find_if(members, [&alert](const model::MemberFacts& member) {
+    return subject_of(member) == alert.subject;
+  });
+  const auto member = static_cast<std::size_t>(found - members.begin());
+  if (member >= cluster.members.size()) return false;
+  const auto& values = cluster.members[member].values;
+  const auto value = values.get(rule->chart->metric);
+  const auto limit = rule->chart->threshold(*alert.threshold, values);
+  return value && limit && !rule->passes(*value, *limit);
+}
+
+// The same rule finds another member, whose alert is still waiting to fire.
+bool has_moved(const model::Alert& alert, const ClusterView& cluster) {
+  return std::ranges::any_of(*cluster.alerts, [&alert](const model::AlertPtr& other) {
+    return other->state == AlertState::kPending && other->evidence == model::Evidence::kFound &&
+           other->rule == alert.rule;
+  });
+}
+
+// Without a quorum, nothing proves that the problem of a member has ended.
+bool is_over(const model::Alert& alert, const Problem& problem, const ClusterView& cluster) {
+  const auto& assessment = cluster.assessment;
+  const auto check = model::parse_check(alert.rule);
+  const auto is_judged_over = [&] {
+    return check && verdict_of(alert, cluster) == assessment.verdicts.size();
+  };
+  const auto* const rule = find_rule(alert.rule);
+  const bool is_symptom = !check && (level_of(problem) == Impact::kSlow ||
+                                     (rule != nullptr && rule->topic == Topic::kSymptom));
+  if (is_symptom && (alert.evidence == Evidence::kEnding || alert.evidence == Evidence::kHidden))
+    return assessment.quorum.has_quorum == true && !has_moved(alert, cluster);
+  if (check == model::Check::kCertificateExpiry)
+    return alert.evidence == Evidence::kEnding &&
+           certificate_of(alert.subject, cluster) != nullptr && is_judged_over();
+  const bool is_about_health =
+      check == model::Check::kMonitorIsolated ||
+      (check && definition_of(*check).effect == model::CheckEffect::kUnhealthy);
+  if (problem.kind == ProblemKind::kOther && !is_about_health)
+    return (alert.evidence == Evidence::kEnding && alert.cleared_at) ||
+           is_within_limit(alert, cluster);
+  if (assessment.quorum.has_quorum != true || !assessment.healthy) return false;
+  if (kind_of(alert.rule, {}) == ProblemKind::kOneMoreFailure)
+    return assessment.quorum.failures_tolerated > 0;
+  if (problem.kind == ProblemKind::kCertificateExpired) return problem.since > assessment.at.wall;
+  return is_judged_over();
+}
+
+// An alert fires for some time after its problem has ended. nullopt: the problem lasts.
+std::optional<WallTime> end_of(const model::Alert& alert, const Problem& problem,
+                               const ClusterView& cluster) {
+  const auto now = cluster.assessment.at.wall;
+  const auto& elections = cluster.assessment.leader.history;
+  if (counts_elections(problem) && !elections.empty() &&
+      elections.back().at + kElectionsLast <= now)
+    return elections.back().at + kElectionsLast;
+  if (!is_over(alert, problem, cluster)) return std::nullopt;
+  return std::min(alert.cleared_at.value_or(now), now);
+}
+
+bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_view subject) {
+  return cluster.maintenance &&
+         is_expected(*cluster.maintenance, rule, subject, cluster.assessment.at.wall);
+}
+
+// Marks the verdicts that they report.
+void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
+                std::vector<Problem>& problems) {
+  const model::Alert* last_of_user = nullptr;
+  for (const auto& alert : *cluster.alerts) {
+    const bool counts =
+        alert->state == AlertState::kFiring ||
+        requests_fail_now(*alert, cluster.observation, cluster.members, cluster.alerts);
+    if (!counts || alert->severity == Severity::kInfo) continue;
+    // Thousands of them may fire, and the first one says enough.
+    if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
+    if (is_planned(cluster, alert->rule, alert->subject)) continue;
+    last_of_user = find_rule(alert->rule) == nullptr ? alert.get() : nullptr;
+    problems.push_back(problem_of(*alert, &cluster));
+    if (const auto verdict = verdict_of(*alert, cluster); verdict < reported.size())
+      reported[verdict] = true;
+  }
+}
+
+// Problems whose alerts do not fire yet.
+void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
+                  std::vector<Problem>& problems) {
+  const auto now = cluster.assessment.at;
+  for (std::size_t i = 0; i < reported.size(); ++i) {
+    const auto& verdict = cluster.assessment.verdicts[i];
+    const auto rule = name_of(verdict.check);
+    if (reported[i] || !counts_against_health(verdict) ||
+        is_planned(cluster, rule, verdict.subject))
+      continue;
+    auto& problem = problems.emplace_back(problem_of(rule, verdict.subject, verdict.severity,
+                                                     now.wall - (now.steady - verdict.since)));
+    problem.alert_id = fingerprint(cluster.cluster, rule, verdict.subject);
+    problem.summary = verdict.summary;
+    problem.fires = false;
+    add_state(verdict.subject, cluster, problem);
+    problem.otherwise = effect_of_others(cluster);
+  }
+}
+
+// No verdict states it, so its start is not known.
+void add_risk(const ClusterView& cluster, std::vector<Problem>& problems) {
+  constexpr std::string_view kRule = "QuorumAtRisk";
+  if (!is_at_risk(cluster) || is_planned(cluster, kRule, {})) return;
+  problems.push_back({.kind = ProblemKind::kOneMoreFailure,
+                      .rule = std::string(kRule),
+                      .alert_id = fingerprint(cluster.cluster, kRule, {}),
+                      .fires = false,
+                      .otherwise = effect_of_others(cluster)});
+}
+
+// When the diagnosis was first found.
+WallTime start_of(const model::Diagnosis& cause, const ClusterView& cluster) {
+  if (cluster.causes) {
+    for (const auto& record : *cluster.causes) {
+      if (!record.until && record.diagnosis.key().agrees_with(cause.key())) return record.since;
+    }
+  }
+  return cluster.assessment.at.wall;
+}
+
+}  // namespace
+
+Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
+  std::vector<Problem> problems;
+  std::vector<bool> reported(cluster.assessment.verdicts.size());
+  add_alerts(cluster, reported, problems);
+  add_verdicts(cluster, reported, problems);
+  add_risk(cluster, problems);
+  if (cause.is_known() && cluster.assessment.healthy == true)
+    problems.emplace_back(problem_of(cause)).since = start_of(cause, cluster);
+  return rank_problems(std::move(problems), cluster.assessment.at.wall);
+}
+
+Problems problems_of(const ClusterView& cluster) {
+  return problems_of(cluster, diagnose(symptoms_of(cluster)));
+}
+
+Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
+  auto problem = problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since);
+  problem.alert_id = alert.id;
+  problem.limit = alert.threshold;
+  problem.paused = alert.paused;
+  problem.summary = alert.summary;
+  problem.fires = alert.state != AlertState::kPending;
+  // Two disks that stall in turn stop both members, whichever of them has the alert.
+  if (alert.rule == name_of(model::Check::kMemberFlapping) && alert.cause && alert.cause->blocks &&
+      std::ranges::count(alert.cause->members, alert.subject) > 0)
+    problem.members = alert.cause->members;
+  if (cluster == nullptr) return problem;
+  problem.otherwise = effect_of_others(*cluster);
+  auto present = problem;
+  add_state(alert.subject, *cluster, present);
+  problem.until = end_of(alert, present, *cluster);
+  if (!problem.until) return present;
+  add_past_state(alert.member_state, problem);
+  return problem;
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,74 @@
+#include "alert/headline/ranking.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "alert/headline/cause_problem.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+// The lowest place is the worst.
+auto place_of_kind(const Problem& problem) {
+  // Two clusters are as bad as two leaders, and the other problems may concern the empty one.
+  const bool has_two_clusters = problem.rule == name_of(model::Check::kClusterIdMismatch);
+  const auto kind = has_two_clusters ? ProblemKind::kTwoLeaders : problem.kind;
+  const bool only_delays = level_of(problem) <= model::Impact::kSlow && !is_loss(problem);
+  return std::tuple(std::min(kind, ProblemKind::kFollowersApart), only_delays, kind);
+}
+
+auto place_of(const Problem& problem) {
+  return std::tuple(place_of_kind(problem), -static_cast<int>(problem.severity),
+                    is_standing(problem), -static_cast<int>(level_of(problem)), !problem.fires,
+                    problem.expires.value_or(WallTime::max()));
+}
+
+// A loss is a problem until a newer one begins.
+WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems) {
+  auto end = std::min<WallTime>(*loss.since + kLossLasts, loss.until.value_or(WallTime::max()));
+  for (const auto& other : problems) {
+    if (other.since > loss.since && !is_standing(other)) end = std::min(end, *other.since);
+  }
+  return end;
+}
+
+}  // namespace
+
+Problems rank_problems(std::vector<Problem> problems, WallTime now) {
+  for (auto& problem : problems) {
+    if (!is_loss(problem) || !problem.since) continue;
+    if (const auto end = end_of_loss(problem, problems); end <= now) problem.until = end;
+  }
+  std::ranges::stable_sort(problems, {}, &place_of);
+  Problems ranked;
+  for (auto& problem : problems) {
+    const bool has_ended = problem.until && *problem.until <= now;
+    (has_ended ? ranked.aftermaths : ranked.present).push_back(std::move(problem));
+  }
+  return ranked;
+}
+
+Problems problems_at(std::vector<Problem> problems, WallTime at) {
+  std::erase_if(problems, [at](const Problem& problem) { return problem.since > at; });
+  return rank_problems(std::move(problems), at);
+}
+
+bool is_worse_kind(const Problem& one, const Problem& other) {
+  return place_of_kind(one) < place_of_kind(other);
+}
+
+bool is_standing(const Problem& problem) {
+  using enum Topic;
+  if (problem.cause) return !slows_requests(*problem.cause);
+  const auto* const rule = find_rule(problem.rule);
+  if (rule == nullptr || problem.kind != ProblemKind::kOther || is_loss(problem) ||
+      level_of(problem) != model::Impact::kNone ||
+      (rule->check && definition_of(*rule->check).effect == model::CheckEffect::kUnhealthy))
+    return false;
+  return rule->topic == kOwn || rule->topic == kCertificate || rule->topic == kLittleSpace ||
+         rule->topic == kGrowth;
+}
+
+}  // namespace etcdmon::alert

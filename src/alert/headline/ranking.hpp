@@ -1,0 +1,34 @@
+// alert/headline/ranking.hpp: which problems hold at a moment, and which of them is the worst.
+// The status, incidents and `explain` all use this order. Pure.
+#pragma once
+
+#include <chrono>
+#include <vector>
+
+#include "alert/headline/problem.hpp"
+
+namespace etcdmon::alert {
+
+/// A sudden loss has no end that could be measured, so it is a problem for at most this long.
+inline constexpr std::chrono::minutes kLossLasts{10};
+/// Repeated elections are a problem until this long after the last one. Only their count remains.
+inline constexpr std::chrono::minutes kElectionsLast{1};
+
+/// The problems of a cluster at one moment. Both lists begin with the worst.
+struct Problems {
+  std::vector<Problem> present;
+  /// They have ended, so each has `until`. They never lead while there is a present problem.
+  std::vector<Problem> aftermaths;
+};
+
+/// Precondition: all of them have begun by `now`.
+Problems rank_problems(std::vector<Problem> problems, WallTime now);
+/// For a moment of the past: leaves out the problems that begin later.
+Problems problems_at(std::vector<Problem> problems, WallTime at);
+
+/// Whether applications notice more of the first one, judged only by the kind and the impact.
+bool is_worse_kind(const Problem& one, const Problem& other);
+/// Whether it may last for weeks without applications noticing it, such as an old backup.
+bool is_standing(const Problem& problem);
+
+}  // namespace etcdmon::alert
