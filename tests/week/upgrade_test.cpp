@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
+#include <re2/re2.h>
 
 #include "base/testing/folders.hpp"
 #include "kit/temp_dir.hpp"
@@ -99,6 +100,32 @@ INSTANTIATE_TEST_SUITE_P(
             {{"30984ce9de4745e8", "P3"}, {"1301c21cf55cd0ec", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.6.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.7.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
+
+// Release 0.7.0 saved no cause with its alerts or incidents.
+TEST(Upgrade, AnOpenIncidentOfRelease070DoesNotPageAgain) {
+  Simulation week("prod");
+  // The member that was down is p2 here.
+  const auto id = alert::fingerprint("prod", "MemberUnreachable", "p2");
+  const auto renamed = [&id](std::string text) {
+    RE2::GlobalReplace(&text, "30984ce9de4745e8", id);
+    RE2::GlobalReplace(&text, R"(\bm2\b)", "p2");
+    return text;
+  };
+  for (const auto& [key, body] : released_records("0.7.0")) {
+    if (body.find("MemberUnreachable") != std::string::npos)
+      week.records()[{key.first, renamed(key.second)}] = renamed(body);
+  }
+  week.inbox().services().open("pagerduty", id, "p2 is down", false);
+  week.shop.stop("p2");
+  week.restart();
+  week.run(30min);
+  EXPECT_THAT(week.inbox().shown_on("pagerduty"), IsEmpty()) << week.inbox().report();
+  EXPECT_THAT(week.inbox().shown_on("webhook"), IsEmpty()) << week.inbox().report();
+  EXPECT_THAT(week.inbox().services().still_open(), ElementsAre("pagerduty: p2 is down"));
+  week.shop.start("p2");
+  week.run(10min);
+  EXPECT_THAT(week.inbox().services().still_open(), IsEmpty()) << week.inbox().report();
+}
 
 // An alert that was sent to PagerDuty, as release 0.1.0 saved it.
 json saved_alert(const std::string& subject, WallTime at) {

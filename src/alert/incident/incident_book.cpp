@@ -10,6 +10,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
+#include "alert/incident/consequences.hpp"
 #include "alert/incident/situation.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
@@ -20,16 +21,8 @@ using model::Severity;
 
 namespace {
 
-// Rates cover a minute, so an effect may be noticed that long after the end of its cause.
-constexpr std::chrono::seconds kAftermath{90};
-
 std::size_t index_of(Severity severity) {
   return static_cast<std::size_t>(severity);
-}
-
-// Users are not notified of info alerts, so these must not hide others.
-bool is_only_info(Severity known, const model::Alert& alert) {
-  return known == Severity::kInfo && alert.severity > Severity::kInfo;
 }
 
 // Of two alerts about a database that fills up, the later stage names the incident, unless it is
@@ -43,95 +36,110 @@ bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severit
              std::pair(severity > Severity::kInfo, other);
 }
 
-// Once the monitor works again, what it finds is a fact about the cluster.
-bool is_trouble_of_monitor(std::string_view rule) {
-  const auto* const known = find_rule(rule);
-  return known != nullptr && (known->relations.mutes & Muted::kWhileMonitorIsInTrouble) != Muted{};
-}
-
-// Whether the effect cannot be due to a cause that has ended. Otherwise, it continues the problem.
-bool needs_present_cause(std::string_view rule, const Consequence& relation) {
-  const auto effect = fact_of(rule, {});
-  return relation.joins == Joins::kNewEffect ||
-         (effect.topic == Topic::kSymptom && !is_same_kind(effect, fact_of(relation.cause, {})));
-}
-
-// `later`: from the beginning of the cause to that of the effect.
-bool began_in_time(Joins joins, Duration later) {
-  using enum Joins;
-  if (joins == kEither) return true;
-  return later >= -IncidentBook::kNoticed &&
-         (joins == kNewEffect || later <= IncidentBook::kNoticed);
-}
-
 }  // namespace
 
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
-  auto known = parts_.find(alert.id);
-  if (known != parts_.end() &&
-      !is_open_to(entries_.at(known->second.incident).record.incident, alert)) {
-    forget_part(alert.cluster, known);
-    known = parts_.end();
-  }
-  const bool is_new = known == parts_.end();
-  const auto earlier = is_new ? Part{} : known->second;
-  if (!is_new && !earlier.fires) move_to_open_incident(alert, known->second);
-  auto& entry = is_new ? choose(alert, now) : entries_.at(known->second.incident);
+  const auto known = parts_.find(alert.id);
+  const auto earlier = known == parts_.end() ? Part{} : known->second;
+  const bool continues = earlier.problem.fires || earlier.is_restored;
+  auto& part = continues ? known->second : join(alert, now);
+  auto& entry = entries_.at(part.incident);
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
-    return std::tuple(incident.alerts.size(), incident.ended_at, incident.severity, incident.effect,
-                      incident.title, incident.outages);
+    return std::tuple(incident.ended_at, incident.severity, incident.effect, incident.title,
+                      incident.outages);
   };
   const auto before = state();
-  auto& part = parts_[alert.id];
-  if (part.rule.empty()) {
-    part.incident = incident.id;
-    part.rule = alert.rule;
-    part.subject = alert.subject;
-    part.since = alert.pending_since;
-    by_rule_[{alert.cluster, alert.rule}].insert(alert.id);
-    if (std::ranges::find(incident.alerts, alert.id) == incident.alerts.end())
-      incident.alerts.push_back(alert.id);
-  }
-  if (is_new && incident.began_at)
-    incident.began_at = std::min(*incident.began_at, alert.pending_since);
   if (incident.ended_at) {
     std::erase_if(reopenable_, [&](const auto& item) { return item.second == incident.id; });
     incident.ended_at.reset();
   }
-  // A problem that returns continues: what began before its return may be its consequence.
-  part.since = std::min(part.since, alert.pending_since);
-  part.until = alert.cleared_at;
-  part.hidden = alert.evidence == model::Evidence::kHidden;
+  const bool was_part = earlier.incident == incident.id;
+  const bool was_known = was_part && !earlier.problem.rule.empty();
+  if (!earlier.problem.fires) by_rule_[{alert.cluster, alert.rule}].insert(alert.id);
   count(entry, part, true, alert.severity);
+  part.is_restored = false;
+  part.problem = part_of(alert);
+  // A problem that returns continues: what began before its return may be its consequence.
+  if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
-  if (!part.hidden) name_after(alert, earlier, incident);
+  const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
+  if (!part.problem.hidden) name_after(alert, is_news, incident);
   if (state() != before) note_change(incident.id);
-  if (is_new) take_consequences(alert, now);
+  if (!continues) take_consequences(alert, now);
   return entry.record;
 }
 
-// An incident that has ended keeps its headline and its cause, so another problem must not continue
-// it, even if that is a late consequence.
-bool IncidentBook::is_open_to(const model::Incident& incident, const model::Alert& alert) const {
-  if (!incident.ended_at) return true;
-  const auto fact = fact_of(alert.rule, {});
+// The alert begins to fire, for the first time or again.
+IncidentBook::Part& IncidentBook::join(const model::Alert& alert, Now now) {
+  const auto added = part_of(alert);
+  const auto match = best_match(alert.cluster, alert.id, added);
+  auto& entry = match.bond == Bond::kNone ? open(alert, now) : entries_.at(match.incident);
+  auto& incident = entry.record.incident;
   const auto cause = parts_.find(incident.cause);
-  return is_same_kind(fact, fact_of(incident.effect.rule, {})) ||
-         (cause != parts_.end() && is_same_kind(fact, fact_of(cause->second.rule, {})));
+  if (cause != parts_.end() && names_better(added, cause->second.problem))
+    incident.cause = alert.id;
+  if (incident.began_at) incident.began_at = std::min(*incident.began_at, alert.pending_since);
+  auto& part = parts_[alert.id];
+  move(alert.id, part, entry);
+  return part;
+}
+
+// Of equal bonds, that to an open incident counts, then to the more severe one, then to the older.
+IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
+                                             const std::string& alert_id,
+                                             const IncidentPart& added) const {
+  const auto rank = [this](const Match& match) {
+    const auto& incident = entries_.at(match.incident).record.incident;
+    return std::tuple(match.bond, !incident.ended_at, incident.severity,
+                      -incident.started_at.time_since_epoch());
+  };
+  Match best;
+  const auto consider = [&](const std::string& id) {
+    Match match{bond_to(id, added), parts_.at(id).incident};
+    if (match.bond != Bond::kNone && (best.bond == Bond::kNone || rank(match) > rank(best)))
+      best = std::move(match);
+  };
+  if (parts_.contains(alert_id)) consider(alert_id);
+  // Rules of users have no relations, and thousands of their alerts may fire.
+  if (find_rule(added.rule) == nullptr) return best;
+  for (const auto& rule : catalogue()) {
+    const auto ids = by_rule_.find({cluster, std::string(rule.name)});
+    if (ids != by_rule_.end()) std::ranges::for_each(ids->second, consider);
+  }
+  return best;
+}
+
+// What bond_between() cannot know: the role of the known problem in its incident.
+Bond IncidentBook::bond_to(const std::string& known_id, const IncidentPart& added) const {
+  const auto& known = parts_.at(known_id);
+  const auto& incident = entries_.at(known.incident).record.incident;
+  // A restart keeps only the id of an alert that was resolved before it.
+  const bool is_forgotten = known.problem.rule.empty();
+  const auto bond = is_forgotten ? Bond::kReturns : bond_between(added, known.problem);
+  // That too few members work is already due to another one.
+  if (bond == Bond::kExplains && incident.cause != known_id &&
+      fact_of(known.problem.rule, {}).topic == Topic::kFewerMembers)
+    return Bond::kNone;
+  if (bond != Bond::kReturns) return bond;
+  // An incident keeps its headline and its cause, so a returning consequence does not continue it.
+  const auto fact = fact_of(added.rule, {});
+  const auto cause = parts_.find(incident.cause);
+  const bool is_its_kind =
+      is_same_kind(fact, fact_of(incident.effect.rule, {})) ||
+      (cause != parts_.end() && is_same_kind(fact, fact_of(cause->second.problem.rule, {})));
+  return is_its_kind ? bond : Bond::kNone;
 }
 
 // The title is what the cause said when it was news: its later texts may describe the recovery.
-void IncidentBook::name_after(const model::Alert& alert, const Part& earlier,
+void IncidentBook::name_after(const model::Alert& alert, bool is_news,
                               model::Incident& incident) const {
-  const bool is_worse = !earlier.rule.empty() && alert.severity > earlier.severity;
-  const bool is_news = earlier.incident != incident.id || is_worse;
   const auto cause = parts_.find(incident.cause);
   if (is_news && cause != parts_.end() &&
-      is_closer_to_full(alert, cause->second.rule, cause->second.severity))
+      is_closer_to_full(alert, cause->second.problem.rule, cause->second.problem.severity))
     incident.cause = alert.id;
   if (incident.cause != alert.id) return;
   if (!alert.next->title.empty())
@@ -143,9 +151,10 @@ void IncidentBook::name_after(const model::Alert& alert, const Part& earlier,
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
   if (known != parts_.end()) {
-    auto& part = known->second;
+    auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    const auto& incident = entries_.at(part.incident).record.incident;
+    if (alert.cause) part.cause = part_of(alert).cause;
+    const auto& incident = entries_.at(known->second.incident).record.incident;
     const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
                                     !incident.effect.until && !stops_writes(alert.rule);
@@ -157,13 +166,12 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
 }
 
 void IncidentBook::note_outage(const std::string& cluster, model::Outage outage) {
-  model::Alert alert;
-  alert.cluster = cluster;
-  alert.rule = name_of(model::Check::kQuorumLost);
-  alert.severity = Severity::kCritical;
-  const auto same = find_same_problem(alert);
-  if (same == parts_.end()) return unclaimed_[cluster].add(outage);
-  auto& incident = entries_.at(same->second.incident).record.incident;
+  const auto match = best_match(cluster, {},
+                                {.rule = std::string(name_of(model::Check::kQuorumLost)),
+                                 .severity = Severity::kCritical,
+                                 .since = outage.since});
+  if (match.bond < Bond::kSameOutage) return unclaimed_[cluster].add(outage);
+  auto& incident = entries_.at(match.incident).record.incident;
   auto& outages = incident.outages;
   // An alert that fires counts its own outage.
   if (!outages || outages->ongoing_since) return;
@@ -191,8 +199,9 @@ void IncidentBook::count_outage(const model::Alert& alert, Part& part, model::In
   const auto since = alert.returned_at.value_or(alert.pending_since);
   // What was saved before a restart may have begun earlier than this alert.
   if (outages->ongoing_since) outages->add({*outages->ongoing_since, since});
-  if (part.until) outages->add({since, *part.until});
-  part.stops_writes_since = part.until ? std::nullopt : std::optional(since);
+  const auto& until = part.problem.until;
+  if (until) outages->add({since, *until});
+  part.stops_writes_since = until ? std::nullopt : std::optional(since);
   outages->ongoing_since.reset();
   for (const auto& id : incident.alerts) {
     const auto other = parts_.find(id);
@@ -202,28 +211,15 @@ void IncidentBook::count_outage(const model::Alert& alert, Part& part, model::In
   }
 }
 
-// The alert fires again. Its incident may have ended, or continue for another reason.
-void IncidentBook::move_to_open_incident(const model::Alert& alert, Part& part) {
-  if (auto* const same = with_same_problem(alert)) {
-    move(alert.id, part, *same);
-    return;
-  }
-  const auto& old = entries_.at(part.incident).record.incident;
-  const bool names_it = old.key == alert.id || old.cause == alert.id;
-  if (!old.ended_at && (names_it || has_firing_cause(part))) return;
-  auto* entry = explained_by(alert, Joins::kEither);
-  const bool is_explained = entry != nullptr && !entry->record.incident.ended_at;
-  if (!is_explained) entry = old.ended_at ? taken_over_by(alert) : nullptr;
-  if (entry != nullptr && !entry->record.incident.ended_at) move(alert.id, part, *entry);
-}
-
 void IncidentBook::move(const std::string& alert_id, Part& part, Entry& to) {
   auto& incident = to.record.incident;
   if (part.incident == incident.id) return;
-  auto& old = entries_.at(part.incident).record.incident;
-  // An incident that has ended keeps its history.
-  if (!old.ended_at) std::erase(old.alerts, alert_id);
-  note_change(old.id);
+  if (const auto old = entries_.find(part.incident); old != entries_.end()) {
+    // An incident that has ended keeps its history.
+    auto& left = old->second.record.incident;
+    if (!left.ended_at) std::erase(left.alerts, alert_id);
+    note_change(left.id);
+  }
   part.incident = incident.id;
   if (std::ranges::find(incident.alerts, alert_id) == incident.alerts.end())
     incident.alerts.push_back(alert_id);
@@ -235,11 +231,13 @@ bool IncidentBook::has_firing_cause(const Part& effect) const {
   const auto& incident = entries_.at(effect.incident).record.incident;
   return std::ranges::any_of(incident.alerts, [&](const std::string& id) {
     const auto cause = parts_.find(id);
-    if (cause == parts_.end() || &cause->second == &effect || !cause->second.fires ||
+    if (cause == parts_.end() || &cause->second == &effect || !cause->second.problem.fires ||
         cause->second.incident != effect.incident)
       return false;
-    return std::ranges::any_of(consequences_of(cause->second.rule), [&](const Consequence& row) {
-      return row.effect == effect.rule && row.concerns(cause->second.subject, effect.subject);
+    const auto& problem = cause->second.problem;
+    return std::ranges::any_of(consequences_of(problem.rule), [&](const Consequence& row) {
+      return row.effect == effect.problem.rule &&
+             row.concerns(problem.subject, effect.problem.subject);
     });
   });
 }
@@ -256,144 +254,31 @@ void IncidentBook::take_consequences(const model::Alert& cause, Now now) {
     for (const auto& id : effects->second) {
       auto& part = parts_.at(id);
       auto& old = entries_.at(part.incident);
-      const bool stays = part.incident == incident || !part.fires ||
+      const bool stays = part.incident == incident || !part.problem.fires ||
                          old.record.incident.key == id || has_firing_cause(part) ||
-                         !relation.concerns(cause.subject, part.subject);
+                         !relation.concerns(cause.subject, part.problem.subject);
       if (stays) continue;
-      count(old, part, false, part.severity);
+      count(old, part, false, part.problem.severity);
       if (old.firing == decltype(old.firing){}) end(old, now);
       auto& entry = entries_.at(incident);
       move(id, part, entry);
-      count(entry, part, true, part.severity);
+      count(entry, part, true, part.problem.severity);
       moved_.push_back(id);
     }
   }
 }
 
 void IncidentBook::count(Entry& entry, Part& part, bool fires, Severity severity) {
-  if (part.fires) --entry.firing[index_of(part.severity)];
+  if (part.problem.fires) --entry.firing[index_of(part.problem.severity)];
   if (fires) ++entry.firing[index_of(severity)];
-  part.fires = fires;
-  part.severity = severity;
+  part.problem.fires = fires;
+  part.problem.severity = severity;
   entry.highest = std::max(entry.highest, severity);
   auto& shown = entry.record.incident.severity;
   shown = entry.highest;
   for (const auto each : {Severity::kInfo, Severity::kWarning, Severity::kCritical}) {
     if (entry.firing[index_of(each)] > 0) shown = each;
   }
-}
-
-// A new alert that is a consequence, a cause, or neither.
-IncidentBook::Entry& IncidentBook::choose(const model::Alert& alert, Now now) {
-  if (auto* const entry = with_same_problem(alert)) return *entry;
-  // A relation that holds in both directions is closer than one that depends on the time.
-  if (auto* const entry = explained_by(alert, Joins::kEither)) return *entry;
-  if (auto* const entry = taken_over_by(alert)) return *entry;
-  if (auto* const entry = explained_by(alert, Joins::kTogether)) return *entry;
-  if (auto* const entry = explained_by(alert, Joins::kNewEffect)) return *entry;
-  return open(alert, now);
-}
-
-// One problem is one incident, and so is one outage, whatever the relations of their rules say.
-IncidentBook::Parts::iterator IncidentBook::find_same_problem(const model::Alert& alert) {
-  const auto fact = fact_of(alert.rule, alert.subject);
-  if (fact.topic == Topic::kOwn) return parts_.end();
-  for (const auto& rule : catalogue()) {
-    const auto ids = by_rule_.find({alert.cluster, std::string(rule.name)});
-    if (ids == by_rule_.end()) continue;
-    for (const auto& id : ids->second) {
-      const auto found = parts_.find(id);
-      const auto& part = found->second;
-      const auto other = fact_of(part.rule, part.subject);
-      // A database passes the limit of an info alert on its way to being full.
-      const bool may_hide = is_only_info(part.severity, alert) &&
-                            (filling_stage(fact) == 0 || filling_stage(other) == 0);
-      if (part.fires && !may_hide && belongs_to(fact, other)) return found;
-    }
-  }
-  return parts_.end();
-}
-
-IncidentBook::Entry* IncidentBook::with_same_problem(const model::Alert& alert) {
-  const auto same = find_same_problem(alert);
-  if (same == parts_.end()) return nullptr;
-  const auto& [id, part] = *same;
-  auto& entry = entries_.at(part.incident);
-  auto& cause = entry.record.incident.cause;
-  // The title must not say that one member flaps if all writes fail.
-  const bool is_outage_now = fact_of(alert.rule, {}).topic == Topic::kNoQuorum &&
-                             fact_of(part.rule, {}).topic == Topic::kLostMember;
-  const bool is_only_notice = alert.severity == Severity::kInfo && part.severity > Severity::kInfo;
-  const bool names_incident = is_outage_now || (explains(alert.rule, part.rule) && !is_only_notice);
-  if (cause == id && alert.rule != part.rule && names_incident) cause = alert.id;
-  return &entry;
-}
-
-IncidentBook::Entry* IncidentBook::explained_by(const model::Alert& alert, Joins joins) {
-  Entry* best = nullptr;
-  // A cause that fires explains more than one that has ended; then one of an open incident, the
-  // more severe one, the older one.
-  const auto rank = [](const Part& part, const Entry& entry) {
-    const auto& incident = entry.record.incident;
-    return std::tuple(part.fires, !incident.ended_at, incident.severity,
-                      -incident.started_at.time_since_epoch());
-  };
-  decltype(rank(std::declval<Part>(), std::declval<Entry>())) best_rank{};
-  const auto* const rule = find_rule(alert.rule);
-  const bool counts_members = rule != nullptr && rule->relations.sign == Sign::kFewerMembers;
-  for (const auto& relation : explanations_of(alert.rule)) {
-    const auto causes = by_rule_.find({alert.cluster, std::string(relation.cause)});
-    if (causes == by_rule_.end()) continue;
-    for (const auto& id : causes->second) {
-      const auto& part = parts_.at(id);
-      // What a member that hangs reported of the cluster still holds.
-      const bool is_same = part.rule == alert.rule && scope_of(alert.rule) == Scope::kCluster;
-      if (part.hidden && !is_same) continue;
-      if (!part.fires && is_trouble_of_monitor(part.rule)) continue;
-      if (!relation.concerns(part.subject, alert.subject)) continue;
-      if (is_only_info(part.severity, alert)) continue;
-      if (relation.joins != joins ||
-          !began_in_time(relation.joins, alert.pending_since - part.since))
-        continue;
-      if (part.until && alert.pending_since > *part.until + kAftermath &&
-          needs_present_cause(alert.rule, relation))
-        continue;
-      auto& entry = entries_.at(part.incident);
-      if (!is_open_to(entry.record.incident, alert)) continue;
-      // Another member is missing now.
-      if (counts_members && entry.record.incident.ended_at) continue;
-      if (best != nullptr && rank(part, entry) <= best_rank) continue;
-      best = &entry;
-      best_rank = rank(part, entry);
-    }
-  }
-  return best;
-}
-
-// The alert explains another one that fires: it joins its incident, and becomes the cause if the
-// other one was.
-IncidentBook::Entry* IncidentBook::taken_over_by(const model::Alert& alert) {
-  for (const auto& relation : consequences_of(alert.rule)) {
-    if (relation.joins != Joins::kEither) continue;
-    const auto effects = by_rule_.find({alert.cluster, std::string(relation.effect)});
-    if (effects == by_rule_.end()) continue;
-    for (const auto& id : effects->second) {
-      const auto& part = parts_.at(id);
-      auto& entry = entries_.at(part.incident);
-      auto& incident = entry.record.incident;
-      if (!part.fires || part.hidden || !relation.concerns(alert.subject, part.subject)) continue;
-      if (is_only_info(part.severity, alert) && fades_after_cause(alert.rule)) continue;
-      // That members are missing has another cause if it is not the cause itself.
-      const auto* const effect = find_rule(part.rule);
-      const bool has_other_cause = effect != nullptr &&
-                                   effect->relations.sign == Sign::kFewerMembers &&
-                                   incident.cause != id;
-      if (has_other_cause) continue;
-      if (incident.cause == id) incident.cause = alert.id;
-      return &entry;
-    }
-  }
-  return nullptr;
 }
 
 IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
@@ -417,8 +302,9 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   auto& entry = entries_.at(part.incident);
   auto& incident = entry.record.incident;
   const auto before = incident;
-  part.until = alert.cleared_at.value_or(now.wall);
-  count(entry, part, false, part.severity);
+  part.problem.until = alert.cleared_at.value_or(now.wall);
+  part.problem.hidden = false;
+  count(entry, part, false, part.problem.severity);
   count_outage(alert, part, incident);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
@@ -443,13 +329,14 @@ void IncidentBook::end(Entry& entry, Now now) {
 }
 
 void IncidentBook::end_missing(Now now) {
+  for (auto& [id, part] : parts_) part.is_restored = false;
   for (auto& [id, entry] : entries_) {
     if (entry.firing == decltype(entry.firing){}) end(entry, now);
   }
 }
 
 void IncidentBook::forget_part(const std::string& cluster, Parts::iterator part) {
-  const auto same_rule = by_rule_.find({cluster, part->second.rule});
+  const auto same_rule = by_rule_.find({cluster, part->second.problem.rule});
   if (same_rule != by_rule_.end()) {
     same_rule->second.erase(part->first);
     if (same_rule->second.empty()) by_rule_.erase(same_rule);
@@ -537,7 +424,8 @@ void IncidentBook::restore(std::vector<IncidentRecord> records) {
     if (record.incident.ended_at) {
       ended_.emplace(*record.incident.ended_at, id);
     } else {
-      for (const auto& alert : record.incident.alerts) parts_[alert].incident = id;
+      for (const auto& alert : record.incident.alerts)
+        parts_[alert] = {.incident = id, .problem = {}, .is_restored = true};
     }
     const auto severity = record.incident.severity;
     entries_.insert_or_assign(id, Entry{.record = std::move(record), .highest = severity});

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/incident/consequences.hpp"
+#include "alert/incident/bond.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/alert.hpp"
@@ -29,16 +29,14 @@ struct IncidentRecord {
       opened_by;  ///< the labels of the alert that opened it: they decide its group of messages
 };
 
-/// An alert joins an incident that has the same problem, or if the table of consequences connects
-/// them. Otherwise it opens one.
+/// An incident is a set of problems that share a cause, or of outages that overlap. An alert that
+/// begins to fire joins the incident to which it has the strongest Bond, or else opens one.
 ///
 /// Pure but for its state. Threads: the loop only.
 class IncidentBook {
  public:
   /// The same kind of problem continues an incident if it fires this soon after the end.
   static constexpr std::chrono::minutes kReopens{10};
-  /// Checks notice a cause this much later than its first effect.
-  static constexpr std::chrono::seconds kNoticed{15};
   /// Ended incidents that are listed.
   static constexpr std::size_t kMostEnded = 1'000;
   /// Of one incident.
@@ -87,14 +85,13 @@ class IncidentBook {
  private:
   struct Part {
     std::string incident;  ///< its id
-    std::string rule;
-    std::string subject;
-    model::Severity severity = model::Severity::kInfo;
-    bool fires = false;
-    bool hidden = false;            ///< as Evidence::kHidden: it explains no new alert
-    WallTime since{};               ///< when its condition began
-    std::optional<WallTime> until;  ///< when it ended; the alert may fire for minutes more
+    IncidentPart problem;
+    bool is_restored = false;  ///< it was saved as part of its incident, and put() is still to come
     std::optional<WallTime> stops_writes_since{};  ///< if it does now
+  };
+  struct Match {
+    Bond bond = Bond::kNone;
+    std::string incident{};  ///< its id
   };
   struct Entry {
     IncidentRecord record;
@@ -103,15 +100,12 @@ class IncidentBook {
   };
   using Parts = std::map<std::string, Part, std::less<>>;
 
-  Entry& choose(const model::Alert& alert, Now now);
-  Parts::iterator find_same_problem(const model::Alert& alert);
-  Entry* with_same_problem(const model::Alert& alert);
-  Entry* explained_by(const model::Alert& alert, Joins joins);
-  Entry* taken_over_by(const model::Alert& alert);
-  bool is_open_to(const model::Incident& incident, const model::Alert& alert) const;
-  void name_after(const model::Alert& alert, const Part& earlier, model::Incident& incident) const;
+  Part& join(const model::Alert& alert, Now now);
+  Match best_match(const std::string& cluster, const std::string& alert_id,
+                   const IncidentPart& added) const;
+  Bond bond_to(const std::string& known_id, const IncidentPart& added) const;
+  void name_after(const model::Alert& alert, bool is_news, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
-  void move_to_open_incident(const model::Alert& alert, Part& part);
   void move(const std::string& alert_id, Part& part, Entry& to);
   void take_consequences(const model::Alert& cause, Now now);
   bool has_firing_cause(const Part& effect) const;

@@ -185,7 +185,9 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
     return alert.value == shown.value && alert.summary == shown.summary &&
            alert.detail == shown.detail;
   };
-  if (!turned && has_same_end && shows_same(firing.alert) && *alert.next == *firing.alert.next)
+  const bool has_same_cause = std::exchange(firing.alert.cause, alert.cause) == alert.cause;
+  if (!turned && has_same_end && has_same_cause && shows_same(firing.alert) &&
+      *alert.next == *firing.alert.next)
     return;
   incidents_.update(alert, now);
   const auto copy_texts = [&alert](auto& shown) {

@@ -1,0 +1,110 @@
+#include "alert/incident/bond.hpp"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "alert/incident/incident_book.hpp"
+#include "alert/testing/router_scene.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using model::CauseKey;
+
+/// Times in seconds. The alert fires at `since`.
+struct StagedProblem {
+  std::string rule;
+  std::string subject;
+  int since;
+  int until;
+  int resolved;
+  CauseKey cause{};
+};
+
+// A letter for each problem: the incident that its alert has joined.
+std::string incidents_of_staged(const std::vector<StagedProblem>& problems) {
+  IncidentBook book;
+  std::map<std::string, char> letters;
+  std::string joined(problems.size(), '?');
+  const Now start{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  for (int second = 0; second < 3'000; second += 10) {
+    const Now now{start.steady + second * 1s, start.wall + second * 1s};
+    for (std::size_t i = 0; i < problems.size(); ++i) {
+      const auto& [rule, subject, since, until, resolved, cause] = problems[i];
+      if (second < since || second > resolved) continue;
+      auto alert = RouterScene::alert(rule, subject);
+      alert.pending_since = start.wall + since * 1s;
+      if (second >= until) alert.cleared_at = start.wall + until * 1s;
+      alert.cause = std::make_shared<const model::Diagnosis>(
+          model::Diagnosis{.kind = cause.kind,
+                           .certainty = model::Certainty::kLikely,
+                           .members = cause.members,
+                           .culprit = cause.culprit});
+      book.update(alert, now);
+      const auto letter = static_cast<char>('A' + letters.size());
+      joined[i] = letters.try_emplace(book.of(alert.id)->incident.id, letter).first->second;
+      if (second == resolved) book.resolve(alert, now);
+    }
+  }
+  return joined;
+}
+
+TEST(IncidentsOfProblems, FollowTheirCauses) {
+  const auto down = [](const char* member) { return CauseKey{CauseKind::kMemberDown, {member}}; };
+  const CauseKey disks{CauseKind::kDisk, {"m2", "m3"}, "stall"};
+  const CauseKey cpu{CauseKind::kCpu, {"m1"}};
+  const struct {
+    const char* name;
+    std::vector<StagedProblem> problems;
+    const char* incidents;
+  } table[] = {
+      {"a lost host, two slow disks and a rolling restart",
+       {{"MemberHung", "m2", 0, 200, 210, down("m2")},
+        {"LeaderChanges", "", 10, 1'400, 1'400},
+        {"MemberFlapping", "m2", 400, 600, 1'000, disks},
+        {"MemberFlapping", "m3", 410, 600, 1'000, disks},
+        {"HighLatency", "m1", 420, 600, 840, disks},
+        {"MemberUnreachable", "m1", 700, 780, 790, down("m1")},
+        {"MemberUnreachable", "m2", 800, 880, 890, down("m2")}},
+       "AABBBCD"},
+      {"a total outage after an overload in which leases expired",
+       {{"MemberFlapping", "m1", 0, 100, 400, cpu},
+        {"LeasesExpired", "", 60, 240, 300, cpu},
+        {"QuorumLost", "", 200, 400, 410, {CauseKind::kMemberDown, {"m1", "m2", "m3"}}}},
+       "AAB"},
+      {"an outage while a member is down",
+       {{"MemberUnreachable", "m1", 0, 900, 910, down("m1")}, {"QuorumLost", "", 200, 400, 410}},
+       "AA"},
+      {"the same cause returns",
+       {{"HighLatency", "m1", 0, 100, 200, cpu}, {"HighLatency", "m1", 700, 800, 900, cpu}},
+       "AA"},
+      {"the same problem returns, and its cause is not known",
+       {{"HighLatency", "m1", 0, 100, 200, cpu}, {"HighLatency", "m1", 700, 800, 900}},
+       "AA"},
+      {"the same problem returns with another cause",
+       {{"HighLatency", "m1", 0, 100, 200, cpu}, {"HighLatency", "m1", 700, 800, 900, disks}},
+       "AB"},
+      {"the same cause returns after ten minutes",
+       {{"HighLatency", "m1", 0, 100, 200, cpu}, {"HighLatency", "m1", 800, 900, 990, cpu}},
+       "AB"},
+      {"reads are slow while a member is down",
+       {{"MemberUnreachable", "m2", 0, 900, 910}, {"HighLatency", "m1", 100, 200, 300}},
+       "AA"},
+      {"but for a cause of their own",
+       {{"MemberUnreachable", "m2", 0, 900, 910}, {"HighLatency", "m1", 100, 200, 300, cpu}},
+       "AB"},
+      {"a count of elections collects nothing",
+       {{"LeaderChanges", "", 0, 900, 900}, {"HighLatency", "m1", 300, 400, 500}},
+       "AB"},
+  };
+  for (const auto& row : table)
+    EXPECT_EQ(incidents_of_staged(row.problems), row.incidents) << row.name;
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
