@@ -20,10 +20,14 @@ Json number_or_null(const std::optional<double>& number) {
 // "alert_pending", "alert_firing", "alert_changed", "alert_resolved".
 EventLogEntry to_log_entry(const model::AlertEvent& event) {
   const auto& alert = event.alert;
-  const Json detail{{"alert_id", alert.id},
-                    {"subject", alert.subject},
-                    {"value", number_or_null(alert.value)},
-                    {"threshold", number_or_null(alert.threshold)}};
+  Json detail{{"alert_id", alert.id},
+              {"subject", alert.subject},
+              {"value", number_or_null(alert.value)},
+              {"threshold", number_or_null(alert.threshold)},
+              {"since", to_rfc3339(alert.pending_since)}};
+  if (alert.resolved_at && alert.cleared_at) detail["until"] = to_rfc3339(*alert.cleared_at);
+  if (alert.member_state != model::State::kDown)
+    detail["member_state"] = name_of(alert.member_state);
   return {.at = event.at,
           .type = fmt::format("alert_{}", name_of(event.what)),
           .severity = alert.severity,

@@ -1,0 +1,96 @@
+#include "insight/recorded_problems.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "alert/testing/cluster_state.hpp"
+
+namespace etcdmon::insight {
+namespace {
+
+using namespace std::chrono_literals;
+using model::Severity;
+using store::EventLogEntry;
+
+// An hour before the time of alert::ClusterState.
+constexpr WallTime kLogBegins{1'760'000'000s - 1h};
+
+EventLogEntry logged(int second, const char* type, const char* subject,
+                     const std::string& more = {}, Severity severity = Severity::kWarning) {
+  const auto id = alert::fingerprint("prod", subject, "m1");
+  return {.at = kLogBegins + second * 1s,
+          .type = type,
+          .severity = severity,
+          .subject = subject,
+          .detail = fmt::format(R"({{"alert_id": "{}", "subject": "m1"{}}})", id, more)};
+}
+
+std::string logged_times(int since, int until) {
+  return fmt::format(R"(, "since": "{}", "until": "{}")", to_rfc3339(kLogBegins + since * 1s),
+                     to_rfc3339(kLogBegins + until * 1s));
+}
+
+std::string spans_of(const std::vector<alert::Problem>& problems) {
+  const auto second = [](std::optional<WallTime> time) {
+    return time ? std::to_string((*time - kLogBegins) / 1s) : std::string();
+  };
+  std::string text;
+  for (const auto& problem : problems)
+    text += fmt::format(" {} {}-{}", problem.rule, second(problem.since), second(problem.until));
+  return text;
+}
+
+TEST(RecordedProblems, HaveTheTimesOfTheProblemAndNotOfItsAlert) {
+  const struct {
+    const char* name;
+    std::vector<EventLogEntry> events;
+    const char* problems;
+  } table[] = {
+      {"an alert with its times",
+       {logged(400, "alert_resolved", "HighLatency", logged_times(10, 100)),
+        logged(70, "alert_firing", "HighLatency", logged_times(10, 100))},
+       " HighLatency 10-100"},
+      {"it fired before the first event",
+       {logged(400, "alert_resolved", "HighLatency", logged_times(10, 100))},
+       " HighLatency 10-100"},
+      {"an alert of release 0.7.0, and the events of its member",
+       {logged(10, "member_down", "m1"), logged(10, "alert_pending", "MemberUnreachable"),
+        logged(70, "alert_firing", "MemberUnreachable"), logged(100, "member_up", "m1"),
+        logged(110, "alert_resolved", "MemberUnreachable")},
+       " MemberUnreachable 10-100"},
+      {"a restart without an alert",
+       {logged(10, "member_down", "m1"), logged(10, "alert_pending", "MemberUnreachable"),
+        logged(28, "member_up", "m1")},
+       " MemberUnreachable 10-28"},
+      {"elections",
+       {logged(10, "alert_firing", "LeaderChanges"), logged(40, "leader_changed", "m1"),
+        logged(640, "alert_resolved", "LeaderChanges")},
+       " LeaderChanges 10-100"},
+      {"an info alert", {logged(10, "alert_firing", "QuotaSteps", {}, Severity::kInfo)}, ""},
+      {"an alert that fires again",
+       {logged(10, "alert_firing", "Mine"), logged(20, "alert_resolved", "Mine"),
+        logged(30, "alert_firing", "Mine")},
+       " Mine 10-20 Mine 30-"},
+      {"a damaged detail",
+       {{.at = kLogBegins, .type = "alert_firing", .severity = Severity::kWarning, .detail = "["}},
+       "  0-"},
+  };
+  for (const auto& row : table)
+    EXPECT_EQ(spans_of(recorded_problems(row.events, nullptr)), row.problems) << row.name;
+}
+
+TEST(RecordedProblems, TakeFromTheViewWhatIsNotLoggedYet) {
+  alert::ClusterState cluster;
+  auto slow = cluster.alert_of("HighLatency", Severity::kWarning, "m1", 10min);
+  slow.evidence = model::Evidence::kEnding;
+  slow.cleared_at = kLogBegins + 3'400s;
+  cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
+  cluster.finds(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", 20s);
+  const std::vector events{logged(3'060, "alert_firing", "HighLatency"),
+                           logged(3'580, "member_down", "infra3")};
+  EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)),
+            " HighLatency 3000-3400 MemberUnreachable 3580-");
+}
+
+}  // namespace
+}  // namespace etcdmon::insight
