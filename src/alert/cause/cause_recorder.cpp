@@ -177,7 +177,8 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   auto& entry = found({.text = writes.sentence, .culprit = writes.group}, now);
   // The history of writes has weighed them already, and knows when they rose and fell.
   entry.is_urgent = true;
-  if (!entry.is_recorded) entry.record.since = std::min(writes.since, now.wall);
+  if (!entry.is_recorded)
+    entry.record.since = std::min(std::max(writes.since, writes.began), now.wall);
   entry.last_found = std::min(writes.until.value_or(now.wall), now.wall);
   if (writes.per_second <= entry.peak_writes && !writes.until) return;
   entry.peak_writes = writes.per_second;

@@ -20,6 +20,8 @@ struct LeadingWrites {
   bool has_risen = false;           ///< false: the group leads as it usually does
   WallTime since{};                 ///< of the rise; else the start of the period
   std::optional<WallTime> until{};  ///< of a rise that is over
+  /// Of a rise. `since` is a whole minute, and identifies it; this is as exact as the samples are.
+  WallTime began{};
 
   bool operator==(const LeadingWrites&) const = default;
 };

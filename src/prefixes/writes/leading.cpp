@@ -142,7 +142,8 @@ alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, W
       .before_per_second = two_digits(is_bytes ? usual.rate(&WriteLoad::writes) : rise.usual_rate),
       .has_risen = true,
       .since = rise.since,
-      .until = rise.until ? std::optional(std::min(*rise.until, now)) : std::nullopt};
+      .until = rise.until ? std::optional(std::min(*rise.until, now)) : std::nullopt,
+      .began = rise.began};
 }
 
 alert::LeadingWrites describe_majority(const NamedKeys& keys, const WritePeriod& written,

@@ -27,7 +27,9 @@ struct RatePoint {
   double amount = 0;
   double seconds = 0;
   WallTime end{};
+  bool is_slice = false;
 
+  WallTime start() const { return is_slice ? end - WriteSlice::kLength : WallTime(period->start); }
   double rate() const { return seconds > 0 ? amount / seconds : 0; }
 };
 using RatePoints = std::span<const RatePoint>;
@@ -61,7 +63,8 @@ std::vector<RatePoint> slices_of(RatePoints periods, WriteMeasure measure) {
     for (const auto& slice : slices) {
       end += WriteSlice::kLength;
       if (slice.seconds > 0)
-        points.push_back({whole.period, slice.load.*measure, slice.seconds, end});
+        points.push_back(
+            {whole.period, slice.load.*measure, slice.seconds, end, /*is_slice=*/true});
     }
   }
   return points;
@@ -190,6 +193,7 @@ RateRise to_rate_rise(const RisenPoints& rise, WriteMeasure measure) {
           .usual_rate = rise.usual_rate(),
           .is_lower_bound = !rise.has_whole_point(),
           .has_start = rise.has_start,
+          .began = std::max<WallTime>(first->start, rise.during.front().start()),
           .during = {first, last + 1},
           .usual = {usual_begin, usual_end}};
 }

@@ -23,6 +23,7 @@ struct RateRise {
   double usual_rate = 0;
   bool is_lower_bound = false;  ///< of `rate`: the rise is too short to be measured
   bool has_start = true;        ///< false: nothing was sampled before it, so `usual` follows it
+  WallTime began{};             ///< in the minute `since`: to a few seconds if slices show it
   std::span<const WritePeriod> during{};  ///< the periods that have any part of it
   std::span<const WritePeriod> usual{};   ///< empty if one of `during` shows the usual rate
 

@@ -145,6 +145,7 @@ TEST(Storm, HasTheSameRatesInTheSummaryAndInEachReport) {
     EXPECT_THAT(shop.summary(), StartsWith(rise + ", until 03:04 UTC. "));
     EXPECT_FALSE(shop.rises.empty());
     for (const auto& each : shop.rises) ASSERT_THAT(each.sentence, StartsWith(rise));
+    EXPECT_LE(std::chrono::abs(shop.rises.front().began - (kThree + begin * 1s)), 7s);
   }
 }
 
