@@ -430,6 +430,7 @@ const VALUES = {
   range_requests_per_second: 400,
   txn_requests_per_second: 220,
   error_ratio: 0,
+  rejected_ratio: 0,
   probe_read_p99_seconds: 0.0039,
   probe_read_p50_seconds: 0.002,
   probe_write_p99_seconds: 0.0071,
@@ -497,6 +498,8 @@ function current(each) {
     ...forecasts(),
     error_ratio: 0,
     failing_method: null,
+    rejected_ratio: 0,
+    rejected: [],
     sources: { read_latency: "probe", write_latency: "probe" },
     probes: {
       read: { samples: 200, missing_for_p95: 0, missing_for_p99: 0, unavailable: null },
@@ -841,8 +844,14 @@ function explain(each, parameters) {
     explained_by,
     certainty: rank === 1 ? "likely" : null,
     ended_at: null,
+    of_problem: rank === 1,
+    is_to_the_minute: false,
     link: "/api/v1/events",
   });
+  const problem = (minutes, rule, text, cause = null, until = null) => ({
+    ...{ text, rule, subject: "infra3", severity: "warning", since: before(minutes), until, cause },
+  });
+  const disk = { kind: "disk", text: "The disk of infra3 is slow.", member: "infra3", certainty: "likely" };
   return {
     cluster: each.name,
     at: parameters.get("at"),
@@ -851,7 +860,9 @@ function explain(each, parameters) {
     to: before(0),
     history_since: null,
     missing: null,
-    summary: "Most likely root cause: the disk of infra3 is slow.",
+    summary: "Reads through infra3 are slow. Most likely cause: the disk of infra3 is slow.",
+    problems: [problem(7, "HighLatency", "Reads through infra3 are slow.", disk), problem(5, "FdHigh", "Few files.")],
+    earlier: [problem(25, "MemberUnreachable", "infra3 is down.", null, before(24))],
     findings: [
       of(2, 9, "disk", "WAL fsync p99 of infra3 rose from 3 ms to 0.26 s"),
       of(1, 8, "disk", "diagnosed: the disk of infra3 is slow"),

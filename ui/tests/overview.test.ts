@@ -65,8 +65,18 @@ test("failed requests are shown with their method", async () => {
     Object.assign(metrics, { error_ratio: 0.219, failing_method: "Lock" });
     metrics.totals.error_ratio = 0.219;
   });
-  await page.locator(".facts > div", { hasText: "Failed requests22 %mostly Lock, last 30 s" }).waitFor();
+  await page.locator(".facts > div", { hasText: "Failed / rejected requests22 % / 0 %mostly Lock, last 30 s" }).waitFor();
   await page.getByRole("button", { name: /^22 %.* failed mostly Lock/ }).waitFor();
+});
+
+test("rejected requests are shown beside the failed ones, with their method and code", async () => {
+  await open<CurrentMetrics>("edge-010", "metrics/current", (metrics) => {
+    const rejected = [{ code: "InvalidArgument", method: "Authenticate", per_second: 4.2 }];
+    Object.assign(metrics, { rejected_ratio: 0.21, rejected });
+    metrics.totals.rejected_ratio = 0.21;
+  });
+  await page.locator(".facts > div", { hasText: "0 % / 21 %Authenticate: InvalidArgument, last 30 s" }).waitFor();
+  await page.getByRole("button", { name: /^0 % failed 21 % rejected/ }).waitFor();
 });
 
 test("on a phone, each chart has two numbers or more on both axes", async () => {

@@ -113,6 +113,9 @@ std::string prefixes_text(const openapi::KeyUsage& page, const std::string& form
     table.push_back(prefix_cells(name_of_prefix(rows[i].prefix), rows[i]));
   table.push_back(prefix_cells("all", page));
   out += "\n" + columns(std::move(table));
+  if (page.writes_per_second)
+    out +=
+        "WRITES/S is the rate of puts just before the count; `history writes` has other times.\n";
   if (rows.size() > kShownPrefixes)
     out +=
         fmt::format("\n{} more prefixes with less growth are not shown; -o csv prints them all.\n",

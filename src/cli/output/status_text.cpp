@@ -56,6 +56,8 @@ std::string status_next_step_lines(const openapi::NextStep& next) {
 }
 
 std::string database_size_cell(const openapi::Member& member) {
+  // The API keeps the last known size of a member that is down.
+  if (member.responds == false) return {};
   return member.db_size >= 0 ? human_bytes(static_cast<std::uint64_t>(*member.db_size)) : "";
 }
 

@@ -38,7 +38,8 @@ TEST(StatusText, OmitsFieldsOfAnotherType) {
 
 TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   const auto members = nlohmann::json::parse(R"({"members": [
-    {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "state": "down", "db_size": null},
+    {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "state": "down",
+     "responds": false, "db_size": 1000},
     {"id_hex": "a", "name": "m1", "role": "leader", "reach": "reachable", "db_size": 2600000000}]})");
   auto metrics = nlohmann::json::parse(R"({"members": [
     {"id_hex": "a", "failing": {"reads": false, "writes": true},

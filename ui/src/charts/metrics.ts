@@ -75,6 +75,7 @@ const NAMES: Record<string, string> = {
   db_size_in_use_bytes: "Database in use",
   disk_free_bytes: "Free disk space",
   error_ratio: "Failed requests",
+  rejected_ratio: "Rejected requests",
   leader_changes_seen_total: "Leader changes",
   peer_receive_bytes_per_second: "Data from peers",
   peer_rtt_p99_seconds: "Peer round trip, p99",

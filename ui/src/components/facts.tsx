@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { address } from "../address";
 import type { ClusterStatus, CurrentMetrics, Leader, Member } from "../data/types";
 import { restoreText } from "../judge/backup";
-import { failedShare, failingText } from "../judge/failed_requests";
+import { failedRatio, failedShare, failingText, rejectedRates, rejectedText } from "../judge/failed_requests";
 import { datesOf, nextLimit } from "../judge/forecast";
 import { type Latency, latencyOf } from "../judge/latency";
 import { parse, sameDay, secondsSince, since } from "../text/time";
@@ -31,7 +31,7 @@ interface Fact {
 function leaderFact({ status, leader, now }: FactSources): Fact {
   const from = parse(leader?.since);
   const more = !leader ? "" : from === undefined ? "elected before monitoring started" : `since ${since(from, now)}`;
-  return { value: status.leader ?? UNKNOWN, more: status.leader ? more : "no leader" };
+  return { value: status.leader ?? UNKNOWN, more: status.leader ? more : status.state === "unknown" ? "" : "no leader" };
 }
 
 function electionsFact({ leader, now }: FactSources): Fact {
@@ -40,7 +40,9 @@ function electionsFact({ leader, now }: FactSources): Fact {
   const last = leader.history.at(-1);
   const reason = last?.reason ? `, ${last.reason}` : "";
   const more = last ? `last ${age(secondsSince(last.at, now))} ago${reason}` : "none since monitoring started";
-  return { value: `${today} today`, more };
+  // The monitor may have started today, and it keeps only the last elections.
+  const isCut = today > 0 && today === leader.history.length && leader.changes > today;
+  return { value: `${today}${isCut ? "+" : ""} seen today`, more };
 }
 
 function databaseFact({ metrics }: FactSources): Fact {
@@ -67,23 +69,31 @@ function latencyFact({ metrics }: FactSources): Fact {
     value,
     more: [quantiles, both(({ source }) => source), both(({ metric }) => windowText(metric, windows))].join(", "),
     title: `reads: ${sources.read_latency ?? "unknown"}; writes: ${sources.write_latency ?? "unknown"}${why}`,
-    brief: `${value} (${quantiles})`,
+    brief: `${value} (${quantiles}, ${both(({ source }) => source)})`,
   };
 }
 
 function failuresFact({ metrics }: FactSources): Fact {
-  if (metrics?.error_ratio == null) return { value: UNKNOWN, more: "" };
-  const more = [failingText(metrics), windowText("error_ratio", metrics.windows)];
-  return { value: failedShare(metrics.error_ratio), more: more.filter(Boolean).join(", ") };
+  if (!metrics) return { value: UNKNOWN, more: "" };
+  const [failed, rejected] = [failedShare(failedRatio(metrics)), failedShare(metrics.rejected_ratio)];
+  if (failed === UNKNOWN && rejected === UNKNOWN) return { value: UNKNOWN, more: "" };
+  const which = metrics.error_ratio ? failingText(metrics) : rejectedText(metrics) || failingText(metrics);
+  return {
+    value: `${failed} / ${rejected}`,
+    more: [which, windowText("error_ratio", metrics.windows)].filter(Boolean).join(", "),
+    title: ["Rejected: wrong password, expired token, missing permission or compacted revision."]
+      .concat(rejectedRates(metrics))
+      .join("\n"),
+  };
 }
 
-function versionsFact({ status }: FactSources): Fact {
+function versionsFact({ status, members = [] }: FactSources): Fact {
   const { version_min: least, version_max: most } = status;
-  const same = least === most;
-  return {
-    value: least === null ? UNKNOWN : same ? least : `${least} – ${most}`,
-    more: least === null ? "" : same ? "all members" : "mixed versions",
-  };
+  if (least === null) return { value: UNKNOWN, more: "" };
+  if (least !== most) return { value: `${least} – ${most}`, more: "mixed versions" };
+  const known = members.filter(({ version }) => version !== null).length;
+  const more = known === 0 ? "" : known === members.length ? "all members" : `${known} of ${members.length} members`;
+  return { value: least, more };
 }
 
 function backupFact({ status, now }: FactSources): Fact {
@@ -101,7 +111,10 @@ function certificatesFact({ members }: FactSources): Fact {
     member.certificates.map((each) => ({ ...each, member: member.name })),
   );
   const first = all.sort((a, b) => a.days_left - b.days_left)[0];
-  if (!first) return { value: UNKNOWN, more: members ? "no TLS" : "" };
+  if (!first) {
+    const usesTls = members?.some(({ endpoint }) => endpoint.startsWith("https:"));
+    return { value: UNKNOWN, more: !members?.length ? "" : usesTls ? "not read" : "no TLS" };
+  }
   return {
     value: `${Math.floor(first.days_left)} days`,
     more: `${first.member}, ${first.where}`,
@@ -113,7 +126,7 @@ const FACTS: readonly [string, (sources: FactSources) => Fact][] = [
   ["Elections", electionsFact],
   ["Database", databaseFact],
   ["Read / write latency", latencyFact],
-  ["Failed requests", failuresFact],
+  ["Failed / rejected requests", failuresFact],
   ["Versions", versionsFact],
   ["Backup", backupFact],
   ["Certificates", certificatesFact],

@@ -42,7 +42,12 @@ const readsOf = (metrics: CurrentMetrics | undefined) =>
   quantileOf("probe_read", metrics?.members.map((member) => member.metrics) ?? []);
 const HEADINGS = headingsOf(readsOf(undefined));
 
-function Head({ quota, metrics }: { quota: number | null | undefined; metrics?: CurrentMetrics | undefined }) {
+interface HeadProps {
+  quota: number | "differs" | null | undefined;
+  metrics?: CurrentMetrics | undefined;
+}
+
+function Head({ quota, metrics }: HeadProps) {
   return (
     <thead>
       <tr>
@@ -50,7 +55,7 @@ function Head({ quota, metrics }: { quota: number | null | undefined; metrics?: 
         <th>Role</th>
         <th>State</th>
         <th>Version</th>
-        <th>Database {quota ? `(quota ${size(quota, 2)})` : ""}</th>
+        <th>Database {quota === "differs" ? "(quotas differ)" : quota ? `(quota ${size(quota, 2)})` : ""}</th>
         {headingsOf(readsOf(metrics)).map(([name, unit, metric = ""]) => (
           <th key={name} className="num">
             {name}
@@ -88,9 +93,10 @@ export const NoMembers = () => (
 
 export const MemberTable = memo(function MemberTable({ members, cut, ...common }: Props) {
   const limits = useLimits(common.cluster);
+  const [quota, ...otherQuotas] = new Set(members.flatMap((member) => member.db_quota ?? []));
   return (
     <table className="members">
-      <Head quota={members.find((member) => member.db_quota !== null)?.db_quota} metrics={common.metrics} />
+      <Head quota={otherQuotas.length > 0 ? "differs" : quota} metrics={common.metrics} />
       <tbody>
         {byName(members).map((member) => (
           <Row key={member.id_hex ?? member.name} {...common} {...{ member, limits }} cutFor={cut.get(member.name)} />
@@ -147,6 +153,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
       <td>
         <DatabaseBar {...database} />
         <AboveLimit limit={above("db_size_bytes")}>{size(database.size)}</AboveLimit>
+        {!member.responds && database.size !== null && <span className="muted"> last known</span>}
       </td>
       {numbers.map(([text, limit], index) => (
         <td key={HEADINGS[index]?.[0]} className="num">

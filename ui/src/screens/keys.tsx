@@ -90,7 +90,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
                 </td>
                 <td className="num">{key.version}</td>
                 <td className="num">{key.mod_revision}</td>
-                <td>{key.lease_hex ? <code>{key.lease_hex}</code> : UNKNOWN}</td>
+                <td>{key.lease_hex ? <code>{key.lease_hex}</code> : "none"}</td>
               </tr>
             )}
           </Rows>

@@ -20,17 +20,18 @@ import { HOUR, type Series, timesOf, useFittedWindow, useHistory } from "../data
 import { MINUTE, useNow } from "../data/page";
 import type { CurrentMetrics, UnusualValue } from "../data/types";
 import { MARKED, type Mark, marksOf } from "../judge/events";
-import { failedShare, failingText } from "../judge/failed_requests";
+import { failedRatio, failedShare, failingText, rejectedRates } from "../judge/failed_requests";
 import { quantileOf } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
 import { valuesAt } from "../judge/past_state";
-import { digits, integer, milliseconds, size } from "../text/units";
+import { digits, milliseconds, size, wholeRate } from "../text/units";
 import { type Windows, windowText } from "../text/window";
 
 const OF_CLUSTER = [
   "read_requests_per_second",
   "write_requests_per_second",
   "error_ratio",
+  "rejected_ratio",
   "probe_read_p50_seconds",
   "probe_read_p99_seconds",
   "wal_fsync_p99_seconds",
@@ -67,11 +68,19 @@ function Load({ range, marks, reads, writes, children }: StripProps & { reads: S
   );
 }
 
-function Failures({ cluster, range, marks, series, children }: StripProps & { cluster: string; series: Series }) {
-  const lines = useMemo(
-    () => [{ name: "Cluster", tone: "", points: series.cluster.map(([at, ratio]): Point => [at, 100 * ratio]) }],
-    [series],
-  );
+interface FailuresProps extends StripProps {
+  cluster: string;
+  series: Series;
+  rejected: Series;
+}
+
+function Failures({ cluster, range, marks, series, rejected, children }: FailuresProps) {
+  const lines = useMemo(() => {
+    const inPercent = ({ cluster: points }: Series) => points.map(([at, ratio]): Point => [at, 100 * ratio]);
+    const failed = { name: "Failed", tone: "", points: inPercent(series) };
+    const hasRejected = rejected.cluster.some(([, ratio]) => ratio > 0);
+    return hasRejected ? [{ name: "Rejected", tone: "m2", points: inPercent(rejected) }, failed] : [failed];
+  }, [series, rejected]);
   const { scale, limits } = useLimitedScale(cluster, { metric: "error_ratio", factor: 100 }, lines);
   return (
     <>
@@ -178,6 +187,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   const reads = useHistory(cluster, "read_requests_per_second", window, "cluster", OF_CLUSTER);
   const writes = useHistory(cluster, "write_requests_per_second", window, "cluster", OF_CLUSTER);
   const failures = useHistory(cluster, "error_ratio", window, "cluster", OF_CLUSTER);
+  const rejected = useHistory(cluster, "rejected_ratio", window, "cluster", OF_CLUSTER);
   const probe = useHistory(cluster, "probe_read_p99_seconds", window, "cluster", OF_CLUSTER);
   const median = useHistory(cluster, "probe_read_p50_seconds", window, "cluster", OF_CLUSTER);
   const fsync = useHistory(cluster, "wal_fsync_p99_seconds", window, "cluster", OF_CLUSTER);
@@ -186,6 +196,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
     read_requests_per_second: reads,
     write_requests_per_second: writes,
     error_ratio: failures,
+    rejected_ratio: rejected,
     probe_read_p50_seconds: median,
     probe_read_p99_seconds: probe,
     wal_fsync_p99_seconds: fsync,
@@ -221,10 +232,10 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
       <div className="strips tall">
         <Load {...common} reads={reads} writes={writes}>
           <b className="m1">
-            {failing?.reads ? <>Reads {FAILING}</> : `${integer(totals.read_requests_per_second)} reads/s`}
+            {failing?.reads ? <>Reads {FAILING}</> : `${wholeRate(totals.read_requests_per_second)} reads/s`}
           </b>
           <b className="m2">
-            {failing?.writes ? <>Writes {FAILING}</> : `${integer(totals.write_requests_per_second)} writes/s`}
+            {failing?.writes ? <>Writes {FAILING}</> : `${wholeRate(totals.write_requests_per_second)} writes/s`}
           </b>
           {failing?.writes ? (
             <span className="muted">chart: attempts/s</span>
@@ -232,8 +243,13 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
             <Caption text="started" metric="requests_per_second" windows={windows} />
           )}
         </Load>
-        <Failures {...common} cluster={cluster} series={failures}>
-          <b>{marked("error_ratio", failedShare(totals.error_ratio))} failed</b>
+        <Failures {...common} cluster={cluster} series={failures} rejected={rejected}>
+          <b>{marked("error_ratio", failedShare(metrics ? failedRatio(metrics) : totals.error_ratio))} failed</b>
+          {Boolean(totals.rejected_ratio) && (
+            <b className="m2" title={metrics && rejectedRates(metrics).join("\n")}>
+              {failedShare(totals.rejected_ratio)} rejected
+            </b>
+          )}
           <Caption text={failingText(metrics)} metric="error_ratio" windows={windows} />
         </Failures>
         <Latency

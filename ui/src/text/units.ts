@@ -50,6 +50,9 @@ export function integer(value: number | null | undefined): string {
   return value === null || value === undefined ? UNKNOWN : String(Math.round(value));
 }
 
+/** A rare request is not rounded to 0. */
+export const wholeRate = (value: number | null | undefined) => (value && value < 0.5 ? "< 1" : integer(value));
+
 export function percent(part: number | null | undefined, whole: number | null | undefined): string {
   if (part === null || part === undefined || !whole) return UNKNOWN;
   const value = (100 * part) / whole;
