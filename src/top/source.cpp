@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "openapi/incident_facts.hpp"
 #include "top/selection.hpp"
 #include "top/values.hpp"
 
@@ -290,7 +291,7 @@ std::string handling_of(const openapi::IncidentStory& incident) {
 
 std::vector<EventRow> timeline_of(const openapi::IncidentStory& incident) {
   std::vector<EventRow> rows;
-  for (const auto& entry : incident.timeline) {
+  for (const auto& entry : openapi::facts_in(incident)) {
     const auto& by = entry.by;
     auto text = entry.text;
     if (entry.kind == "acknowledgement")
@@ -298,7 +299,8 @@ std::vector<EventRow> timeline_of(const openapi::IncidentStory& incident) {
           fmt::format("{} acknowledged it{}", by, text.empty() ? "." : fmt::format(": “{}”", text));
     else if (!by.empty())
       text = fmt::format("{}: “{}”", by, text);
-    rows.push_back({.at = entry.at.value_or(WallTime{}), .text = std::move(text)});
+    if (entry.until) text += fmt::format(" Ended at {}.", hour_minute_text(*entry.until));
+    rows.push_back({.at = entry.since.value_or(WallTime{}), .text = std::move(text)});
   }
   std::ranges::reverse(rows);
   return rows;

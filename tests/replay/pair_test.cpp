@@ -15,6 +15,7 @@
 #include "alert/engine.hpp"
 #include "insight/explain/explain.hpp"
 #include "insight/incident/recorded_cause.hpp"
+#include "insight/recorded_problems.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "replay/moved_story.hpp"
 #include "replay/stories.hpp"
@@ -106,12 +107,13 @@ class PairedMonitor final : private Clock {
     if (view_.causes) records.insert(records.end(), view_.causes->begin(), view_.causes->end());
     std::ranges::stable_sort(records, {}, &model::RecordedCause::since);
     account_.status = alert::cause_of_status(view_).statement();
-    const auto summary =
-        insight::explain(
-            {.at = now_.wall, .from = now_.wall - 1h, .events = log_, .causes = records})
-            .summary;
-    if (!summary.starts_with("No cause"))
-      account_.explained = summary.substr(0, summary.find(". "));
+    const auto problems = insight::explain({.at = now_.wall,
+                                            .from = now_.wall - 1h,
+                                            .events = log_,
+                                            .causes = records,
+                                            .problems = insight::recorded_problems(log_, &view_)})
+                              .problems;
+    if (!problems.empty()) account_.explained = problems.front().cause.statement();
     const auto worst = std::ranges::find_if(*view_.alerts, [](const model::AlertPtr& alert) {
       return !alert->incident.empty() && alert->evidence == model::Evidence::kFound;
     });

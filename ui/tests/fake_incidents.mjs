@@ -17,6 +17,17 @@ const entry = (at, kind, severity, text, by = null) => ({
   of_other_incident: false,
 });
 
+const factOf = ({ at, kind, severity, text, by }) => ({
+  since: at,
+  until: null,
+  end: "none",
+  is_to_the_minute: false,
+  kind,
+  severity,
+  text,
+  by,
+});
+
 function open(name, headline, alerts, isAcknowledged) {
   const started = Date.parse(alerts[0].firing_since);
   return {
@@ -130,6 +141,16 @@ export function storyOf(incident, alerts, next) {
       entry(end + 6.5 * 60 * MINUTE, "note", "info", "To do: audit logs get a disk of their own, OPS-2214.", "ben"),
     );
   }
+  const lasting = (since, seconds, kind, severity, text) => ({
+    ...factOf(entry(since, kind, severity, text)),
+    ...(isOpen ? { end: "ongoing" } : { end: "ended", until: iso(started + seconds * 1000) }),
+  });
+  const facts = [
+    lasting(started - 12 * MINUTE, 1284, "problem", "warning", "infra2 refuses connections."),
+    lasting(started - 6 * MINUTE, 1500, "problem", "warning", "The disk of infra3 has 10 % of its space left."),
+    lasting(started, 1298, "impact", "critical", isOpen ? incident.headline.text : "Quorum is lost."),
+    ...timeline.filter(({ kind, by }) => kind === "notification" || by !== null).map(factOf),
+  ];
   const range = {
     from: iso(started - 30 * MINUTE),
     to: isOpen ? null : iso(Date.parse(incident.ended_at) + 15 * MINUTE),
@@ -145,6 +166,7 @@ export function storyOf(incident, alerts, next) {
     budget_seconds: 2592,
     budget_period_seconds: 2_592_000,
     timeline,
+    facts,
     charts: [
       { metric: "disk_free_bytes", member: "infra3", by_member: false, ...range },
       { metric: "db_size_bytes", member: null, by_member: true, ...range },

@@ -62,7 +62,7 @@ const SCREENS = [
   [
     "explained",
     "/ui/c/prod-eu/events?before=2026-12-20T03:12:04Z",
-    "Most likely root cause: the disk of infra3 is slow",
+    "Most likely cause: the disk of infra3 is slow",
   ],
   ["benchmarks", "/ui/c/prod-eu/benchmark?against=3", "Compared with the run from"],
   ["above-limit", "/ui/c/edge-012", "exceeded: warning threshold 2 ms"],
@@ -103,27 +103,24 @@ test("an incident that has ended fits on one page of paper", async () => {
   await page.context().close();
 });
 
-test("the events of other incidents are folded away", async () => {
+test("the timeline has the facts with their ends, and no events of other incidents", async () => {
   const { page } = await openTab(browser, `${url}/ui/incidents/${incidentId("ledger")}`);
-  const fold = page.getByRole("button", { name: "1 event of other incidents" });
-  await fold.waitFor();
+  await page.locator(".timeline li", { hasText: "infra2 refuses connections. (ongoing)" }).waitFor();
   expect(await page.getByText("Writes are back to normal.").count()).toBe(0);
-  await fold.click();
-  await page.getByText("Writes are back to normal.").waitFor();
   await page.context().close();
 });
 
 test("the time of an event shows what happened before it", async () => {
   const { page, errors } = await openTab(browser, `${url}/ui/alerts/${alerts(DOWN)[0]?.id}`);
   await page.getByRole("button", { name: "What happened before?" }).click();
-  await page.getByText("diagnosed: the disk").waitFor();
+  await page.getByText("Most likely cause: the disk").waitFor();
   await page.getByRole("link", { name: "Events" }).click();
   const now = page.getByRole("button", { name: "What happened before?" });
   await now.click();
-  await page.getByText("diagnosed: the disk").waitFor();
+  await page.getByText("Most likely cause: the disk").waitFor();
   await now.click();
   await page.getByRole("link", { name: "what happened before?" }).first().click();
-  await page.getByText("diagnosed: the disk").waitFor();
+  await page.getByText("Most likely cause: the disk").waitFor();
   await page.getByRole("link", { name: "Charts" }).click();
   await page.getByText("unusual: infra1").waitFor();
   expect(errors()).toEqual([]);

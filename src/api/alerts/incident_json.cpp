@@ -192,6 +192,19 @@ void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& 
   out.end_array();
 }
 
+void write_facts(JsonWriter& out, const std::vector<insight::IncidentFact>& facts) {
+  out.key("facts").begin_array();
+  for (const auto& fact : facts) {
+    out.begin_object();
+    rest::write_time(out, "since", fact.since);
+    rest::write_time(out, "until", fact.until);
+    out.member("end", name_of(fact.end)).member("is_to_the_minute", fact.is_to_the_minute);
+    out.member("kind", name_of(fact.kind)).member("severity", name_of(fact.severity));
+    out.member("text", fact.text).member_or_null("by", fact.by).end_object();
+  }
+  out.end_array();
+}
+
 void write_charts(JsonWriter& out, const insight::IncidentCharts& shown) {
   out.key("charts").begin_array();
   for (const auto& chart : shown.charts) {

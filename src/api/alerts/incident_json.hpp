@@ -12,7 +12,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
 #include "insight/incident/charts.hpp"
-#include "insight/incident/timeline.hpp"
+#include "insight/incident/facts.hpp"
 #include "model/headline.hpp"
 #include "model/incident.hpp"
 
@@ -63,6 +63,7 @@ void write_notified(JsonWriter& out, const model::Incident& incident,
 void write_next(JsonWriter& out, const model::Incident& incident,
                 std::span<const model::AlertPtr> firing);
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline);
+void write_facts(JsonWriter& out, const std::vector<insight::IncidentFact>& facts);
 /// Metrics that show the incident, with the time range that they are shown for.
 void write_charts(JsonWriter& out, const insight::IncidentCharts& shown);
 void write_budget(JsonWriter& out, const std::optional<model::ErrorBudget>& budget);

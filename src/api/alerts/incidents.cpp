@@ -20,6 +20,7 @@
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
 #include "insight/incident/neighbours.hpp"
+#include "insight/incident/times.hpp"
 #include "store/history/events.hpp"
 
 namespace etcdmon::api {
@@ -234,11 +235,24 @@ Task<Result<insight::IncidentLogs>> Incidents::read_logs(Incident incident) {
   co_return logs;
 }
 
+Task<insight::IncidentRecords> Incidents::read_records(Incident incident) {
+  PastReader past(sources_.log, sources_.keeps_metrics, sources_.views, sources_.clock);
+  const auto now = sources_.clock.now().wall;
+  const auto from = insight::times_of(incident, now).began - insight::kFactsBefore;
+  const auto to = incident.ended_at.value_or(now) + insight::kShownAfter;
+  insight::IncidentRecords records;
+  records.problems = co_await past.problems(incident.cluster, from, to);
+  records.causes = co_await past.causes(incident.cluster, from, to);
+  records.failures = co_await past.failures(incident.cluster, from, to);
+  co_return records;
+}
+
 Task<Response> Incidents::show(const Request& request, const Caller& caller, std::string id) {
   auto incident = find(id, caller);
   if (!incident) co_return refusal(request, incident.error());
   auto logs = co_await read_logs(*incident);
   if (!logs) co_return refusal(request, logs.error());
+  const auto records = co_await read_records(*incident);
   // It may have changed meanwhile.
   if (const auto* const newest = incidents_of(sources_.alerts).find(incident->id))
     incident = *newest;
@@ -261,6 +275,7 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
                           : sources_.objectives.error_budget(incident->cluster);
   write_budget(out, budget);
   write_timeline(out, insight::make_timeline(*incident, *logs));
+  write_facts(out, insight::facts_of(*incident, *logs, records));
   if (sources_.keeps_metrics && !alert::is_about_monitor(incident->effect.rule))
     write_charts(out, insight::charts_of(*incident, now, neighbours.last_end_before()));
   else

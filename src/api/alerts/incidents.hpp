@@ -12,7 +12,7 @@
 #include "api/http/http_router.hpp"
 #include "api/http/parameters.hpp"
 #include "async/task.hpp"
-#include "insight/incident/timeline.hpp"
+#include "insight/incident/facts.hpp"
 
 namespace etcdmon::api {
 
@@ -52,6 +52,7 @@ class Incidents {
   std::vector<std::uint64_t> versions_of(const std::vector<std::string>& clusters) const;
   Task<net::Response> show(const net::Request& request, const Caller& caller, std::string id);
   Task<Result<insight::IncidentLogs>> read_logs(model::Incident incident);
+  Task<insight::IncidentRecords> read_records(model::Incident incident);
   Task<net::Response> acknowledge(const net::Request& request, const Caller& caller,
                                   std::string id);
   Task<net::Response> add_note(const net::Request& request, const Caller& caller, std::string id);

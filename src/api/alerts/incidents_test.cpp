@@ -159,6 +159,7 @@ TEST_F(IncidentsTest, TellWhatHappened) {
                             "event: s3 refuses connections.", "impact: One member is down.",
                             "notification: slack could not be notified: ", "acknowledgement: on it",
                             "note: 10 min"));
+  EXPECT_EQ(shown["facts"].back()["by"], "ben");
   EXPECT_EQ(shown["charts"][0]["metric"], "disk_free_bytes");
   EXPECT_EQ(shown["writes"]["measure"], "bytes");
 }

@@ -61,7 +61,30 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   const bool is_record = occurrence.certainty || occurrence.event_type == "writes_rose" ||
                          occurrence.event_type == "reads_rose";
   rest::write_time(json, "ended_at", is_record ? occurrence.until : std::nullopt);
+  json.member("of_problem", occurrence.is_of_problem);
+  json.member("is_to_the_minute", occurrence.event_type == "writes_rose");
   json.member("link", link_to(cluster, occurrence)).end_object();
+}
+
+void write_problems(JsonWriter& json, std::string_view name,
+                    const std::vector<insight::ExplainedProblem>& problems) {
+  json.key(name).begin_array();
+  for (const auto& problem : problems) {
+    json.begin_object().member("text", problem.text).member_or_null("rule", problem.rule);
+    json.member_or_null("subject", problem.subject).member("severity", name_of(problem.severity));
+    rest::write_time(json, "since", problem.since);
+    rest::write_time(json, "until", problem.until);
+    json.key("cause");
+    if (const auto& cause = problem.cause; cause.is_known()) {
+      json.begin_object().member("kind", name_of(cause.kind)).member("text", cause.text);
+      json.member_or_null("member", cause.member).member("certainty", name_of(cause.certainty));
+      json.end_object();
+    } else {
+      json.null();
+    }
+    json.end_object();
+  }
+  json.end_array();
 }
 
 // How to find the client of the last rise of reads; nullopt: there was none.
@@ -97,6 +120,8 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   rest::write_time(json, "to", past.at + insight::kReadAfter);
   rest::write_time(json, "history_since", explanation.history_begins);
   json.member_or_null("missing", missing).member("summary", explanation.summary);
+  write_problems(json, "problems", explanation.problems);
+  write_problems(json, "earlier", explanation.earlier);
   json.key("findings").begin_array();
   for (const auto& occurrence : explanation.occurrences)
     write_occurrence(json, cluster, occurrence);
@@ -121,7 +146,7 @@ Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics, const V
 
 void Explanations::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/explain", Access::cluster(auth::Action::kRead),
-              "the recorded causes, events and unusual values around a time"},
+              "the problems at a time with their causes, and what changed"},
              [this](const net::Request& request, const PathParameters&, const Caller& caller) {
                return answer(request, caller);
              });
@@ -136,6 +161,9 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   if (!at) co_return refusal(request, with_context(at.error(), "at"));
   auto past = co_await past_.read(cluster, *at);
   if (!past) co_return refusal(request, past.error());
+  const auto from = *at - insight::kSearched;
+  past->problems = co_await past_.problems(cluster, from, *at + insight::kReadAfter);
+  past->failures = co_await past_.failures(cluster, past->from, *at + insight::kSearched);
   auto evaluate = [known = *past]() -> Result<insight::Explanation> {
     return insight::explain(known);
   };

@@ -90,11 +90,12 @@ TEST_F(ExplanationsTest, ShowACauseThatBeganLongBeforeAndEndedLongAfter) {
                                    .detail = store::to_event_detail(record)});
   const auto page = json::parse(ask("?at=10h").body);
   EXPECT_THAT(test::Contract().differences(page, "Explanation"), IsEmpty());
-  EXPECT_EQ(page["summary"], "Most likely root cause: the network is slow.");
+  EXPECT_EQ(page["summary"], "Some requests are slow. Most likely cause: the network is slow.");
+  EXPECT_EQ(page["problems"][0]["cause"]["kind"], "network");
   EXPECT_EQ(page["findings"][0]["certainty"], "likely");
   EXPECT_EQ(page["findings"][0]["ended_at"], "2025-10-09T07:53:20Z");
   EXPECT_THAT(json::parse(ask("").body)["summary"].get<std::string>(),
-              testing::StartsWith("No cause was diagnosed."));
+              testing::StartsWith("No problem was recorded at this time."));
 }
 
 TEST_F(ExplanationsTest, SayThatThereAreNoMetrics) {

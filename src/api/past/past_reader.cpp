@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "api/rest/common.hpp"
+#include "insight/recorded_problems.hpp"
 #include "store/recorded_causes.hpp"
 
 namespace etcdmon::api {
@@ -18,6 +19,8 @@ constexpr std::size_t kMostExplainedEvents = 1'000;
 constexpr std::size_t kMostCauseEvents = 5'000;
 // The end of a cause that outlasts a period is looked for this long after it.
 constexpr std::chrono::days kLongestCause{30};
+// A problem that began this long before a period is found only while it lasts.
+constexpr std::chrono::days kLongestProblem{7};
 constexpr std::chrono::hours kLongestHistory{3 * 365 * 24};
 
 std::vector<insight::KnownCertificate> certificates_in(const model::ClusterView& view) {
@@ -88,6 +91,22 @@ Task<Result<void>> PastReader::read_values(const std::string& cluster, WallTime 
   co_return Result<void>();
 }
 
+Task<std::vector<store::EventLogEntry>> PastReader::events_with_ends(store::EventQuery query) {
+  auto later = query;
+  later.from = query.to;
+  later.to = query.to.value() + kLongestCause;
+  auto page = co_await log_.events(std::move(query));
+  auto events = std::move(page.events);
+  // The newest come first, and the ends that are needed may be the oldest.
+  do {
+    auto next = later;
+    page = co_await log_.events(std::move(next));
+    std::ranges::move(page.events, std::back_inserter(events));
+    later.before = page.next;
+  } while (page.next != 0 && events.size() < kMostCauseEvents);
+  co_return events;
+}
+
 Task<std::vector<model::RecordedCause>> PastReader::causes(std::string cluster, WallTime from,
                                                            WallTime to) {
   // Before the events: a cause that ends meanwhile is then in at least one of them.
@@ -97,21 +116,41 @@ Task<std::vector<model::RecordedCause>> PastReader::causes(std::string cluster, 
                           .from = from,
                           .to = to,
                           .limit = kMostExplainedEvents};
-  auto later = query;
-  auto page = co_await log_.events(std::move(query));
-  later.from = to;
-  later.to = to + kLongestCause;
-  auto events = std::move(page.events);
-  // The newest come first, and the ends that are needed may be the oldest.
-  do {
-    auto next = later;
-    page = co_await log_.events(std::move(next));
-    std::ranges::move(page.events, std::back_inserter(events));
-    later.before = page.next;
-  } while (page.next != 0 && events.size() < kMostCauseEvents);
+  const auto events = co_await events_with_ends(std::move(query));
   const auto current =
       view && view->causes ? std::span(*view->causes) : std::span<const model::RecordedCause>();
   co_return store::causes_in(events, current, from, to);
+}
+
+Task<std::vector<alert::Problem>> PastReader::problems(std::string cluster, WallTime from,
+                                                       WallTime to) {
+  const auto view = views_.view(cluster);
+  store::EventQuery query{.clusters = {std::move(cluster)},
+                          .types = insight::problem_event_types(),
+                          .from = from - kLongestProblem,
+                          .to = to,
+                          .limit = kMostExplainedEvents};
+  const auto events = co_await events_with_ends(std::move(query));
+  auto found = insight::recorded_problems(events, view.get());
+  std::erase_if(found, [from, to](const alert::Problem& problem) {
+    return problem.since > to || problem.until.value_or(from) < from;
+  });
+  co_return found;
+}
+
+Task<std::vector<insight::FailedRequests>> PastReader::failures(std::string cluster, WallTime from,
+                                                                WallTime to) {
+  using Failures = std::vector<insight::FailedRequests>;
+  if (!keeps_metrics_) co_return Failures();
+  const auto now = clock_.now().wall;
+  store::MetricsQuery query{.cluster = std::move(cluster),
+                            .metric = model::Metric::kErrorRatio,
+                            .from = from,
+                            .to = std::min(to, now),
+                            .step = std::chrono::seconds(10),
+                            .member = MemberId{}};
+  const auto ratios = co_await log_.query(std::move(query));
+  co_return ratios ? insight::failures_in(*ratios, now) : Failures();
 }
 
 Task<Result<insight::RecordedPast>> PastReader::read(std::string cluster, WallTime at) {

@@ -24,13 +24,21 @@ class PastReader {
              const Clock& clock)
       : log_(log), keeps_metrics_(keeps_metrics), views_(views), clock_(clock) {}
 
-  /// The three hours before `at`, and some minutes after it. Errors: those of the history.
+  /// The three hours before `at`, and some minutes after it, without problems and failures.
+  /// Errors: those of the history.
   Task<Result<insight::RecordedPast>> read(std::string cluster, WallTime at);
   /// The recorded causes that overlap this period, the oldest first. Of very many, the newest.
   Task<std::vector<model::RecordedCause>> causes(std::string cluster, WallTime from, WallTime to);
+  /// The problems that overlap this period, the oldest first. Of very many, the newest.
+  Task<std::vector<alert::Problem>> problems(std::string cluster, WallTime from, WallTime to);
+  /// Empty also if the history has no metrics, or cannot be read.
+  Task<std::vector<insight::FailedRequests>> failures(std::string cluster, WallTime from,
+                                                      WallTime to);
   bool keeps_metrics() const { return keeps_metrics_; }
 
  private:
+  /// The events of the query's period, and later ones that may end what began in it.
+  Task<std::vector<store::EventLogEntry>> events_with_ends(store::EventQuery query);
   Task<Result<void>> read_values(const std::string& cluster, WallTime to,
                                  insight::RecordedPast& past);
   /// nullopt: there are no values, or they cannot be read.

@@ -1,7 +1,8 @@
-// `explain`: what happened before a cluster broke.
-#include <algorithm>
+// `explain`: the problems of a cluster at a time, their causes, and what changed.
 #include <cstdio>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "cli/output/json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
+#include "model/diagnosis.hpp"
 #include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
@@ -26,23 +28,48 @@ std::string date_and_time(const openapi::Time& time) {
   return timeline_time(time, TimeZone::utc());
 }
 
-bool is_diagnosis(const openapi::ExplainedFinding& finding) {
-  return !finding.certainty.empty();
+void print_section(std::string_view title, std::vector<std::vector<std::string>> rows) {
+  for (auto& row : rows) row.front().insert(0, "  ");
+  if (!rows.empty()) fmt::print("\n{}\n{}", title, columns(std::move(rows)));
+}
+
+void print_problems(const openapi::Explanation& page) {
+  const auto at = date_and_time(page.at);
+  if (page.problems.empty()) return fmt::print("Time analysed: {}.\n", at);
+  const auto& first = page.problems.front();
+  fmt::print("Time analysed: {}. This problem began at {}{}.\n", at, date_and_time(first.since),
+             first.until ? " and ended at " + date_and_time(first.until) : "");
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& problem : std::span(page.problems).subspan(1)) {
+    const auto& cause = problem.cause;
+    rows.push_back({"since " + date_and_time(problem.since), problem.text});
+    rows.push_back(
+        {"", cause ? fmt::format("{}: {}", model::label_of(model::parse_certainty(cause.certainty)),
+                                 cause.text)
+                   : "The cause is not known."});
+  }
+  print_section("Other problems at that time", std::move(rows));
 }
 
 void print_explanation(const openapi::Explanation& page) {
-  const auto& findings = page.findings;
-  const auto at = date_and_time(page.at);
-  fmt::print("{}\n\n", page.summary);
-  if (findings.empty())
-    fmt::print("Time analysed: {}.\n", at);
-  else
-    fmt::print("What happened in {} before {}{}\n", page.cluster, at,
-               std::ranges::any_of(findings, is_diagnosis) ? " (*: diagnosed at the time)" : "");
-  for (const auto& finding : findings) {
-    fmt::print("{} {}  {}\n", is_diagnosis(finding) ? '*' : ' ', date_and_time(finding.at),
-               finding.text);
+  fmt::print("{}\n", page.summary);
+  print_problems(page);
+  std::vector<std::vector<std::string>> changes;
+  for (const auto& finding : page.findings) {
+    if (finding.of_problem == true) continue;
+    changes.push_back({finding.is_to_the_minute == true && finding.at
+                           ? timeline_minute(*finding.at, TimeZone::utc())
+                           : date_and_time(finding.at),
+                       finding.text});
   }
+  print_section(fmt::format("What changed in {}", page.cluster), std::move(changes));
+  std::vector<std::vector<std::string>> earlier;
+  for (const auto& problem : page.earlier) {
+    earlier.push_back(
+        {fmt::format("{} to {}", date_and_time(problem.since), date_and_time(problem.until)),
+         problem.text});
+  }
+  print_section("Earlier problems, which had ended", std::move(earlier));
   if (const auto& next = page.next; !next.text.empty()) {
     fmt::print("\n{}\n", next.text);
     if (!next.command.empty())
@@ -64,20 +91,20 @@ Result<Exit> explain(const MonitorClient& monitor, const ExplainOptions& options
 }  // namespace
 
 Command explain_command() {
-  return {.name = "explain",
-          .summary = "show what happened before a cluster failure",
-          .action = on_monitor(explain),
-          .about =
-              "Prints the causes that the monitor diagnosed at the time, with events, alerts and "
-              "unusual values in chronological\norder. If nothing was diagnosed, it lists what "
-              "changed most. The data comes from the history of a running monitor,\nwhich compares "
-              "the half hour before --at with the preceding hours. Times are in UTC, as in "
-              "notifications.\n\nExit code 0: done, "
-              "even if nothing unusual was found; 1: failed; 2: invalid flags or arguments.",
-          .examples =
-              "  etcd-monitor explain --at=03:12\n"
-              "  etcd-monitor explain --at=2026-12-20T03:12Z --cluster=prod\n"
-              "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -o json\n"};
+  return {
+      .name = "explain",
+      .summary = "show what happened before a cluster failure",
+      .action = on_monitor(explain),
+      .about =
+          "Prints the problems at --at, worst first, each with its diagnosed cause. Then it lists "
+          "what changed, and earlier problems. The data comes from the history of a running "
+          "monitor, which compares the half hour before --at with the preceding hours. Times are "
+          "in UTC, as in notifications.\n\nExit code 0: done, even if nothing unusual was found; "
+          "1: failed; 2: invalid flags or arguments.",
+      .examples =
+          "  etcd-monitor explain --at=03:12\n"
+          "  etcd-monitor explain --at=2026-12-20T03:12Z --cluster=prod\n"
+          "  etcd-monitor explain --at=-2h --server=http://monitor:8080 -o json\n"};
 }
 
 }  // namespace etcdmon::cli

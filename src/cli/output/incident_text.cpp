@@ -16,6 +16,7 @@
 #include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
+#include "openapi/incident_facts.hpp"
 
 namespace etcdmon::cli {
 
@@ -115,12 +116,8 @@ class IncidentPage {
     };
     add("alert sent", story_.notified_after_seconds, notified_channels());
     add("acknowledged", story_.acknowledged_after_seconds, story_.acknowledgement.by);
-    if (story_.impact_after_seconds.value) {
-      add("impact began", story_.impact_after_seconds);
-      add("impact ended", story_.recovered_after_seconds);
-    } else if (story_.recovered_after_seconds.value) {
-      add("problem ended", story_.recovered_after_seconds);
-    }
+    if (story_.impact_after_seconds.value) add("impact began", story_.impact_after_seconds);
+    if (story_.recovered_after_seconds.value) add("problem ended", story_.recovered_after_seconds);
     add("all alerts resolved", story_.resolved_after_seconds);
     const auto& left = story_.budget_left_seconds;
     const auto& budget = story_.budget_seconds;
@@ -155,25 +152,40 @@ class IncidentPage {
     add_rows(std::move(rows));
   }
 
+  // "03:12:44" on the day on which the incident began, else with its date.
+  std::string fact_time(WallTime time, bool is_to_the_minute) const {
+    auto text = is_to_the_minute ? timeline_minute(time, zone_) : moment(time);
+    const auto began = moment(started_);
+    const auto zone = began.substr(began.rfind(' '));
+    if (text.ends_with(zone)) text.resize(text.size() - zone.size());
+    const auto day = began.substr(0, began.find(' ') + 1);
+    return text.starts_with(day) ? text.substr(day.size()) : text;
+  }
+
+  std::string fact_period(const openapi::IncidentFact& fact) const {
+    const bool is_rough = fact.is_to_the_minute.value_or(false);
+    auto since = fact_time(fact.since.value_or(started_), is_rough);
+    if (fact.end == "ongoing") return since + " to now";
+    if (fact.end == "unknown") return since + " to unknown";
+    const auto until = fact.until ? fact_time(*fact.until, is_rough) : since;
+    return until == since ? since : fmt::format("{} to {}", since, until);
+  }
+
   void add_timeline() {
     Rows rows;
-    for (const auto& entry : story_.timeline) {
-      if (entry.of_other_incident.value_or(false)) continue;
-      const auto& by = entry.by;
-      auto text = entry.text;
-      if (entry.kind == "acknowledgement")
+    for (const auto& fact : openapi::facts_in(story_)) {
+      const auto& by = fact.by;
+      auto text = fact.text;
+      if (fact.kind == "acknowledgement")
         text = text.empty() ? fmt::format("{} acknowledged it", by)
                             : fmt::format("{} acknowledged it: {}", by, text);
       else if (!by.empty())
         text = fmt::format("{}: {}", by, text);
-      rows.push_back({moment(entry.at.value_or(started_)), std::move(text)});
+      rows.push_back({fact_period(fact), std::move(text)});
     }
-    const auto left_out = story_.timeline.size() - rows.size();
-    out_ += "\nTimeline\n";
+    const auto began = moment(started_);
+    line("\nTimeline ({},{})", began.substr(0, began.find(' ')), began.substr(began.rfind(' ')));
     add_rows(std::move(rows));
-    if (left_out > 0)
-      out_ += fmt::format("  Not shown: {} event{} of other incidents. -o json lists all events.\n",
-                          left_out, left_out == 1 ? "" : "s");
   }
 
   const openapi::IncidentStory& story_;

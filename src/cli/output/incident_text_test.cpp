@@ -47,20 +47,36 @@ Possible cause
   The disk was full.
   Free disk space of m3  9.1 GB -> 0 B  since 2026-12-22 00:20:00 UTC
 
-Timeline
-  2026-12-21 23:36:20 UTC  m2 is down.
-  2026-12-22 00:52:40 UTC  ann acknowledged it
-  2026-12-22 00:55:02 UTC  ben: 10 min [2J more
+Timeline (2026-12-22, UTC)
+  2026-12-21 23:36:20  m2 is down.
+  00:52:40             ann acknowledged it
+  00:55:02             ben: 10 min [2J more
 )");
 }
 
-TEST(IncidentText, CountsTheEventsOfOtherIncidents) {
+TEST(IncidentText, HasOneLineForEachFactWithTheKnownPrecision) {
+  auto story = open_incident();
+  story["facts"] = json::parse(R"([
+    {"since": "2026-12-22T00:40:25Z", "until": "2026-12-22T00:44:10Z", "end": "ended",
+     "is_to_the_minute": true, "text": "Writes rose."},
+    {"since": "2026-12-22T00:41:05Z", "until": "2026-12-22T00:41:50Z", "end": "ended",
+     "text": "m2 is down."},
+    {"since": "2026-12-22T00:42:00Z", "end": "unknown", "text": "m1 is defragmenting."},
+    {"since": "2026-12-22T00:48:07Z", "end": "ongoing", "text": "The database is full."}])");
+  EXPECT_THAT(printed(story), testing::EndsWith(R"(Timeline (2026-12-22, UTC)
+  00:40 to 00:44        Writes rose.
+  00:41:05 to 00:41:50  m2 is down.
+  00:42:00 to unknown   m1 is defragmenting.
+  00:48:07 to now       The database is full.
+)"));
+}
+
+TEST(IncidentText, OfAnOlderMonitorOmitsTheEventsOfOtherIncidents) {
   auto story = open_incident();
   story["timeline"][0]["of_other_incident"] = true;
   story["timeline"][1]["of_other_incident"] = false;
   EXPECT_THAT(printed(story), testing::HasSubstr("ann acknowledged it"));
   EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("m2 is down.")));
-  EXPECT_THAT(printed(story), testing::HasSubstr("Not shown: 1 event of other incidents."));
 }
 
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
@@ -96,7 +112,7 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   alert sent           after 15 s         slack
   acknowledged         after 4 min 33 s   ann
   impact began         within 1 s
-  impact ended         after 21 min 38 s
+  problem ended        after 21 min 38 s
   all alerts resolved  after 55 min 12 s
   error budget left    20 of 43 min
 )"));

@@ -83,6 +83,11 @@ std::string timeline_time(std::optional<WallTime> time, const TimeZone& zone) {
   return exact_time(std::chrono::floor<std::chrono::seconds>(*time), zone);
 }
 
+std::string timeline_minute(WallTime time, const TimeZone& zone) {
+  auto text = exact_time(std::chrono::floor<std::chrono::minutes>(time), zone);
+  return text.erase(text.rfind(' ') - 3, 3);
+}
+
 std::string text_or_dash(const std::string& text) {
   return text.empty() ? "-" : text;
 }

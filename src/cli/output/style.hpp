@@ -28,6 +28,8 @@ std::string relative_time(std::optional<WallTime> time, WallTime now = SystemClo
 /// For timelines, whose entries may be seconds apart: "2026-03-02 03:12:44 +01:00". Empty if the
 /// time is unknown.
 std::string timeline_time(std::optional<WallTime> time, const TimeZone& zone = TimeZone::local());
+/// For a time whose seconds are not known: "2026-03-02 03:12 +01:00".
+std::string timeline_minute(WallTime time, const TimeZone& zone);
 
 /// The number with all its digits, or `unknown`.
 template <class T>

@@ -80,15 +80,6 @@ std::optional<Departure> find_departure(std::span<const double> values, std::siz
   return usual ? departure_from(*usual, values, searched, signal) : std::nullopt;
 }
 
-std::optional<Departure> find_new_departure(std::span<const double> values, std::size_t searched,
-                                            std::size_t from, const Signal& signal) {
-  const auto usual = usual_range(values.first(std::min(searched, values.size())), signal);
-  if (!usual) return std::nullopt;
-  while (from < values.size() && (std::isnan(values[from]) || usual->is_left(values[from], signal)))
-    ++from;
-  return from < values.size() ? departure_from(*usual, values, from, signal) : std::nullopt;
-}
-
 std::optional<Departure> find_climb(std::span<const double> values, std::size_t searched,
                                     const Signal& signal) {
   constexpr std::size_t kParts = 6;

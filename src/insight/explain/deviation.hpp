@@ -21,10 +21,6 @@ struct Departure {
 std::optional<Departure> find_departure(std::span<const double> values, std::size_t searched,
                                         const Signal& signal);
 
-/// As find_departure(), but only after a usual value at or after `from`.
-std::optional<Departure> find_new_departure(std::span<const double> values, std::size_t searched,
-                                            std::size_t from, const Signal& signal);
-
 /// A series that has doubled without falling back, and was still rising from `searched` on. A leak
 /// never leaves its usual range, since that range grows with it.
 std::optional<Departure> find_climb(std::span<const double> values, std::size_t searched,

@@ -99,25 +99,6 @@ std::string describe(const Signal& signal, const std::vector<Departed>& departed
 
 }  // namespace
 
-std::optional<Occurrence> find_new_deviation(const RecordedPast& past, WallTime searched_from,
-                                             WallTime after) {
-  for (const auto metric : {model::Metric::kErrorRatio, model::Metric::kProbeReadP50}) {
-    const auto& signal = *std::ranges::find(signals(), metric, &Signal::metric);
-    for (const auto& series : past.series) {
-      if (series.metric != metric || series.step != signal.step || !series.member.empty()) continue;
-      const auto known = std::min(series.values.size(), index_of(past, series, past.at) + 1);
-      const auto departure = find_new_departure(std::span(series.values).first(known),
-                                                index_of(past, series, searched_from),
-                                                index_of(past, series, after), signal);
-      if (!departure) continue;
-      const auto at = past.from + static_cast<std::int64_t>(departure->began) * series.step;
-      return Occurrence{
-          .at = at, .cause = signal.cause, .text = describe(signal, {{{}, at, *departure}})};
-    }
-  }
-  return std::nullopt;
-}
-
 std::vector<Occurrence> find_deviations(const RecordedPast& past, WallTime searched_from) {
   std::vector<Occurrence> found;
   for (const auto& signal : signals()) {

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
@@ -201,24 +200,6 @@ std::vector<std::string> needed_events() {
   std::vector<std::string> types{"alert_firing", "alert_pending"};
   for (const auto& row : kEvents) types.emplace_back(row.type);
   return types;
-}
-
-std::optional<Occurrence> find_pending_problem(const RecordedPast& past, WallTime after) {
-  // The last requests that a cause has harmed are in the metrics by then.
-  constexpr std::chrono::seconds kEffectsShow{30};
-  const EventLogEntry* last = nullptr;
-  for (const auto& event : past.events) {
-    if (event.at <= (last == nullptr ? after : last->at) || event.at > past.at) continue;
-    const auto impact = alert::impact_of(event.subject, {});
-    // An outage is not measured over a window, so it is never left over from an earlier cause.
-    const bool is_outage = event.type == "alert_firing" && impact >= model::Impact::kWritesFail;
-    const bool is_failing = event.type == "alert_pending" && impact > model::Impact::kSlow;
-    const bool is_loss = event.type == "leases_expired" && event.severity > model::Severity::kInfo;
-    if (is_outage || ((is_failing || is_loss) && event.at > after + kEffectsShow)) last = &event;
-  }
-  if (last == nullptr) return std::nullopt;
-  return Occurrence{
-      .at = last->at, .text = as_phrase(first_sentence(last->text)), .event_type = last->type};
 }
 
 std::vector<Occurrence> find_events(const RecordedPast& past) {

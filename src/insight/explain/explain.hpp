@@ -1,4 +1,4 @@
-// insight/explain/explain.hpp: the recorded causes, events and unusual values around a time.
+// insight/explain/explain.hpp: the problems at a time with their causes, and what changed.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/headline/problem.hpp"
 #include "base/clock.hpp"
+#include "insight/incident/failures.hpp"
 #include "model/diagnosis.hpp"
 #include "model/metric.hpp"
 #include "model/recorded_cause.hpp"
@@ -38,6 +40,8 @@ struct RecordedPast {
   std::vector<KnownCertificate> certificates;
   std::optional<WallTime> history_begins;      ///< if `series` has no values
   std::vector<model::RecordedCause> causes{};  ///< the oldest first
+  std::vector<alert::Problem> problems{};      ///< see recorded_problems()
+  std::vector<FailedRequests> failures{};
 };
 /// Of all series; nullopt: there are no values.
 std::optional<WallTime> first_value(const RecordedPast& past);
@@ -73,7 +77,7 @@ struct Occurrence {
   model::CauseKind cause{};  ///< what it concerns; only with a `certainty` is it a cause
   std::string member{};      ///< name; empty: the cluster
   std::string text{};        ///< "p99 fsync time of m1 rose from 3 ms to 0.26 s"
-  /// The cause of the summary, the other recorded causes, what changed most, and then the events.
+  /// The causes of the problems, what changed most, the other recorded causes, and then the events.
   std::size_t rank = 0;
   std::size_t explained_by = 0;          ///< of an alert: the rank of its recorded cause; 0: none
   std::optional<Deviation> deviation{};  ///< nullopt: an event
@@ -82,16 +86,32 @@ struct Occurrence {
   /// Of a recorded cause or rise of writes that is over. Of a repeated event: the last one.
   std::optional<WallTime> until{};
   std::vector<std::string> alerts{};  ///< ids of the alerts that it stands for, or that it explains
+  bool is_of_problem = false;         ///< it is a listed problem, or the cause of a present one
+};
+
+struct ExplainedProblem {
+  std::string text{};  ///< "m2 of prod is down."
+  std::string rule{};  ///< empty: only a diagnosis shows it
+  std::string subject{};
+  model::Severity severity = model::Severity::kWarning;
+  WallTime since{};
+  std::optional<WallTime> until{};    ///< nullopt: it has not ended yet
+  model::Diagnosis cause{};           ///< may be unknown
+  std::vector<std::string> alerts{};  ///< ids of those that report it
 };
 
 struct Explanation {
-  std::string summary;                     ///< a few sentences
-  std::vector<Occurrence> occurrences;     ///< in the order of time
-  WallTime searched_from;                  ///< of the values; what was earlier is usual
+  std::string summary;  ///< the first problem with its cause
+  std::vector<ExplainedProblem>
+      problems;                           ///< at the time in question, in the order of the headline
+  std::vector<ExplainedProblem> earlier;  ///< ended in the kSearched before it; the oldest first
+  std::vector<Occurrence> occurrences;    ///< in the order of time
+  WallTime searched_from;                 ///< of the values; what was earlier is usual
   std::optional<WallTime> history_begins;  ///< set if it is later than the history that was needed
 };
 
-/// Pure. It shows the causes that were recorded, and never concludes one.
+/// Pure. It shows the problems and causes that were recorded, and neither chooses nor concludes
+/// one.
 Explanation explain(const RecordedPast& past);
 
 /// The few changes that were largest from `since` on, for a problem without a recorded cause.

@@ -75,6 +75,24 @@ class QuietPast {
                              .since = kAsked - before,
                              .until = until ? std::optional(kAsked - *until) : std::nullopt});
   }
+  alert::Problem& problem(const std::string& rule, const std::string& subject, std::string summary,
+                          seconds before, std::optional<seconds> until = {}) {
+    auto& problem = past_.problems.emplace_back(
+        alert::problem_of(rule, subject, model::Severity::kWarning, kAsked - before));
+    problem.alert_id = rule + subject;
+    problem.summary = std::move(summary);
+    if (until) problem.until = kAsked - *until;
+    return problem;
+  }
+  // m3 was down for 18 s.
+  QuietPast& restart(seconds before) {
+    const auto& down =
+        problem("MemberUnreachable", "m3", "m3 is down.", before, before - seconds(18));
+    auto& cause = record(CauseKind::kMemberDown, "m3 has stopped.", before, before - seconds(18));
+    cause.diagnosis.members = {"m3"};
+    cause.alerts = {down.alert_id};
+    return *this;
+  }
   RecordedPast& past() { return past_; }
 
  private:
@@ -99,7 +117,8 @@ TEST(Explain, ListsWhatChangedMostWithoutCallingItACause) {
       .add(seconds(400), "leader_changed", "m2", "The leader changed from m1 to m2 (term 3).");
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.summary,
-            "No cause was diagnosed. What changed most: median read latency rose from 3.3 ms to "
+            "No problem was recorded at this time. What changed most: median read latency rose "
+            "from 3.3 ms to "
             "0.4 s; p99 fsync time of m1 rose from 3.3 ms to 0.26 s.");
   ASSERT_EQ(found.occurrences.size(), 3U);
   EXPECT_EQ(found.occurrences[0].member, "m1");
@@ -116,28 +135,15 @@ TEST(Explain, ListsWhatChangedMostWithoutCallingItACause) {
   EXPECT_TRUE(largest_changes(quiet.past(), kAsked - minutes(2)).empty());
 }
 
-TEST(Explain, LeadsWithTheNearestChangeOfTheClients) {
+TEST(Explain, WithoutAProblemNamesTheNearestRise) {
   QuietPast quiet;
   quiet.record(CauseKind::kUnknown, "Writes rose to 600.", seconds(600), seconds(400));
-  quiet.add(seconds(120), "leases_expired", "prod", "30 of 40 leases expired in prod. It worked.",
-            {});
-  EXPECT_EQ(explain(quiet.past()).summary,
-            "No cause was diagnosed. What changed most: 30 of 40 leases expired in prod.");
   quiet.record(CauseKind::kUnknown, "Data sent to clients rose to 75 MB.", seconds(60)).load =
       model::RisenLoad::kSentBytes;
   const auto found = explain(quiet.past());
-  EXPECT_EQ(found.summary,
-            "No cause was diagnosed. What changed most: data sent to clients rose to 75 MB.");
+  EXPECT_THAT(found.summary,
+              testing::EndsWith("changed most: data sent to clients rose to 75 MB."));
   EXPECT_EQ(first_ranked(found).event_type, "reads_rose");
-}
-
-TEST(Explain, DoesNotLeadWithAnEndedRiseWhileRequestsFail) {
-  QuietPast quiet;
-  quiet.record(CauseKind::kUnknown, "Reads rose to 900.", seconds(300), seconds(200)).load =
-      model::RisenLoad::kReads;
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("reads rose to 900"));
-  quiet.set(Metric::kErrorRatio, "", minutes(5), 0.22);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("What changed most: failed requests rose"));
 }
 
 TEST(Explain, ListsLeaksAndRisesOfRequests) {
@@ -250,7 +256,7 @@ TEST(Explain, FindsEventsWithoutValues) {
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.occurrences.size(), 2U);
   EXPECT_EQ(found.searched_from, kAsked - kSearched);
-  EXPECT_EQ(found.summary, "No cause was diagnosed. The last event: m1 restarted.");
+  EXPECT_EQ(found.summary, "No problem was recorded at this time.");
 }
 
 TEST(Explain, JoinsAlertsOfTheSameRule) {
@@ -285,138 +291,100 @@ TEST(Explain, NeverCallsAnEventACause) {
   for (const auto& type : needed_events()) {
     QuietPast quiet;
     quiet.add(seconds(300), type, "m1", "It happened.")
-        .add(seconds(250), "alert_firing", "HighLatency", "Reads of prod are slow.", {});
-    EXPECT_EQ(explain(quiet.past()).summary,
-              "No cause was diagnosed. The last event: reads of prod are slow.")
+        .problem("HighLatency", "m1", "Reads of prod are slow.", seconds(250));
+    EXPECT_EQ(explain(quiet.past()).summary, "Reads of prod are slow. The cause is not known.")
         << type;
   }
 }
 
-TEST(Explain, ShowsTheRecordedCauseAndTheAlertsThatItExplains) {
+TEST(Explain, ShowsEachProblemWithItsOwnCause) {
   QuietPast quiet;
-  for (const auto metric : {Metric::kPeerRttP99, Metric::kWalFsyncP99})
-    quiet.set(metric, "m1", minutes(10), 9);
-  quiet.add(seconds(200), "benchmark_ended", "write", "Benchmark 1 ended.", {})
-      .alert(seconds(50), "alert_firing", "m1 and m2 cannot reach each other.", "a")
+  quiet.set(Metric::kWalFsyncP99, "m1", minutes(10), 9)
+      .alert(seconds(50), "alert_firing", "Reads through m1 are slow.", "HighLatencym1")
       .add(seconds(40), "alert_firing", "OrdersLate", "Orders are late.", {});
-  auto& record = quiet.record(CauseKind::kCpu, "m1 gets too little CPU.", seconds(60));
-  record.diagnosis.evidence = {{.text = "It answers in 2 s"}};
-  record.alerts = {"a"};
+  quiet.problem("OrdersLate", "", "Orders are late.", seconds(40));
+  quiet.problem("HighLatency", "m1", "Reads through m1 are slow.", seconds(50));
+  quiet.record(CauseKind::kCpu, "m1 gets too little CPU.", seconds(60)).alerts = {"HighLatencym1"};
   const auto found = explain(quiet.past());
-  EXPECT_EQ(found.summary, "Most likely root cause: m1 gets too little CPU. It answers in 2 s.");
+  EXPECT_EQ(found.summary, "Reads through m1 are slow. Most likely cause: m1 gets too little CPU.");
+  ASSERT_EQ(found.problems.size(), 2U);
+  EXPECT_FALSE(found.problems[1].cause.is_known());
   EXPECT_EQ(first_ranked(found).text, "diagnosed: m1 gets too little CPU");
-  for (const auto& each : found.occurrences)
-    EXPECT_EQ(each.explained_by, each.text.starts_with("m1 and m2") ? 1U : 0U) << each.text;
+  for (const auto& each : found.occurrences) {
+    EXPECT_EQ(each.explained_by, each.text.starts_with("reads through") ? 1U : 0U) << each.text;
+    EXPECT_EQ(each.is_of_problem, each.rank == 1 || each.explained_by == 1) << each.text;
+  }
   EXPECT_TRUE(std::ranges::is_sorted(found.occurrences, {}, &Occurrence::at));
 }
 
-TEST(Explain, NeverShowsACauseThatHasEndedAsCurrent) {
-  QuietPast quiet;
-  quiet.add(seconds(560), "leader_changed", "m2", "The leader changed.");
-  auto& disk = quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(10), minutes(7));
-  auto found = explain(quiet.past());
-  EXPECT_EQ(found.summary, "Most likely root cause (ended 7 min earlier): the disk of m1 is slow.");
-  EXPECT_EQ(first_ranked(found).text, "diagnosed: the disk of m1 is slow (ended after 3 min)");
-  disk.is_end_known = false;
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("(last seen 7 min earlier)"));
-
-  quiet.add(seconds(60), "leader_changed", "m3", "The leader changed.");
-  found = explain(quiet.past());
-  EXPECT_EQ(found.summary, "No cause was diagnosed. The last event: the leader changed 2 times.");
-  EXPECT_EQ(found.occurrences.size(), 2U);
-  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", seconds(-20));
-  EXPECT_EQ(explain(quiet.past()).summary, "Most likely root cause: m2 has stopped.");
-}
-
-TEST(Explain, DoesNotOfferAnEndedCauseForNewFailures) {
-  const auto after_restart = [] {
+TEST(Explain, NeverOffersAnEarlierProblemAsTheCause) {
+  const struct {
+    const char* name;
+    void (*add)(QuietPast&);
+    const char* summary;
+  } rows[] = {{"nothing since", [](QuietPast&) {}, "No problem was recorded at this time."},
+              {"a deletion",
+               [](QuietPast& past) {
+                 past.problem("KeysDeleted", "", "900 keys were deleted.", seconds(5));
+               },
+               "900 keys were deleted. The cause is not known."},
+              {"failures without an alert",
+               [](QuietPast& past) {
+                 past.past().failures = {{kAsked - seconds(30), {}, 0.22, seconds(10)}};
+               },
+               "Up to 22 % of the requests fail, measured over 10 s. The cause is not known."},
+              {"only a diagnosis",
+               [](QuietPast& past) {
+                 past.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(30));
+               },
+               "A disk is slow. Most likely cause: the disk of m1 is slow."}};
+  for (const auto& row : rows) {
     QuietPast quiet;
-    quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(6), minutes(5));
-    return quiet;
-  };
-  auto quiet = after_restart();
-  quiet.set(Metric::kErrorRatio, "", minutes(6), 0.1);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped")) << "its own failures";
-  quiet.set(Metric::kErrorRatio, "", minutes(4), 0).set(Metric::kErrorRatio, "", minutes(-1), 0.9);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped")) << "later failures";
-  quiet.set(Metric::kErrorRatio, "", minutes(1), 0.22);
-  EXPECT_THAT(explain(quiet.past()).summary,
-              testing::AllOf(testing::StartsWith("No cause was diagnosed for the latest problem: "
-                                                 "failed requests rose"),
-                             testing::EndsWith("to 22 %.")));
-
-  quiet = after_restart();
-  const std::string rule = "etcdHighNumberOfFailedGRPCRequests";
-  quiet.add(seconds(290), "alert_pending", rule, "2 % of the requests to m1 are failing.");
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
-  quiet.add(seconds(30), "alert_pending", rule, "9 % of the requests to m3 are failing.");
-  EXPECT_EQ(
-      explain(quiet.past()).summary,
-      "No cause was diagnosed for the latest problem: 9 % of the requests to m3 are failing.");
+    row.add(quiet.restart(seconds(240)));
+    const auto found = explain(quiet.past());
+    EXPECT_EQ(found.summary, row.summary) << row.name;
+    ASSERT_EQ(found.earlier.size(), 1U) << row.name;
+    EXPECT_EQ(found.earlier[0].cause.text, "m3 has stopped.") << row.name;
+  }
 }
 
-TEST(Explain, DoesNotOfferAnEndedCauseForProblemsThatItHasNotCaused) {
+TEST(Explain, IncludesAllOfTheMinuteThatWasTyped) {
   QuietPast quiet;
-  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(6), minutes(5));
-  quiet.add(minutes(9), "alert_pending", "etcdHighNumberOfFailedGRPCRequests", "Locks fail.");
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
-  quiet.set(Metric::kErrorRatio, "", minutes(9), 0.22);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("Locks fail")) << "they have outlasted it";
-  auto past = quiet.past();
-  past.events.push_back({.at = past.at - minutes(1),
-                         .type = "leases_expired",
-                         .severity = model::Severity::kWarning,
-                         .text = "30 leases expired."});
-  EXPECT_THAT(explain(past).summary, HasSubstr("latest problem: 30 leases expired"));
+  quiet.restart(seconds(-40));
+  EXPECT_EQ(explain(quiet.past()).summary, "m3 is down. Most likely cause: m3 has stopped.");
+  quiet.past().at += seconds(10);
+  EXPECT_EQ(explain(quiet.past()).summary, "No problem was recorded at this time.");
 }
 
-TEST(Explain, SaysWhenAProblemWasIfThatIsNotTheTimeInQuestion) {
+TEST(Explain, ListsTheWorstProblemFirstAndEachProblemOnce) {
   QuietPast quiet;
-  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(12), minutes(11));
-  quiet.add(minutes(7), "alert_pending", "etcdHighNumberOfFailedGRPCRequests", "Requests fail.");
-  quiet.set(Metric::kErrorRatio, "", minutes(7), 0.22);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (began 7 min earlier): "));
-  auto later = quiet.past();
-  later.events.push_back({.at = later.at - minutes(2),
-                          .type = "alert_firing",
-                          .subject = "etcdHighNumberOfFailedGRPCRequests"});
-  EXPECT_THAT(explain(later).summary, HasSubstr("latest problem")) << "once its alert has fired";
-  EXPECT_THAT(explain(later).summary, HasSubstr("fail. At the peak, 22 % of the cluster's"));
-  quiet.set(Metric::kErrorRatio, "", minutes(5), 0);
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("latest problem (ended 5 min "));
-  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", minutes(-1));
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("root cause (found 1 min later): "));
+  quiet.problem("BackupAge", "", "The backup is old.", std::chrono::hours(50));
+  quiet.problem("MemberUnreachable", "m3", "m3 is down.", minutes(9));
+  quiet.problem("NoLeader", "", "prod has no leader.", seconds(50));
+  quiet.problem("QuorumLost", "", "prod is down.", seconds(52));
+  std::vector<std::string> texts;
+  for (const auto& problem : explain(quiet.past()).problems) texts.push_back(problem.text);
+  EXPECT_THAT(texts, testing::ElementsAre("prod is down.", "m3 is down.", "The backup is old."));
 }
 
 TEST(Explain, DoesNotBeginWithAFirstGuessThatWasCorrected) {
   QuietPast quiet;
-  quiet.record(CauseKind::kCpu, "m1 lacks CPU.", seconds(20), seconds(-20)).diagnosis.certainty =
-      model::Certainty::kPossible;
-  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(-21));
+  const auto id = quiet.problem("HighLatency", "m1", "Reads are slow.", seconds(20)).alert_id;
+  auto& guess = quiet.record(CauseKind::kCpu, "m1 lacks CPU.", seconds(20), seconds(-20));
+  guess.diagnosis.certainty = model::Certainty::kPossible;
+  guess.alerts = {id};
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(-21)).alerts = {id};
   const auto found = explain(quiet.past());
-  EXPECT_EQ(found.summary, "Most likely root cause: the disk of m1 is slow.");
+  EXPECT_EQ(found.summary, "Reads are slow. Most likely cause: the disk of m1 is slow.");
   EXPECT_EQ(found.occurrences.at(0).text,
             "possible cause: m1 lacks CPU (a first guess that was corrected later)");
-}
-
-TEST(Explain, PrefersTheCauseOfTheWorstProblem) {
-  QuietPast quiet;
-  quiet.record(CauseKind::kDatabase, "Live keys fill it.", std::chrono::hours(50)).severity =
-      model::Severity::kWarning;
-  quiet.record(CauseKind::kMemberDown, "m2 has stopped.", minutes(9));
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m2 has stopped"));
-  quiet.past().causes.front().severity = model::Severity::kCritical;
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("live keys fill it"));
-  quiet.past().causes.front().severity = model::Severity::kWarning;
-  quiet.record(CauseKind::kMemberDown, "m3 stopped too.", minutes(5)).severity =
-      model::Severity::kCritical;
-  EXPECT_THAT(explain(quiet.past()).summary, HasSubstr("m3 stopped too"));
 }
 
 TEST(Explain, ListsACauseThatComesAndGoesOnce) {
   QuietPast quiet;
   for (const int before : {50, 20, 12, 4})
-    quiet.record(CauseKind::kNetwork, "A link is slow.", minutes(before), minutes(before - 2));
+    quiet.record(CauseKind::kNetwork, before == 12 ? "In other words." : "A link is slow.",
+                 minutes(before), minutes(before - 2));
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 1U);
   EXPECT_EQ(found.occurrences[0].text, "diagnosed: a link is slow (3 times, now ended)");
@@ -430,7 +398,8 @@ TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
                minutes(8));
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.summary,
-            "No cause was diagnosed. What changed most: writes rose to 610 a second. Most go to "
+            "No problem was recorded at this time. What changed most: writes rose to 610 a second. "
+            "Most go to "
             "widgets (ended within 12 min).");
   EXPECT_FALSE(first_ranked(found).certainty);
   EXPECT_EQ(largest_changes(quiet.past(), kAsked - minutes(9)).at(0).text,

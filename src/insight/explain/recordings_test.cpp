@@ -123,7 +123,7 @@ TEST_P(RecordedIncident, ListsWhatChangedWithoutConcludingACause) {
       listed.emplace_back(name_of(occurrence.cause));
     }
     SCOPED_TRACE(all);
-    EXPECT_THAT(found.summary, testing::StartsWith("No cause was diagnosed."));
+    EXPECT_THAT(found.summary, testing::StartsWith("No problem was recorded at this time."));
     const bool is_found =
         std::ranges::any_of(GetParam().causes, [&listed](const std::string& cause) {
           return std::ranges::find(listed, cause) != listed.end();

@@ -211,6 +211,14 @@ std::vector<TimelineEntry> make_timeline(const Incident& incident, const Inciden
   return timeline.take();
 }
 
+std::vector<TimelineEntry> handling_of(const Incident& incident,
+                                       const std::vector<store::Attempt>& attempts) {
+  Timeline timeline(incident);
+  timeline.add_notifications(attempts);
+  timeline.add_notes();
+  return timeline.take();
+}
+
 std::vector<FirstNotice> first_notices(const Incident& incident,
                                        const std::vector<store::Attempt>& attempts) {
   std::map<std::string_view, WallTime> first;

@@ -1,4 +1,5 @@
-// insight/incident/timeline.hpp: what happened in an incident, in the order of time.
+// insight/incident/timeline.hpp: the log of an incident, which the API returns as `timeline`.
+// People read facts.hpp.
 #pragma once
 
 #include <cstdint>
@@ -50,6 +51,10 @@ std::vector<std::string> timeline_events();
 
 /// The oldest entry first. Pure.
 std::vector<TimelineEntry> make_timeline(const model::Incident& incident, const IncidentLogs& logs);
+
+/// Only the notifications, acknowledgements and notes.
+std::vector<TimelineEntry> handling_of(const model::Incident& incident,
+                                       const std::vector<store::Attempt>& attempts);
 
 /// Channels in the order in which they were first notified.
 struct FirstNotice {

@@ -1,14 +1,15 @@
-// The causes that were diagnosed around a time, with events and unusual values.
+// The problems at a time with their causes, what changed, and earlier problems.
 import { address } from "../address";
 import { query } from "../data/client";
 import { useResource } from "../data/page";
-import type { Explanation as Answer, ExplainedFinding } from "../data/types";
-import { moment, parse } from "../text/time";
+import type { Explanation as Answer, ExplainedFinding, ExplainedProblem } from "../data/types";
+import { causeLabel } from "../text/incident";
+import { moment, parse, since as toTheMinute } from "../text/time";
 import { Block } from "./block";
 import { Link } from "./link";
 import { Moment } from "./moment";
 import { Prose } from "./prose";
-import { Sign } from "./sign";
+import { Sign, toneOf } from "./sign";
 
 const HALF_HOUR = 1_800_000;
 
@@ -19,13 +20,12 @@ function chartsOf(cluster: string, { at }: ExplainedFinding): string {
 }
 
 function Finding({ cluster, finding, now }: { cluster: string; finding: ExplainedFinding; now: number }) {
-  const isCause = Boolean(finding.certainty);
   return (
     <li>
-      <Moment at={finding.at} now={now} />
-      <Sign tone={isCause && !finding.ended_at ? "warn" : "info"} />
+      <Moment at={finding.at} now={now} text={finding.is_to_the_minute ? toTheMinute : moment} />
+      <Sign tone="info" />
       <span>
-        {isCause ? <b>{finding.text}</b> : finding.text}
+        {finding.text}
         {finding.kind === "metric" && (
           <>
             {" "}
@@ -38,6 +38,37 @@ function Finding({ cluster, finding, now }: { cluster: string; finding: Explaine
     </li>
   );
 }
+
+interface ProblemsProps {
+  title: string;
+  problems: readonly ExplainedProblem[];
+  now: number;
+  /** What follows the text of a problem. */
+  more: (problem: ExplainedProblem) => string;
+}
+
+function Problems({ title, problems, now, more }: ProblemsProps) {
+  if (problems.length === 0) return null;
+  return (
+    <>
+      <h3>{title}</h3>
+      <ol className="tape">
+        {problems.map((problem) => (
+          <li key={`${problem.since} ${problem.rule} ${problem.subject}`}>
+            <Moment at={problem.since} now={now} />
+            <Sign tone={toneOf(problem.severity)} />
+            <span>
+              {problem.text} <span className="muted">{more(problem)}</span>
+            </span>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+const causeText = ({ cause }: ExplainedProblem) =>
+  cause ? `${causeLabel(cause)}: ${cause.text}` : "The cause is not known.";
 
 interface Props {
   cluster: string;
@@ -57,16 +88,26 @@ export function Explanation({ cluster, at, now }: Props) {
         </small>
       </h2>
       <Block of={answer}>
-        {({ summary, findings, missing, history_since: since }) => (
+        {({ summary, problems = [], earlier = [], findings, missing, history_since: since }) => (
           <>
             <p className="summary">{summary}</p>
-            {findings.length > 0 && (
-              <ol className="tape">
-                {findings.map((finding) => (
-                  <Finding key={finding.rank} {...{ cluster, finding, now }} />
-                ))}
-              </ol>
+            <Problems title="Other problems at that time" problems={problems.slice(1)} now={now} more={causeText} />
+            {findings.some((finding) => !finding.of_problem) && (
+              <>
+                <h3>What changed</h3>
+                <ol className="tape">
+                  {findings.map(
+                    (finding) => !finding.of_problem && <Finding key={finding.rank} {...{ cluster, finding, now }} />,
+                  )}
+                </ol>
+              </>
             )}
+            <Problems
+              title="Earlier problems"
+              problems={earlier}
+              now={now}
+              more={({ until }) => `(until ${moment(parse(until) ?? now, now)})`}
+            />
             {missing && (
               <p className="note">
                 <Prose text={missing} />

@@ -67,7 +67,7 @@ export type Incidents = Schemas["Incidents"];
 export type IncidentStory = Omit<Schemas["IncidentStory"], "alerts"> & { alerts: Alert[] };
 export type IncidentEvidence = Schemas["IncidentEvidence"];
 export type IncidentChart = Schemas["IncidentChart"];
-export type TimelineEntry = Schemas["TimelineEntry"];
+export type IncidentFact = Schemas["IncidentFact"];
 
 // The kinds and actions grow with the monitor, so they are texts here.
 export type RepairStep = Omit<Schemas["RepairStep"], "action"> & { action: string };
@@ -84,6 +84,7 @@ export type Backups = Schemas["Backups"];
 export type ChangeLog = Schemas["ChangeLog"];
 export type Deletions = Schemas["Deletions"];
 export type BackupRecord = Schemas["BackupRecord"];
+export type ExplainedProblem = Schemas["ExplainedProblem"];
 export type Explanation = Schemas["Explanation"];
 export type ExplainedFinding = Schemas["ExplainedFinding"];
 export type ExplainedLog = Schemas["ExplainedLog"];

@@ -1,36 +1,60 @@
 import { expect, test } from "vitest";
-import type { TimelineEntry } from "../data/types";
-import { leftOutOnPaper, tasksOf, toneOfEntry, turningMarks } from "./timeline";
+import type { IncidentFact } from "../data/types";
+import { clock, minute } from "../text/time";
+import { endText, factsOf, leftOutOnPaper, tasksOf, toneOfFact, turningMarks } from "./timeline";
 
-const entry = (kind: TimelineEntry["kind"], text = "", by: string | null = null): TimelineEntry => ({
-  at: "2026-12-22T00:48:07Z",
+const SINCE = "2026-12-22T12:08:07Z";
+const UNTIL = "2026-12-22T12:10:30Z";
+
+const fact = (kind: IncidentFact["kind"], more: Partial<IncidentFact> = {}): IncidentFact => ({
+  since: SINCE,
+  until: null,
+  end: "none",
+  is_to_the_minute: false,
   kind,
   severity: "critical",
-  text,
-  by,
-  of_other_incident: false,
+  text: "",
+  by: null,
+  ...more,
+});
+const ended = { end: "ended", until: UNTIL } as const;
+
+test("what people wrote has no sign", () => {
+  expect(toneOfFact(fact("impact"))).toBe("crit");
+  expect(toneOfFact(fact("note", { by: "ann" }))).toBeNull();
 });
 
-test("only recoveries and ends are green, and what people wrote has no sign", () => {
-  expect(toneOfEntry(entry("impact"))).toBe("crit");
-  expect(toneOfEntry(entry("recovery"))).toBe("ok");
-  expect(toneOfEntry(entry("note", "on it", "ann"))).toBeNull();
-});
+test.each([
+  [{}, ""],
+  [{ end: "ongoing" }, "ongoing"],
+  [{ end: "unknown" }, "end not recorded"],
+  [ended, `until ${clock(Date.parse(UNTIL))}`],
+  [{ ...ended, is_to_the_minute: true }, `until ${minute(Date.parse(UNTIL))}`],
+  [{ end: "ended", until: "2026-12-22T12:08:40Z", is_to_the_minute: true }, ""],
+] as const)("the end of %j", (more, text) => expect(endText(fact("event", more), Date.parse(SINCE))).toBe(text));
 
-test("a long timeline keeps turning points and people on paper", () => {
-  const short = [entry("impact"), entry("event")];
+test("a long timeline keeps problems and people on paper", () => {
+  const short = [fact("impact"), fact("event")];
   expect(leftOutOnPaper(short).size).toBe(0);
-  const long = [...short, ...Array.from({ length: 20 }, () => entry("event")), entry("note", "x", "ann"), entry("end")];
+  const long = [...short, ...Array.from({ length: 20 }, () => fact("event")), fact("note"), fact("problem")];
   expect(leftOutOnPaper(long).size).toBe(21);
 });
 
-test("charts show the turning points", () => {
-  expect(turningMarks([entry("event"), entry("impact", "Quorum is lost.")]).map((mark) => mark.text)).toEqual([
-    "Quorum is lost",
+test("charts show the end of the problem only when all of it is over", () => {
+  const texts = (...facts: IncidentFact[]) => turningMarks(facts).map((mark) => mark.text);
+  expect(texts(fact("event"))).toEqual([]);
+  expect(texts(fact("impact", ended))).toEqual(["Problem began", "Problem ended"]);
+  expect(texts(fact("impact", ended), fact("impact", { end: "ongoing" }))).toEqual(["Problem began"]);
+});
+
+test("the timeline of an older monitor stands in for its facts", () => {
+  const entry = { at: SINCE, kind: "alert", severity: "info", text: "a", by: null, of_other_incident: false } as const;
+  expect(factsOf({ timeline: [entry, { ...entry, of_other_incident: true }] })).toEqual([
+    fact("event", { severity: "info", text: "a" }),
   ]);
 });
 
 test("notes that begin with to do are tasks", () => {
-  const notes = [entry("note", "To do: a disk of its own", "ben"), entry("note", "Done.", "ben")];
-  expect(tasksOf({ timeline: notes }).map((task) => task.text)).toEqual(["A disk of its own"]);
+  const notes = ["To do: a disk of its own", "Done."].map((text) => fact("note", { text, by: "ben" }));
+  expect(tasksOf(notes).map((task) => task.text)).toEqual(["A disk of its own"]);
 });

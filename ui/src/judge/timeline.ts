@@ -1,40 +1,62 @@
-// The timeline of an incident: what its entries look like, and which of them fit on paper.
-import type { IncidentStory, TimelineEntry } from "../data/types";
-import { parse } from "../text/time";
+// The timeline of an incident: what its facts look like, and which of them fit on paper.
+import type { IncidentFact, IncidentStory } from "../data/types";
+import { clock, minute, moment, parse, sameDay, since } from "../text/time";
 import type { Mark } from "./events";
 import type { Tone } from "./member";
 
-const SEVERITIES: Record<TimelineEntry["severity"], Tone> = { info: "info", warning: "warn", critical: "crit" };
+const SEVERITIES: Record<IncidentFact["severity"], Tone> = { info: "info", warning: "warn", critical: "crit" };
+
+/** The active monitor of a fleet may be a release without facts. Then each entry of its timeline is one. */
+export const factsOf = ({ facts, timeline }: Pick<IncidentStory, "timeline"> & { facts?: IncidentFact[] }) =>
+  facts ??
+  timeline
+    .filter((entry) => !entry.of_other_incident)
+    .map(
+      ({ at, kind, severity, text, by }): IncidentFact => ({
+        ...{ since: at, until: null, end: "none", is_to_the_minute: false, severity, text, by },
+        kind: kind === "alert" || kind === "recovery" || kind === "end" ? "event" : kind,
+      }),
+    );
 
 /** Null: a person wrote it. */
-export function toneOfEntry({ kind, severity, by }: TimelineEntry): Tone | null {
-  if (by !== null) return null;
-  return kind === "recovery" || kind === "end" ? "ok" : SEVERITIES[severity];
-}
+export const toneOfFact = ({ severity, by }: IncidentFact): Tone | null => (by === null ? SEVERITIES[severity] : null);
 
-export const isTurningPoint = ({ kind }: TimelineEntry) => kind === "impact" || kind === "recovery";
+/** "until 03:14:09", "ongoing"; empty: it happened at one moment. `day`: times on other days have their date. */
+export function endText(fact: IncidentFact, day: number): string {
+  if (fact.end === "ongoing") return "ongoing";
+  if (fact.end === "unknown") return "end not recorded";
+  const [from, until] = [parse(fact.since), parse(fact.until)];
+  if (from === undefined || until === undefined) return "";
+  const [ofDay, withDay] = fact.is_to_the_minute ? [minute, since] : [clock, moment];
+  if (!sameDay(from, until)) return `until ${withDay(until, day)}`;
+  return ofDay(until) === ofDay(from) ? "" : `until ${ofDay(until)}`;
+}
 
 const ON_PAPER = 14;
 
-/** Entries that a long timeline leaves out on paper: neither turning points, nor written by people. */
-export function leftOutOnPaper(timeline: readonly TimelineEntry[]): ReadonlySet<TimelineEntry> {
-  if (timeline.length <= ON_PAPER) return new Set();
-  return new Set(timeline.filter((entry) => !isTurningPoint(entry) && entry.by === null && entry.kind !== "end"));
-}
+/** A long timeline leaves out events and notifications on paper. */
+export const leftOutOnPaper = (facts: readonly IncidentFact[]): ReadonlySet<IncidentFact> =>
+  new Set(facts.length <= ON_PAPER ? [] : facts.filter(({ kind }) => kind === "event" || kind === "notification"));
 
-/** Lines through all charts. */
-export function turningMarks(timeline: readonly TimelineEntry[]): Mark[] {
-  return timeline.filter(isTurningPoint).map((entry) => ({
-    at: parse(entry.at) ?? 0,
-    text: entry.text.replace(/\.$/, ""),
-    tone: entry.kind === "recovery" ? "" : SEVERITIES[entry.severity] === "crit" ? "crit" : "warn",
-  }));
+/** Lines through all charts: when the problem of the headline began and ended. */
+export function turningMarks(facts: readonly IncidentFact[]): Mark[] {
+  const impacts = facts.filter(({ kind }) => kind === "impact");
+  const [first] = impacts;
+  if (!first) return [];
+  const tone = first.severity === "critical" ? "crit" : "warn";
+  const began: Mark = { at: parse(first.since) ?? 0, text: "Problem began", tone };
+  const ends = impacts.flatMap(({ until }) => parse(until) ?? []);
+  return ends.length < impacts.length ? [began] : [began, { at: Math.max(...ends), text: "Problem ended", tone: "" }];
 }
 
 const TO_DO = /^to[- ]?do:?\s*/i;
 
 /** Notes that begin with "To do:". */
-export const tasksOf = ({ timeline }: Pick<IncidentStory, "timeline">) =>
-  timeline
-    .filter((entry) => entry.kind === "note" && TO_DO.test(entry.text))
-    .map(({ at, by, text }) => ({ at, by, text: text.replace(TO_DO, "").replace(/^./u, (c) => c.toUpperCase()) }));
+export const tasksOf = (facts: readonly IncidentFact[]) =>
+  facts
+    .filter((fact) => fact.kind === "note" && TO_DO.test(fact.text))
+    .map(({ since: at, by, text }) => ({
+      at,
+      by,
+      text: text.replace(TO_DO, "").replace(/^./u, (c) => c.toUpperCase()),
+    }));

@@ -15,7 +15,7 @@ import { MINUTE, useConnection, useNow } from "../data/page";
 import type { IncidentStory } from "../data/types";
 import { outOfDate, unknown } from "../judge/headline";
 import { matchersOf } from "../judge/silence";
-import { tasksOf, turningMarks } from "../judge/timeline";
+import { factsOf, tasksOf, turningMarks } from "../judge/timeline";
 import { firstLine } from "../text/incident";
 import { sentence } from "../text/sentence";
 import { parse, zone } from "../text/time";
@@ -52,7 +52,7 @@ function NotRead({ problem }: { problem: Error | undefined }) {
 }
 
 function End({ story }: { story: IncidentStory }) {
-  const tasks = useMemo(() => tasksOf(story), [story]);
+  const tasks = useMemo(() => tasksOf(factsOf(story)), [story]);
   return (
     <div>
       <h2>Resolution</h2>
@@ -90,7 +90,7 @@ function Incident({ story }: { story: IncidentStory }) {
   const finding = rule === undefined ? undefined : { check: rule, member_id_hex: member ?? null };
   const firing = story.alerts.filter((alert) => alert.state === "firing");
   const [silencing, setSilencing] = useState(false);
-  const marks = useMemo(() => turningMarks(story.timeline), [story.timeline]);
+  const marks = useMemo(() => turningMarks(factsOf(story)), [story]);
   usePageTitle(firstLine(story, now));
   return (
     <div className={hasEnded ? "incident ended" : "incident"}>

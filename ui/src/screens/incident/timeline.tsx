@@ -11,13 +11,13 @@ import { Sign, toneOf } from "../../components/sign";
 import { change } from "../../data/client";
 import { resources } from "../../data/page";
 import { useRights } from "../../data/rights";
-import type { IncidentStory, TimelineEntry } from "../../data/types";
-import { isTurningPoint, leftOutOnPaper, toneOfEntry } from "../../judge/timeline";
-import { parse } from "../../text/time";
+import type { IncidentFact, IncidentStory } from "../../data/types";
+import { endText, factsOf, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
+import { moment, parse, since } from "../../text/time";
 import { count } from "../../text/units";
 
-function Words({ entry }: { entry: TimelineEntry }) {
-  if (isTurningPoint(entry)) return <b>{entry.text}</b>;
+function Words({ entry }: { entry: IncidentFact }) {
+  if (entry.kind === "impact") return <b>{entry.text}</b>;
   if (entry.by === null) return <Prose text={entry.text} />;
   const quote = entry.text && `“${entry.text}”`;
   return (
@@ -106,11 +106,8 @@ export function Timeline({ story }: { story: IncidentStory }) {
   // On the day of its start, times have seconds.
   const started = parse(story.started_at) ?? 0;
   const [withAlerts, setWithAlerts] = useState(false);
-  const [withOthers, setWithOthers] = useState(false);
-  const own = story.timeline.filter((entry) => !entry.of_other_incident);
-  const others = story.timeline.length - own.length;
-  const shown = withOthers ? story.timeline : own;
-  const minor = leftOutOnPaper(shown);
+  const facts = factsOf(story);
+  const minor = leftOutOnPaper(facts);
   return (
     <section className="timeline">
       <div className="head">
@@ -123,25 +120,21 @@ export function Timeline({ story }: { story: IncidentStory }) {
       </div>
       {withAlerts && <AlertList story={story} />}
       <ol className="tape">
-        {shown.map((entry, index) => {
-          const tone = toneOfEntry(entry);
+        {facts.map((entry, index) => {
+          const tone = toneOfFact(entry);
+          const end = endText(entry, started);
           return (
-            <li key={`${entry.at} ${entry.kind} ${index}`} className={minor.has(entry) ? "minor" : undefined}>
-              <Moment at={entry.at} now={started} />
+            <li key={`${entry.since} ${entry.kind} ${index}`} className={minor.has(entry) ? "minor" : undefined}>
+              <Moment at={entry.since} now={started} text={entry.is_to_the_minute ? since : moment} />
               {tone === null ? <span /> : <Sign tone={tone} />}
               <span>
-                <Words entry={entry} />
+                <Words entry={entry} /> {end && <span className="muted unbroken">({end})</span>}
               </span>
             </li>
           );
         })}
         {minor.size > 0 && <li className="on-paper">{minor.size} more in the dashboard</li>}
       </ol>
-      {others > 0 && (
-        <Fold open={withOthers} onToggle={() => setWithOthers(!withOthers)}>
-          {count(others, "event")} of other incidents
-        </Fold>
-      )}
       <NoteForm story={story} />
     </section>
   );

@@ -54,7 +54,7 @@ export function Times({ story }: { story: IncidentStory }) {
       <Step name="Alert sent" began={began} after={story.notified_after_seconds} note={story.notified.join(", ")} />
       <Step name="Acknowledged" began={began} after={story.acknowledged_after_seconds} note={acknowledgement?.by} />
       <Step
-        name={impact === null ? "Recovered" : "Impact ended"}
+        name="Problem ended"
         began={began}
         after={story.recovered_after_seconds}
         otherwise="unknown"

@@ -1,0 +1,27 @@
+// insight/incident/failures.hpp: when requests failed, according to the history of metrics. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/clock.hpp"
+#include "store/history/history.hpp"
+
+namespace etcdmon::insight {
+
+/// Requests may fail before an alert fires, after it is resolved, or without one.
+struct FailedRequests {
+  WallTime since{};
+  std::optional<WallTime> until{};  ///< nullopt: they still fail
+  double highest_share = 0;         ///< of one interval, from 0 to 1
+  Duration interval{0};             ///< of the values, and so the precision of the times
+
+  /// "Up to 59 % of the requests fail, measured over 10 s."
+  std::string text() const;
+};
+
+/// `ratios` has the error ratio of the cluster. The oldest first.
+std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios, WallTime now);
+
+}  // namespace etcdmon::insight
