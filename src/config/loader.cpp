@@ -315,6 +315,13 @@ void Loader::apply_binding(const Binding& binding, const std::string& value, boo
   void* owner = nullptr;
   std::string path;
   if (!resolve(binding, owner, path)) return;
+  // A service may be given a copy of a secret whose configured file only root can read.
+  const auto is_replaced_file = [&path](const Issue& issue) {
+    const auto denied = std::make_error_code(std::errc::permission_denied).message();
+    return issue.path == path + "_file" && issue.message.find(denied) != std::string::npos;
+  };
+  if (field.secret && std::erase_if(issues_, is_replaced_file) > 0 && issues_.empty())
+    invalid_sections_.clear();
   if (binding.reads_file) {
     store_secret_file(field, owner, Node::plain(value), path);
   } else if (field.shape == Shape::kValues) {

@@ -33,6 +33,10 @@ Outcome load(const Layers& layers) {
   Outcome outcome;
   Loader loader(outcome.options, [&layers](const std::string& path) -> Result<std::string> {
     const auto it = layers.files.find(path);
+    if (path == "private") {
+      return Error{ErrorCode::kPermissionDenied,
+                   std::make_error_code(std::errc::permission_denied).message()};
+    }
     if (it == layers.files.end()) return Error{ErrorCode::kNotFound, "cannot read " + path};
     return it->second;
   });
@@ -232,6 +236,15 @@ TEST(Loader, ReadsSecretsFromFiles) {
   EXPECT_THAT(load(Layers{.yaml = "token_file: empty\n", .files = files}).issues,
               ElementsAre("c.yaml:1: token_file: the file empty is empty"));
   EXPECT_THAT(load(Layers{.yaml = "token_file:\n"}).issues, ElementsAre(HasSubstr("has no value")));
+}
+
+TEST(Loader, AVariableReplacesASecretFileThatMayNotBeRead) {
+  Layers layers{.yaml = "server: {addresses: [h:1]}\ntoken_file: private\n",
+                .files = {{"copy", "abc"}}};
+  EXPECT_THAT(load(layers).issues, ElementsAre(HasSubstr("token_file")));
+  layers.environment = {{"ETCD_MONITOR_TOKEN_FILE", "copy"}};
+  EXPECT_THAT(load(layers).issues, IsEmpty());
+  EXPECT_EQ(load(layers).options.token.reveal(), "abc");
 }
 
 TEST(Loader, ChecksOfSeveralFieldsHaveFileAndLine) {
