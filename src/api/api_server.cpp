@@ -38,6 +38,7 @@
 #include "api/past/report.hpp"
 #include "api/push/formats.hpp"
 #include "api/rest/rest_api.hpp"
+#include "api/rest/setup.hpp"
 #include "api/stream/event_stream.hpp"
 #include "net/http_server.hpp"
 #include "store/history/history_store.hpp"
@@ -153,6 +154,7 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   alertmanager.add_to(router);
   add_what_if(router, server.parts_.views);
   add_configuration(router, server.parts_.configuration);
+  add_setup(router, server.parts_.setup, server.parts_.views);
   add_monitors(router, server.parts_.views, server.parts_.fleet);
   objectives.add_to(router);
   report.add_to(router);

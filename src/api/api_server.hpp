@@ -51,6 +51,7 @@ class RepairService;
 class ReportService;
 class RestApi;
 class RuleSource;
+class SetupService;
 class TrendSource;
 
 /// What learns from the past of the clusters.
@@ -79,6 +80,7 @@ struct ApiServerParts {
   MaintenanceService& maintenance;
   BackupService& backups;
   const DeletionSource& deletions;
+  SetupService& setup;
   InsightServices insight;
   const ConnectionSource& connections;  ///< for reading keys
   store::StateStore& state;             ///< for users, tokens and the audit log

@@ -4,6 +4,7 @@
 #include <array>
 #include <cctype>
 #include <iterator>
+#include <map>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,8 @@
 #include "app/distribution_defaults.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/named_files.hpp"
+#include "base/digest.hpp"
+#include "config/yaml.hpp"
 
 namespace etcdmon::app {
 
@@ -84,6 +87,7 @@ void apply_file(const LoadRequest& request, Loaded& loaded, config::Loader& load
   if (text) {
     loader.apply_yaml(*text, path);
     loaded.files.push_back(path);
+    loaded.config_file = path;
     return;
   }
   if (asked_by.empty() && text.error().code == ErrorCode::kNotFound) return;
@@ -179,20 +183,30 @@ std::vector<std::string> unmet_conditions(const Settings& settings) {
   return warnings;
 }
 
+using FileContents = std::map<std::string, std::string>;
+
+std::vector<ConfigDigest> digests_of(const Loaded& loaded, const FileContents& contents) {
+  std::vector<ConfigDigest> digests;
+  const auto main = contents.find(loaded.config_file);
+  if (main == contents.end() || main->first == "/dev/null") return digests;
+  const auto root = config::parse_yaml(main->second);
+  digests.push_back({{}, sha256_hex(root ? config::to_json(*root) : main->second)});
+  if (!root) return digests;
+  for (const auto& section : root->children)
+    digests.push_back({section.key, sha256_hex(section.key + config::to_json(section))});
+  for (const auto& path : loaded.files) {
+    if (const auto file = contents.find(path); file != contents.end() && file != main)
+      digests.push_back({path, sha256_hex("file " + file->second)});
+  }
+  return digests;
+}
+
 template <class T>
 void append(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
 
-}  // namespace
-
-std::vector<config::FlagSpec> settings_flags() {
-  auto flags = config::flags_of(Settings::schema());
-  append(flags, general_flags());
-  return flags;
-}
-
-Loaded load_settings(const LoadRequest& request) {
+Loaded load_from(const LoadRequest& request) {
   Loaded loaded;
   loaded.flags = config::parse_flags(settings_flags(), request.arguments);
   auto flags = loaded.flags.values;
@@ -218,6 +232,27 @@ Loaded load_settings(const LoadRequest& request) {
   append(loaded.warnings, fleet_warnings(loaded.settings));
   read_rule_files(request, loaded);
   append(loaded.warnings, unmet_conditions(loaded.settings));
+  return loaded;
+}
+
+}  // namespace
+
+std::vector<config::FlagSpec> settings_flags() {
+  auto flags = config::flags_of(Settings::schema());
+  append(flags, general_flags());
+  return flags;
+}
+
+Loaded load_settings(const LoadRequest& request) {
+  FileContents contents;
+  auto recording = request;
+  recording.read_file = [&request, &contents](const std::string& path) {
+    auto text = request.read_file(path);
+    if (text) contents[path] = *text;
+    return text;
+  };
+  auto loaded = load_from(recording);
+  loaded.digests = digests_of(loaded, contents);
   return loaded;
 }
 

@@ -16,6 +16,7 @@
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/daemon/repairs.hpp"
 #include "app/daemon/settings_changes.hpp"
+#include "app/daemon/setup.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
@@ -50,10 +51,11 @@ std::vector<alert::Finding> findings_about(const store::HistoryRecorder::Loss& l
 
 }  // namespace
 
-Daemon::Daemon(Loop& loop, Settings settings, const Logger& logger,
+Daemon::Daemon(Loop& loop, const Loaded& loaded, const Logger& logger,
                std::shared_ptr<const alert::Invocations> invocations)
     : loop_(loop),
-      settings_(std::move(settings)),
+      settings_(loaded.settings),
+      digests_(loaded.digests),
       invocations_(std::move(invocations)),
       logger_(logger),
       lifecycle_(logger),
@@ -336,6 +338,12 @@ void Daemon::watch_isolation() {
 }
 
 Result<void> Daemon::start_api(api::StandbyClients clients) {
+  setup_ = std::make_unique<SetupCheck>(SetupCheck::Parts{.settings = settings_,
+                                                          .digests = digests_,
+                                                          .config_file = invocations_->config_file,
+                                                          .access = *access_,
+                                                          .views = *clusters_,
+                                                          .resolver = clusters_->resolver()});
   api_ = std::make_unique<api::ApiServer>(
       api::ApiServerParts{.executor = loop_.get_executor(),
                           .logger = logger_,
@@ -351,6 +359,7 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                           .maintenance = *workers_.maintenances,
                           .backups = *workers_.backups,
                           .deletions = workers_.deletions->tracker(),
+                          .setup = *setup_,
                           .insight = insight_->services(),
                           .connections = *access_,
                           .state = state_->store(),
@@ -399,7 +408,8 @@ Task<> Daemon::remove_cluster(std::string name) {
   co_await insight_->remove(name);
 }
 
-Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
+Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings,
+                                                      std::vector<ConfigDigest> digests) {
   auto changes = compare(settings_, settings);
   if (!changes.need_restart.empty()) {
     co_return Error{ErrorCode::kFailedPrecondition,
@@ -423,6 +433,7 @@ Task<Result<std::vector<std::string>>> Daemon::reload(Settings settings) {
 
   for (const auto& name : changes.removed) co_await remove_cluster(name);
   settings_ = std::move(settings);
+  digests_ = std::move(digests);
   notifications_->set_cluster_of_test_messages(settings_.clusters.front().name);
   if (auto* const fleet = state_->fleet())
     fleet->reload(monitor_facts(settings_), settings_.storage.postgres.password);

@@ -11,7 +11,7 @@
 #include "app/cluster_monitor.hpp"
 #include "app/daemon/event_publisher.hpp"
 #include "app/lifecycle.hpp"
-#include "app/settings.hpp"
+#include "app/load_settings.hpp"
 #include "base/metrics.hpp"
 #include "net/outbound_transport.hpp"
 #include "store/fleet/ownership.hpp"
@@ -43,6 +43,7 @@ class Insight;
 class MonitoredClusters;
 class Notifications;
 class Repairs;
+class SetupCheck;
 class StateDatabase;
 
 /// What a standby passes on when it becomes the active monitor.
@@ -58,7 +59,7 @@ struct TakeOver {
 // lint: allow(members): it owns one of each part, and only connects them
 class Daemon final : private EventPublisher {
  public:
-  Daemon(Loop& loop, Settings settings, const Logger& logger,
+  Daemon(Loop& loop, const Loaded& loaded, const Logger& logger,
          std::shared_ptr<const alert::Invocations> invocations);
   ~Daemon() override;
   Daemon(const Daemon&) = delete;
@@ -72,7 +73,8 @@ class Daemon final : private EventPublisher {
   /// and keep their state. Returns one line for each change.
   /// Errors: kFailedPrecondition if a changed option needs a restart, or if a cluster would be
   /// removed during its repair; nothing is applied then.
-  Task<Result<std::vector<std::string>>> reload(Settings settings);
+  Task<Result<std::vector<std::string>>> reload(Settings settings,
+                                                std::vector<ConfigDigest> digests);
 
   const Settings& settings() const { return settings_; }
   /// The address that the API listens on: "0.0.0.0:8080".
@@ -116,6 +118,7 @@ class Daemon final : private EventPublisher {
 
   Loop& loop_;
   Settings settings_;
+  std::vector<ConfigDigest> digests_;  ///< of `settings_`
   std::shared_ptr<const alert::Invocations> invocations_;
   Logger logger_;
   metrics::Registry registry_;
@@ -130,6 +133,7 @@ class Daemon final : private EventPublisher {
   Workers workers_;
   std::unique_ptr<Insight> insight_;
   std::unique_ptr<standby::IsolationWatch> isolation_;  ///< null: there is no fleet
+  std::unique_ptr<SetupCheck> setup_;
   std::unique_ptr<api::ApiServer> api_;
 };
 

@@ -83,7 +83,7 @@ struct Process {
         signals(l.get_executor(), os::kSigTerm, os::kSigInt),
         options(std::move(o)),
         logger(log),
-        daemon(l, options.loaded.settings, log, find_invocations(options)),
+        daemon(l, options.loaded, log, find_invocations(options)),
         lifecycle(log),
         scope(l.get_executor(), log, [](std::string_view) { std::abort(); }),
         standing_by(l.get_executor(), log, [](std::string_view) { std::abort(); }),
@@ -147,7 +147,7 @@ Task<> reload(Process& process) {
     process.logger.info("reloaded: restarting the standby with the new configuration");
     restart(process);
   }
-  const auto done = co_await process.daemon.reload(loaded->settings);
+  const auto done = co_await process.daemon.reload(loaded->settings, loaded->digests);
   if (!done) co_return refuse(process, done.error().message);
   for (const auto& line : *done) process.logger.info("reloaded", {{"change", line}});
   if (done->empty()) process.logger.info("reloaded: nothing has changed");

@@ -1,0 +1,70 @@
+#include "api/rest/setup.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "api/detail/json_body.hpp"
+#include "api/http/cluster_parameter.hpp"
+#include "api/http/json_writer.hpp"
+#include "api/http/parameters.hpp"
+
+namespace etcdmon::api {
+
+namespace {
+
+constexpr std::size_t kMaxDigests = 256;
+
+std::string_view backup_mode(const SetupFacts& facts) {
+  if (!facts.has_backup_location) return "off";
+  return facts.schedules_backups ? "scheduled" : "on_request";
+}
+
+net::Response compare_setup(const net::Request& request, const SetupFacts& facts) {
+  auto body = JsonBody::read(request);
+  if (!body) return refusal(request, body.error());
+  auto digests = body->texts("digests");
+  if (digests.size() > kMaxDigests)
+    body->fail(fmt::format("digests: must not have more than {} entries", kMaxDigests));
+  if (const auto error = body->error()) return refusal(request, *error);
+  std::erase_if(digests, [&facts](const std::string& one) { return facts.digests.contains(one); });
+  JsonWriter out;
+  out.begin_object().member_or_null("file", facts.file).member("different", digests);
+  out.member("pid", facts.pid).member("uses_proxy", facts.uses_proxy);
+  out.member("backups", backup_mode(facts)).member("verifies_backups", facts.verifies_backups);
+  return json_response(200, out.end_object().take());
+}
+
+Task<net::Response> test_permissions(const net::Request& request, const Caller& caller,
+                                     SetupService& service, const ViewSource& views) {
+  std::string cluster;
+  if (auto refused = choose_cluster(request, views, caller, cluster)) co_return *std::move(refused);
+  const auto features = co_await service.permissions(cluster);
+  if (!features) co_return refusal(request, features.error());
+  JsonWriter out;
+  out.begin_object().member("cluster", cluster).key("features").begin_array();
+  for (const auto& each : *features) {
+    out.begin_object().member("feature", each.feature).member("required", each.is_required);
+    out.member_or_null("user", each.user).member("allowed", each.is_allowed);
+    out.member_or_null("why", each.why).member_or_null("remedy", each.remedy).end_object();
+  }
+  co_return json_response(200, out.end_array().end_object().take());
+}
+
+}  // namespace
+
+void add_setup(HttpRouter& router, SetupService& service, const ViewSource& views) {
+  router.add({"POST", "/api/v1/setup", Access::monitor(auth::Action::kOperate),
+              "compare a configuration with the one in effect", HttpRouter::Changes::kNothingSaved},
+             [&service](const net::Request& request, const PathParameters&) {
+               return answered(compare_setup(request, service.facts()));
+             });
+  router.add(
+      {"POST", "/api/v1/cluster/permissions", Access::cluster(auth::Action::kOperate),
+       "test whether etcd allows what is configured", HttpRouter::Changes::kNothingSaved},
+      [&service, &views](const net::Request& request, const PathParameters&, const Caller& caller) {
+        return test_permissions(request, caller, service, views);
+      });
+}
+
+}  // namespace etcdmon::api

@@ -1,0 +1,203 @@
+#include "app/daemon/setup.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/daemon/cluster_access.hpp"
+#include "async/with_cleanup.hpp"
+#include "base/connection_fix.hpp"
+#include "base/shell_word.hpp"
+#include "bench/spec.hpp"
+#include "etcd/endpoint_connection.hpp"
+#include "etcd/permissions.hpp"
+#include "net/proxy_variable.hpp"
+#include "os/process.hpp"
+
+namespace etcdmon::app {
+
+namespace {
+
+using api::FeaturePermission;
+
+constexpr std::chrono::seconds kTestPermissionsWithin{8};
+// etcd rejects this revision after it has checked the permission, and before it scans anything.
+constexpr auto kUnreachedRevision = std::numeric_limits<std::int64_t>::max();
+
+// A copy, because a reload may replace the settings while etcd is asked.
+struct EnabledFeatures {
+  etcd::Credentials ordinary;
+  etcd::Credentials privileged;  ///< no user: the ordinary login is used for everything
+  bool backups = false;
+  bool repairs = false;
+  bool hash_checks = false;
+  bool key_usage = false;
+  bool key_browser = false;
+  bool benchmarks = false;
+};
+
+EnabledFeatures enabled_features(const Settings& settings, const ClusterSettings& cluster) {
+  return {
+      .ordinary = {cluster.user, cluster.password},
+      .privileged = {cluster.privileged.user, cluster.privileged.password},
+      .backups = settings.backup.is_configured(),
+      .repairs = repair::is_active(cluster.remediation.mode),
+      .hash_checks = settings.monitoring.hash_check_interval.count() > 0,
+      .key_usage = settings.key_usage.interval.count() > 0,
+      .key_browser = settings.api.keys,
+      .benchmarks = cluster.benchmark.interval.value_or(settings.benchmark.interval).count() > 0};
+}
+
+std::shared_ptr<etcd::TokenSource> tokens_for(const etcd::Credentials& login) {
+  return login.user.empty() ? nullptr : etcd::make_token_source(login);
+}
+
+// The first denied call decides, otherwise the first one without an answer.
+FeaturePermission judge_monitoring(const std::vector<etcd::Permission>& calls,
+                                   const std::string& user) {
+  using Answer = etcd::Permission::Verdict;
+  FeaturePermission result{.feature = "monitoring", .user = user, .is_allowed = true};
+  for (const auto& call : calls) {
+    if (!call.needed || call.verdict == Answer::kAllowed) continue;
+    const bool is_denied = call.verdict == Answer::kDenied;
+    if (!is_denied && !result.is_allowed) continue;
+    result.is_allowed = is_denied ? std::optional(false) : std::nullopt;
+    result.why = fmt::format("{}: {}", call.rpc, call.message);
+    result.remedy = connection_fix(call.message);
+    if (result.remedy.empty()) result.remedy = call.remedy;
+    if (is_denied) break;
+  }
+  return result;
+}
+
+// `remedy` is for a user who can log in.
+template <class T>
+FeaturePermission judge_call(const Result<T>& answer, const etcd::LoginToCheck& login,
+                             std::string remedy) {
+  FeaturePermission result{.user = login.user};
+  if (answer || answer.error().code == ErrorCode::kOutOfRange) {
+    result.is_allowed = true;
+    return result;
+  }
+  const auto failed_login = login.tokens ? etcd::last_login_error(*login.tokens) : std::nullopt;
+  result.why = failed_login.value_or(answer.error()).message;
+  const bool is_denied =
+      etcd::is_not_authorised(answer.error()) || etcd::is_unknown_user(answer.error());
+  const bool is_login_unanswered =
+      failed_login && (failed_login->cause != Cause::kNone || etcd::is_temporary(*failed_login));
+  if (!is_denied || is_login_unanswered) return result;
+  result.is_allowed = false;
+  result.remedy = failed_login ? fmt::format(
+                                     "Correct the name or the password of the user {} in "
+                                     "the configuration, and restart the monitor.",
+                                     login.user)
+                               : std::move(remedy);
+  return result;
+}
+
+std::string remedy_for_root(const etcd::Credentials& privileged) {
+  if (privileged.user.empty())
+    return "Create a user with the root role in etcd, and add it to the cluster as `privileged`.";
+  return fmt::format("Run `etcdctl --user=root user grant-role {} root`.",
+                     shell_word(privileged.user));
+}
+
+std::string remedy_for_prefix(std::string_view right, const std::string& prefix) {
+  return fmt::format(
+      "Run `etcdctl --user=root role grant-permission --prefix ROLE {} '{}'` for a role of that "
+      "user.",
+      right, prefix);
+}
+
+Task<> test_features(etcd::EndpointConnection& link, EnabledFeatures enabled,
+                     std::vector<FeaturePermission>& out) {
+  const auto deadline = std::chrono::steady_clock::now() + kTestPermissionsWithin;
+  const auto add = [&out](const char* feature, bool is_required, FeaturePermission result) {
+    result.feature = feature;
+    result.is_required = is_required;
+    out.push_back(std::move(result));
+  };
+  const etcd::LoginToCheck ordinary{
+      .user = enabled.ordinary.user, .tokens = tokens_for(enabled.ordinary), .needs_hash = false};
+  auto client = link.client_as(ordinary.tokens);
+  const auto calls = co_await etcd::check_permissions(client, ordinary, deadline);
+  out.push_back(judge_monitoring(calls, ordinary.user));
+
+  // etcd allows HashKV, snapshots and defragmentation to the root role only.
+  const bool has_second_login = !enabled.privileged.user.empty();
+  auto root = ordinary;
+  if (has_second_login)
+    root = {.user = enabled.privileged.user, .tokens = tokens_for(enabled.privileged)};
+  auto root_client = link.client_as(root.tokens);
+  const auto hash = co_await root_client.hash_kv(kUnreachedRevision, deadline);
+  const auto as_root = judge_call(hash, root, remedy_for_root(enabled.privileged));
+  if (enabled.backups) add("backups", true, as_root);
+  if (enabled.repairs) add("repairs", true, as_root);
+  if (enabled.hash_checks) add("hash checks", has_second_login, as_root);
+
+  if (enabled.key_usage || enabled.key_browser) {
+    const etcd::RangeRequest all_keys{.key = std::string(1, '\0'),
+                                      .range_end = std::string(1, '\0'),
+                                      .limit = 1,
+                                      .revision = kUnreachedRevision,
+                                      .consistency = etcd::Consistency::kSerializable};
+    const auto keys = co_await client.range(all_keys, deadline);
+    const auto reads = judge_call(keys, ordinary, remedy_for_prefix("read", ""));
+    if (enabled.key_usage) add("key usage", false, reads);
+    // A user that may read some prefixes can browse those.
+    if (enabled.key_browser) add("browsing all keys", false, reads);
+  }
+  if (enabled.benchmarks) {
+    const auto prefix = bench::RunSpec().prefix;
+    const auto written = co_await client.write_probe(prefix + "probe", deadline);
+    add("benchmarks", true, judge_call(written, ordinary, remedy_for_prefix("readwrite", prefix)));
+  }
+}
+
+// A voter that responds, since a learner rejects most calls.
+net::Endpoint endpoint_to_test(const etcd::ClusterConnectionOptions& options,
+                               const model::ClusterViewPtr& view) {
+  const auto count = view ? view->assessment.members.size() : 0;
+  for (std::size_t i = 0; i < count && i < view->observation.members.size(); ++i) {
+    const auto& member = view->assessment.members[i];
+    if (!member.voter || !member.state.responds()) continue;
+    const auto endpoint = net::parse_endpoint(view->observation.members[i].endpoint);
+    if (endpoint && (!endpoint->tls || options.tls)) return *endpoint;
+  }
+  return options.endpoints.front();
+}
+
+}  // namespace
+
+api::SetupFacts SetupCheck::facts() const {
+  const auto& backups = parts_.settings.backup;
+  api::SetupFacts facts{.file = parts_.config_file,
+                        .pid = os::process_id(),
+                        .uses_proxy = !net::proxy_variable().empty(),
+                        .has_backup_location = backups.is_configured(),
+                        .schedules_backups = backups.interval.count() > 0,
+                        .verifies_backups = backups.verify.enabled};
+  for (const auto& digest : parts_.digests) facts.digests.insert(digest.sha256);
+  return facts;
+}
+
+Task<Result<std::vector<FeaturePermission>>> SetupCheck::permissions(std::string cluster) {
+  const auto options = parts_.access.connection_options(cluster);
+  if (!options) co_return options.error();
+  const auto& configured =
+      *std::ranges::find(parts_.settings.clusters, cluster, &ClusterSettings::name);
+  auto enabled = enabled_features(parts_.settings, configured);
+  const auto executor = co_await async::this_executor();
+  etcd::EndpointConnection link(executor, parts_.resolver,
+                                {endpoint_to_test(*options, parts_.views.view(cluster)),
+                                 options->tls, options->dial_timeout, nullptr},
+                                Logger{});
+  std::vector<FeaturePermission> features;
+  co_await async::with_cleanup(test_features(link, std::move(enabled), features), link.close());
+  co_return features;
+}
+
+}  // namespace etcdmon::app
