@@ -10,6 +10,7 @@
 #include "cli/command/command.hpp"
 #include "cli/command/help.hpp"
 #include "cli/command/plugin.hpp"
+#include "cli/command/service_file.hpp"
 #include "cli/command/suggestions.hpp"
 #include "cli/output/output.hpp"
 #include "cli/target/default_endpoint.hpp"
@@ -111,6 +112,31 @@ void check_arguments(const CommandPath& path, const Words& arguments, Issues& is
                       "unexpected argument; put the command first, and start flags with --"});
 }
 
+// As if the user had given --config, which printed commands then repeat.
+Result<void> add_service_file(const CommandPath& path, Options& options) {
+  const auto name = full_name(path);
+  ETCDMON_TRY(const bool is_used, uses_service_file(name.substr(name.find(' ') + 1), options,
+                                                    config::process_environment()));
+  if (!is_used) return {};
+  print_warning("using the service's configuration, {}", app::kServiceConfigFile);
+  options.given.values.push_back({"config", std::string(app::kServiceConfigFile)});
+  return {};
+}
+
+// For a command that has failed at a default address.
+void mention_service_file(const Options& options, const Result<Exit>& result) {
+  const bool has_missed_monitor =
+      options.uses("API server") && !result && result.error().cause != Cause::kNone &&
+      result.error().code != ErrorCode::kInvalidArgument && options.given.last("server") == nullptr;
+  const bool has_missed_etcd =
+      options.uses("Connection") && options.command != "init" && (!result || *result != Exit::kOk);
+  if ((has_missed_monitor || has_missed_etcd) &&
+      has_only_service_file(options.given, config::process_environment())) {
+    print_warning("the service's configuration was not read; to use it, add --config={}",
+                  app::kServiceConfigFile);
+  }
+}
+
 // Returns all errors of the command line and the configuration, so that one run shows them.
 Issues read_options(const CommandPath& path, Options& options) {
   auto issues = with_suggested_values(options.given.issues, options);
@@ -123,6 +149,10 @@ Issues read_options(const CommandPath& path, Options& options) {
   for (const auto& flag : options.given.values)
     if (!has_flag(used, flag.name))
       issues.push_back({{"--" + flag.name, 0}, {}, describe_unused_flag(path, flag.name)});
+  if (const auto added = add_service_file(path, options); !added) {
+    issues.push_back({{}, {}, added.error().message});
+    return issues;
+  }
   std::ranges::move(options.read(config::process_environment()), std::back_inserter(issues));
   return issues;
 }
@@ -154,6 +184,7 @@ Result<Exit> prepare_and_run(const Command& command, Options& options) {
 Exit run_action(const Command& command, Options& options) {
   const auto result = prepare_and_run(command, options);
   if (!result) print_error(result.error());
+  mention_service_file(options, result);
   const auto exit = result ? *result
                            : end_without_result(exit_of(result.error(), command.on_error),
                                                 result.error().message);

@@ -10,6 +10,7 @@
 #include "app/settings_reference.hpp"
 #include "backup/archive.hpp"
 #include "backup/changes/room.hpp"
+#include "cli/command/service_file.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/start/config_init.hpp"
@@ -67,19 +68,29 @@ Result<Exit> check_settings(const ConfigOptions& options) {
   std::ranges::move(backup_errors(loaded.settings), std::back_inserter(errors));
   const auto notes = change_log_notes(loaded.settings);
   if (options.output.is_json()) {
-    print_as_json(
-        {{"valid", errors.empty()}, {"errors", errors}, {"warnings", warnings}, {"notes", notes}});
+    print_as_json({{"valid", errors.empty()},
+                   {"file", loaded.config_file.empty() ? nlohmann::json()
+                                                       : nlohmann::json(loaded.config_file)},
+                   {"errors", errors},
+                   {"warnings", warnings},
+                   {"notes", notes}});
     return errors.empty() ? Exit::kOk : Exit::kUsage;
   }
   for (const auto& warning : warnings) fmt::print("warning: {}\n", warning);
   for (const auto& error : errors) print_issues({{{}, {}, error}});
   if (!errors.empty()) return Exit::kUsage;
   for (const auto& note : notes) fmt::print("note: {}\n", note);
-  fmt::print("the configuration is valid\n");
+  if (loaded.config_file.empty())
+    fmt::print("no configuration file was read; the flags, variables and defaults are valid\n");
+  else
+    fmt::print("the configuration is valid\n");
   return Exit::kOk;
 }
 
 Result<Exit> show_settings(const ConfigOptions& options) {
+  if (has_only_service_file(options.given, options.start.request.environment))
+    print_warning("these are the defaults; for the service's configuration, add --config={}",
+                  app::kServiceConfigFile);
   const auto all = config::dump(options.settings());
   fmt::print("{}", options.output.is_json() ? config::to_json(all) + "\n" : config::to_yaml(all));
   return Exit::kOk;

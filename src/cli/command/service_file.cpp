@@ -1,0 +1,74 @@
+#include "cli/command/service_file.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "os/paths.hpp"
+
+namespace etcdmon::cli {
+
+namespace {
+
+constexpr auto kCommandsThatNeedSettings = std::to_array<std::string_view>(
+    {"config check",  "alerts test",     "backup list",    "backup now",
+     "backup verify", "backup fetch",    "backup extract", "backup restore-plan",
+     "fleet status",  "fleet hand-over", "state check",    "state backup",
+     "state repair",  "state restore",   "token create",   "token list",
+     "token revoke",  "user add",        "user passwd",    "user list",
+     "user remove"});
+
+bool may_exist(std::string_view path, const config::ReadFile& read_file) {
+  const auto text = read_file(std::string(path));
+  return text || text.error().code != ErrorCode::kNotFound;
+}
+
+bool is_set_in(const config::Environment& environment, const std::string& variable) {
+  const auto found = environment.find(variable);
+  return found != environment.end() && !found->second.empty();
+}
+
+}  // namespace
+
+std::span<const std::string_view> commands_that_need_settings() {
+  return kCommandsThatNeedSettings;
+}
+
+bool has_only_service_file(const config::ParsedFlags& given, const config::Environment& environment,
+                           const config::ReadFile& read_file) {
+  const auto is_set = [&](const config::FlagSpec& flag) {
+    return given.last(flag.name) != nullptr || is_set_in(environment, flag.environment);
+  };
+  // Some settings have a variable, but no flag.
+  const auto has_variable = [&environment](const config::Binding& binding) {
+    return is_set_in(environment, binding.flag.environment);
+  };
+  return may_exist(app::kServiceConfigFile, read_file) &&
+         !may_exist(app::kDefaultConfigFile, read_file) &&
+         !is_set_in(environment, "STATE_DIRECTORY") &&
+         std::ranges::none_of(app::settings_flags(), is_set) &&
+         std::ranges::none_of(config::bindings_of(app::Settings::schema()), has_variable);
+}
+
+Result<bool> uses_service_file(std::string_view command, const Options& options,
+                               const config::Environment& environment,
+                               const config::ReadFile& read_file) {
+  if (std::ranges::count(kCommandsThatNeedSettings, command) == 0) return false;
+  // A snapshot file is something to work on.
+  const auto& arguments = options.arguments;
+  if (command.starts_with("backup ") && !arguments.empty() &&
+      (os::has_directory(arguments.front()) || os::file_status(arguments.front())))
+    return false;
+  if (!has_only_service_file(options.given, environment, read_file)) return false;
+  const auto text = read_file(std::string(app::kServiceConfigFile));
+  if (text) return true;
+  if (text.error().code == ErrorCode::kPermissionDenied ||
+      text.error().code == ErrorCode::kUnavailable) {
+    return usage_error(
+        "this user may not read the service's configuration, {}: run the command as root, or pass "
+        "another file with --config",
+        app::kServiceConfigFile);
+  }
+  return text.error();
+}
+
+}  // namespace etcdmon::cli

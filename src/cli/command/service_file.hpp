@@ -1,0 +1,29 @@
+// cli/command/service_file.hpp: when a command uses the configuration of the systemd service.
+//
+// A command that works without any settings, such as `check` on 127.0.0.1:2379, does not: scripts
+// would get another cluster and other credentials.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "cli/command/command.hpp"
+
+namespace etcdmon::cli {
+
+/// The commands that have nothing to work on without settings, such as "backup list".
+std::span<const std::string_view> commands_that_need_settings();
+
+/// Whether the service's file exists, as far as this user can tell, while no flag, variable or
+/// ./config.yaml sets anything.
+bool has_only_service_file(const config::ParsedFlags& given, const config::Environment& environment,
+                           const config::ReadFile& read_file = config::read_file);
+
+/// Whether `command`, as in commands_that_need_settings(), is to run with the service's file.
+/// Errors: it is, but the file cannot be read.
+Result<bool> uses_service_file(std::string_view command, const Options& options,
+                               const config::Environment& environment,
+                               const config::ReadFile& read_file = config::read_file);
+
+}  // namespace etcdmon::cli

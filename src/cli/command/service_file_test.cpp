@@ -1,0 +1,82 @@
+#include "cli/command/service_file.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "cli/commands.hpp"
+
+namespace etcdmon::cli {
+namespace {
+
+// Other files do not exist.
+config::ReadFile machine_with_files(std::map<std::string, ErrorCode> unreadable, Words readable) {
+  return [unreadable = std::move(unreadable),
+          readable = std::move(readable)](const std::string& path) -> Result<std::string> {
+    if (std::ranges::count(readable, path) > 0) return std::string("{}");
+    const auto found = unreadable.find(path);
+    return Error{found == unreadable.end() ? ErrorCode::kNotFound : found->second, "cannot read"};
+  };
+}
+
+TEST(ServiceFile, IsUsedOnlyByACommandThatHasNothingElse) {
+  const std::string service(app::kServiceConfigFile);
+  const struct {
+    const char* command;
+    std::vector<config::FlagValue> flags;
+    config::Environment environment;
+    Words files;
+    Words arguments;
+    bool is_used;
+  } table[] = {
+      {"config check", {}, {}, {service}, {}, true},
+      {"alerts test", {{"w", "json"}}, {{"ETCD_MONITOR_TOKEN", "x"}}, {service}, {"slack"}, true},
+      {"backup verify", {{"cluster", "prod"}}, {}, {service}, {"prod-r2.db"}, true},
+      {"config check", {}, {}, {}, {}, false},
+      {"config check", {}, {}, {service, "config.yaml"}, {}, false},
+      {"config check", {}, {{"ETCD_MONITOR_CONFIG", "a.yaml"}}, {service}, {}, false},
+      {"backup now", {{"backup-directory", "b"}}, {}, {service}, {}, false},
+      {"backup now", {{"endpoints", "other:2379"}}, {}, {service}, {}, false},
+      {"backup verify", {}, {}, {service}, {"/tmp/snapshot.db"}, false},
+      {"alerts test", {}, {{"ETCD_MONITOR_SLACK_WEBHOOK_URL", "u"}}, {service}, {"slack"}, false},
+      {"token list", {}, {{"STATE_DIRECTORY", "/state"}}, {service}, {}, false},
+      // These work with the defaults.
+      {"check", {}, {}, {service}, {}, false},
+      {"status", {}, {}, {service}, {}, false},
+      {"member list", {}, {}, {service}, {}, false},
+      {"run", {}, {}, {service}, {}, false},
+  };
+  for (const auto& row : table) {
+    SCOPED_TRACE(testing::Message() << "row " << &row - table << ", " << row.command);
+    Options options;
+    options.given.values = row.flags;
+    options.arguments = row.arguments;
+    const auto used =
+        uses_service_file(row.command, options, row.environment, machine_with_files({}, row.files));
+    ASSERT_TRUE(used);
+    EXPECT_EQ(*used, row.is_used);
+  }
+}
+
+TEST(ServiceFile, SaysThatItMayNotBeRead) {
+  const Options options;
+  const auto files = machine_with_files(
+      {{std::string(app::kServiceConfigFile), ErrorCode::kPermissionDenied}}, {});
+  const auto used = uses_service_file("config check", options, {}, files);
+  ASSERT_FALSE(used);
+  EXPECT_THAT(used.error().message, testing::HasSubstr("may not read the service's configuration"));
+}
+
+TEST(ServiceFile, ListsOnlyCommandsThatTakeAFile) {
+  for (const auto name : commands_that_need_settings()) {
+    const auto space = name.find(' ');
+    const auto parent = command_named(name.substr(0, space));
+    ASSERT_TRUE(parent) << name;
+    const auto* const command = find_command((*parent)->subcommands, name.substr(space + 1));
+    ASSERT_NE(command, nullptr) << name;
+    EXPECT_EQ(command->name, name.substr(space + 1));
+    EXPECT_TRUE(has_flag(command->action.make_options()->flags(), "config")) << name;
+  }
+}
+
+}  // namespace
+}  // namespace etcdmon::cli
