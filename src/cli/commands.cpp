@@ -7,7 +7,8 @@ namespace etcdmon::cli {
 const std::vector<CommandFamily>& command_families() {
   static const std::vector<CommandFamily> kFamilies{
       {"Get started",
-       {demo_command(), config_command(), run_command(), login_command(), logout_command()}},
+       {demo_command(), config_command(), run_command(), doctor_command(), login_command(),
+        logout_command()}},
       {"Check status", {status_command(), top_command(), check_command()}},
       {"Respond to alerts",
        {incident_command(), alerts_command(), silence_command(), rules_command()}},

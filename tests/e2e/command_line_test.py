@@ -68,6 +68,7 @@ TABLE: Dict[str, Row] = {
     "config schema": Row(no_json="always prints JSON"),
     "config show": Row(),
     "demo *": Row(no_json="is interactive"),
+    "doctor": Row(runs=False),
     "explain": Row(cluster=True),
     "explain-log": Row("'mvcc: database space exceeded'"),
     "fleet *": Row(runs=False),

@@ -29,7 +29,7 @@ const std::vector<Synonyms>& command_synonyms() {
        {"run", "maintenance start", "demo start"}},
       {{"setup"}, {"config init"}},
       {{"validate", "lint"}, {"config check"}},
-      {{"doctor", "diagnose"}, {"status", "explain"}},
+      {{"diagnose"}, {"status", "explain"}},
       {{"info"}, {"status"}},
       {{"dashboard", "ui"}, {"run", "top"}},
       {{"log", "logs"}, {"explain-log", "demo log"}},

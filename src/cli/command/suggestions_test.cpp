@@ -31,7 +31,7 @@ TEST(Suggestions, NameTheCommandsForAWord) {
       {"start", "", R"("run", "maintenance start" or "demo start")"},
       {"setup", "", R"("config init")"},
       {"validate", "", R"("config check")"},
-      {"doctor", "", R"("status" or "explain")"},
+      {"diagnose", "", R"("status" or "explain")"},
       {"info", "", R"("status")"},
       {"dashboard", "", R"("run" or "top")"},
       {"logs", "", R"("explain-log" or "demo log")"},

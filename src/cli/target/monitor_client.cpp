@@ -99,6 +99,10 @@ Result<net::HttpReply> MonitorClient::send(std::string method, std::string_view 
                            .tls = address_.tls,
                            .max_response_body = kLargestAnswer};
   if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
+  // Without logins, the monitor accepts changes only under its loopback address, and not under the
+  // name in its certificate.
+  if (!address_.tls.server_name.empty())
+    request.headers.emplace_back("Host", address_.url.substr(address_.url.find("://") + 3));
   if (!address_.token.empty())
     request.headers.emplace_back("Authorization", Secret("Bearer " + address_.token.reveal()));
   return run_on(loop,

@@ -1,0 +1,337 @@
+// `doctor`: asks the running monitor whether its set-up works.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <thread>
+
+#include <fmt/format.h>
+
+#include "base/printable_text.hpp"
+#include "base/version.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/json.hpp"
+#include "cli/start/doctor/judge_monitor.hpp"
+#include "cli/start/doctor/judge_work.hpp"
+#include "cli/target/monitor_options.hpp"
+#include "net/proxy_variable.hpp"
+
+namespace etcdmon::cli {
+
+namespace doctor {
+
+namespace {
+
+using std::chrono::seconds;
+using std::chrono::steady_clock;
+
+constexpr std::chrono::milliseconds kAskEvery{500};
+constexpr seconds kShowProgressAfter{2};
+// Without systemd, nothing says whether a monitor is starting.
+constexpr seconds kWaitForUnknownStart{10};
+constexpr seconds kWaitForMembers{30};
+constexpr seconds kWaitForFleet{30};
+// The monitor itself ends a request after 30 s by default.
+constexpr seconds kSlowRequestTimeout{35};
+
+struct DoctorOptions : QueryOptions {
+  Flag<Duration> wait{
+      *this,
+      {"wait", "duration", "The longest total wait for the monitor's start and backups.", "10m"},
+      positive_duration};
+
+  // An invalid file is a finding, and may be valid with the monitor's variables.
+  void adjust(app::LoadRequest& request) const override {
+    request.arguments.emplace_back(kNoConfigFile);
+  }
+};
+
+bool names_server(const DoctorOptions& options) {
+  const auto& environment = options.start.request.environment;
+  const auto variable = environment.find(std::string(kServerVariable));
+  return options.server || (variable != environment.end() && !variable->second.empty());
+}
+
+// Empty: there is none.
+std::string choose_file(const DoctorOptions& options) {
+  if (const auto* const flag = options.given.last("config")) return *flag;
+  const auto& environment = options.start.request.environment;
+  const auto variable = environment.find("ETCD_MONITOR_CONFIG");
+  if (variable != environment.end() && !variable->second.empty()) return variable->second;
+  for (const auto path : {app::kDefaultConfigFile, app::kServiceConfigFile}) {
+    const auto text = config::read_file(std::string(path));
+    if (text || text.error().code != ErrorCode::kNotFound) return std::string(path);
+  }
+  return {};
+}
+
+openapi::Health health_in(const net::HttpReply& reply) {
+  auto health = openapi::read<openapi::Health>(nlohmann::json::parse(reply.body, nullptr, false));
+  const bool is_monitor = !health.version.empty() && health.document().contains("uptime_seconds") &&
+                          health.document().contains("clusters");
+  return is_monitor ? health : openapi::Health();
+}
+
+// Without the token, since it is not known yet who listens there.
+Result<net::HttpReply> ask_health(MonitorAddress address, const MonitorChoice& choice) {
+  address.token = {};
+  return MonitorClient(std::move(address), choice).send("GET", "/health", {});
+}
+
+Contact make_contact(const MonitorAddress& address, const MonitorChoice& choice) {
+  const auto reply = ask_health(address, choice);
+  Contact contact;
+  if (reply) {
+    contact.health = health_in(*reply);
+    contact.status = reply->status;
+  } else {
+    contact.error = reply.error();
+  }
+  const auto cause = reply ? Cause::kNone : reply.error().cause;
+  if (contact.health || cause == Cause::kRefused || cause == Cause::kTimeout) return contact;
+  const bool has_tls = address.url.starts_with("https://");
+  MonitorAddress other{.url = (has_tls ? "http" : "https") + address.url.substr(has_tls ? 5 : 4),
+                       .tls = {.insecure_skip_verify = true}};
+  const auto second = ask_health(std::move(other), choice);
+  contact.has_other_scheme = second && health_in(*second);
+  return contact;
+}
+
+/// One run of the command: it asks, waits while an answer is pending, and prints each line as soon
+/// as it is decided.
+class Examination {
+ public:
+  explicit Examination(const DoctorOptions& options)
+      : options_(options), end_(steady_clock::now() + *options.wait) {}
+
+  Result<Exit> run() {
+    if (const auto found = find_monitor(); !found) return found.error();
+    const auto first = wait_for(Duration::max(), [this] { return check_configuration(); });
+    report("configuration", {}, first);
+    // The answers of another monitor, or with another configuration, would mislead.
+    if (first.outcome != Outcome::kFailed && setup_) {
+      check_work();
+    } else {
+      for (const auto* const condition : {"members", "permissions", "channels", "backups"})
+        report(condition, {}, unknown("Not checked."));
+    }
+    if (options_.output.is_json()) print_as_json(to_json(lines_));
+    return exit_code(lines_);
+  }
+
+ private:
+  Result<void> find_monitor() {
+    const auto file = choose_file(options_);
+    auto request = options_.start.request;
+    request.arguments.pop_back();  // kNoConfigFile
+    if (!file.empty()) request.arguments.push_back("--config=" + file);
+    auto loaded = app::load_settings(request);
+    std::error_code ignored;
+    if (!file.empty() && !std::filesystem::exists(file, ignored) && !ignored)
+      return usage_error("{}", loaded.issues.front().message);
+    if (!file.empty())
+      expected_.file = std::filesystem::absolute(file, ignored).lexically_normal().string();
+    expected_.version = version();
+    expected_.digests = loaded.digests;
+    if (!loaded.issues.empty()) {
+      const auto& issue = loaded.issues.front();
+      expected_.file_error = loaded.digests.empty() ? issue.message : config::to_string(issue);
+    }
+    auto target = resolve_target(options_.choice(), loaded, request.environment);
+    if (!target) {
+      // The API's certificate may be a credential, which exists only while the service is running.
+      if (expected_.file_error.empty()) expected_.file_error = target.error().message;
+      loaded.settings.api.tls = {};
+      target = resolve_target(options_.choice(), loaded, request.environment);
+      if (!target) return target.error();
+    }
+    address_ = std::move(target->address);
+    expected_.url = client().shown_url();
+    return {};
+  }
+
+  MonitorClient client() const {
+    auto choice = options_.choice();
+    if (!options_.timeout.is_given()) choice.timeout = kSlowRequestTimeout;
+    return {address_, std::move(choice)};
+  }
+
+  // A login names the monitor by its public URL, and its token is sent only there.
+  void use_login_of_same_monitor() {
+    if (!address_.token.empty() || names_server(options_)) return;
+    const auto& environment = options_.start.request.environment;
+    const auto login = read_saved_login(environment, config::read_file);
+    if (!login || !*login) return;
+    const auto reply = ask_health(**login, options_.choice());
+    if (reply && health_in(*reply).started_at == health_.started_at) address_ = **login;
+  }
+
+  Finding check_configuration() {
+    const auto contact = make_contact(address_, options_.choice());
+    if (expected_.file == app::kServiceConfigFile && !names_server(options_))
+      expected_.unit = ask_systemd();
+    auto finding = judge_contact(expected_, contact);
+    if (!finding) {
+      health_ = contact.health;
+      auto setup = ask_setup();
+      if (!setup && setup.error().code == ErrorCode::kPermissionDenied) {
+        use_login_of_same_monitor();
+        setup = ask_setup();
+      }
+      if (setup) setup_ = *setup;
+      finding = judge_configuration(expected_, health_, setup);
+    }
+    const auto waited = steady_clock::now() - began_;
+    if (contact.health ? waited > kWaitForFleet : !expected_.unit && waited > kWaitForUnknownStart)
+      finding->is_pending = false;
+    return *finding;
+  }
+
+  Result<openapi::Setup> ask_setup() const {
+    auto digests = nlohmann::json::array();
+    for (const auto& each : expected_.digests) digests.push_back(each.sha256);
+    return client().post<openapi::Setup>("/api/v1/setup", {{"digests", digests}});
+  }
+
+  void check_work() {
+    const auto clusters = client().clusters();
+    if (!clusters) {
+      for (const auto* const condition : {"members", "permissions"})
+        report(condition, {}, not_answered(clusters.error()));
+      check_channels();
+      report("backups", {}, not_answered(clusters.error()));
+      return;
+    }
+    for (const auto& name : *clusters)
+      report("members", name, wait_for(kWaitForMembers, [&] { return check_members(name); }));
+    Words permitted;
+    for (const auto& name : *clusters) {
+      const auto answer = client().post<openapi::Permissions>(
+          with_parameter("/api/v1/cluster/permissions", "cluster", name), nlohmann::json::object());
+      const auto finding = answer ? judge_permissions(*answer) : not_answered(answer.error());
+      if (finding.outcome == Outcome::kOk) permitted.push_back(name);
+      report("permissions", name, finding);
+    }
+    check_channels();
+    for (const auto& name : *clusters) {
+      const bool can_tell = setup_.backups == "off" || std::ranges::count(permitted, name) > 0;
+      report("backups", name, can_tell ? check_backups(name) : unknown("Not checked."));
+    }
+  }
+
+  Finding check_members(const std::string& cluster) const {
+    const auto status = client().get<openapi::ClusterStatus>(
+        with_parameter("/api/v1/cluster/status", "cluster", cluster));
+    if (!status) return not_answered(status.error());
+    const auto members = client().get<openapi::Members>(
+        with_parameter("/api/v1/cluster/members", "cluster", cluster));
+    return members ? judge_members(*status, *members) : not_answered(members.error());
+  }
+
+  void check_channels() {
+    const auto all = client().get<openapi::Channels>("/api/v1/alerts/channels");
+    if (!all) return report("channels", {}, not_answered(all.error()));
+    if (all->channels.empty()) {
+      report(
+          "channels", {},
+          failed("No channel is enabled, so alerts do not reach anyone.",
+                 "Enable one under `alerts`, such as `slack: {enabled: true, webhook_url: URL}`, "
+                 "and restart the monitor."));
+    }
+    for (const auto& each : all->channels) {
+      const auto trial =
+          client().post<openapi::Trial>("/api/v1/alerts/test", {{"channel", each.channel}});
+      report("channels", each.channel,
+             trial ? judge_channel(*trial, setup_, net::proxy_variable())
+                   : not_answered(trial.error()));
+    }
+  }
+
+  // After a failure the monitor waits for minutes, while the user may have removed the cause.
+  Finding check_backups(const std::string& cluster) const {
+    const auto path = with_parameter("/api/v1/backups", "cluster", cluster);
+    const auto look = [&] {
+      const auto page = client().get<openapi::Backups>(path);
+      return page ? judge_backups(*page, setup_, active_since()) : not_answered(page.error());
+    };
+    auto finding = wait_for(Duration::max(), look);
+    const bool cannot_improve =
+        finding.outcome == Outcome::kUnknown && !finding.fix.empty() && !finding.is_pending;
+    if (finding.outcome == Outcome::kOk || finding.is_pending || cannot_improve) return finding;
+    // If this is refused, a backup has begun meanwhile.
+    static_cast<void>(client().post(path, nlohmann::json::object()));
+    return wait_for(Duration::max(), look);
+  }
+
+  // The start of a standby says nothing about the backups of the active monitor.
+  WallTime active_since() const {
+    return health_.status == "standby" ? WallTime() : health_.started_at.value_or(WallTime());
+  }
+
+  template <class Check>
+  Finding wait_for(Duration limit, const Check& check) const {
+    const auto began = steady_clock::now();
+    std::string shown;
+    while (true) {
+      auto finding = check();
+      const auto now = steady_clock::now();
+      if (!finding.is_pending || now >= end_ || now - began >= limit) return finding;
+      if (now - began >= kShowProgressAfter && finding.summary != shown) {
+        shown = finding.summary;
+        fmt::print(stderr, "waiting: {}\n", printable_line(shown));
+      }
+      std::this_thread::sleep_for(kAskEvery);
+    }
+  }
+
+  static Finding not_answered(const Error& error) {
+    return unknown(fmt::format("The monitor did not answer: {}.", error.message));
+  }
+
+  void report(std::string_view condition, std::string subject, Finding finding) {
+    lines_.push_back({condition, std::move(subject), std::move(finding)});
+    if (options_.output.is_json()) return;
+    fmt::print("{}", to_text(lines_.back()));
+    std::fflush(stdout);
+  }
+
+  const DoctorOptions& options_;
+  SteadyTime began_ = steady_clock::now();
+  SteadyTime end_;
+  Expectation expected_;
+  MonitorAddress address_;
+  openapi::Health health_;
+  openapi::Setup setup_;  ///< false: the monitor has not told it
+  std::vector<Line> lines_;
+};
+
+Result<Exit> examine(const DoctorOptions& options) {
+  return Examination(options).run();
+}
+
+}  // namespace
+
+}  // namespace doctor
+
+Command doctor_command() {
+  return {.name = "doctor",
+          .summary = "ask the running monitor whether its set-up works",
+          .action = doctor::examine,
+          .about =
+              "Asks the running monitor whether its set-up works, and prints the fix for what does "
+              "not:\n"
+              "  configuration  it runs --config, ./config.yaml or /etc/etcd-monitor/config.yaml\n"
+              "  members        it sees every member\n"
+              "  permissions    etcd allows what is configured\n"
+              "  channels       each one accepts a real test message from the monitor\n"
+              "  backups        it has verified a backup since its start, or backups are off\n"
+              "It starts that backup if necessary. With logins, it needs the role operator.\n"
+              "To check etcd itself, see `etcd-monitor status`.\n\n"
+              "Exit code 0: all hold; 1: one has failed; 2: one is unknown, or invalid flags.",
+          .examples =
+              "  etcd-monitor doctor\n"
+              "  etcd-monitor doctor --config=/srv/monitor.yaml --wait=30m -o json\n",
+          .on_error = Exit::kUnknown};
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,183 @@
+#include "cli/start/doctor/judge_work.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "backup/record.hpp"
+#include "base/connection_fix.hpp"
+#include "model/texts.hpp"
+
+namespace etcdmon::cli::doctor {
+
+namespace {
+
+bool mentions(const std::string& text, std::string_view part) {
+  return text.find(part) != std::string::npos;
+}
+
+std::string fix_for_connection(const std::string& error, std::string_view otherwise) {
+  const auto fix = connection_fix(error);
+  return std::string(fix.empty() ? otherwise : fix);
+}
+
+Finding judge_endpoints(const openapi::ClusterStatus& status) {
+  const auto& endpoints = status.endpoints;
+  const auto has_failed = [](const openapi::Endpoint& one) { return !one.last_error.empty(); };
+  auto error = status.monitor.login_error;
+  if (error.empty() && !endpoints.empty() && std::ranges::all_of(endpoints, has_failed))
+    error = endpoints.front().last_error;
+  if (error.empty()) {
+    return pending(unknown("The monitor has not found the members yet.",
+                           "Check `endpoints`, and see `etcd-monitor status`."));
+  }
+  return failed(
+      fmt::format("The monitor does not see any member: {}.", error),
+      fix_for_connection(error, "Check `endpoints`, and that the monitor can reach etcd there."));
+}
+
+Finding judge_unseen_member(const openapi::Member& member, const std::string& count) {
+  const auto& error = member.last_error.empty() ? member.reason : member.last_error;
+  const auto summary =
+      fmt::format("{}, but not {}{}{}.", count, member.name, error.empty() ? "" : ": ", error);
+  if (member.reach == "unknown" || member.reach == "suspect" || member.reach == "backend_busy" ||
+      member.reach == "defragmenting")
+    return pending(unknown(summary, "See `etcd-monitor status`."));
+  const auto otherwise =
+      member.state == "down"
+          ? fmt::format("Start {}; `etcd-monitor status` has the steps.", member.name)
+          : fmt::format("Make sure that {} is running, and that the monitor can reach it at {}.",
+                        member.name, fmt::join(member.client_urls, " or "));
+  return failed(summary, fix_for_connection(error, member.reach == "not_authorised"
+                                                       ? "See the permissions."
+                                                       : std::string_view(otherwise)));
+}
+
+std::string fix_for_backups(const std::string& error) {
+  if (mentions(error, backup::kNeedsEtcd)) {
+    return "Install etcd, etcdctl and etcdutl of that version where the monitor runs: in its PATH, "
+           "or in a directory of `backup.verify.etcd_dir`.";
+  }
+  if (mentions(error, "ead-only file system") || mentions(error, "ermission denied")) {
+    return "Let the monitor's user write to `backup.directory`. The systemd unit and the image can "
+           "write only below /var/lib/etcd-monitor.";
+  }
+  return "Correct that, and run this command again. The monitor's log has the details.";
+}
+
+}  // namespace
+
+Finding judge_members(const openapi::ClusterStatus& status, const openapi::Members& members) {
+  const auto& all = members.members;
+  // Without a member list, the monitor shows its endpoints as members.
+  if (all.empty() || !status.member_count) return judge_endpoints(status);
+  const auto is_seen = [](const openapi::Member& one) { return one.reach == "reachable"; };
+  const auto count =
+      fmt::format("The monitor sees {} of {} member{}", std::ranges::count_if(all, is_seen),
+                  all.size(), all.size() == 1 ? "" : "s");
+  auto finding = passed(count + ".");
+  for (const auto& member : all) {
+    if (is_seen(member)) continue;
+    auto unseen = judge_unseen_member(member, count);
+    if (unseen.outcome > finding.outcome) finding = std::move(unseen);
+  }
+  const auto lacks_metrics = [](const openapi::Member& one) { return one.metrics_ok == false; };
+  const auto hidden = std::ranges::find_if(all, lacks_metrics);
+  if (finding.outcome == Outcome::kOk && hidden != all.end()) {
+    finding.summary +=
+        fmt::format(" It cannot read the metrics of {}: {}.", hidden->name, hidden->metrics_error);
+  }
+  return finding;
+}
+
+Finding judge_permissions(const openapi::Permissions& permissions) {
+  const auto& features = permissions.features;
+  const auto names_of = [&features](bool is_required, bool is_allowed) {
+    std::vector<std::string> names;
+    for (const auto& each : features)
+      if (each.required == is_required && each.allowed == is_allowed) names.push_back(each.feature);
+    return names;
+  };
+  for (const auto& each : features) {
+    if (each.required != true || each.allowed != false) continue;
+    return failed(
+        fmt::format("etcd does not allow {} {}: {}.", each.feature,
+                    each.user.empty() ? "without a login" : "for the user " + each.user, each.why),
+        each.remedy);
+  }
+  for (const auto& each : features) {
+    if (each.required == true && !each.allowed)
+      return unknown(
+          fmt::format("etcd did not answer the test of {}: {}.", each.feature, each.why));
+  }
+  const auto allowed = names_of(true, true);
+  if (allowed.empty()) return unknown("The monitor has not tested any.");
+  auto summary = fmt::format("etcd allows {}.", model::join_names(allowed));
+  if (const auto off = names_of(false, false); !off.empty())
+    summary += fmt::format(" Optional, and not allowed: {}.", model::join_names(off));
+  return passed(std::move(summary));
+}
+
+Finding judge_channel(const openapi::Trial& trial, const openapi::Setup& setup,
+                      std::string_view shell_proxy) {
+  if (trial.delivered == true) return passed("It accepted a test message from the monitor.");
+  const auto summary = fmt::format("The monitor's test message was not delivered: {}.", trial.why);
+  const bool has_no_answer = !trial.status && !trial.steps.empty();
+  if (has_no_answer && !shell_proxy.empty() && setup.uses_proxy == false) {
+    return failed(
+        summary,
+        fmt::format("This shell has a proxy in {0}, but the monitor has none. If it needs one, set "
+                    "{0} in its environment (under systemd, with Environment= in `systemctl edit "
+                    "etcd-monitor`), and restart it.",
+                    shell_proxy));
+  }
+  return failed(
+      summary,
+      fmt::format("Check `alerts.{}`{}. After a change, restart the monitor.", trial.channel,
+                  has_no_answer ? ", and the monitor's DNS, firewall and proxy" : ""));
+}
+
+Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
+                      WallTime started_at) {
+  if (setup.backups == "off") return passed("Backups are off.");
+  const auto waiting = [](const std::string& what) {
+    return pending(unknown(what, "Run this command again later, or with a longer --wait."));
+  };
+  if (page.activity == "backup") return waiting("The monitor is taking a backup.");
+  const auto* const newest = page.backups.empty() ? nullptr : &page.backups.front();
+  // The times of backups are whole seconds.
+  const bool is_own =
+      newest != nullptr && newest->taken_at >= std::chrono::floor<std::chrono::seconds>(started_at);
+  if (!page.last_error.empty())
+    return failed(fmt::format("The backup failed: {}.", page.last_error),
+                  fix_for_backups(page.last_error));
+  if (page.location.empty() || (newest == nullptr && setup.backups == "scheduled"))
+    return waiting("The monitor has not begun its first backup.");
+  if (!is_own) return unknown("The monitor has not taken a backup since it started.");
+  const auto& verification = newest->verification;
+  if (verification.state != "restored" && setup.verifies_backups != true) {
+    return unknown(fmt::format("{} was taken, but verification is off.", newest->name),
+                   "Set `backup.verify.enabled: true`.");
+  }
+  if (verification.state == "pending")
+    return waiting(fmt::format("The monitor is verifying {}.", newest->name));
+  if (verification.state != "restored") {
+    return failed(fmt::format("{} {}: {}.", newest->name,
+                              verification.state == "failed" ? "failed its verification"
+                                                             : "could not be verified",
+                              verification.why),
+                  fix_for_backups(verification.why));
+  }
+  if (page.changes.state == "stalled") {
+    return failed(fmt::format("{} is verified, but later changes are not being stored: {}.",
+                              newest->name, page.changes.why),
+                  fix_for_backups(page.changes.why));
+  }
+  return passed(fmt::format("{} is verified: it was restored as a test.", newest->name));
+}
+
+}  // namespace etcdmon::cli::doctor

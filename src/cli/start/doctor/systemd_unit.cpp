@@ -1,0 +1,113 @@
+#include "cli/start/doctor/systemd_unit.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "async/run_on.hpp"
+#include "async/subprocess.hpp"
+
+namespace etcdmon::cli::doctor {
+
+namespace {
+
+constexpr std::chrono::seconds kSystemdTimeout{10};
+constexpr std::size_t kMostErrorLines = 3;
+
+// These lines accompany every failure, and do not say why.
+constexpr auto kLinesWithoutCause = std::to_array<std::string_view>(
+    {"Started ", "Stopping ", "Stopped ", "Failed to start ", "Failed with result",
+     "Scheduled restart", "Start request repeated", "Deactivated successfully", ": Consumed ",
+     "Main process exited, code=exited", "nothing was started", " INFO ", " WARN ", " DEBUG ",
+     R"("level":"info")", R"("level":"warn")", R"("level":"debug")", "-- "});
+
+std::vector<std::string_view> split_lines(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    const auto end = std::min(text.find('\n'), text.size());
+    if (end > 0) lines.push_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+std::int64_t number_or_zero(std::string_view text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+// Empty: the program is missing, or has failed.
+std::string output_of_program(std::vector<std::string> argv) {
+  Loop loop(1);
+  const auto deadline = std::chrono::steady_clock::now() + kSystemdTimeout;
+  const auto result = run_on(loop, async::capture({.argv = std::move(argv)}, {}, deadline));
+  return result ? result->out : std::string();
+}
+
+}  // namespace
+
+std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime now) {
+  std::map<std::string_view, std::string_view> value;
+  for (const auto line : split_lines(properties)) {
+    if (const auto at = line.find('='); at != std::string_view::npos)
+      value[line.substr(0, at)] = line.substr(at + 1);
+  }
+  if (value["LoadState"].empty() || value["LoadState"] == "not-found") return std::nullopt;
+  SystemdUnit unit{.is_enabled = value["UnitFileState"] == "enabled",
+                   .pid = number_or_zero(value["MainPID"])};
+  if (value["ActiveState"] == "failed" || value["SubState"].starts_with("auto-restart")) {
+    unit.state = SystemdUnit::State::kFailing;
+  } else if (value["ActiveState"] != "inactive") {
+    unit.state = SystemdUnit::State::kRunning;
+    // systemd and std::chrono::steady_clock both use CLOCK_MONOTONIC.
+    const std::chrono::microseconds started(
+        number_or_zero(value["ExecMainStartTimestampMonotonic"]));
+    if (unit.pid != 0) unit.running_for = now.time_since_epoch() - started;
+  }
+  return unit;
+}
+
+std::string last_error_in(std::string_view journal) {
+  std::vector<std::string_view> errors;
+  bool is_new_start = false;
+  for (auto line : split_lines(journal)) {
+    if (line.starts_with("Starting ")) {
+      is_new_start = true;
+      continue;
+    }
+    const auto is_in_line = [line](std::string_view part) {
+      return line.find(part) != std::string_view::npos;
+    };
+    if (std::ranges::any_of(kLinesWithoutCause, is_in_line)) continue;
+    if (std::exchange(is_new_start, false)) errors.clear();
+    constexpr std::string_view kLevel = " ERROR ";
+    if (const auto at = line.find(kLevel); at != std::string_view::npos)
+      line.remove_prefix(at + kLevel.size());
+    errors.push_back(line);
+  }
+  if (errors.size() > kMostErrorLines) errors.erase(errors.begin(), errors.end() - kMostErrorLines);
+  return fmt::to_string(fmt::join(errors, "; "));
+}
+
+std::optional<SystemdUnit> ask_systemd() {
+  const auto properties =
+      output_of_program({"systemctl", "show", "etcd-monitor.service",
+                         "--property=LoadState,ActiveState,SubState,UnitFileState,MainPID,"
+                         "ExecMainStartTimestampMonotonic"});
+  auto unit = parse_unit(properties, std::chrono::steady_clock::now());
+  if (unit && unit->state == SystemdUnit::State::kFailing) {
+    unit->last_error = last_error_in(output_of_program(
+        {"journalctl", "--unit=etcd-monitor.service", "--lines=40", "--output=cat", "--quiet"}));
+  }
+  return unit;
+}
+
+}  // namespace etcdmon::cli::doctor

@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""doctor_test.py ETCD_MONITOR: `doctor` passes on a set-up that works, and names what is wrong with one that does not."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import MonitorCase, Receiver  # noqa: E402
+from harness.certificates import Authority, openssl  # noqa: E402
+
+
+class Doctor(MonitorCase):
+    program = str(Path(sys.argv.pop(1)).resolve())
+
+    def setUp(self):
+        super().setUp()
+        self.answer = 200
+        self.webhook = self.enterContext(Receiver(lambda _: (self.answer, b"no such hook")))
+        self.alerts = {"webhook": {"enabled": True, "url": self.webhook.url}}
+        self.backup = {"directory": str(self.folder / "backups"), "verify": {"etcd_dir": [str(Path(self.version.etcdctl).parent)]}}
+        self.start_cluster(flags=["--bcrypt-cost=4"])
+
+    def command(self, *words, stdin="", **variables):
+        """In the directory of config.yaml."""
+        return subprocess.run([self.program, *words], cwd=self.folder, env=os.environ | {"HOME": str(self.folder), "XDG_CONFIG_HOME": ""} | variables,
+                              input=stdin, capture_output=True, text=True, timeout=200)
+
+    def expect(self, code, *patterns, flags=(), **variables):
+        result = self.command("doctor", *flags, **variables)
+        self.assertEqual(result.returncode, code, result.stdout + result.stderr)
+        for pattern in patterns:
+            self.assertRegex(result.stdout, pattern)
+        return result.stdout
+
+    def start_answering_monitor(self):
+        self.start_monitor()
+        self.wait("the monitor", lambda: self.command("health").returncode == 0)
+
+    def api_certificate(self):
+        """Its name is not that of the loopback address."""
+        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=monitor", "-keyout", self.folder / "api.key",
+                "-out", self.folder / "api.crt", "-addext", "subjectAltName=DNS:monitor.example.com")
+        return {"cert_file": str(self.folder / "api.crt"), "key_file": str(self.folder / "api.key")}
+
+    def test_a_set_up_and_its_changes(self):
+        self.configure(alerts=self.alerts, backup=self.backup, api={"tls": self.api_certificate()})
+        self.expect(1, "FAILED +configuration +No monitor answers", "unknown +backups", flags=["--wait=1ms"])
+        self.start_answering_monitor()
+        result = json.loads(self.expect(0, flags=["-o", "json"]))
+        self.assertEqual([(each["check"], each["result"]) for each in result["checks"]],
+                         [(name, "ok") for name in ("configuration", "members", "permissions", "channels", "backups")])
+        self.assertIn("Nothing is wrong", self.webhook.requests[-1].text)
+
+        self.answer = 404
+        self.expect(1, "FAILED +channels +webhook: .*HTTP 404")
+        self.assertRegex(self.command("status").stdout, "Notifications to webhook are failing.*HTTP 404")
+        self.assertIn("this shell", self.command("alerts", "test", "webhook").stdout)
+        self.answer = 200
+
+        settings = json.loads(self.config.read_text())
+        settings["alerts"]["webhook"]["timeout"] = "20s"
+        self.config.write_text(json.dumps(settings))
+        self.expect(1, "older configuration: .* differs in `alerts`", "unknown +channels")
+        other = self.folder / "other.yaml"
+        other.write_text(json.dumps(settings))
+        self.expect(1, rf"Another monitor holds .* process {self.monitor.process.pid}, with {self.config}", flags=[f"--config={other}"])
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the reload", lambda: "reloaded" in self.monitor_log())
+        self.config.write_text(f"# A comment changes nothing.\n{json.dumps(settings, indent=2)}")
+        self.expect(0)
+        self.assertNotIn("are failing", self.command("status").stdout)
+        self.assertEqual(len(list(self.folder.glob("backups/prod/*.db"))), 1, "a repeated check takes no further backup")
+
+        other.write_text(json.dumps(settings | {"api": {"port": self.port}}))
+        self.expect(1, "answers only with TLS", flags=[f"--config={other}"])
+        other.write_text(json.dumps(settings | {"api": {"port": self.webhook.port}}))
+        self.expect(1, "Another program holds", flags=[f"--config={other}"])
+
+    def test_logins(self):
+        for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add watcher",
+                      "role grant-permission watcher read health", "user grant-role watcher watcher", "auth enable"):
+            self.ctl(*words.split())
+        authority = Authority.create(self.folder)
+        authority.issue(self.folder / "api")
+        self.configure({"user": "watcher", "password": "secret"}, alerts=self.alerts, backup=self.backup,
+                       api={"tls": {"cert_file": str(self.folder / "api.crt"), "key_file": str(self.folder / "api.key")}, "auth": {"enabled": True}})
+        self.start_answering_monitor()
+        self.expect(2, "unknown +configuration .* requires a valid token", "unknown +members")
+        token = self.command("token", "create", "ann", "--role=operator").stdout.strip()
+        denied = "FAILED +permissions +prod: etcd does not allow backups for the user watcher"
+        self.expect(1, "ok +members", denied, "Fix: .*`privileged`", "unknown +backups", ETCD_MONITOR_TOKEN=token)
+
+        self.ctl("--user=root:secret", "user", "grant-role", "watcher", "root")
+        self.assertEqual(self.command("login", f"https://127.0.0.1:{self.port}", f"--cacert={authority.certificate}", stdin=token).returncode, 0)
+        self.expect(0, "etcd allows monitoring and backups", "is verified")
+
+
+if __name__ == "__main__":
+    unittest.main()
