@@ -11,6 +11,7 @@
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "net/outbound_transport.hpp"
+#include "net/proxy_variable.hpp"
 #include "notify/registry.hpp"
 #include "notify/test_message.hpp"
 #include "notify/text.hpp"
@@ -134,6 +135,10 @@ void print_trial(const notify::TestMessageResult& trial) {
 void announce(const notify::ChannelRow& row, const notify::CommonOptions& common,
               const model::Notification& notification) {
   fmt::print("channel   {} (timeout {} per attempt)\n", row.name, format_duration(common.timeout));
+  const auto proxy = net::proxy_variable();
+  fmt::print(
+      "sender    this shell{}, not the service; to test the service, run `etcd-monitor doctor`\n",
+      proxy.empty() ? "" : fmt::format(" (it has a proxy in {})", proxy));
   fmt::print("message   {}\n          id {}\n", notify::title(notification),
              message_id(notification));
   if (!common.enabled)
@@ -154,10 +159,13 @@ Result<Exit> test_channel(const ChannelTestOptions& options) {
   ETCDMON_TRY(const auto trial, run_on(loop, notify::send_test_message(row, settings.alerts,
                                                                        settings.alerts.external_url,
                                                                        outbound, notification)));
-  if (as_json)
-    fmt::print("{}\n", api::to_json(trial));
-  else
+  if (as_json) {
+    auto document = nlohmann::ordered_json::parse(api::to_json(trial));
+    document["sent_by"] = "shell";
+    fmt::print("{}\n", document.dump());
+  } else {
     print_trial(trial);
+  }
   return trial.outcome.delivered() ? Exit::kOk : Exit::kFailed;
 }
 
@@ -176,11 +184,13 @@ std::vector<Command> notification_commands() {
       {"channels", "", "print the status of the notification channels", on_monitor(list_channels)},
       {.name = "test",
        .arguments = "CHANNEL",
-       .summary = "send a real test message through a channel, and report each step",
+       .summary = "send a real test message from this shell, and report each step",
        .action = test_channel,
-       .notes = "Reads the configuration itself, so the monitor does not have to be running. Sends "
-                "the message once, bypassing the queue.\n\nExit code 0: delivered; 1: not "
-                "delivered; 2: invalid flags or configuration.",
+       .notes =
+           "Sends the message once, with your files and proxy variables, so the monitor does not "
+           "have to be running.\nTo have the running monitor send one, use `etcd-monitor "
+           "doctor`.\n\nExit code 0: delivered; 1: not "
+           "delivered; 2: invalid flags or configuration.",
        .on_error = Exit::kUsage}};
 }
 

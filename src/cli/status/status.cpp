@@ -1,5 +1,6 @@
 // `status`: prints what a running monitor sees, or runs `check` if there is none.
 #include <algorithm>
+#include <cstdio>
 
 #include <fmt/format.h>
 
@@ -7,6 +8,7 @@
 #include "cli/commands.hpp"
 #include "cli/output/json.hpp"
 #include "cli/output/status_text.hpp"
+#include "cli/output/style.hpp"
 #include "cli/status/follow_up.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 
@@ -30,6 +32,20 @@ void print_firing_count(const openapi::Clusters& summaries, const std::string& c
   }
 }
 
+// The alert about a channel fires only after minutes, and may depend on that very channel. A role
+// that is limited to some clusters may not see the channels.
+std::string failing_channels_text(const MonitorClient& monitor) {
+  const auto all =
+      monitor.get<openapi::Channels>("/api/v1/alerts/channels").value_or(openapi::Channels());
+  std::string text;
+  for (const auto& each : all.channels) {
+    if (!each.failing_since) continue;
+    text += fmt::format("Notifications to {} are failing (first failure {}): {}\n", each.channel,
+                        relative_time(each.failing_since), each.last_error);
+  }
+  return text;
+}
+
 Result<Exit> print_monitor_status(const MonitorClient& monitor,
                                   const std::vector<std::string>& clusters,
                                   const EitherQueryOptions& options) {
@@ -43,6 +59,7 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   }
   if (options.output.is_json()) {
     print_as_json(all.size() == 1 ? all[0].document() : openapi::documents_of(all));
+    fmt::print(stderr, "{}", failing_channels_text(monitor));
     return code;
   }
   ETCDMON_TRY(const auto summaries, monitor.get<openapi::Clusters>("/api/v1/clusters"));
@@ -58,7 +75,7 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
     print_firing_count(summaries, status.cluster, flags);
     fmt::print("\n");
   }
-  fmt::print("Monitor: {}\n", monitor.shown_url());
+  fmt::print("Monitor: {}\n{}", monitor.shown_url(), failing_channels_text(monitor));
   // The state is printed, so a failure here must not change the exit code.
   const auto open = monitor.get<openapi::Incidents>("/api/v1/incidents?state=open")
                         .value_or(openapi::Incidents());
