@@ -10,6 +10,7 @@
 #include "notify/registry.hpp"
 #include "os/permissions.hpp"
 #include "store/known_clusters.hpp"
+#include "store/saved_alerts.hpp"
 
 namespace etcdmon::app {
 
@@ -26,6 +27,14 @@ bool needs_directory(const Settings& settings) {
 
 bool is_read_only(const std::string& directory) {
   return os::check_writable(directory) == std::errc::read_only_file_system;
+}
+
+// Empty: a monitor with these settings saves nothing.
+std::string saved_state_path(const Settings& settings) {
+  auto directory = settings.storage.directory;
+  if (directory.empty()) directory = default_state_directory();
+  if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
+  return directory.empty() ? directory : (std::filesystem::path(directory) / "state.db").string();
 }
 
 }  // namespace
@@ -64,12 +73,15 @@ Result<std::string> state_directory(const Settings& settings) {
   return directory;
 }
 
+std::vector<model::Alert> recall_alerts(const Settings& settings) {
+  const auto path = saved_state_path(settings);
+  return path.empty() ? std::vector<model::Alert>() : store::read_saved_alerts(path);
+}
+
 void recall_members(Settings& settings) {
-  auto directory = settings.storage.directory;
-  if (directory.empty()) directory = default_state_directory();
-  if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
-  if (directory.empty()) return;
-  auto saved = store::read_known_clusters((std::filesystem::path(directory) / "state.db").string());
+  const auto path = saved_state_path(settings);
+  if (path.empty()) return;
+  auto saved = store::read_known_clusters(path);
   for (auto& cluster : settings.clusters) {
     auto& known = saved[cluster.name];
     if (known.is_of(cluster.endpoints)) cluster.known = std::move(known);

@@ -3,9 +3,11 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "app/settings.hpp"
 #include "base/result.hpp"
+#include "model/alert.hpp"
 
 namespace etcdmon::app {
 
@@ -21,6 +23,8 @@ Result<std::string> state_directory(const Settings& settings);
 Result<std::string> state_path(const Settings& settings);
 /// Gives each cluster the members that a monitor with these settings has saved. Creates nothing.
 void recall_members(Settings& settings);
+/// The alerts that such a monitor has saved, whether it still runs or not.
+std::vector<model::Alert> recall_alerts(const Settings& settings);
 inline constexpr std::string_view kInMemory = ":memory:";
 
 }  // namespace etcdmon::app

@@ -26,6 +26,11 @@ struct ContainerAccess {
   /// Copies a directory of the stopped container to this machine. Null without print_archive.
   std::string (*copy_out)(const Member& member, std::string_view from,
                           std::string_view to) = nullptr;
+  /// Prints the volumes of the machine, as `report_other_volumes` in inspect/report.sh describes.
+  /// Null: a member cannot get another volume by accident.
+  std::string (*print_volumes)(const Member& member) = nullptr;
+  /// Shows a user the files of etcd in a volume that no member uses. Null without print_volumes.
+  std::string (*find_data_in)(std::string_view volume) = nullptr;
   /// Shows its volumes to a user.
   std::string (*show_volumes)(const Member& member);
   /// Where users edit its settings: "the StatefulSet etcd".

@@ -100,6 +100,21 @@ std::string print_container_state(const Member& member) {
       compose("ps -a -q", member), kTemplate);
 }
 
+// A volume with options is mounted only while a container uses it.
+std::string print_all_volumes(const Member& member) {
+  constexpr std::string_view kOwn =
+      R"({{range .Mounts}}{{if .Name}}{{println "own" .Name .Destination}}{{end}}{{end}})";
+  constexpr std::string_view kVolume =
+      R"(volume {{.Name}} {{.CreatedAt}} key={{index .Labels "com.docker.compose.volume"}} )"
+      R"({{if not .Options}}{{.Mountpoint}}{{end}})";
+  return fmt::format(
+      R"sh(docker inspect --format '{}' "$({})" && )sh"
+      R"sh(docker ps --no-trunc --format 'running {{{{.Mounts}}}}' && )sh"
+      R"sh(docker volume ls --filter dangling=true --format 'unused {{{{.Name}}}}' && )sh"
+      R"sh(docker volume ls -q | head -n 2000 | xargs -r docker volume inspect --format '{}')sh",
+      kOwn, compose("ps -a -q", member), kVolume);
+}
+
 }  // namespace
 
 const ContainerAccess& docker_access() {
@@ -123,6 +138,13 @@ const ContainerAccess& docker_access() {
           [](const Member& member, std::string_view from, std::string_view to) {
             return fmt::format(R"sh(mkdir -m 700 {2} && docker cp -a "$({0})":{1}/. {2})sh",
                                compose("ps -a -q", member), shell_word(from), shell_word(to));
+          },
+      .print_volumes = &print_all_volumes,
+      .find_data_in =
+          [](std::string_view volume) {
+            return fmt::format(
+                R"sh(docker run --rm -v {}:/old:ro "${{BUSYBOX_IMAGE:-busybox}}" find /old -path '*/member/*' -type f -exec ls -l {{}} +)sh",
+                shell_word(volume));
           },
       .show_volumes =
           [](const Member& member) { return compose("config", member) + "; docker volume ls"; },

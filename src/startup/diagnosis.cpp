@@ -166,9 +166,17 @@ void summarize(const Situation& situation, StartDiagnosis& diagnosis) {
   if (const auto* const quorum = only_quorum(situation)) {
     diagnosis.revision = quorum->site().client.revision;
     diagnosis.keys = quorum->site().client.keys;
+    for (const auto& state : situation.past_of(*quorum))
+      diagnosis.earlier.push_back(describe_earlier(state, *quorum));
   }
-  if (situation.was_asked() && !situation.unasked().empty())
-    diagnosis.next = ask_members(situation);
+  if (situation.was_asked() && !situation.unasked().empty()) {
+    Steps steps{ask_members(situation)};
+    if (auto mention = mention_of_lost_hosts(situation)) steps.push_back(*std::move(mention));
+    diagnosis.questions.push_back(
+        {"The state of the members that were not asked is unknown.", std::move(steps)});
+  }
+  if (auto question = ask_about_volumes(situation))
+    diagnosis.questions.push_back(*std::move(question));
 }
 
 // Whoever only waits for a quorum is explained by the members that it lacks. A member of which

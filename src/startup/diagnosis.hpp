@@ -101,13 +101,20 @@ struct OtherAddress {
   bool is_other_cluster = false;
 };
 
+/// Something that matters, but was not found out. It is neither a finding nor "no trouble".
+struct OpenQuestion {
+  std::string text;
+  std::vector<FixStep> steps;  ///< the first one finds out
+};
+
 struct StartDiagnosis {
   std::vector<SiteSummary> sites;  ///< in the order of the facts
   std::vector<OtherAddress> addresses;
   bool knows_all_members = false;
   std::optional<std::int64_t> revision, keys;  ///< of the quorum, if there is just one
+  std::vector<std::string> earlier;            ///< sentences: with what that quorum was compared
   std::vector<StartFinding> findings;
-  std::optional<FixStep> next;  ///< how to ask the members that were not asked
+  std::vector<OpenQuestion> questions;
 };
 
 /// It names a cause only from evidence of that cause, and otherwise kUnknownCause. Texts may

@@ -9,6 +9,7 @@
 #include "base/rfc3339.hpp"
 #include "startup/census.hpp"
 #include "startup/explained_log.hpp"
+#include "startup/testing/sites.hpp"
 
 namespace etcdmon::startup {
 
@@ -19,118 +20,9 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr std::string_view kList =
-    "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380";
-
-std::string peer_url_of(int number) {
-  return fmt::format("http://10.0.0.{}:2380", number);
-}
-
-model::MemberEntry listed_member(int number) {
-  return {MemberId{static_cast<std::uint64_t>(number)},
-          fmt::format("m{}", number),
-          {peer_url_of(number)},
-          {fmt::format("http://10.0.0.{}:2379", number)}};
-}
-
-std::string start_line(int number, std::string_view list = kList, std::string_view token = "a") {
-  return fmt::format(
-      R"({{"ts":"2026-03-01T10:00:00Z","msg":"starting an etcd server","etcd-version":"3.6.1","name":"m{}","data-dir":"/data",)"
-      R"("initial-advertise-peer-urls":["{}"],"initial-cluster":"{}","initial-cluster-token":"{}"}})",
-      number, peer_url_of(number), list, token);
-}
-
-std::string id_line(int number, std::string_view cluster) {
-  return fmt::format(
-      R"({{"msg":"restarting local member","cluster-id":"{}","local-member-id":"{}"}})", cluster,
-      number);
-}
-
-std::string fatal_line(std::string_view error) {
-  return fmt::format(
-      R"({{"level":"fatal","ts":"2026-03-01T10:00:01Z","msg":"discovery failed","error":"{}"}})",
-      error);
-}
-
-Site site_with(int number, std::string facts, const std::vector<std::string>& log) {
-  facts += "\nmounted yes\nother-data none";
-  for (const auto& line : log) facts += "\nlog " + line;
-  return {.host = fmt::format("10.0.0.{}", number),
-          .report = read_host_report(facts + "\nend", *parse_rfc3339("2026-03-02"))};
-}
-
-// The members of `list` as its database has them.
-std::string database_with(std::string_view list) {
-  std::vector<std::string> members;
-  for (const auto& [name, url] : parse_peer_list(list))
-    members.push_back(
-        fmt::format(R"({{"id":{},"peerURLs":["{}"],"name":"{}"}})", name.substr(1), url, name));
-  return fmt::format("\ndb-members {}", fmt::join(members, ","));
-}
-
-Site failed_site(int number, std::string_view error, std::string_view list = kList) {
-  return site_with(number,
-                   "kind systemd\nstate stopped\nfiles wal\ndata /data" + database_with(list),
-                   {start_line(number, list), id_line(number, "c"), fatal_line(error)});
-}
-
-Site serving_site(int number, std::uint64_t cluster, const std::vector<int>& members,
-                  std::int64_t keys) {
-  auto site =
-      site_with(number, "kind systemd\nstate running\nfiles wal\ndata /data", {start_line(number)});
-  auto& client = site.client;
-  client.url = fmt::format("http://10.0.0.{}:2379", number);
-  client.port = PortState::kAnswers;
-  client.cluster = ClusterId{cluster};
-  client.member = MemberId{static_cast<std::uint64_t>(number)};
-  client.leader = MemberId{static_cast<std::uint64_t>(members.front())};
-  client.has_quorum = true;
-  client.keys = keys;
-  client.has_v2_keys = Fact::no(Source::kAnswer);
-  client.revision = keys + 1;
-  for (const int member : members) client.members.push_back(listed_member(member));
-  return site;
-}
-
-// It has created its data with this start, and its peers reject it.
-Site rejected_new_site(int number, std::string_view token) {
-  return site_with(
-      number, "kind systemd\nstate running\nfiles wal\ndata /data" + database_with(kList),
-      {start_line(number, kList, token), id_line(number, fmt::format("c{}", number)),
-       "newRaft 1 [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]",
-       R"({"msg":"request cluster ID mismatch","remote-peer-cluster-id":"f"})"});
-}
-
-// "CAUSE: headline, summary, and all steps".
-std::string advice_for(std::vector<Site> sites, std::string_view run_by = "systemd",
-                       bool with_outcome = false) {
-  const auto run = [](std::string_view command, std::span<const std::string> endpoints) {
-    return fmt::format("etcd-monitor {} [{}]", command, fmt::join(endpoints, ","));
-  };
-  std::string text;
-  for (const auto& finding :
-       diagnose_start({std::move(sites), &distribution::find(run_by), true, {run}}).findings) {
-    text += fmt::format("{}: {} {}\n", finding.cause, finding.headline, finding.fix.summary);
-    for (const auto& step : finding.fix.steps) {
-      text += fmt::format("{}: {} {}\n", step.host, step.text, step.command);
-      for (const auto& setting : step.settings) text += setting.line + "\n";
-    }
-    if (with_outcome) text += finding.fix.outcome;
-  }
-  return text;
-}
-
 auto keeps_all_data() {
   return AllOf(Not(HasSubstr("mv ")), Not(HasSubstr("member replace")),
                Not(HasSubstr("member remove")), Not(HasSubstr("state=new")));
-}
-
-testing::Matcher<std::string> has_in_order(std::vector<std::string> parts) {
-  return testing::Truly([parts = std::move(parts)](const std::string& text) {
-    std::size_t at = 0;
-    for (const auto& part : parts) at = text.find(part, at);
-    return at != std::string::npos;
-  });
 }
 
 constexpr std::array kDataErrors{
@@ -420,21 +312,33 @@ TEST(StartDiagnosis, DoesNotStartTheOnlyCopyIntoAClusterThatWasCreatedAgain) {
   EXPECT_THAT(advice_if_created_at("2026-03-01T10:00:00Z"), testing::StartsWith("stopped"));
 }
 
-TEST(StartDiagnosis, ComparesMembersThatServe) {
-  auto fewer = serving_site(2, 0xc, {1, 2}, 5);
-  EXPECT_EQ(advice_for({serving_site(1, 0xc, {1, 2}, 5), fewer}), "");
-  fewer.client.keys = 4;
-  EXPECT_THAT(advice_for({serving_site(1, 0xc, {1, 2}, 5), fewer}),
-              testing::StartsWith("data-differs"));
-
-  auto emptied = serving_site(1, 0xc, {1}, 0);
-  emptied.report.starts = {{.member = MemberId{1}, .was_ready = true},
-                           {.had_data = false, .was_ready = true}};
-  EXPECT_THAT(advice_for({emptied}), testing::StartsWith("started-empty"));
-
-  const StartFacts older{
-      .sites = {serving_site(1, 0xc, {1}, 5)}, .was_asked = true, .known = {.revision = 99}};
-  EXPECT_EQ(diagnose_start(older).findings.at(0).cause, "data-rolled-back");
+TEST(StartDiagnosis, MentionsTheRestoreIfNoQuorumIsPossibleWithoutTheUnreachedHosts) {
+  struct Row {
+    PortState survivor;
+    bool has_quorum;
+    PortState second;
+    testing::Matcher<std::string> steps;
+  };
+  using enum PortState;
+  const auto rows = std::to_array<Row>({
+      {kAnswers, false, kUnknown,
+       has_in_order({"Run this check on the host of m2 and m3", "Only if m2 and m3 are lost",
+                     "no other member has the data", "restore-plan --at=latest",
+                     "--initial-cluster=m1=http://10.0.0.1:2380 "})},
+      {kSilent, false, kUnknown,
+       has_in_order({"Only if", "copy its file /data/member/snap/db", "restore-plan ./member.db"})},
+      {kAnswers, true, kUnknown, Not(HasSubstr("restore"))},
+      {kAnswers, false, kRefuses, Not(HasSubstr("restore"))},
+      {kAnswers, false, kRejects, Not(HasSubstr("restore"))},
+  });
+  for (const auto& [survivor, has_quorum, second, steps] : rows) {
+    std::vector sites{serving_site(1, 0xc, {1, 2, 3}, 5)};
+    add_listed_members(sites, {});
+    sites[0].client.port = survivor;
+    sites[0].client.has_quorum = has_quorum;
+    sites[1].client.port = second;
+    EXPECT_THAT(questions_for(facts_of(sites)), AllOf(steps, Not(HasSubstr("restore.sh"))));
+  }
 }
 
 TEST(StartDiagnosis, NamesARollbackToAVersionThatCannotReadTheStorage) {

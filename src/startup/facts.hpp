@@ -77,6 +77,22 @@ struct OwnCommands {
   bool has_certificate = false;  ///< the user's settings name a client certificate
 };
 
+/// The cluster as a backup or the monitor has seen it.
+struct EarlierState {
+  std::string backup{};  ///< its name; empty: this is what the monitor remembers
+  ClusterId id{};
+  std::vector<model::MemberEntry> members{};
+  std::int64_t revision = 0;
+  std::optional<std::int64_t> keys{};
+  std::optional<WallTime> at{};
+};
+
+/// The monitor's alert DataLost. It outlasts what the monitor remembers of the earlier revision.
+struct ReportedLoss {
+  std::string summary{};
+  WallTime since{};
+};
+
 struct StartFacts {
   std::vector<Site> sites{};
   /// For the sites whose reports do not say it.
@@ -87,6 +103,8 @@ struct StartFacts {
   std::string first_endpoint{};
   model::KnownCluster known{};  ///< what the monitor remembers
   std::optional<WallTime> now{};
+  std::optional<EarlierState> backup{};  ///< the newest one from before the members were asked
+  std::optional<ReportedLoss> loss{};
 };
 
 }  // namespace etcdmon::startup

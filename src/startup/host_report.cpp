@@ -208,6 +208,7 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
      }},
     {"large-file", &read_large_file},
     {"other-data", &read_other_data},
+    {"other-volume", &add_text<&HostReport::other_volumes>},
     {"owner", &read_owner},
     {"lock",
      [](HostReport& report, string_view text) { report.locks.push_back(process_from({}, text)); }},

@@ -93,7 +93,8 @@ struct HostReport {
   std::optional<std::uint64_t> free_bytes{};  ///< `free-kb`
   std::vector<std::string> large_files{};     ///< `large-file BYTES PATH`, outside `member`
   Fact has_other_data{};                      ///< `other-data none|DIRECTORY`
-  std::vector<std::string> other_data{};      ///< the directories with its peer URL
+  std::vector<std::string> other_data{};      ///< the directories or volumes with its peer URL
+  std::vector<std::string> other_volumes{};   ///< `other-volume`: they may have its data
   Fact has_v2_keys{};                         ///< `v2-keys yes|no`
   Fact has_db_members{};                      ///< `db-members none|JSON`
   std::vector<model::MemberEntry> db_members{};

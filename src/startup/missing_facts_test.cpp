@@ -155,7 +155,8 @@ class FullDiagnosis {
 
  private:
   static bool finds_no_trouble(const StartDiagnosis& diagnosis) {
-    return diagnosis.findings.empty() && diagnosis.addresses.empty() &&
+    return diagnosis.findings.empty() && diagnosis.questions.empty() &&
+           diagnosis.addresses.empty() &&
            std::ranges::all_of(diagnosis.sites, [](const SiteSummary& site) {
              return site.progress == Progress::kServing;
            });

@@ -263,6 +263,20 @@ Fact Situation::has_unshared_writes(const Subject& subject, const Subject& keepe
   return subject.is_revision_exact() ? Fact::no(Source::kLog) : Fact();
 }
 
+// With --endpoints, the backups in the configuration may be those of another cluster.
+std::vector<EarlierState> Situation::past_of(const Subject& subject) const {
+  std::vector<EarlierState> past;
+  const auto is_here = [this](const model::MemberEntry& entry) {
+    return !entry.peer_urls.empty() && at_peer_url(entry.peer_urls.front()) != nullptr;
+  };
+  if (const auto& backup = facts_->backup;
+      backup && (backup->id == subject.cluster() || std::ranges::any_of(backup->members, is_here)))
+    past.push_back(*backup);
+  if (const auto& known = facts_->known; known.revision > 0)
+    past.push_back({.id = known.id, .members = known.members, .revision = known.revision});
+  return past;
+}
+
 std::string Situation::own_command(std::string_view command, const Subject* quorum) const {
   std::vector<std::string> endpoints;
   for (const auto& subject : subjects_) {

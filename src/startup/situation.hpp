@@ -57,6 +57,9 @@ class Situation {
   /// --force-new-cluster on a member that lagged.
   Fact has_unshared_writes(const Subject& subject, const Subject& keeper) const;
 
+  /// What the newest backup and the monitor know of the cluster in which `subject` serves.
+  std::vector<EarlierState> past_of(const Subject& subject) const;
+
   /// `etcd-monitor COMMAND` for the members that answer together with `quorum`; for nullptr, with
   /// the user's endpoints.
   std::string own_command(std::string_view command, const Subject* quorum = nullptr) const;

@@ -239,8 +239,10 @@ Fact Subject::is_mounted() const {
   return run_by_->has_shell ? report().is_mounted : Fact::yes(Source::kRuntime);
 }
 
+// A pod always gets the volume with its own name.
 Fact Subject::has_other_data() const {
-  return run_by_->has_shell ? report().has_other_data : Fact::no(Source::kRuntime);
+  return run_by_->has_shell || run_by_->name == "docker" ? report().has_other_data
+                                                         : Fact::no(Source::kRuntime);
 }
 
 // The kubelet keeps the logs of only two starts, and counts the restarts of months.

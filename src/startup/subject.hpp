@@ -64,7 +64,7 @@ class Subject {
   Fact has_keys() const;
   /// Whether the volume that should hold its data is mounted.
   Fact is_mounted() const;
-  /// Whether its host has its data in a directory that it does not use.
+  /// Whether its host has its data in a directory or volume that it does not use.
   Fact has_other_data() const;
   /// Whether something ends it soon after each start, and starts it again.
   Fact is_restarted_repeatedly() const;

@@ -566,6 +566,59 @@ def two_of_three_disks_were_replaced(stage):
     stage.expect("data-lost", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
 
 
+def lose_two_hosts(stage):
+    first, *lost = stage.serve()
+    for member in lost:
+        member.crash()
+        member.host.in_network("nft -f -", stdin="table inet wall { chain in { type filter hook input priority 0; drop; }\n}\n")
+    stage.members = [first]
+    stage.update_ssh()
+    require(lambda: "lost leader" in first.log() or "stepped down" in first.log(), 60, "the loss of the quorum")
+    return first
+
+
+@case
+def two_of_three_hosts_are_gone(stage):
+    first = lose_two_hosts(stage)
+    stage.restore_without_lost_hosts("m2 and m3")
+    assert first.keys() == stage.keys
+    join_without_success(*stage.prepare(1))
+    stage.expect("not-added", ["m4"])
+
+
+@case
+def two_hosts_are_gone_and_the_third_was_restarted(stage):
+    first = lose_two_hosts(stage)
+    first.stop()
+    first.start()
+    wait_for_log([first], "failed to publish local member")
+
+    def copy_database(path):
+        first.stop()
+        (stage.folder / "member.db").write_bytes(first.host.file(path).read_bytes())
+    stage.restore_without_lost_hosts("m2 and m3", copy_database)
+    assert first.keys() == stage.keys and stage.diagnose()["findings"] == []
+
+
+@case
+def serves_less_than_its_backup(stage):
+    """The log no longer has the earlier start."""
+    only, = stage.serve(1)
+    (stage.folder / "config.yaml").write_text(f"backup: {{directory: {stage.folder}/backups}}")
+    stage.login = "--config=config.yaml"
+    stage.type(f"etcd-monitor backup now {stage.flags}")
+    assert "has 100 keys at revision 2" in stage.type(f"etcd-monitor check --hosts {stage.flags}")
+    only.stop()
+    only.host.run(f"rm -r {DATA}/member; : >/var/log/journal")
+    only.start()
+    for number in range(3):
+        require(lambda number=number: only.etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")
+    stage.has_recording = False
+    finding, = stage.wait_for_cause("started-empty", ["m1"])
+    print(stage.type(finding["steps"][-1]["text"].split("`")[1] + " && restore/restore.sh --yes"))
+    assert only.keys() == stage.keys and stage.diagnose()["findings"] == []
+
+
 @case
 def second_voter_was_added_with_another_port(stage):
     first, = stage.serve(1)

@@ -79,7 +79,7 @@ class Systemd(Installation):
         host = self.hosts[step["host"]]
         host.write(step["file"], change_variables(host.run(f"cat {step['file']}"), step["settings"]))
 
-    def play(self, etcd):
+    def start(self, etcd):
         self.machine = self.boot("operator", etcd, PROGRAM)
         self.type("ip link add lan up type bridge; ip address add 192.0.2.100/24 dev lan")
         self.machine.write(".ssh/config", "User admin\nStrictHostKeyChecking accept-new\nLogLevel ERROR\n")
@@ -99,6 +99,9 @@ class Systemd(Installation):
         # The package has started etcd with its defaults.
         self.follow(self.wait_for_cause("old-empty-data"))
         self.put_key()
+
+    def play(self, etcd):
+        self.start(etcd)
         for address, cause, fault in (("192.0.2.3", "data-lost", "rm -r /var/lib/etcd/default"),
                                       ("192.0.2.2", "data-not-writable", "chown -R root: /var/lib/etcd/default"),
                                       ("192.0.2.1", "unknown-flag", "echo DAEMON_ARGS=--no-such-flag >>/etc/default/etcd")):
@@ -111,6 +114,14 @@ class Systemd(Installation):
     def test_package_of_debian_13(self):
         self.play("3.5")
 
+    def test_two_hosts_are_gone(self):
+        self.start("3.5")
+        self.type("ip link delete m2; ip link delete m3")
+        self.wait_for(f"! etcdctl --endpoints={self.endpoints[0]} endpoint health")
+        self.restore_without_lost_hosts("m2 and m3")
+        etcdctl = f"etcdctl --endpoints={self.endpoints[0]}"
+        self.assertEqual(self.type(f"{etcdctl} get /kept --print-value-only; {etcdctl} member list | wc -l").split(), ["value", "1"])
+
 
 class Compose(Installation):
     """Containers with named volumes and published ports."""
@@ -121,7 +132,7 @@ class Compose(Installation):
         self.write_file()
 
     def write_file(self):
-        self.machine.write("compose.yaml", json.dumps({"name": "prod", "services": self.services, "volumes": dict.fromkeys(self.services),
+        self.machine.write("compose.yaml", json.dumps({"name": self.project, "services": self.services, "volumes": self.volumes,
                                                        "networks": {"default": {"ipam": {"config": [{"subnet": "192.0.2.0/24"}]}}}}))
 
     def start(self, count, has_volumes=True):
@@ -135,6 +146,7 @@ class Compose(Installation):
                         "--listen-peer-urls=http://0.0.0.0:2380", f"--initial-advertise-peer-urls=http://{name}:2380"],
             # Docker's own name server needs iptables, which the host does not use.
             "networks": {"default": {"ipv4_address": address}}, "extra_hosts": addresses} for name, address in addresses.items()}
+        self.project, self.volumes = "prod", dict.fromkeys(self.services)
         self.endpoints = [f"http://localhost:{name[-1]}2379" for name in addresses]
         self.flags = f"--endpoints={','.join(self.endpoints)}"
         self.write_file()
@@ -159,6 +171,25 @@ class Compose(Installation):
                   "docker compose start")
         self.flags += " --distribution=docker --host=etcd1"
         self.expect("wal-damaged")
+
+    def use_volume(self, _, service, volume):
+        self.volumes[service] = {"name": volume, "external": True}
+        self.write_file()
+
+    def test_renamed_project(self):
+        self.start(3)
+        self.type("docker compose down")
+        self.project = "renamed"
+        self.write_file()
+        self.type("docker compose up --detach")
+        self.wait_for(f"etcdctl --endpoints={self.endpoints[0]} put /stray write")
+        # A user of the group `docker` cannot read the volumes.
+        self.type("useradd --groups=$(stat -c %g /run/docker.sock) --create-home ann; cp -r compose.yaml .docker ~ann; chown -R ann ~ann; chmod 700 /var/lib/docker")
+        report = json.loads(self.type(f"su - ann -c 'etcd-monitor check --hosts {self.flags} -o json' || [ $? = 2 ]"))
+        self.assertEqual(report["findings"], [])
+        self.assertIn("member/snap/db", self.type(report["open_questions"][0]["steps"][0]["command"]))
+        self.expect("wrong-data-dir", {r"replace the volume of (\w+) with (\w+), and declare": self.use_volume})
+        self.type(f"etcd-monitor check --hosts {self.flags}")
 
     def test_service_without_a_volume(self):
         self.start(1, has_volumes=False)

@@ -15,6 +15,7 @@ class Operator:
 
     flags = ""
     name = ""  # of the case
+    has_recording = True  # a recording lacks what the backups and the monitor know
 
     def type(self, command, host=None):
         """Runs a command on a member's host, or on the operator's machine. It must succeed."""
@@ -28,7 +29,7 @@ class Operator:
 
     def record(self, cause):
         """Saves the facts for startup_test, if ETCDMON_UPDATE_START_FACTS is set."""
-        if os.environ.get("ETCDMON_UPDATE_START_FACTS"):
+        if self.has_recording and os.environ.get("ETCDMON_UPDATE_START_FACTS"):
             facts = self.type(f"ETCDMON_RECORD_FACTS=facts.json etcd-monitor check --hosts {self.flags} >/dev/null || true; cat facts.json")
             assert "no answer within" not in facts, "a host was too slow for the recording"
             (RECORDINGS / f"{self.name}.{cause}.json.gz").write_bytes(gzip.compress(facts.encode(), mtime=0))
@@ -64,6 +65,19 @@ class Operator:
                 sentences[pattern](step, *re.search(pattern, step["text"]).groups())
                 unused.discard(pattern)
         assert not unused, f"no step says {unused}"
+
+    def restore_without_lost_hosts(self, lost, copy_database=None):
+        """The check can only mention this restore, so the operator confirms its condition."""
+        print(self.type(f"etcd-monitor check --hosts {self.flags} || true"), flush=True)
+        report = self.diagnose()
+        ask, mention = report["open_questions"][0]["steps"]
+        assert lost in ask["text"] and mention["text"].startswith(f"Only if {lost} are lost for good") and not mention["command"], report
+        assert not any("restore" in (step["command"] or "") for finding in report["findings"] for step in finding["steps"]), report
+        if copy_database:
+            copy_database(re.search(r"copy its file (\S+) to ./member.db", mention["text"])[1])
+        plan = re.search(r"`([^`]*restore-plan[^`]*)`", mention["text"])[1]
+        print(self.type(plan), output := self.type("restore/restore.sh --yes 2>&1"), sep="\n", flush=True)
+        assert "restoring snapshot" not in output, "etcdutl's log is shown"
 
 
 def change_variables(text, settings):

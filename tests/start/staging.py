@@ -1,5 +1,6 @@
 """Hosts with etcd as a service, on which a case can go wrong in any way."""
 
+import itertools
 import json
 import os
 import signal
@@ -117,7 +118,7 @@ class Stage(Operator):
         self.folder, self.network, self.members, self.keys = folder, Network(folder), [], {}
         self.etcd, self.scheme, self.authority = list(versions.installed().values())[-1], "http", None
         self.tls_flags, self.login, self.etcdctl_login = [], "", []
-        self.only_known = None
+        self.only_known, self.numbers = None, itertools.count(1)
         (folder / "bin").mkdir()
         (folder / "bin/etcd-monitor").symlink_to(program)
         (folder / "bin/ssh").touch(0o755)
@@ -129,7 +130,7 @@ class Stage(Operator):
 
     def prepare(self, count=3):
         """Further hosts, each with the settings of a new cluster of all hosts so far."""
-        added = [Member(self, len(self.members) + number + 1) for number in range(count)]
+        added = [Member(self, next(self.numbers)) for _ in range(count)]
         self.members += added
         for member in added:
             member.configure_as_one_of(self.members)

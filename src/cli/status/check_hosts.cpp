@@ -10,10 +10,13 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/rules/reported.hpp"
 #include "app/cluster_options.hpp"
 #include "app/invocations.hpp"
+#include "app/state_directory.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
+#include "cli/cluster/backup/backup.hpp"
 #include "cli/output/start_text.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
@@ -73,6 +76,7 @@ Exit exit_of_diagnosis(const startup::StartDiagnosis& diagnosis) {
   if (knows_nothing) return Exit::kUnknown;
   if (!findings.empty()) return Exit::kFailed;
   const bool is_certain =
+      diagnosis.questions.empty() &&
       std::ranges::all_of(sites,
                           [](const auto& site) { return site.progress == Progress::kServing; }) &&
       std::ranges::none_of(diagnosis.addresses, &startup::OtherAddress::is_other_cluster);
@@ -124,24 +128,36 @@ std::string conclusion_of(const startup::StartDiagnosis& diagnosis) {
   const auto keys =
       diagnosis.keys ? fmt::format("{} {}", *diagnosis.keys, diagnosis.keys == 1 ? "key" : "keys")
                      : std::string("keys that this login may not count");
-  return fmt::format("No member has trouble starting.{} For its health",
-                     diagnosis.revision ? fmt::format(" The cluster has {} at revision {}.", keys,
-                                                      *diagnosis.revision)
-                                        : "");
+  std::string earlier;
+  for (const auto& sentence : diagnosis.earlier) earlier += printable_line(sentence) + "\n";
+  return fmt::format(
+      "No member has trouble starting.{}{}",
+      diagnosis.revision
+          ? fmt::format(" The cluster has {} at revision {}.", keys, *diagnosis.revision)
+          : "",
+      earlier.empty() ? " For its health" : "\n" + earlier + "For the health of the cluster");
+}
+
+// Without the steps that a finding has already.
+std::string question_text(const startup::OpenQuestion& question,
+                          const startup::StartDiagnosis& diagnosis) {
+  std::string steps;
+  std::size_t number = 0;
+  for (const auto& step : question.steps) {
+    const auto has_it = [&step](const startup::StartFinding& finding) {
+      return std::ranges::count(finding.fix.steps, step) > 0;
+    };
+    if (std::ranges::none_of(diagnosis.findings, has_it)) steps += fix_step_text(step, ++number);
+  }
+  return steps.empty() ? "" : fmt::format("\n{}\n{}", printable_line(question.text), steps);
 }
 
 std::string hosts_text(const std::string& cluster, const startup::StartDiagnosis& diagnosis,
                        const std::string& again) {
   auto text =
       fmt::format("{}: {}\n", cluster, count_of_members(diagnosis)) + table_of_sites(diagnosis);
-  bool has_said_next = false;
-  for (const auto& finding : diagnosis.findings) {
-    text += start_finding_text(finding);
-    has_said_next |= std::ranges::count(finding.fix.steps, diagnosis.next) > 0;
-  }
-  if (diagnosis.next && !has_said_next)
-    text += "\nThe state of the members that were not asked is unknown.\n" +
-            fix_step_text(*diagnosis.next, 1);
+  for (const auto& finding : diagnosis.findings) text += start_finding_text(finding);
+  for (const auto& question : diagnosis.questions) text += question_text(question, diagnosis);
   const auto is_unread = [](const startup::SiteSummary& site) {
     return !site.unread.empty() && !site.unread.front().starts_with("its host: it runs ");
   };
@@ -164,14 +180,21 @@ json hosts_json(const std::string& cluster, const startup::StartDiagnosis& diagn
   json addresses = json::array();
   for (const auto& each : diagnosis.addresses)
     addresses.push_back({{"address", each.address}, {"note", each.note}});
+  json questions = json::array();
+  for (const auto& each : diagnosis.questions) {
+    json steps = json::array();
+    for (const auto& step : each.steps) steps.push_back(json::parse(startup::to_json(step)));
+    questions.push_back({{"text", each.text}, {"steps", std::move(steps)}});
+  }
   return {{"cluster", cluster},
           {"members", std::move(members)},
           {"members_complete", diagnosis.knows_all_members},
           {"addresses", std::move(addresses)},
           {"revision", diagnosis.revision ? json(*diagnosis.revision) : json()},
           {"keys", diagnosis.keys ? json(*diagnosis.keys) : json()},
+          {"earlier", diagnosis.earlier},
           {"findings", json::parse(startup::to_json(std::span(diagnosis.findings)))},
-          {"next", diagnosis.next ? json::parse(startup::to_json(*diagnosis.next)) : json()}};
+          {"open_questions", std::move(questions)}};
 }
 
 Result<startup::SurveyOptions> survey_options(const app::ClusterSettings& cluster,
@@ -186,15 +209,47 @@ Result<startup::SurveyOptions> survey_options(const app::ClusterSettings& cluste
                                 .timeout = request.timeout};
 }
 
-Result<startup::StartFacts> collect_start_facts(const app::ClusterSettings& cluster,
+std::optional<startup::EarlierState> read_newest_backup(const app::Settings& settings,
+                                                        const app::ClusterSettings& cluster) {
+  if (!settings.backup.is_configured()) return {};
+  backup::Job job(job_options(settings, cluster));
+  job.restart_timeout(std::chrono::seconds(10));
+  auto archive = backup::Archive::open(job);
+  const auto all = archive ? archive->list_own_backups({}) : archive.error();
+  if (!all)
+    print_warning("{}: not compared with its backups: {}", cluster.name, all.error().message);
+  if (!all || all->empty()) return {};
+  const auto& newest = all->front();
+  return startup::EarlierState{.backup = newest.name,
+                               .id = newest.cluster_id.value_or(ClusterId()),
+                               .members = newest.members,
+                               .revision = newest.revision,
+                               .keys = newest.keys,
+                               .at = newest.taken_at};
+}
+
+std::optional<startup::ReportedLoss> read_reported_loss(const app::Settings& settings,
+                                                        const std::string& cluster) {
+  for (const auto& saved : app::recall_alerts(settings))
+    if (saved.cluster == cluster && saved.rule == alert::kDataLost && saved.firing_since)
+      return startup::ReportedLoss{saved.summary, *saved.firing_since};
+  return {};
+}
+
+Result<startup::StartFacts> collect_start_facts(const app::Settings& settings,
+                                                const app::ClusterSettings& cluster,
                                                 const HostsRequest& request) {
   ETCDMON_TRY(auto options, survey_options(cluster, request));
+  // A backup that is taken during the survey could have a higher revision than the answers.
+  auto newest_backup = read_newest_backup(settings, cluster);
   auto facts = startup::survey_cluster(std::move(options));
+  facts.backup = std::move(newest_backup);
+  facts.loss = read_reported_loss(settings, cluster.name);
   if (std::ranges::all_of(facts.sites, &startup::Site::is_only_address))
     return usage_error(
         "no member of {} answers, so its containers are unknown; name one with --host",
         cluster.name);
-  // For tests/data/start-facts.
+  // For tests/data/start-facts; see docs/development/testing.md.
   if (const char* const path = std::getenv("ETCDMON_RECORD_FACTS")) {
     if (const auto error = os::write_atomically(path, startup::to_recording(facts)))
       print_warning("cannot write {}: {}", path, error.message());
@@ -211,7 +266,7 @@ Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
   for (const auto& cluster : settings.clusters) {
     if (os::is_terminal(os::kStderr))
       fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
-    ETCDMON_TRY(auto facts, collect_start_facts(cluster, request));
+    ETCDMON_TRY(auto facts, collect_start_facts(settings, cluster, request));
     facts.commands = commands_like(start, cluster, request);
     const auto diagnosis = startup::diagnose_start(facts);
     exit = std::max(exit, exit_of_diagnosis(diagnosis));

@@ -12,6 +12,8 @@ printable=$1 log='' data='' is_serving=${is_serving-}
 export LC_ALL=C
 
 say() { printf '%s\n' "$*"; }
+has() { command -v "$1" >/dev/null; }
+briefly() { if has timeout; then timeout 5 "$@"; else "$@"; fi; }
 each() { sed -n "s/^./$1 &/p" | cut -c -500 | head -n "${2:-50}"; }
 yaml_value() { say "${config_facts-}" | sed -n "s/^$1 //p"; }
 
@@ -86,6 +88,14 @@ find_data_setting() {
   case $data in *[\$\`]* | [!/]* | '') data=$(logged data-dir) ;; esac
 }
 
+# has_own_data DIRECTORY: whether it has the data of a member that knows this peer URL. A leftover of the package's first start has another one.
+has_own_data() {
+  ls "$1"/member/wal/*.wal >/dev/null || return
+  url=$(setting initial-advertise-peer-urls | grep '^[^$]*$' | grep . || logged initial-advertise-peer-urls)
+  url=${url:-http://localhost:2380}
+  briefly grep -qaF "${url%%,*}" "$1/member/snap/db"
+}
+
 # The functions about a database read it with `database_from OFFSET`.
 number_at() { database_from "$1" | od -An -N"$2" -tu"$2" | tr -d ' '; }
 members_in() { tr '\0' '\n' | grep -aoE '\{"id":[0-9]+,"peerURLs":\[[^{}]*\}' | sort -u | head -n 32 | paste -sd , -; }
@@ -124,20 +134,47 @@ report_container_files() {
   report_members
 }
 
+# Older volumes that may have the member's data. Compose names a volume after its project and its key in the file, so a renamed project gets new ones.
+# The database of every member has this peer URL, so only the same key shows that the data is that of this member.
+# `print_volumes` prints the lines `own NAME PATH`, `running NAME,NAME`, `unused NAME` and `volume NAME CREATED key=KEY DIRECTORY`.
+report_other_volumes() {
+  volumes=$(print_volumes) || return
+  own=$(say "$volumes" | sed -n 's/^own //p' | while read -r name path; do ! is_within "$data" "$path" || say "${#path} $name $path"; done | sort -rn | head -n 1)
+  below=${data#"${own#* * }"}
+  found=$(say "$volumes" | awk -v own="$(say "$own" | cut -d ' ' -f 2)" '
+    $1 == "running" { for (n = split($2, names, ","); n > 0; n--) running[names[n]] = 1 }
+    $1 == "unused" { unused[$2] = 1 }
+    $1 == "volume" { created[$2] = $3; key[$2] = $4; directory[$2] = substr($0, length($1 $2 $3 $4) + 5) }
+    END {
+      if (own in created) for (name in key) {
+        is_same = key[name] == key[own] && key[own] != "key="
+        if (name != own && created[name] <= created[own] && (is_same ? !(name in running) : name in unused)) print name, is_same ? "same" : "other", directory[name]
+      }
+    }' | sort | while read -r name key directory; do
+    if [ ! -r "$directory" ] || { [ -d "$directory$below/member" ] && [ ! -r "$directory$below/member" ]; }; then
+      [ "$key" = other ] || say "other-volume $name"
+    elif has_own_data "$directory$below"; then
+      if [ "$key" = same ]; then say "other-data $name"; else say "other-volume $name"; fi
+    fi
+  done)
+  { say "$found" | grep '^other-data ' || say "${found:-other-data none}"; } | head -n 10
+}
+
 no_file() { :; }
 report_container() {
   settings=$(say "$settings" | expand_variables)
   report_settings no_file
   find_data_setting
   # The working directory of the container is unknown, but its changed files show where the data is.
-  if [ "${data#/}" = "$data" ] && command -v print_changes >/dev/null && changes=$(print_changes 2>/dev/null); then
+  if [ "${data#/}" = "$data" ] && has print_changes && changes=$(print_changes 2>/dev/null); then
     data=$(say "$changes" | sed -n 's|^. \(.*\)/member/snap/db$|\1|p' | head -n 1)
-    [ -n "$data" ] || say 'volume unneeded'
+    [ -n "$data" ] || { say 'volume unneeded'; say 'other-data none'; }
   fi
   case $data in /*)
     say "data $data"
     if [ -n "$(facts mount)" ] && locate "$data" >/dev/null; then say 'volume kept'; else say 'volume none'; fi
-    [ -n "$is_serving" ] || ! command -v print_archive >/dev/null || report_container_files 2>/dev/null ;;
+    [ -n "$is_serving" ] || ! has print_archive || report_container_files 2>/dev/null
+    ! has print_volumes || report_other_volumes 2>/dev/null ;;
   esac
   report_log
 }

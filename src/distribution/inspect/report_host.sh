@@ -7,8 +7,6 @@ kind=$2 service=${3-} port=${4-} main='' journal='' wal='' account=''
 manifest=/etc/kubernetes/manifests/etcd.yaml
 [ "$(id -u)" = 0 ] && is_root=yes || is_root=''
 
-has() { command -v "$1" >/dev/null; }
-briefly() { if has timeout; then timeout 5 "$@"; else "$@"; fi; }
 journal() { journalctl --no-pager -q -o short-iso "$@"; }
 
 # ask_to_parse config|manifest FILE: ends this run.
@@ -158,13 +156,10 @@ report_v2_keys() {
 # shellcheck disable=SC2317 # report_members calls it
 database_from() { tail -c +$(($1 + 1)) "$data/member/snap/db"; }
 
-# Directories with the data of a member that has this peer URL. A leftover of the package's first start has another one.
 report_other_data() {
-  url=$(setting initial-advertise-peer-urls | grep '^[^$]*$' | grep . || logged initial-advertise-peer-urls)
-  url=${url:-http://localhost:2380}
   find_data "$data" "$(dirname "$data")"/*etcd* /var/lib/*etcd* /*.etcd | sort -u | head -n 20 | while IFS= read -r other; do
     [ "$(readlink -f "$other")" != "$(readlink -f "$data")" ] || continue
-    if ls "$other"/member/wal/*.wal >/dev/null && briefly grep -qaF "${url%%,*}" "$other/member/snap/db"; then say "other-data $other"; fi
+    if has_own_data "$other"; then say "other-data $other"; fi
   done | grep . || say 'other-data none'
 }
 

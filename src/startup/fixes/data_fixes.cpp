@@ -253,6 +253,46 @@ bool is_quorum_lost_for_good(const Situation& situation, const Subject& subject)
   return voters > 0 && 2 * lost >= voters;
 }
 
+// A host that refuses a connection or a certificate is still there.
+bool is_out_of_reach(const Subject& subject) {
+  const auto& site = subject.site();
+  return site.client.port == PortState::kUnknown && site.peer.port == PortState::kUnknown &&
+         !site.report.is_complete;
+}
+
+bool lacks_quorum_without_unreached(const Situation& situation) {
+  std::size_t voters = 0;
+  std::size_t lost = 0;
+  for (const auto& each : situation.subjects()) {
+    const auto census = situation.census_for(each);
+    const auto* const entry = entry_of(each, census.members);
+    if (entry != nullptr && entry->learner) continue;
+    ++voters;
+    if (is_out_of_reach(each) || cannot_return(each)) ++lost;
+  }
+  return 2 * lost >= voters;
+}
+
+// The plan takes a snapshot from a member that answers. Empty: no file has to be copied.
+std::string how_to_copy(const Subjects& left) {
+  auto sources = left;
+  std::erase_if(sources, [](const Subject* each) {
+    return each->has_keys().is_no() || each->has_data().is_no();
+  });
+  if (std::ranges::all_of(sources, [](const Subject* each) {
+        return each->site().client.port == PortState::kAnswers;
+      }))
+    return {};
+  if (sources.size() > 1)
+    return fmt::format(
+        "Stop {}, copy member/snap/db of each, and name the copy with the highest revision "
+        "./member.db (`etcd-monitor ctl snapshot status FILE` shows it). ",
+        names_of(sources));
+  const auto data = sources.front()->data_dir();
+  return fmt::format("Stop {}, and copy its file {}member/snap/db to ./member.db on this machine. ",
+                     names_of(sources), data.empty() ? "" : data + "/");
+}
+
 Fix restore_for(const Situation& situation, const Subject& subject, Remains remains) {
   const bool is_alone = situation.subjects().size() == 1;
   const auto* const survivor = newest_member(situation);
@@ -312,14 +352,16 @@ Fix get_data_back(const Situation& situation, const Subject& subject, Remains re
   }
   if (situation.subjects().size() == 1 || is_quorum_lost_for_good(situation, subject))
     return restore_for(situation, subject, remains);
+  const FixStep restore{
+      .text =
+          "Only if half or more of the members are lost for good, restore the cluster. "
+          "`etcd-monitor backup restore-plan --at=latest` uses the newest data of a "
+          "surviving member or a backup."};
   return {
       fmt::format("Do not move or change the data of {}: no quorum of its cluster has answered, "
                   "so there may be no better copy.",
                   subject.name()),
-      {ask_members(situation),
-       {.text = "Only if half or more of the members are lost for good, restore the cluster. "
-                "`etcd-monitor backup restore-plan --at=latest` uses the newest data of a "
-                "surviving member or a backup."}}};
+      {ask_members(situation), mention_of_lost_hosts(situation).value_or(restore)}};
 }
 
 Fix restore_from(const Situation& situation, const Subject& source, const PeerList& members,
@@ -359,6 +401,36 @@ const Subject* newest_member(const Situation& situation) {
 std::string mention_of_backup(const Situation& situation, const Subject& subject) {
   return fmt::format("Only if no other member or disk has the data, restore a backup: `{}`",
                      restore_command(situation, subject, "--at=latest"));
+}
+
+std::optional<FixStep> mention_of_lost_hosts(const Situation& situation) {
+  const auto& all = situation.subjects();
+  Subjects gone;
+  Subjects left;
+  for (const auto& each : all) (is_out_of_reach(each) ? gone : left).push_back(&each);
+  if (!situation.was_asked() || gone.empty() || std::ranges::any_of(all, &Subject::is_serving) ||
+      !lacks_quorum_without_unreached(situation))
+    return {};
+  const auto condition = fmt::format("Only if {} {} lost for good and no other member has the data",
+                                     names_of(gone), gone.size() == 1 ? "is" : "are");
+  if (left.empty()) {
+    if (!situation.facts().backup) return {};
+    return FixStep{.text = fmt::format(
+                       "{}, restore a backup on new hosts. Add --initial-cluster with their names "
+                       "and peer URLs to `{}`",
+                       condition, restore_command(situation, *gone.front(), "--at=latest"))};
+  }
+  PeerList members;
+  for (const auto* const each : left) members.push_back({each->name(), each->peer_url()});
+  if (std::ranges::count(members, "", &ListedPeer::url) > 0) return {};
+  const auto copy = how_to_copy(left);
+  return FixStep{
+      .text = fmt::format("{}, restore the cluster with only {}, and add new members afterwards. "
+                          "If a lost host returns, keep etcd stopped there. {}This plans the "
+                          "restore, and changes nothing: `{}`",
+                          condition, names_of(left), copy,
+                          restore_command(situation, *left.front(),
+                                          copy.empty() ? "--at=latest" : "./member.db", members))};
 }
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "startup/situation.hpp"
 
@@ -40,6 +41,9 @@ Fix restore_from(const Situation& situation, const Subject& source, const PeerLi
 const Subject* newest_member(const Situation& situation);
 /// A sentence on how to restore a backup if the data is nowhere else.
 std::string mention_of_backup(const Situation& situation, const Subject& subject);
+/// The way out if the hosts that were not reached never return. Only the user can know that, so the
+/// step is a sentence with its condition. nullopt: a quorum is possible without those hosts.
+std::optional<FixStep> mention_of_lost_hosts(const Situation& situation);
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
                         const std::string& url);

@@ -121,4 +121,11 @@ FixStep look_at_volumes(const Subject& subject) {
       access == nullptr ? std::string() : access->show_volumes(subject.installation().member));
 }
 
+FixStep look_into_volume(const Subject& subject, const std::string& volume) {
+  const auto* const access = distribution::container_access(subject.run_by());
+  const bool can_look = access != nullptr && access->find_data_in != nullptr;
+  return step_for(subject, fmt::format("Look for etcd's files in the volume {}.", volume),
+                  can_look ? access->find_data_in(volume) : std::string());
+}
+
 }  // namespace etcdmon::startup

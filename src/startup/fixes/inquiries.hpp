@@ -13,5 +13,6 @@ FixStep log_revision(const Subject& subject);
 FixStep look_for_data(const Subject& subject);
 /// For a container.
 FixStep look_at_volumes(const Subject& subject);
+FixStep look_into_volume(const Subject& subject, const std::string& volume);
 
 }  // namespace etcdmon::startup

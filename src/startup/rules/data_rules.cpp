@@ -27,6 +27,13 @@ void add_way_to_data(Steps& steps, const Subject& subject) {
                                  : "systemctl start " + shell_word(report.mount_unit)));
   } else if (report.other_data.size() == 1 && subject.installation().is_service()) {
     add_settings(steps, subject, {{"data-dir", report.other_data.front()}});
+  } else if (is_container(subject)) {
+    steps.push_back(step_for(
+        subject, fmt::format("In the Compose file, replace the volume of {} with {}, and declare "
+                             "that with `external: true`.",
+                             subject.site().host,
+                             report.other_data.size() == 1 ? report.other_data.front()
+                                                           : "the one that has the right data")));
   } else {
     steps.push_back(step_for(subject,
                              "Make the newest of these its data directory. For a static pod, "
@@ -361,14 +368,22 @@ StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) 
   auto finding = finding_for(
       subject, "wrong-data-dir",
       members.size() > 1 ? away_from_data(members)
-                         : fmt::format("{} uses the data directory {}, but its data is in {}.",
-                                       subject.name(), report.data, report.other_data.front()));
+      : is_container(subject)
+          ? fmt::format("{} has started with an empty volume, but the older volume {} has data.",
+                        subject.name(), report.other_data.front())
+          : fmt::format("{} uses the data directory {}, but its data is in {}.", subject.name(),
+                        report.data, report.other_data.front()));
   for (const auto& each : report.other_data) {
     finding.evidence.push_back(
         {fmt::format("{} has a write-ahead log, and a database with the peer URL of {}.", each,
                      subject.name())});
   }
-  finding.fix = return_to_data(situation, members, "Use the directory that has the data.");
+  finding.fix = return_to_data(
+      situation, members,
+      is_container(subject)
+          ? "A renamed Compose project or directory gets new volumes. Unless the older data is "
+            "that of another project, use it again."
+          : "Use the directory that has the data.");
   return finding;
 }
 
@@ -376,12 +391,15 @@ StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) 
 StartFinding without_data(const Situation& situation, const Subject& subject) {
   const auto& report = subject.report();
   if (auto finding = volume_not_mounted(situation, subject)) return *std::move(finding);
-  if (report.other_data.size() == 1 && subject.run_by().name == "systemd")
+  if (report.other_data.size() == 1 &&
+      (subject.run_by().name == "systemd" || is_container(subject)))
     return wrong_data_dir(situation, subject);
   auto finding =
       finding_for(subject, "data-lost",
                   fmt::format("{} has had data before, but its data directory does not have it.",
                               subject.name()));
+  for (const auto& volume : report.other_volumes)
+    finding.evidence.push_back({fmt::format("The older volume {} may have it.", volume)});
   finding.fix = choose_fix(
       situation,
       {get_data_back(situation, subject,

@@ -28,13 +28,17 @@ MaybeFinding find_data_cause(const Situation& situation, const Subject& subject)
 MaybeFinding find_idle_cause(const Situation& situation, const Subject& subject);
 /// It serves, but differs from the other members or from its own past.
 MaybeFinding find_serving_cause(const Situation& situation, const Subject& subject);
+/// Whether members that serve from a new volume have their data in one that could not be read.
+std::optional<OpenQuestion> ask_about_volumes(const Situation& situation);
+/// A sentence, which also names what is different in the cluster of `subject` now.
+std::string describe_earlier(const EarlierState& state, const Subject& subject);
 
 // These hold for members that serve, and for those that do not.
 
 MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subject);
 MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& subject);
 MaybeFinding disk_full(const Situation& situation, const Subject& subject);
-/// Whether it has started empty, although its host has its data in another directory.
+/// Whether it has started empty, although its host has its data in another directory or volume.
 bool uses_wrong_directory(const Subject& subject);
 /// For a subject that has other data.
 StartFinding wrong_data_dir(const Situation& situation, const Subject& subject);

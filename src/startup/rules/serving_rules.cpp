@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "model/texts.hpp"
 #include "startup/fixes/data_fixes.hpp"
 #include "startup/fixes/inquiries.hpp"
 #include "startup/fixes/steps.hpp"
@@ -11,6 +12,9 @@
 namespace etcdmon::startup {
 
 namespace {
+
+constexpr const char* kFindData =
+    "Unless you have emptied it on purpose, find its data before clients write more.";
 
 Evidence describe_contents(const Subject& subject) {
   const auto& client = subject.site().client;
@@ -22,6 +26,21 @@ Evidence describe_contents(const Subject& subject) {
 bool has_created_cluster(const Subject& subject) {
   return subject.start().had_data == false &&
          subject.setting("initial-cluster-state") != "existing";
+}
+
+// An old copy beside the data is common, and is no fault. But only older volumes are reported, so
+// they cannot be copies of what any start of this container has created.
+bool has_begun_empty(const Subject& subject) {
+  const auto was_empty = [](const Start& start) { return start.had_data == false; };
+  return subject.has_keys().is_no() || has_created_cluster(subject) ||
+         (is_container(subject) && subject.setting("initial-cluster-state") != "existing" &&
+          std::ranges::any_of(subject.report().starts, was_empty));
+}
+
+bool holds_for_serving(const Situation& situation, const auto& holds) {
+  return std::ranges::all_of(situation.subjects(), [&holds](const Subject& each) {
+    return !each.is_serving() || holds(each);
+  });
 }
 
 MaybeFinding serves_other_directory(const Situation& situation, const Subject& subject) {
@@ -44,21 +63,63 @@ MaybeFinding started_empty(const Situation& situation, const Subject& subject) {
                   subject.name()));
   finding.evidence = {{"An earlier start in its log served clients. The last one found no data."},
                       describe_contents(subject)};
-  finding.fix = {"Unless you have emptied it on purpose, find its data before clients write more.",
+  finding.fix = {kFindData,
                  {look_for_data(subject), {.text = mention_of_backup(situation, subject)}}};
   return finding;
 }
 
+// All members get the same headline and steps, so that they become one finding.
+StartFinding cluster_started_empty(const Situation& situation, const Subject& subject,
+                                   std::string evidence) {
+  auto finding = finding_for(subject, "started-empty",
+                             "The cluster has started empty, although it had data before.");
+  finding.evidence = {{std::move(evidence)}, describe_contents(subject)};
+  finding.fix.summary = kFindData;
+  for (const auto& each : situation.subjects())
+    if (each.is_serving()) finding.fix.steps.push_back(look_for_data(each));
+  finding.fix.steps.push_back({.text = mention_of_backup(situation, subject)});
+  return finding;
+}
+
+// Its revision may have passed the earlier one since. A restored member starts with data.
+bool was_created_after(const Situation& situation, const EarlierState& state) {
+  return holds_for_serving(situation, [&state](const Subject& each) {
+    return has_created_cluster(each) &&
+           (state.at ? each.start().first > state.at : each.cluster() != state.id);
+  });
+}
+
+MaybeFinding emptied_since(const Situation& situation, const Subject& subject) {
+  const auto& client = subject.site().client;
+  if (!client.has_quorum) return {};
+  for (const auto& state : situation.past_of(subject))
+    if (state.revision > 1 && (client.revision <= 1 || was_created_after(situation, state)))
+      return cluster_started_empty(situation, subject, describe_earlier(state, subject));
+  // If the monitor is stopped, its alert stays after the members have returned to their data.
+  const auto& loss = situation.facts().loss;
+  if (!loss || subject.cluster() != situation.facts().known.id ||
+      holds_for_serving(situation, [&loss](const Subject& each) {
+        return each.start().had_data == true && each.start().first > loss->since;
+      }))
+    return {};
+  return cluster_started_empty(
+      situation, subject,
+      fmt::format("The monitor has reported this at {}: {}",
+                  to_rfc3339(std::chrono::floor<std::chrono::seconds>(loss->since)),
+                  loss->summary));
+}
+
 // Revisions only grow, unless the data was replaced.
 MaybeFinding behind_its_past(const Situation& situation, const Subject& subject) {
-  const auto& known = situation.facts().known;
   const auto& client = subject.site().client;
-  if (!client.has_quorum || client.revision >= known.revision) return {};
-  auto finding = finding_for(subject, "data-rolled-back",
-                             "The cluster serves older data than the monitor has seen there.");
-  finding.evidence = {{fmt::format("The monitor has seen revision {} of cluster {}.",
-                                   known.revision, to_hex(known.id))},
-                      describe_contents(subject)};
+  auto finding =
+      finding_for(subject, "data-rolled-back", "The cluster serves older data than it had before.");
+  finding.evidence.clear();
+  for (const auto& state : situation.past_of(subject))
+    if (client.revision < state.revision)
+      finding.evidence.push_back({describe_earlier(state, subject)});
+  if (!client.has_quorum || finding.evidence.empty()) return {};
+  finding.evidence.push_back(describe_contents(subject));
   finding.fix = {
       "Unless you have restored it on purpose, stop the clients and find the newer data.",
       {{.text = "Follow this runbook.", .command = "etcd-monitor rules show DataRolledBack"}}};
@@ -102,16 +163,54 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
 
 }  // namespace
 
-// An old copy beside the data is common, and is no fault.
 bool uses_wrong_directory(const Subject& subject) {
-  return subject.has_other_data().is_yes() &&
-         (subject.has_keys().is_no() || has_created_cluster(subject));
+  return subject.has_other_data().is_yes() && has_begun_empty(subject);
+}
+
+std::optional<OpenQuestion> ask_about_volumes(const Situation& situation) {
+  Subjects members;
+  Steps steps;
+  for (const auto& each : situation.subjects()) {
+    if (!each.is_serving() || each.report().other_volumes.empty() || !has_begun_empty(each))
+      continue;
+    members.push_back(&each);
+    for (const auto& volume : each.report().other_volumes)
+      if (auto step = look_into_volume(each, volume); std::ranges::count(steps, step) == 0)
+        steps.push_back(std::move(step));
+  }
+  if (members.empty()) return {};
+  steps.push_back({.text = "If you need that data, save the present keys with `etcd-monitor ctl "
+                           "snapshot save FILE`. Then stop all members, give each its old volume "
+                           "in the Compose file (`external: true`), and start them again."});
+  return OpenQuestion{fmt::format("{} started empty, and an older volume may have earlier data.",
+                                  names_of(members)),
+                      std::move(steps)};
+}
+
+std::string describe_earlier(const EarlierState& state, const Subject& subject) {
+  auto text = state.backup.empty() ? std::string("The monitor has seen ")
+                                   : fmt::format("The newest backup, {}, has ", state.backup);
+  if (state.keys) text += fmt::format("{} {} at ", *state.keys, *state.keys == 1 ? "key" : "keys");
+  text += fmt::format("revision {}", state.revision);
+  if (!state.id.none() && state.id != subject.cluster())
+    text += fmt::format(", under another cluster ID ({})", to_hex(state.id));
+  const auto names_in = [](const std::vector<model::MemberEntry>& members) {
+    std::vector<std::string> names;
+    for (const auto& entry : members)
+      if (!entry.name.empty()) names.push_back(entry.name);
+    std::ranges::sort(names);
+    return names;
+  };
+  const auto names = names_in(state.members);
+  if (!names.empty() && names != names_in(subject.answered_members()))
+    text += fmt::format(", with another member list ({})", model::join_names(names));
+  return text + ".";
 }
 
 MaybeFinding find_serving_cause(const Situation& situation, const Subject& subject) {
   for (const auto rule :
        {&volume_not_mounted, &serves_other_directory, &started_empty, &differs_from_others,
-        &behind_its_past, &disk_full, &restarted_repeatedly}) {
+        &emptied_since, &behind_its_past, &disk_full, &restarted_repeatedly}) {
     if (auto finding = rule(situation, subject)) return finding;
   }
   return {};

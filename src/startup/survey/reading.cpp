@@ -68,6 +68,8 @@ std::string container_script(const distribution::Distribution& run_by,
     script += fmt::format("print_archive() {{ {}; }}\nprint_changes() {{ {}; }}\n",
                           access.print_archive(member), access.print_changes(member));
   }
+  if (access.print_volumes != nullptr)
+    script += fmt::format("print_volumes() {{ {}; }}\n", access.print_volumes(member));
   auto logs = access.print_logs(member, "$lines");
   const auto newest = logs.back();
   logs.pop_back();
