@@ -71,21 +71,23 @@ TEST(RestorePlan, HasEveryCommandForEveryMember) {
   const std::string work = "/var/lib/etcd-restores/restored-20261222T100000Z/work/";
   EXPECT_THAT(
       steps[2].commands[1].lines,
-      ElementsAre(HasSubstr("has not been inspected"),
-                  "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("already used"),
-                  HasSubstr("command -v etcdutl"),
-                  HasSubstr("etcdutl version | grep -E ' version: 3[.](5|6)'"),
-                  HasSubstr("command -v flock"),
-                  fmt::format("rm -rf {0}restoring {0}restored-20261222T100000Z", work),
-                  HasSubstr("$wal.new-"), HasSubstr("needs 128 MB of free space"),
-                  "etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 --data-dir=" + work +
-                      "restoring "
-                      "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
-                      "infra3=https://10.0.0.3:2380 "
-                      "--initial-cluster-token=restored-20261222T100000Z "
-                      "--initial-advertise-peer-urls=https://10.0.0.2:2380",
-                  HasSubstr("chown -R"), HasSubstr("$wal.new-"), HasSubstr("sync "),
-                  fmt::format("mv {0}restoring {0}restored-20261222T100000Z", work)));
+      ElementsAre(
+          HasSubstr("has not been inspected"),
+          "echo 'ab12  /var/tmp/prod-r7.db' | sha256sum --check", HasSubstr("already used"),
+          HasSubstr("command -v etcdutl"),
+          HasSubstr("etcdutl version | grep -E ' version: 3[.](5|6)'"),
+          HasSubstr("command -v flock"),
+          fmt::format("rm -rf {0}restoring {0}restored-20261222T100000Z", work),
+          HasSubstr("$wal.new-"), HasSubstr("needs 128 MB of free space"),
+          "log=$(etcdutl snapshot restore /var/tmp/prod-r7.db --name=infra2 --data-dir=" + work +
+              "restoring "
+              "--initial-cluster=infra1=https://10.0.0.1:2380,infra2=https://10.0.0.2:2380,"
+              "infra3=https://10.0.0.3:2380 "
+              "--initial-cluster-token=restored-20261222T100000Z "
+              "--initial-advertise-peer-urls=https://10.0.0.2:2380 2>&1) || "
+              R"({ printf '%s\n' "$log" >&2; false; })",
+          HasSubstr("chown -R"), HasSubstr("$wal.new-"), HasSubstr("sync "),
+          fmt::format("mv {0}restoring {0}restored-20261222T100000Z", work)));
   const auto is_prepared = HasSubstr("[ -d " + work + "restored-20261222T100000Z ] ||");
   EXPECT_THAT(steps[3].commands[1].lines,
               ElementsAre(is_prepared, R"(systemctl stop "${ETCD_SERVICE:-etcd}")"));
@@ -231,7 +233,7 @@ TEST(RestorePlan, RaisesTheRevisionForClientsWithCaches) {
     if (flag.empty()) {
       EXPECT_THAT(command, Not(HasSubstr("bump"))) << version;
     } else {
-      EXPECT_THAT(command, testing::EndsWith(flag)) << version;
+      EXPECT_THAT(command, HasSubstr(flag + " 2>&1)")) << version;
     }
   }
 }
@@ -250,7 +252,7 @@ TEST(RestorePlan, UsesTheProgramsOfTheHosts) {
   for (const auto& [backup, hosts, command, note] : table) {
     const auto plan =
         plan_of(three_members(backup), {.etcd_version = hosts, .distribution = "systemd"});
-    EXPECT_THAT(restore_command_of(plan), testing::StartsWith(command));
+    EXPECT_THAT(restore_command_of(plan), testing::StartsWith("log=$(" + command));
     if (note.empty()) {
       EXPECT_THAT(plan.notes, IsEmpty());
     } else {

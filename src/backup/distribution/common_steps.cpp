@@ -177,9 +177,11 @@ std::string restore_command(const PlanFacts& facts, const std::string& program,
   const auto bump = applied_bump(facts) > 0
                         ? fmt::format(" --bump-revision={} --mark-compacted", facts.bump)
                         : std::string();
+  // Its log is of interest only if it fails.
   return fmt::format(
-      "{}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
-      "--initial-cluster-token={} --initial-advertise-peer-urls={}{}{}",
+      "log=$({}{} snapshot restore {} --name={} --data-dir={} --initial-cluster={} "
+      "--initial-cluster-token={} --initial-advertise-peer-urls={}{}{} 2>&1) || "
+      R"({{ printf '%s\n' "$log" >&2; false; }})",
       program == "etcdctl" ? "ETCDCTL_API=3 " : "", program, shell_word(file),
       shell_word(member.name), directory, shell_word(initial_cluster(facts)),
       shell_word(facts.token), shell_word(fmt::format("{}", fmt::join(member.peer_urls, ","))),
