@@ -88,11 +88,12 @@ std::string indented(std::string text) {
 void print(const std::string& name, const Tested& result) {
   print_issues(result.issues);
   if (!result.issues.empty()) return;
+  const auto* const cases = result.cases == 1 ? "case" : "cases";
   if (result.differences.empty()) {
-    fmt::print("{}: {} cases passed\n", name, result.cases);
+    fmt::print("{}: {} {} passed\n", name, result.cases, cases);
     return;
   }
-  fmt::print("{}: {} of {} cases failed\n", name, result.differences.size(), result.cases);
+  fmt::print("{}: {} of {} {} failed\n", name, result.differences.size(), result.cases, cases);
   for (const auto& difference : result.differences) {
     fmt::print("  {}, at {}, {}\n", difference.test, moment(difference.at), difference.about);
     for (const auto& line : difference.lines) fmt::print("    {}\n", indented(line));
