@@ -70,7 +70,7 @@ ETCDMON_FIELDS(model::MetricsFacts, at, process_start_time, has_leader, is_leade
                compact_revision, auth_revision, watchers, leases, client_connections,
                proposals_pending, commit_index, long_syncs, peers, link_heartbeat_bytes, revision,
                put_bytes, leases_expired, leases_renewed, rejections);
-ETCDMON_FIELDS(model::Rejections, answers_per_second, kinds);
+ETCDMON_FIELDS(model::Rejections, answers_per_second, kinds, latest_per_second);
 ETCDMON_FIELDS(model::Rejections::Kind, code, method, total, per_second);
 ETCDMON_FIELDS(model::MetricsFacts::Peer, id, active, known, disconnected_total,
                sent_failures_total, received_failures_total, received_bytes_total, rtt_count,

@@ -34,6 +34,7 @@ struct ClusterFacts {
   std::string certificates;  ///< "TLS 212 d left"
   std::string read;          ///< "last linearizable read 12 s ago"
   std::string monitors{};    ///< "mon-1 active, mon-2 standby"; empty: there is one
+  std::string rejected{};    ///< the rejected requests; empty: there are none
 };
 
 /// Sizes in bytes, times in seconds, `lag` in raft entries.

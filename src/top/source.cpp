@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "openapi/incident_facts.hpp"
+#include "openapi/rejected_requests.hpp"
 #include "top/selection.hpp"
 #include "top/values.hpp"
 
@@ -143,6 +144,7 @@ ClusterFacts facts_of(const Pages& pages, WallTime now) {
       backup ? "backup " + age_text(seconds_between(*backup, now)) + " ago" : "no known backup";
   out.certificates = certificates_text(pages.members);
   out.read = read_text(pages.members, now);
+  out.rejected = openapi::rejected_requests_text(pages.metrics);
   return out;
 }
 

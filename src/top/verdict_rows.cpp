@@ -304,6 +304,8 @@ std::vector<Row> verdict_rows(const Scene& scene, const Size& size) {
              "status " + joined({facts.leader, facts.database, facts.backup, facts.certificates}),
              Style::kLabel);
   }
+  if (!cluster.facts.rejected.empty() && size.height >= kSmallHeight)
+    add_text(rows, size.width, cluster.facts.rejected, Style::kPlain);
   return rows;
 }
 

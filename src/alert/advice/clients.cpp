@@ -36,7 +36,42 @@ const AdvisedMember* leader_or_running(const AdviceFacts& facts) {
   return found == facts.members.end() ? nullptr : &*found;
 }
 
+std::string_view remedy_for_rejections(model::RejectionReason reason) {
+  using enum model::RejectionReason;
+  switch (reason) {
+    case kPassword:
+      return "Find the client that logs in with a wrong or outdated password, and correct it.";
+    case kToken:
+      return "Find the client that keeps using an expired or revoked token, and restart it so that "
+             "it logs in again.";
+    case kPermission:
+      return "Check which roles or applications have just changed. Grant the missing permission, "
+             "or correct the keys that the client uses.";
+    case kRevision:
+      return "Find the client that keeps asking for a revision that etcd does not have, and "
+             "restart it. If it needs old revisions, keep more history between compactions.";
+    case kInvalid:
+      break;
+  }
+  return "Check the logs of the applications for the error: a client may be sending requests "
+         "without a login, or requests that are too large.";
+}
+
 }  // namespace
+
+model::Advice find_rejected_client(const AdviceCase& about) {
+  constexpr int kLogLines = 1000;
+  const auto& rejection = about.facts.rejection;
+  if (!rejection) return {.text = "Check the logs of the applications for rejected requests."};
+  std::string text(remedy_for_rejections(rejection->first));
+  auto one = about;
+  one.member = rejection->second;
+  const auto* const member = member_in(one);
+  if (rejection->first != model::RejectionReason::kPassword || member == nullptr)
+    return {.text = std::move(text)};
+  return read_log(about.facts, *member, text + " The log of etcd names the user, if it exists.",
+                  kLogLines, " | grep 'invalid password' | tail");
+}
 
 model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
                                   const AdvisedMember* member) {

@@ -46,5 +46,22 @@ TEST(Advice, LooksForTheBusiestClientOnAMemberThatRuns) {
             "");
 }
 
+TEST(RejectedClient, IsFoundByTheReasonOfItsRejections) {
+  const std::pair<std::vector<model::Rejections::Kind>, const char*> table[] = {
+      {{{"Unauthenticated", "Put", 0, 7}, {"InvalidArgument", "Authenticate", 0, 6}},
+       "10.0.0.2$ journalctl -u etcd -n 1000 --no-pager | grep 'invalid password'"},
+      {{{"Unauthenticated", "Put", 0, 7}}, "expired or revoked token"},
+      {{{"PermissionDenied", "Txn", 0, 7}, {"InvalidArgument", "Authenticate", 0, 1}},
+       "Grant the missing permission"},
+      {{{"OutOfRange", "Range", 0, 7}}, "a revision that etcd does not have"},
+      {{{"OutOfRange", "LeaseGrant", 0, 7}}, "Check the logs of the applications"}};
+  for (const auto& [kinds, expected] : table) {
+    AdvisedCluster cluster;
+    cluster.facts.rejection.emplace(model::Rejections{20, kinds}.leading_reason(),
+                                    cluster["s2"].id);
+    EXPECT_THAT(cluster.about("RequestsRejected"), testing::HasSubstr(expected));
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -119,6 +119,24 @@ void add_endpoint(const model::EndpointFacts& endpoint, AdviceFacts& facts) {
     facts.dead_endpoints.push_back(endpoint.url);
 }
 
+std::optional<std::pair<model::RejectionReason, MemberId>> rejection_in(
+    const model::Observation& seen, const model::Assessment& assessment) {
+  if (!assessment.has_verdict(model::Check::kRequestsRejected)) return std::nullopt;
+  model::Rejections all;
+  double most = 0;
+  MemberId member;
+  for (std::size_t i = 0; i < std::min(seen.members.size(), assessment.members.size()); ++i) {
+    const auto& page = seen.members[i].metrics;
+    if (!page || !page->rejections || assessment.members[i].state.is_silent()) continue;
+    all.add(*page->rejections);
+    // A clear lead keeps the step from alternating between members.
+    if (page->rejections->per_second() <= 2 * most) continue;
+    most = page->rejections->per_second();
+    member = seen.members[i].entry.id;
+  }
+  return member.none() ? std::nullopt : std::optional(std::pair(all.leading_reason(), member));
+}
+
 }  // namespace
 
 AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment& assessment) {
@@ -158,6 +176,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   facts.peer_findings = seen.peer_findings;
   if (seen.login_error) facts.login_fix = fix_of_login(*seen.login_error);
   facts.run_by = &distribution::find(seen.distribution);
+  facts.rejection = rejection_in(seen, assessment);
   facts.never_compacted = was_never_compacted(seen);
   facts.voters = assessment.quorum.voters;
   facts.quorum_size = assessment.quorum.quorum_size;

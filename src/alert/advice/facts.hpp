@@ -11,6 +11,7 @@
 #include "model/advice.hpp"
 #include "model/diagnosis.hpp"
 #include "model/observation.hpp"
+#include "model/rejections.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::alert {
@@ -102,6 +103,8 @@ struct AdviceFacts {
   model::Diagnosis cause{};
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
   std::string changes{};                   ///< largest_changes() as sentences, each after a space
+  /// While RequestsRejected is found: the reason, and the member that rejects most.
+  std::optional<std::pair<model::RejectionReason, MemberId>> rejection{};
   bool never_compacted = false;
   bool has_few_old_revisions = false;  ///< about one for each key, or fewer
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null

@@ -96,6 +96,9 @@ model::Advice save_both_leaders(const AdviceCase& about);
 model::Advice save_each_cluster(const AdviceCase& about);
 model::Advice make_backup(const AdviceCase& about);
 
+// clients.cpp: clients that etcd rejects.
+model::Advice find_rejected_client(const AdviceCase& about);
+
 // prefixes.cpp: prefixes that grow out of line.
 model::Advice inspect_prefix(const AdviceCase& about);
 

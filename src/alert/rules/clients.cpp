@@ -1,4 +1,4 @@
-// Rules on clients that have gone.
+// Rules on clients that have gone, or whose requests are rejected.
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
 #include "alert/rules/subjects.hpp"
@@ -31,6 +31,16 @@ void say_expired_share(const RuleInput& input, const Reading& /*reading*/, doubl
   out.detail = expiry->detail;
 }
 
+// A small rise is only a notice in the status, and an event.
+void many_rejections(const RuleInput& input, std::vector<Finding>& findings) {
+  for (const auto& verdict : input.assessment.verdicts) {
+    if (verdict.check == model::Check::kRequestsRejected &&
+        verdict.severity > model::Severity::kInfo)
+      findings.push_back(
+          {.summary = verdict.summary, .detail = verdict.detail, .since = verdict.since});
+  }
+}
+
 }  // namespace
 
 std::vector<Rule> client_rules() {
@@ -51,6 +61,22 @@ std::vector<Rule> client_rules() {
        .next = {&find_stopped_clients},
        .chart = only(model::Metric::kWatchers),
        .relations = {.cause = CauseKind::kLoad}},
+      {.name = "RequestsRejected",
+       .help = "Far more requests than usual are rejected, for example because of a wrong password.",
+       .tuning = after(30s, 60s),
+       .find = &many_rejections,
+       .scope = Scope::kCluster,
+       .meaning = {.headline = "Requests are being rejected.",
+                   .level = model::Impact::kSomeFail,
+                   .impact = "etcd works, but has rejected some requests since {since}.",
+                   .past = {"Requests were rejected.",
+                            "etcd worked, but rejected some requests for {lasted}."}},
+       .ended = {Condition::kClusterWorks,
+                 "The share of rejected requests in {cluster} is no longer unusually high. It was "
+                 "high for {duration}."},
+       .next = {&find_rejected_client},
+       .chart = only(model::Metric::kRejectedRatio),
+       .relations = {.cause = kNoCause}},  // its summary has the reason
       {.name = kLeasesExpired,
        .help = "A large share of the leases that clients were renewing has expired.",
        .tuning = beyond({kOff, 30.0, kOff}, 0s),

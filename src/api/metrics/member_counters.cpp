@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "model/counters.hpp"
+#include "model/rejections.hpp"
 
 namespace etcdmon::api {
 
@@ -18,7 +19,7 @@ using model::TimedOperation;
 struct CounterFamily {
   std::string_view name;
   std::string_view help;
-  Counted first;
+  Counted first;  ///< kCount: the family has the member's model::Rejections
   /// With a label, the family has a series for each value: `first` and the enumerators after it.
   std::string_view label{};
   std::span<const std::string_view> label_values{};
@@ -45,6 +46,8 @@ constexpr auto kCounterFamilies = std::to_array<CounterFamily>({
     {"etcdmon_member_request_errors_total",
      "Requests that were canceled or failed with a server-side error code, without the monitor's.",
      Counted::kUnavailableErrors, "code", kCodeLabels},
+    {"etcdmon_member_rejected_requests_total",
+     "Requests that were rejected as invalid or not permitted, without the monitor's.", Counted::kCount},
     {"etcdmon_member_cpu_seconds_total", "CPU time of the member's process.", Counted::kCpuSeconds},
     {"etcdmon_member_client_receive_bytes_total", "Bytes received from gRPC clients.",
      Counted::kClientReceivedBytes},
@@ -112,6 +115,18 @@ void write_totals(ExpositionWriter& writer, const CounterFamily& family, const s
   }
 }
 
+// A series begins with the first rejection of its kind.
+void write_rejections(ExpositionWriter& writer, const std::string& labels,
+                      const model::MemberFacts& member) {
+  if (!member.metrics || !member.metrics->rejections) return;
+  for (const auto& kind : member.metrics->rejections->kinds) {
+    auto with_kind = labels;
+    append_label(with_kind, "grpc_code", kind.code);
+    append_label(with_kind, "grpc_method", kind.method);
+    writer.sample(with_kind, kind.total);
+  }
+}
+
 metrics::Histogram::Snapshot snapshot_of(const model::DurationHistogram& histogram) {
   const auto finite = std::span(histogram.counts).first(histogram.bounds.size());
   metrics::Histogram::Snapshot snapshot;
@@ -149,7 +164,10 @@ void append_counter_samples(ExpositionWriter& writer, std::size_t family,
       const auto& counters = members[i].counters;
       if (!counters || labels.empty() || members[i].values.get(model::Metric::kUp) == 0.0) continue;
       if (family < kCounterFamilies.size()) {
-        write_totals(writer, kCounterFamilies[family], labels, *counters, now);
+        if (kCounterFamilies[family].first != Counted::kCount)
+          write_totals(writer, kCounterFamilies[family], labels, *counters, now);
+        else if (now <= counters->page_current_until)
+          write_rejections(writer, labels, cluster.view->observation.members[i]);
         continue;
       }
       const auto operation = kHistogramFamilies[family - kCounterFamilies.size()].operation;

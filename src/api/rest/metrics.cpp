@@ -4,6 +4,7 @@
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "model/periods.hpp"
+#include "model/rejections.hpp"
 
 namespace etcdmon::api::rest {
 
@@ -53,6 +54,30 @@ void write_failing(JsonWriter& json, std::span<const model::MemberView> members)
   json.end_object();
 }
 
+void write_rejected(JsonWriter& json, const ClusterView& view) {
+  json.member("rejected_ratio", view.metrics.rejected_ratio);
+  model::Rejections all;
+  const auto& members = view.observation.members;
+  for (std::size_t i = 0; i < members.size() && i < view.members.size(); ++i) {
+    const auto& page = members[i].metrics;
+    if (page && page->rejections &&
+        model::value_in(model::Period::kNow, view.members[i], model::Metric::kRejectedRatio))
+      all.add(*page->rejections);
+  }
+  json.key("rejected");
+  if (!all.answers_per_second) {
+    json.null();
+    return;
+  }
+  json.begin_array();
+  for (const auto& kind : all.kinds) {
+    if (kind.per_second == 0) continue;
+    json.begin_object().member("code", kind.code).member("method", kind.method);
+    json.member("per_second", kind.per_second).end_object();
+  }
+  json.end_array();
+}
+
 void write_member(JsonWriter& json, const model::MemberFacts& facts,
                   const model::MemberView& member) {
   json.begin_object();
@@ -92,6 +117,7 @@ std::string current_metrics_page(const ClusterView& view) {
   json.member("cluster", view.cluster).member("view_version", view.version);
   json.member("error_ratio", metrics.error_ratio);
   json.member_or_null("failing_method", metrics.failing_method);
+  write_rejected(json, view);
   json.member("db_quota", metrics.db_quota);
   json.member("db_growth_bytes_per_second", metrics.db_growth_rate);
   write_forecasts(json, view);

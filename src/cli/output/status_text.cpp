@@ -14,6 +14,7 @@
 #include "cli/output/incident_text.hpp"
 #include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
+#include "openapi/rejected_requests.hpp"
 
 namespace etcdmon::cli {
 
@@ -153,6 +154,8 @@ std::string member_load_text(const openapi::Members& members,
   std::string out = "\n";
   std::istringstream table(columns(std::move(rows)));
   for (std::string line; std::getline(table, line);) out += fmt::format("  {}\n", line);
+  if (const auto rejected = openapi::rejected_requests_text(metrics); !rejected.empty())
+    out += fmt::format("  {}.\n", rejected);
   return out + status_windows_line(metrics.windows);
 }
 

@@ -56,6 +56,15 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
             table + "  Rates cover the last 6 s, read latency 60 s and fsync latency 12 s.\n");
   EXPECT_EQ(member_load_text(nlohmann::json::object(), metrics), "");
 
+  metrics["error_ratio"] = 0;
+  metrics["rejected_ratio"] = 0.21;
+  metrics["rejected"] = nlohmann::json::array(
+      {{{"code", "InvalidArgument"}, {"method", "Authenticate"}, {"per_second", 6}}});
+  const auto with_rejections = member_load_text(members, metrics);
+  EXPECT_TRUE(with_rejections.starts_with(
+      table + "  Requests: 0 % failed, 21 % rejected (Authenticate InvalidArgument 6 per second).\n"))
+      << with_rejections;
+
   metrics["totals"] = metrics["members"][0]["metrics"] = {{"probe_read_p50_seconds", 0.00075}};
   const auto with_few_probes = member_load_text(members, metrics);
   EXPECT_NE(with_few_probes.find("READ P50"), std::string::npos) << with_few_probes;

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "collect/testing/test_cluster.hpp"
+#include "model/rejections.hpp"
 
 namespace etcdmon::collect {
 namespace {
@@ -212,6 +213,15 @@ const CheckCase kCheckCases[] = {
      [](TestCluster& c) {
        c.observation.token_rejections = {{"10.0.0.3:2379", "10.0.0.1:2379"}};
        c.run(1);
+     }},
+    {Check::kRequestsRejected, "", kWarning,
+     "21 % of the requests to test are being rejected: permission denied.",
+     [](TestCluster& c) {
+       for (const double rate : {0.0, 21.0}) {
+         c["a"].rejections = std::make_shared<const model::Rejections>(
+             model::Rejections{100, {{"PermissionDenied", "Put", 0, rate}}, rate});
+         c.run(50);
+       }
      }},
     {Check::kGatewayOff, "", kInfo,
      "The gRPC gateway is disabled on b of test, so clients that use HTTP, such as Patroni and "

@@ -74,6 +74,11 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     if (check == Check::kWatchesLost)
       state->watches = {
           .usual = kManyWatches, .usual_at = since, .gone_since = since, .summary = alert.summary};
+    if (check == Check::kRequestsRejected)
+      state->rejections = {.first_at = since,
+                           .last_at = now.steady,
+                           .risen_since = since,
+                           .reported = model::Severity::kWarning};
     const auto id = alert.labels->find("member_id");
     const auto member = id == alert.labels->end() ? std::nullopt : parse_hex(id->second);
     if (member)

@@ -214,6 +214,16 @@ struct WatchMemory {
   std::string summary{};                 ///< of the verdict; empty: there is none
 };
 
+/// How many requests etcd usually rejects, and since when it rejects more (rejections.cpp).
+struct RejectionMemory {
+  std::optional<SteadyTime> first_at{};  ///< nullopt: there is no baseline yet
+  SteadyTime last_at{};
+  double usual_rate = 0;  ///< per second
+  double usual_share = 0;
+  std::optional<SteadyTime> risen_since{};
+  std::optional<model::Severity> reported{};  ///< of the verdict; nullopt: there is none
+};
+
 using MemberLabels = std::map<MemberId, std::string>;
 
 struct JudgeState {
@@ -229,6 +239,7 @@ struct JudgeState {
   ClusterMemory cluster;
   WatchMemory watches;
   LeakMemory leaks;
+  RejectionMemory rejections;
   model::Service service;
   EventMemory reported;
 };

@@ -127,6 +127,7 @@ ClusterMetrics combine(const model::Observation& observation, std::span<const Me
   out.request_rate = model::total_in(Period::kNow, members, kRequestRate);
   out.error_ratio = model::total_in(Period::kNow, members, kErrorRatio);
   if (out.error_ratio > 0.0) out.failing_method = failing_method_of(members);
+  out.rejected_ratio = model::total_in(Period::kNow, members, kRejectedRatio);
 
   auto read = latency_of(kReads, observation, members);
   out.read_latency_p50_ms = read.p50_ms;

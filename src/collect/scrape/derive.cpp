@@ -89,6 +89,7 @@ constexpr double kMostCounted = 1e18;
 struct Outcomes {
   double all = 0;
   double failed = 0;
+  double rejected = 0;
   std::array<double, kErrorGroups.size()> by_code{};
 
   double share_of(double count) const { return all > 0 ? std::clamp(count / all, 0.0, 1.0) : 0; }
@@ -250,11 +251,13 @@ class Derivation {
     }
     if (!all) return std::nullopt;
     ended.all = *all;
+    ended.rejected = increase(Family::kGrpcHandled, Group::kRejected).value_or(0);
     return ended;
   }
 
   void set_error_ratios(const Outcomes& ended) {
     out_.values.set(kErrorRatio, ended.share_of(ended.failed));
+    out_.values.set(kRejectedRatio, ended.share_of(ended.rejected));
     for (std::size_t i = 0; i < kErrorGroups.size(); ++i)
       out_.values.set(kErrorGroups.at(i).metric, ended.share_of(ended.by_code.at(i)));
   }

@@ -126,10 +126,11 @@ constexpr auto kNamedMethods = std::to_array<std::string_view>({"",
                                                                 "Alarm",
                                                                 "MemberList"});
 
-std::uint8_t number_of_method(std::string_view method) {
-  const auto* const found = std::ranges::find(kNamedMethods, method);
-  return static_cast<std::uint8_t>(found == kNamedMethods.end() ? 0
-                                                                : found - kNamedMethods.begin());
+// kOk: it is not the code of a rejection.
+ErrorCode rejection_of_code(std::string_view code) {
+  const auto* const found = std::ranges::find(
+      kRejectionCodes, code, [](ErrorCode each) { return etcdmon::name_of(each); });
+  return found == kRejectionCodes.end() ? ErrorCode::kOk : *found;
 }
 
 bool set_grpc_group(const Labels& labels, Meaning& out) {
@@ -147,8 +148,12 @@ bool set_grpc_group(const Labels& labels, Meaning& out) {
   } else if (out.family == kGrpcStarted) {
     out.group = group_of_method(*method);
   } else {
-    out.group = group_of_code(labels.find("grpc_code").value_or(""));
-    if (out.group != Group::kSucceeded) out.method = number_of_method(*method);
+    const auto code = labels.find("grpc_code").value_or("");
+    out.group = group_of_code(code);
+    out.rejection = rejection_of_code(code);
+    if (out.rejection != ErrorCode::kOk) out.also = Group::kRejected;
+    if (out.group != Group::kSucceeded || out.also == Group::kRejected)
+      out.method = number_of_method(*method);
     const bool may_be_quick = out.group == Group::kUnavailable || out.group == Group::kOtherError ||
                               out.group == Group::kResourceExhausted;
     if (may_be_quick && timed != Group::kOther)
@@ -190,6 +195,12 @@ Group group_of_method(std::string_view method) {
 
 std::string_view name_of_method(std::uint8_t method) {
   return kNamedMethods.at(method);
+}
+
+std::uint8_t number_of_method(std::string_view method) {
+  const auto* const found = std::ranges::find(kNamedMethods, method);
+  return static_cast<std::uint8_t>(found == kNamedMethods.end() ? 0
+                                                                : found - kNamedMethods.begin());
 }
 
 std::string_view name_of(Family family) {

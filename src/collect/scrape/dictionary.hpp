@@ -13,6 +13,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/error.hpp"
 #include "collect/scrape/exposition.hpp"
 #include "model/metric.hpp"
 
@@ -66,6 +67,7 @@ enum class Group : std::uint8_t {
   // Meaning::also of failed requests that etcd times and may refuse at once.
   kFailedRead,
   kFailedWrite,
+  kRejected,  ///< Meaning::also of those in kSucceeded that have one of kRejectionCodes
   // Started and ended streams.
   kStream,    ///< watches and lease keep-alives
   kDownload,  ///< of a snapshot
@@ -78,6 +80,12 @@ Group group_of_method(std::string_view method);
 /// Of Meaning::method: "Lock". Empty: 0, which stands for all methods that applications rarely
 /// call.
 std::string_view name_of_method(std::uint8_t method);
+std::uint8_t number_of_method(std::string_view method);
+
+/// See model::Rejections. NotFound is not among them: it is the usual answer for an expired lease.
+inline constexpr std::array kRejectionCodes{ErrorCode::kInvalidArgument,
+                                            ErrorCode::kUnauthenticated,
+                                            ErrorCode::kPermissionDenied, ErrorCode::kOutOfRange};
 
 /// The metric that a group of requests counts for.
 struct GroupMetric {
@@ -110,7 +118,9 @@ struct Meaning {
   Part part = Part::kValue;
   Group group = Group::kAll;
   Group also = Group::kAll;  ///< a second group that the value is added to; kAll: none
-  std::uint8_t method = 0;   ///< of failed requests: see name_of_method(). It has no column
+  /// Of failed and rejected requests: see name_of_method(). It has no column.
+  std::uint8_t method = 0;
+  ErrorCode rejection = ErrorCode::kOk;  ///< the code of rejected requests; it has no column
   std::uint64_t peer = 0;    ///< member id; 0: none, or a peer that etcd does not know
   double bound = 0;          ///< of a bucket; may be +Inf
 

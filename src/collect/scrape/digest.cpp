@@ -76,6 +76,7 @@ void Digest::bind(const PageReader& reader, series::MemberSeries& series, Steady
       return;
     }
     meaning.method = 0;
+    meaning.rejection = ErrorCode::kOk;
     const auto also = std::exchange(meaning.also, Group::kAll);
     slots_[slot] = column_for(meaning);
     if (also == Group::kAll) return;

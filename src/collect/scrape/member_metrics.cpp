@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "collect/scrape/durations.hpp"
+#include "model/periods.hpp"
 
 namespace etcdmon::collect {
 
@@ -35,6 +36,14 @@ void overlay(const MetricValues& known, MetricValues& onto) {
 
 double unix_seconds(WallTime wall) {
   return std::chrono::duration<double>(wall.time_since_epoch()).count();
+}
+
+void add_size_trend(SizeTrend& trend, SteadyTime at, MetricValues& values) {
+  if (const auto size = values.get(kDbSize)) {
+    trend.add(at, *size);
+    if (const auto growth = trend.growth()) values.set(kDbGrowthRate, *growth);
+  }
+  if (const auto later = trend.after(kTrendWindow)) values.set(kDbSizeIn4h, *later);
 }
 
 }  // namespace
@@ -75,6 +84,7 @@ void MemberMetrics::on_restart() {
   clients_.connections = {};
   clients_.leases = {};
   clients_.failures = {};
+  clients_.own_requests->rejections().on_restart();
   series_.note_restart();
   reader_.forget();
   earlier_.last_sync = {};
@@ -109,6 +119,8 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   clients_.own_requests->remove_from(digest_, row, restarted || !page_.at);
   if (restarted) on_restart();
   clients_.failures.add(reader_, outcome.values, {at, failures, count_failures(digest_, row)});
+  auto& rejections = clients_.own_requests->rejections();
+  rejections.count(reader_, outcome.values, digest_, row);
   // After failed scrapes, the counts since the last page are still needed.
   const auto longest = std::max(options_.rate_window, options_.probe_window);
   series_.set_retention(longest + (at - page_.at.value_or(at)));
@@ -127,6 +139,8 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   clients_.describe(digest_, row, page_.view);
   facts.leases = page_.view.values.get(kLeases);
   facts.client_connections = page_.view.values.get(kClientConnections);
+  facts.rejections =
+      rejections.describe(digest_, row, at, model::now_windows(options_.scrape_interval).rates);
   periods_.on_page(digest_, series_, at);
   auto& recent = page_.view.recent;
   recent = derive_recent(digest_, series_, previous, at, earlier_.baseline);
@@ -134,12 +148,7 @@ bool MemberMetrics::on_page(std::string_view body, SteadyTime at, WallTime wall,
   recent.failing_method = clients_.failures.name();
   if (recent.reads) page_.view.values.set(kServerReadP50, recent.reads->p50);
   if (recent.writes) page_.view.values.set(kServerWriteP50, recent.writes->p50);
-  if (const auto size = page_.view.values.get(kDbSize)) {
-    size_trend_.add(at, *size);
-    if (const auto growth = size_trend_.growth()) page_.view.values.set(kDbGrowthRate, *growth);
-  }
-  if (const auto later = size_trend_.after(kTrendWindow))
-    page_.view.values.set(kDbSizeIn4h, *later);
+  add_size_trend(size_trend_, at, page_.view.values);
   page_.view.values.set(kScrapeDuration, std::chrono::duration<double>(took).count());
   page_.view.values.set(kScrapeBytes, static_cast<double>(body.size()));
   // A period ends with the last page of a minute, so that its counts belong to that minute.

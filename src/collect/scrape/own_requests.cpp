@@ -12,8 +12,12 @@ std::size_t index_of_group(std::span<const GroupMetric> groups, Group group) {
                                   groups.begin());
 }
 
+std::string_view method_in_path(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
 Group group_of_path(std::string_view path) {
-  return group_of_method(path.substr(path.rfind('/') + 1));
+  return group_of_method(method_in_path(path));
 }
 
 // As the dictionary groups the names of these codes.
@@ -54,6 +58,7 @@ void OwnRequests::on_started(std::string_view path) {
 void OwnRequests::on_ended(std::string_view path, bool sent, std::optional<ErrorCode> error) {
   count_open(open_, path, UINT32_MAX);  // minus one
   if (!sent) return;
+  if (error) rejections_.on_own_error(method_in_path(path), *error);
   const auto group = group_of_path(path);
   ++ended_.at(index_of_group(kMethodGroups, group));
   if (group == Group::kRead && !error) ++ended_[kRanges];

@@ -11,6 +11,7 @@
 
 #include "base/result.hpp"
 #include "collect/scrape/digest.hpp"
+#include "collect/scrape/rejection_counter.hpp"
 
 namespace etcdmon::collect {
 
@@ -38,6 +39,8 @@ class OwnRequests {
   /// decrease, and from the gauges of watchers.
   /// `is_new_process`: the page is the first one since the monitor or the member started.
   void remove_from(const Digest& digest, std::span<double> row, bool is_new_process);
+  /// It is told which requests of the monitor were rejected, and subtracts them itself.
+  RejectionCounter& rejections() { return rejections_; }
 
  private:
   /// What is counted. It begins with the groups of kMethodGroups.
@@ -87,6 +90,7 @@ class OwnRequests {
   std::size_t last_failure_ = 0;  ///< in kErrorGroups: the code that the monitor got last
   std::size_t last_removed_ = 0;  ///< in kErrorGroups
   Watches watches_{};
+  RejectionCounter rejections_;
 };
 
 }  // namespace etcdmon::collect

@@ -273,6 +273,7 @@ void TestCluster::scrape(SimMember& member, MemberFacts& facts) {
   page.client_connections = member.connections;
   page.proposals_pending = member.pending_writes;
   page.long_syncs = member.long_syncs;
+  page.rejections = member.rejections;
   for (const auto& other : members_) {
     if (other.entry.id == member.entry.id || other.mode == Mode::kUnstarted) continue;
     const std::pair link{member.entry.id, other.entry.id};

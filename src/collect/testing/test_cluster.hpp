@@ -49,6 +49,7 @@ struct SimMember {
   double connections = 0;
   double pending_writes = 0;
   double long_syncs = 0;
+  std::shared_ptr<const model::Rejections> rejections{};
   bool disk_stuck = false;          ///< it receives raft messages, but answers none
   MemberId counted_inactive{};      ///< a peer that its /metrics always shows as inactive
   Cause refusal = Cause::kRefused;  ///< why connections fail with kDead and kRefusing

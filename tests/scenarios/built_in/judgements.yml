@@ -246,6 +246,21 @@ tests:
       - {eval_time: 70s, alertname: TokenKeysDiffer, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
       - {eval_time: 138s, alertname: TokenKeysDiffer, exp_alerts: [{exp_labels: {severity: warning, subject: infra1}}]}
       - {eval_time: 139s, alertname: TokenKeysDiffer}
+  - name: RequestsRejected
+    interval: 1s
+    input_series:
+      - {series: 'etcdmon_verdict{instance="infra1", check="RequestsRejected", severity="warning"}', values: '0x9 1x39 0x65'}
+    alert_rule_test:
+      - {eval_time: 39s, alertname: RequestsRejected}
+      - {eval_time: 40s, alertname: RequestsRejected, exp_alerts: [{exp_labels: {severity: warning}}]}
+      - {eval_time: 108s, alertname: RequestsRejected, exp_alerts: [{exp_labels: {severity: warning}}]}
+      - {eval_time: 109s, alertname: RequestsRejected}
+  - name: a small rise of rejected requests is only a notice
+    interval: 1s
+    input_series:
+      - {series: 'etcdmon_verdict{instance="infra1", check="RequestsRejected", severity="info"}', values: '1x120'}
+    alert_rule_test:
+      - {eval_time: 120s, alertname: RequestsRejected}
   - name: DataRolledBack
     interval: 1s
     input_series:
