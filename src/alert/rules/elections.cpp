@@ -14,16 +14,17 @@ using model::Metric;
 
 namespace {
 
-void say_late_heartbeats(const RuleInput& input, const Reading& reading, double /*limit*/,
+void say_late_heartbeats(const RuleInput& input, const Reading& reading, double limit,
                          Finding& out) {
+  const auto stated =
+      stated_value(reading, limit, present_value(input, reading, Metric::kHeartbeatFailureRate));
   const auto& leader = input.assessment.leader.leader;
   const bool has_stepped_down = leader && *leader != input.seen.members[reading.member].entry.id;
   out.summary = fmt::format(
       fmt::runtime(has_stepped_down ? "{} sent heartbeats late while it was the leader ({})."
                                     : "The leader {} is sending heartbeats late ({}), so the "
                                       "members may elect a new leader."),
-      full_name(input, reading), human_rate(reading.value));
-  out.detail = "Measured over five minutes.";
+      full_name(input, reading), human_rate(stated.value).append(stated.period));
 }
 
 // Why the leader last changed; empty: unknown.

@@ -13,13 +13,13 @@ using model::Metric;
 
 namespace {
 
-void say_failed_proposals(const RuleInput& input, const Reading& reading, double /*limit*/,
+void say_failed_proposals(const RuleInput& input, const Reading& reading, double limit,
                           Finding& out) {
-  out.summary = fmt::format("Writes through {} are failing: {}.", full_name(input, reading),
-                            human_rate(reading.value));
-  out.detail =
-      "Raft proposals, measured over five minutes. They fail while there is no leader or no "
-      "quorum.";
+  const auto stated =
+      stated_value(reading, limit, present_value(input, reading, Metric::kProposalsFailedRate));
+  out.summary = fmt::format("Writes through {} are failing: {}{}.", full_name(input, reading),
+                            human_rate(stated.value), stated.period);
+  out.detail = "These are raft proposals. They fail while there is no leader or no quorum.";
 }
 
 // Metric::kErrorRatio as a percentage. It is 0 for members
@@ -39,13 +39,16 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
   }
 }
 
-void say_failed_requests(const RuleInput& input, const Reading& reading, double /*limit*/,
+void say_failed_requests(const RuleInput& input, const Reading& reading, double limit,
                          Finding& out) {
   const auto& member = input.members[reading.member];
   const auto method = member.recent.failing_method;
-  out.summary = fmt::format("{} of the requests to {} are failing{}.", human_percent(reading.value),
-                            full_name(input, reading),
-                            method.empty() ? "" : fmt::format(", mostly {} requests", method));
+  const auto now = present_value(input, reading, Metric::kErrorRatio);
+  const auto stated = stated_value(reading, limit, now ? std::optional(100 * *now) : std::nullopt);
+  out.summary =
+      fmt::format("{} of the requests to {} {}{}{}.", human_percent(stated.value),
+                  full_name(input, reading), stated.period.empty() ? "are failing" : "have failed",
+                  stated.period, method.empty() ? "" : fmt::format(", mostly {} requests", method));
   out.detail = fmt::format(
       "It receives {}, averaged over five minutes. A request has failed if it has a server-side "
       "error, or if its client gives up and cancels it. Watches and keep-alives do not count.",

@@ -31,6 +31,15 @@ std::optional<double> last_minute(const model::MemberView& view, model::Timed ti
                                     {counts.data(), counts.size()});
 }
 
+StatedValue stated_value(const Reading& reading, double limit, std::optional<double> now,
+                         std::string_view period) {
+  return now && *now > limit ? StatedValue{*now} : StatedValue{reading.value, period};
+}
+
+std::string seconds_above(const StatedValue& stated, double limit) {
+  return seconds_above(stated.value, limit).append(stated.period);
+}
+
 std::string seconds_above(double value, double limit) {
   auto text = human_seconds(value);
   const auto limit_text = human_seconds(limit);

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "alert/rule.hpp"
@@ -29,8 +30,25 @@ inline std::optional<double> last_interval(const model::MemberView& view, model:
   return value_in(model::Period::kLastInterval, view, metric);
 }
 
+/// The value that a summary states. A rule's window of minutes may still contain an earlier
+/// problem, or the quiet time before this one. So it is the present value, which the status shows
+/// too, if that exceeds the limit. Otherwise it is the rule's value, and the summary names its
+/// period.
+struct StatedValue {
+  double value = 0;
+  std::string_view period{};  ///< " over the last 5 min"; empty: the present
+};
+StatedValue stated_value(const Reading& reading, double limit, std::optional<double> now,
+                         std::string_view period = " over the last 5 min");
+inline std::optional<double> present_value(const RuleInput& input, const Reading& reading,
+                                           model::Metric metric) {
+  return value_in(model::Period::kNow, input.members[reading.member], metric);
+}
+
 /// "0.24 s (limit 0.1 s)", with more digits if both would look the same.
 std::string seconds_above(double value, double limit);
+/// The same, followed by the period.
+std::string seconds_above(const StatedValue& stated, double limit);
 
 /// A rate over five minutes, for every member that has it.
 template <model::Metric M, std::optional<double> model::RecentRates::* Recent>

@@ -79,8 +79,18 @@ void say_slow_requests(const RuleInput& input, const Reading& reading, double li
   const auto& member = input.members[reading.member];
   const auto family =
       member.read_latency_source.empty() ? member.write_latency_source : member.read_latency_source;
+  const auto now = [&](Metric metric) { return present_value(input, reading, metric); };
+  auto probed = larger(now(Metric::kProbeReadP99), now(Metric::kProbeReadP95));
+  probed = larger(probed, now(Metric::kProbeStatusP99));
+  if (probed) probed = without_distance(input, reading.member, *probed);
+  const bool is_probed =
+      !member.values.get(Metric::kServerReadP99) && !member.values.get(Metric::kServerWriteP99);
+  const auto stated =
+      is_probed ? stated_value(reading, limit, probed, " over the last 10 min")
+                : stated_value(reading, limit,
+                               larger(now(Metric::kServerReadP99), now(Metric::kServerWriteP99)));
   out.summary = fmt::format("{} is slow: p99 request latency is {}.", full_name(input, reading),
-                            seconds_above(reading.value, limit));
+                            seconds_above(stated, limit));
   out.detail = family.empty() ? "Measured by this monitor's own reads. etcd measures the requests "
                                 "of all clients if it runs with --metrics=extensive."
                               : fmt::format("Measured by etcd: {}.", family);
@@ -140,8 +150,10 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
 }
 
 void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
+  const auto stated =
+      stated_value(reading, limit, present_value(input, reading, Metric::kPeerRttP99));
   out.summary = fmt::format("{} has high latency to a peer: p99 round-trip time is {}.",
-                            full_name(input, reading), seconds_above(reading.value, limit));
+                            full_name(input, reading), seconds_above(stated, limit));
 }
 
 }  // namespace
