@@ -55,7 +55,10 @@ alert::EtcdAccess access_of(const ClusterOptions& cluster) {
   access.enter = command_to_enter_container();
   access.invocations = cluster.invocations;
   // Every cluster with authentication has this user.
-  if (access.root_user.empty() && !access.user.empty()) access.root_user = "root";
+  if (access.root_user.empty() && !access.user.empty()) {
+    access.root_user = "root";
+    access.has_root_login = access.user == access.root_user;
+  }
   if (options.tls) {
     const auto& tls = options.tls->options();
     access.ca_file = absolute_path(tls.ca_file);

@@ -184,9 +184,11 @@ void add_options(CommandFamily family, const GivenOptions& options, const Cluste
     if (name == "user" && asks_for_password) {
       // Restoring keys needs more rights than monitoring.
       const auto& root = cluster.privileged.user;
-      out.flags += as_flag(name, root.empty() ? "root" : root);
+      out.login += as_flag(name, root.empty() ? "root" : root);
     } else if (!option.is_secret && !option.is_required && !name.empty()) {
-      out.flags += as_flag(name, option.value);
+      const bool is_login =
+          family == CommandFamily::kCtl && (name == "user" || name == "password-file");
+      (is_login ? out.login : out.flags) += as_flag(name, option.value);
     } else if (place.is_container) {
       continue;
     } else if (!option.is_secret) {

@@ -36,6 +36,8 @@ struct EtcdAccess {
   /// etcdctl runs on `client_host` with these files. Null: it runs with the monitor's.
   const distribution::Client* client = nullptr;
   std::string client_host{};
+  /// The monitor's settings have a login that is meant to have the root role, or need no login.
+  bool has_root_login = true;
   std::shared_ptr<const Invocations> invocations{};  ///< null: there is no running monitor
 };
 
@@ -59,6 +61,10 @@ struct AdvisedMember {
   /// Why it keeps dropping out, if it does; without the evidence.
   model::Diagnosis flaps_because{};
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
+  /// Why new connections to it fail, if they do.
+  Cause new_connection = Cause::kNone;
+  bool has_room = false;       ///< its database is known to be clearly below its present quota
+  bool is_fragmented = false;  ///< a defragmentation would free most of a large database
 
   bool operator==(const AdvisedMember&) const = default;
 };
@@ -106,6 +112,7 @@ struct AdviceFacts {
   /// While RequestsRejected is found: the reason, and the member that rejects most.
   std::optional<std::pair<model::RejectionReason, MemberId>> rejection{};
   bool never_compacted = false;
+  bool is_compacted = false;           ///< up to the present revision
   bool has_few_old_revisions = false;  ///< about one for each key, or fewer
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 

@@ -30,8 +30,10 @@ std::string own_command(const EtcdAccess& access, std::string_view command) {
   const auto family = family_of(command);
   const auto cluster = shell_word(access.cluster);
   if (family == "ctl") {
+    const auto login =
+        access.has_root_login ? all.ctl.login : " --user=" + shell_word(access.root_user);
     return invoke(access, all.ctl,
-                  fmt::format("ctl{} --cluster-name={}{}", all.ctl.flags, cluster,
+                  fmt::format("ctl{}{} --cluster-name={}{}", all.ctl.flags, login, cluster,
                               command.substr(family.size())));
   }
   if (family != "backup" && family != "check" && family != "member")

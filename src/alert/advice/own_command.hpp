@@ -15,6 +15,7 @@ struct Invocation {
   std::string setup{};                 ///< "cd /srv && export NAME=/path && "
   std::vector<std::string> secrets{};  ///< names of the variables that the command asks for
   std::string flags{};                 ///< " --config=/etc/monitor.yaml --key=/etc/client.key"
+  std::string login{};                 ///< of `ctl`: " --user=monitor --password-file=/etc/word"
 };
 
 /// See app/invocations.hpp.
@@ -28,7 +29,8 @@ struct Invocations {
 };
 
 /// The line that runs `etcd-monitor COMMAND` with the settings of the monitor. `ctl`, `backup`,
-/// `check` and `member` also get the name of the cluster.
+/// `check` and `member` also get the name of the cluster. `ctl` gets a user with the root role,
+/// which it needs to read the history of keys and to restore them.
 std::string own_command(const EtcdAccess& access, std::string_view command);
 /// Where that line runs; empty: anywhere.
 std::string own_command_host(const EtcdAccess& access);

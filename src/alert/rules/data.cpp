@@ -96,7 +96,8 @@ void say_deleted_share(const RuleInput& input, const Reading& /*reading*/, doubl
   out.detail = deletion->detail;
   out.next = deletion->next;
   if (!out.next) return;
-  out.next->text = kListDeletions;
+  auto& text = out.next->text;
+  text = fmt::format("{}{}{}", kListDeletions, text.empty() ? "" : " ", text);
   out.next->touches = "nothing";
 }
 

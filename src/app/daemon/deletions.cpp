@@ -58,7 +58,10 @@ model::Advice Deletions::ctl(const std::string& cluster, const std::string& argu
   const auto* const monitor = parts_.clusters.find(cluster);
   if (monitor == nullptr) return {};
   const auto& access = monitor->access();
-  return {.host = alert::own_command_host(access),
+  return {.text = access.has_root_login
+                      ? ""
+                      : "This needs the root role, so the command asks for the password of root.",
+          .host = alert::own_command_host(access),
           .command = alert::own_command(access, "ctl " + arguments)};
 }
 

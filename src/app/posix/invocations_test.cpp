@@ -123,5 +123,19 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
   }
 }
 
+TEST(PrintedCommands, OfCtlAskForRootIfTheMonitorHasOnlyAnOrdinaryUser) {
+  const LoadRequest request{
+      {"--config=/plain", "--user=me", "--password-file=/word"}, {}, read_monitor_file};
+  const alert::EtcdAccess access{
+      .user = "me",
+      .root_user = "root",
+      .cluster = "prod",
+      .has_root_login = false,
+      .invocations = std::make_shared<const alert::Invocations>(
+          invocations_of(request, load_settings(request), {"/srv", false}))};
+  EXPECT_EQ(alert::own_command(access, "ctl deletions"),
+            "etcd-monitor ctl --config=/plain --user=root --cluster-name=prod deletions");
+}
+
 }  // namespace
 }  // namespace etcdmon::app
