@@ -8,6 +8,7 @@
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/cause_problem.hpp"
+#include "alert/rule.hpp"
 #include "alert/rules/reported.hpp"
 
 namespace etcdmon::alert {
@@ -27,10 +28,39 @@ bool has_few_old_revisions(const model::MemberView& member) {
   return keys && revision && compacted && *revision - *compacted <= kMostForEachKey * *keys;
 }
 
+// Which steps that free space have been done.
+void add_space(const RuleInput& input, AdviceFacts& facts) {
+  using enum model::Metric;
+  // etcd raises its alarm if a write would exceed the quota, and one has up to 1.5 MiB by default.
+  constexpr double kLargestWrite = 1.5 * 1024 * 1024;
+  for (std::size_t i = 0; i < std::min(input.members.size(), input.seen.members.size()); ++i) {
+    const auto& values = input.members[i].values;
+    const auto compacted = values.get(kCompactRevision).value_or(0);
+    facts.is_compacted |= compacted > 0 && compacted >= values.get(kRevision).value_or(1e19);
+    const auto member =
+        std::ranges::find(facts.members, input.seen.members[i].entry.id, &AdvisedMember::id);
+    const auto size = values.get(kDbSize);
+    const auto quota = values.get(kDbQuota);
+    if (member == facts.members.end() || !size || !quota) continue;
+    const double free = *size - values.get(kDbSizeInUse).value_or(*size);
+    member->has_room = *quota - *size > std::max(kLargestWrite, *quota / 10);
+    member->is_fragmented = free > std::max(*size / 2, *quota / 10);
+  }
+}
+
+// An alert continues for a while after its problem, but its step has been done or is not needed.
+// Only problems that come and go still need to be looked into.
+bool needs_step(const model::Alert& alert) {
+  const auto* const rule = find_rule(alert.rule);
+  return alert.evidence != model::Evidence::kEnding || rule == nullptr || rule->recurs ||
+         rule->topic == Topic::kSymptom || rule->topic == Topic::kDisk;
+}
+
 AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   const Symptoms symptoms{input.seen, input.assessment, input.members, input.circumstances};
   auto facts = advice_facts(input.seen, input.assessment);
   facts.filling = filling;
+  add_space(input, facts);
   facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);
   if (input.circumstances != nullptr && !input.circumstances->retained_writes.sentence.empty())
     facts.filling.last_writes = input.circumstances->retained_writes.sentence;
@@ -84,6 +114,7 @@ bool AlertAdvice::update(const RuleInput& input, bool is_urgent) {
 }
 
 model::Advice AlertAdvice::of(const model::Alert& alert) const {
+  if (!needs_step(alert)) return {};
   const auto member = alert.labels->find("member_id");
   const auto id = member == alert.labels->end() ? std::nullopt : parse_hex(member->second);
   auto advice = advise({.facts = facts_,

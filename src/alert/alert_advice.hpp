@@ -29,7 +29,7 @@ class AlertAdvice {
   /// True if next steps may differ from those after the last update. Otherwise than `is_urgent`,
   /// the state of the cluster is read only every few seconds.
   bool update(const RuleInput& input, bool is_urgent);
-  /// As of the last update.
+  /// As of the last update. Empty if the problem of the alert is over.
   model::Advice of(const model::Alert& alert) const;
   /// Of the next step that of() has given the alert.
   Basis basis_of(const model::Alert& alert, const RuleInput& input) const;

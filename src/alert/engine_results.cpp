@@ -43,10 +43,9 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
         if ((changed || !events.empty()) && renew_cause(alert, diagnoses)) touch(*record);
-        // Advice for a member that works again would blame something else.
-        const bool is_back =
-            slot.active.rule->absence && alert.evidence == model::Evidence::kEnding;
-        if (record->has_own_next || ((!changed || is_back) && !alert.next->text.empty())) continue;
+        const bool is_current =
+            !changed && alert.evidence != model::Evidence::kEnding && !alert.next->text.empty();
+        if (record->has_own_next || is_current) continue;
         if (auto next = advice_.of(alert); next != *alert.next) {
           alert.next = std::move(next);
           touch(*record);

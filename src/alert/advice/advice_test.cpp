@@ -218,7 +218,7 @@ const std::vector<StepCase> kSteps = {
      "s3 is up: its peers can reach it. It requires TLS: give this monitor the certificates with "
      "`--cacert`, `--cert` and `--key`.\n"
      "mon$ openssl s_client -connect 10.0.0.3:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -dates -ext subjectAltName\n"
+     "-subject -issuer -dates -ext subjectAltName\n"
      "(nothing)"},
     {"MemberUnreachable", "s3", runs_but_fails_with(Cause::kDns, "http://etcd-2.etcd:2379"),
      "s3 is up: its peers can reach it. This monitor cannot resolve its host name: add a reachable "
@@ -398,7 +398,7 @@ const std::vector<StepCase> kSteps = {
      "and renew "
      "it. etcd reads the new file without a restart.\n"
      "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -dates -ext subjectAltName\n"
+     "-subject -issuer -dates -ext subjectAltName\n"
      "(nothing)",
      "https://10.0.0.1:2379"},
     {"EndpointUnusable", "",
@@ -409,7 +409,7 @@ const std::vector<StepCase> kSteps = {
      "Renew the certificate named in the alert. This command shows the endpoint's certificate; the "
      "monitor's own is /etc/monitor/cert.pem.\n"
      "mon$ openssl s_client -connect 10.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout "
-     "-subject -dates -ext subjectAltName\n"
+     "-subject -issuer -dates -ext subjectAltName\n"
      "(nothing)",
      "https://10.0.0.1:2379"},
     {"EndpointUnusable", "",

@@ -121,6 +121,16 @@ const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
   return nullptr;
 }
 
+Advice test_monitors_link(const AdviceCase& about, const model::Diagnosis& cause,
+                          const AdvisedMember& member) {
+  return {.text = fmt::format("{} Check the network of the monitor's host, and do not restart any "
+                              "member.",
+                              cause.text),
+          .host = about.access.monitor_host,
+          .command = "ping -q -c 50 -i 0.2 " + shell_word(address_of(member.url).host),
+          .touches = "nothing"};
+}
+
 Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   if (!cause.is_known())
     return look_in_log(about, std::string(kCauseIsUnknown) + about.facts.changes);
@@ -129,6 +139,8 @@ Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   const auto* member = member_named(about.facts, cause.member);
   if (member == nullptr) member = member_to_inspect(about, true);
   if (member == nullptr) return {.text = cause.text};
+  if (cause.kind == CauseKind::kNetwork && cause.culprit == model::culprits::kMonitorLink)
+    return test_monitors_link(about, cause, *member);
   auto [text, command, needs_host] = inspection_of(cause.kind, about.facts, *member);
   if (cause.alternative != CauseKind::kUnknown) {
     const auto other = inspection_of(cause.alternative, about.facts, *member);

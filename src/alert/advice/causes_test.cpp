@@ -178,5 +178,14 @@ TEST(AdviceOnAStart, IsToWaitOnlyForItsUsualTime) {
   }
 }
 
+TEST(MonitorsOwnLink, IsTestedFromTheMonitor) {
+  AdvisedCluster cluster;
+  cluster.facts.cause = {.kind = model::CauseKind::kNetwork,
+                         .text = "The monitor's own link loses packets.",
+                         .certainty = model::Certainty::kLikely,
+                         .culprit = std::string(model::culprits::kMonitorLink)};
+  EXPECT_THAT(cluster.about("HighLatency", "s2"), testing::HasSubstr("mon$ ping "));
+}
+
 }  // namespace
 }  // namespace etcdmon::alert

@@ -12,16 +12,33 @@ using model::Advice;
 
 namespace {
 
-// A member serves no request while it is defragmented; if the leader does not, nothing works.
-std::vector<std::string> urls_leader_last(const AdviceFacts& facts) {
-  std::vector<std::string> urls;
+// Only the alarm is left: space was freed, or the quota was raised.
+bool all_have_room(const AdviceFacts& facts) {
+  const auto is_full = [](const AdvisedMember& member) { return member.runs && !member.has_room; };
+  return std::ranges::any_of(facts.members, &AdvisedMember::has_room) &&
+         std::ranges::none_of(facts.members, is_full);
+}
+
+bool needs_compaction(const AdviceFacts& facts) {
+  const auto has_been_freed = [](const AdvisedMember& member) {
+    return member.state.responds() && member.is_fragmented;
+  };
+  return !facts.is_compacted && std::ranges::none_of(facts.members, has_been_freed);
+}
+
+// A member serves no request while it is defragmented; if the leader does not, nothing works. So
+// the leader is last, and a member that has been defragmented since the compaction is left out.
+std::vector<std::string> urls_to_defragment(const AdviceFacts& facts) {
+  std::vector<std::string> all;
+  std::vector<std::string> remaining;
   for (const bool leader : {false, true}) {
     for (const auto& member : facts.members) {
-      if (member.voter && member.leader == leader && member.state.responds())
-        urls.push_back(member.url);
+      if (!member.voter || member.leader != leader || !member.state.responds()) continue;
+      all.push_back(member.url);
+      if (member.is_fragmented || !member.has_room) remaining.push_back(member.url);
     }
   }
-  return urls;
+  return needs_compaction(facts) || remaining.empty() ? all : remaining;
 }
 
 std::vector<std::string> missing_names(const AdviceFacts& facts) {
@@ -43,11 +60,11 @@ std::string compact_command(const AdviceCase& about) {
 }
 
 std::vector<std::string> commands_for_space(const AdviceCase& about) {
-  const auto urls = urls_leader_last(about.facts);
+  const auto urls = urls_to_defragment(about.facts);
   std::vector<std::string> words;
   for (const auto& url : urls) words.push_back(shell_word(url));
   std::vector<std::string> lines;
-  if (about.revision > 0) lines.push_back(compact_command(about));
+  if (about.revision > 0 && needs_compaction(about.facts)) lines.push_back(compact_command(about));
   // Stops at the first failure: after a timeout, etcd continues to defragment that member.
   lines.push_back(fmt::format("for url in {}; do {} defrag --command-timeout=10m || break; done",
                               fmt::join(words, " "), etcdctl_in_loop(about.access, urls)));
@@ -96,7 +113,9 @@ std::string describe_history(const AdviceFacts& facts) {
 
 // A sentence to begin with, if nothing is known about the keys: the monitor may not read them.
 std::string warn_of_live_keys(const AdviceFacts& facts) {
-  if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty()) return {};
+  if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty() ||
+      std::ranges::any_of(facts.members, &AdvisedMember::is_fragmented))
+    return {};
   return "The database has few old revisions, so live keys may be filling it. In that case, these "
          "commands free little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
          "on every member. ";
@@ -115,6 +134,13 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
   return advice;
 }
 
+Advice disarm_alarm(const AdviceCase& about, std::string text) {
+  return {.text = std::move(text),
+          .host = etcdctl_host(about.access),
+          .command = etcdctl_for_all(about, Role::kRoot) + " alarm disarm",
+          .touches = "the alarms of the cluster"};
+}
+
 Advice recover_space_by_hand(const AdviceCase& about) {
   if (about.facts.has_quorum == false) return start_missing_voters(about);
   if (about.facts.corrupt) {
@@ -122,6 +148,11 @@ Advice recover_space_by_hand(const AdviceCase& about) {
                           "Do not disarm: CORRUPT is active too, and disarming clears both alarms. "
                           "First find the member whose hash differs from the others.");
   }
+  if (all_have_room(about.facts))
+    return disarm_alarm(about,
+                        "Disarm the alarm: the database is below its quota again, but etcd refuses "
+                        "writes until then." +
+                            describe_history(about.facts));
   if (!about.facts.filling.prefix.empty())
     return delete_keys(about,
                        " Then compact, defragment and disarm the alarm, as the runbook says." +
@@ -130,7 +161,8 @@ Advice recover_space_by_hand(const AdviceCase& about) {
   lines.push_back(etcdctl_for_all(about, Role::kRoot) + " alarm disarm");
   auto text =
       warn_of_live_keys(about.facts) +
-      "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
+      (needs_compaction(about.facts) ? "Compact, defragment" : "Defragment") +
+      " one member at a time with the leader last, then disarm the alarm. Each "
       "disk needs free space for a copy of the data. If the database soon fills up again, delete "
       "keys or raise `--quota-backend-bytes`." +
       describe_history(about.facts) + how_to_stop_writer(about.facts);
@@ -148,7 +180,7 @@ Advice free_space_and_disarm(const AdviceCase& about) {
   const auto& facts = about.facts;
   auto repair = facts.filling.repair;
   // A repair does not delete keys.
-  if (!repair.command.empty() && facts.filling.prefix.empty()) {
+  if (!repair.command.empty() && (facts.filling.prefix.empty() || all_have_room(facts))) {
     repair.text += describe_history(facts) + how_to_stop_writer(facts);
     return repair;
   }
@@ -167,7 +199,8 @@ Advice free_space(const AdviceCase& about) {
     return delete_keys(about, " Find out which client is writing so much.");
   return {
       .text = warn_of_live_keys(about.facts) +
-              "Compact, then defragment one member at a time with the leader last. Each disk needs "
+              (needs_compaction(about.facts) ? "Compact, then defragment" : "Defragment") +
+              " one member at a time with the leader last. Each disk needs "
               "free space for a copy of the data. Then find out which client is writing so much." +
               describe_history(about.facts),
       .host = etcdctl_host(about.access),
@@ -183,10 +216,8 @@ std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosi
   auto text = fmt::format("{} Set `--quota-backend-bytes` to the same value on {}, and restart it.",
                           cause.text, cause.member);
   if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
-  return Advice{.text = text + " Then disarm the alarm with this command.",
-                .host = etcdctl_host(about.access),
-                .command = etcdctl_for_all(about, Role::kRoot) + " alarm disarm",
-                .touches = "the alarms of the cluster"};
+  if (all_have_room(about.facts)) return std::nullopt;
+  return disarm_alarm(about, text + " Then disarm the alarm with this command.");
 }
 
 Advice find_corrupt_member(const AdviceCase& about) {

@@ -28,6 +28,33 @@ TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
   }
 }
 
+TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
+  AdvisedCluster cluster;
+  const auto left = [&cluster] {
+    const auto command = cluster.advice("AlarmNospace", "s1").command;
+    std::string steps = command.find(" compaction ") == std::string::npos ? "" : "compact ";
+    const auto loop = command.substr(0, command.find("; do"));
+    for (const auto& member : cluster.facts.members) {
+      if (const auto at = loop.find("for url");
+          at != std::string::npos && loop.find(member.url, at) != std::string::npos)
+        steps += member.name + " ";
+    }
+    return steps + command.substr(command.rfind(' ') + 1);
+  };
+  EXPECT_EQ(left(), "compact s1 s2 s3 disarm");
+  cluster.facts.is_compacted = true;
+  EXPECT_EQ(left(), "s1 s2 s3 disarm");
+  cluster["s2"].has_room = true;
+  EXPECT_EQ(left(), "s1 s3 disarm");
+  cluster["s1"].has_room = cluster["s3"].has_room = true;
+  EXPECT_EQ(left(), "disarm");
+  // After the quota was raised, the same keys are still there.
+  cluster.facts.filling = {.prefix = "/blobs/", .text = "/blobs/ has about 16 MB."};
+  EXPECT_EQ(left(), "disarm");
+  cluster.facts.corrupt = true;
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::StartsWith("Do not disarm"));
+}
+
 TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {
   model::Observation seen;
   seen.clusters = {{ClusterId{0xa1}, "http://10.0.0.1:2379", {"m1"}, 4, 300},

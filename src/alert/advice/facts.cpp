@@ -75,6 +75,8 @@ AdvisedMember member_of(const model::MemberFacts& facts, const model::MemberAsse
   const bool host_silent = judged.state != model::State::kStarting &&
                            judged.reach == Reach::kUnreachable &&
                            (judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable);
+  if (facts.new_connection && facts.new_connection->error)
+    member.new_connection = facts.new_connection->error->cause;
   member.may_be_lost =
       !member.runs && host_silent && assessment.at.steady - judged.since >= kGoneLong;
   return member;

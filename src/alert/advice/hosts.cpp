@@ -24,8 +24,8 @@ std::string in_brackets_if_ipv6(const std::string& host) {
 std::string certificate_command(std::string_view url) {
   const auto [host, port] = address_of(url);
   return fmt::format(
-      "openssl s_client -connect {} </dev/null 2>/dev/null | openssl x509 -noout -subject -dates "
-      "-ext subjectAltName",
+      "openssl s_client -connect {} </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer "
+      "-dates -ext subjectAltName",
       shell_word(fmt::format("{}:{}", in_brackets_if_ipv6(host), port.empty() ? "2379" : port)));
 }
 

@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "alert/advice/testing/advised_cluster.hpp"
@@ -58,6 +59,18 @@ TEST(MissingMetrics, NamesTheSettingOfTheDistribution) {
     EXPECT_TRUE(row.setting.empty() ? !says("etcd-expose-metrics") : says(row.setting));
     EXPECT_EQ(says("--metrics-url"), row.names_flag);
     EXPECT_NE(advice.command.find(row.page), std::string::npos);
+  }
+}
+
+TEST(NewConnections, GetTheStepForTheirError) {
+  const std::pair<Cause, const char*> table[] = {
+      {Cause::kTls, "mon$ openssl s_client -connect 10.0.0.2:2379 "},
+      {Cause::kDns, "mon$ getent hosts 10.0.0.2"},
+      {Cause::kTimeout, "10.0.0.2$ ss -tn state established"}};
+  for (const auto& [cause, command] : table) {
+    AdvisedCluster cluster;
+    cluster["s2"].new_connection = cause;
+    EXPECT_THAT(cluster.about("NewConnectionsFailing", "s2"), testing::HasSubstr(command));
   }
 }
 

@@ -352,11 +352,27 @@ Advice look_at_hung_member(const AdviceCase& about) {
 Advice find_why_connections_fail(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
+  if (member->new_connection == Cause::kTls) {
+    return {.text = fmt::format("Correct the certificate that the TLS error names. This command "
+                                "shows the one that {} presents now. etcd reads a new file without "
+                                "a restart, which would end the connections that still work.",
+                                member->name),
+            .host = about.access.monitor_host,
+            .command = certificate_command(member->url),
+            .touches = "nothing"};
+  }
+  if (member->new_connection == Cause::kDns) {
+    return {.text = fmt::format("Repair the DNS record of {}, or the resolver of this monitor.",
+                                member->name),
+            .host = about.access.monitor_host,
+            .command = "getent hosts " + shell_word(client_address(*member).host),
+            .touches = "nothing"};
+  }
   const auto leak =
       fmt::format("If a client leaks connections to {}, restart that client.", member->name);
   const bool may_be_cut_off = !member->advertises_url && !member->state.responds();
   return {.text = may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
-                                 : leak + " Otherwise check the certificate and the firewall.",
+                                 : leak + " Otherwise check the firewall.",
           .host = member->host,
           .command = fill_placeholders(kConnectionsCommand, about),
           .touches = "nothing"};

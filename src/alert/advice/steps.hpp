@@ -86,7 +86,8 @@ model::Advice find_frozen_watcher(const AdviceCase& about);
 // database.cpp: databases that are full, fragmented, damaged or different.
 model::Advice free_space_and_disarm(const AdviceCase& about);
 model::Advice free_space(const AdviceCase& about);
-/// nullopt: the member must not be restarted now, or the monitor repairs the database itself.
+/// nullopt: the member must not be restarted now, it has room again, or the monitor repairs the
+/// database itself.
 std::optional<model::Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause);
 model::Advice find_corrupt_member(const AdviceCase& about);
 model::Advice compact_once(const AdviceCase& about);

@@ -62,7 +62,8 @@ std::vector<Rule> client_rules() {
        .chart = only(model::Metric::kWatchers),
        .relations = {.cause = CauseKind::kLoad}},
       {.name = "RequestsRejected",
-       .help = "Far more requests than usual are rejected, for example because of a wrong password.",
+       .help =
+           "Far more requests than usual are rejected, for example because of a wrong password.",
        .tuning = after(30s, 60s),
        .find = &many_rejections,
        .scope = Scope::kCluster,

@@ -62,7 +62,8 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
       {{{"code", "InvalidArgument"}, {"method", "Authenticate"}, {"per_second", 6}}});
   const auto with_rejections = member_load_text(members, metrics);
   EXPECT_TRUE(with_rejections.starts_with(
-      table + "  Requests: 0 % failed, 21 % rejected (Authenticate InvalidArgument 6 per second).\n"))
+      table +
+      "  Requests: 0 % failed, 21 % rejected (Authenticate InvalidArgument 6 per second).\n"))
       << with_rejections;
 
   metrics["totals"] = metrics["members"][0]["metrics"] = {{"probe_read_p50_seconds", 0.00075}};

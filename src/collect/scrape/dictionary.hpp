@@ -121,8 +121,8 @@ struct Meaning {
   /// Of failed and rejected requests: see name_of_method(). It has no column.
   std::uint8_t method = 0;
   ErrorCode rejection = ErrorCode::kOk;  ///< the code of rejected requests; it has no column
-  std::uint64_t peer = 0;    ///< member id; 0: none, or a peer that etcd does not know
-  double bound = 0;          ///< of a bucket; may be +Inf
+  std::uint64_t peer = 0;                ///< member id; 0: none, or a peer that etcd does not know
+  double bound = 0;                      ///< of a bucket; may be +Inf
 
   auto operator<=>(const Meaning&) const = default;
   bool operator==(const Meaning&) const = default;
