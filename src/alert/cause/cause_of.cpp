@@ -1,5 +1,4 @@
-#include "alert/cause/leading_cause.hpp"
-
+// The choice among the recorded causes that explain a problem.
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -33,15 +32,10 @@ Depth depth_of(const model::Diagnosis& cause) {
 }
 
 // Applications do not notice a database that is filling up, and that may last for weeks.
-int urgency_of(const RecordedCause& record) {
+bool goes_unnoticed(const RecordedCause& record) {
   const auto kind = record.diagnosis.kind;
-  const bool is_standing = (kind == CauseKind::kDatabase || kind == CauseKind::kQuota) &&
-                           record.severity < model::Severity::kCritical;
-  return is_standing ? -1 : static_cast<int>(record.severity);
-}
-
-bool explains_any(const RecordedCause& record, std::span<const std::string> alerts) {
-  return std::ranges::find_first_of(record.alerts, alerts) != record.alerts.end();
+  return (kind == CauseKind::kDatabase || kind == CauseKind::kQuota) &&
+         record.severity < model::Severity::kCritical;
 }
 
 bool corrects(const RecordedCause& later, const RecordedCause& guess) {
@@ -50,27 +44,18 @@ bool corrects(const RecordedCause& later, const RecordedCause& guess) {
       (later.until && later.until <= guess.until) || depth_of(later.diagnosis) != Depth::kRoot)
     return false;
   const auto depth = depth_of(guess.diagnosis);
-  if (guess.alerts.empty()) return depth <= Depth::kGuess && urgency_of(later) >= 0;
-  if (!explains_any(later, guess.alerts)) return false;
+  if (guess.alerts.empty()) return depth <= Depth::kGuess && !goes_unnoticed(later);
+  if (std::ranges::find_first_of(later.alerts, guess.alerts) == later.alerts.end()) return false;
   if (depth != Depth::kRoot) return true;
   const auto lasted = *guess.until - guess.since;
   if (later.until && *later.until - later.since <= lasted) return false;
   if (guess.diagnosis.kind != CauseKind::kDatabase) return lasted < kFirstValues;
   // The content of a database is known as soon as its keys were read. What a quick repair leaves
   // behind does not explain the alarm.
-  return lasted < kFollowsDirectly && std::ranges::all_of(
-                                          guess.alerts,
-                                          [&later](const std::string& alert) {
-                                            return std::ranges::count(later.alerts, alert) > 0;
-                                          });
-}
-
-auto rank_of(const RecordedCause& record, const CauseQuestion& question) {
-  const auto depth = depth_of(record.diagnosis);
-  const bool is_present = question.is_open && !record.until && depth != Depth::kSymptom &&
-                          record.diagnosis.kind != CauseKind::kSnapshot;
-  return std::tuple(is_present, std::ranges::count(record.alerts, question.problem) > 0,
-                    urgency_of(record), depth, -record.since.time_since_epoch());
+  const auto is_shared = [&later](const std::string& alert) {
+    return std::ranges::count(later.alerts, alert) > 0;
+  };
+  return lasted < kFollowsDirectly && std::ranges::all_of(guess.alerts, is_shared);
 }
 
 }  // namespace
@@ -81,20 +66,6 @@ const RecordedCause* correction_of(const RecordedCause& guess,
   const auto found = std::ranges::find_if(
       records, [&guess](const RecordedCause& later) { return corrects(later, guess); });
   return found == records.end() ? nullptr : &*found;
-}
-
-const RecordedCause* leading_cause(std::span<const RecordedCause> records,
-                                   const CauseQuestion& question) {
-  const RecordedCause* best = nullptr;
-  for (const auto& record : records) {
-    if (!record.is_cause() || !record.overlaps(question.from, question.to) ||
-        (!question.alerts.empty() && !explains_any(record, question.alerts)))
-      continue;
-    const auto* cause = &record;
-    while (const auto* const correction = correction_of(*cause, records)) cause = correction;
-    if (best == nullptr || rank_of(*cause, question) > rank_of(*best, question)) best = cause;
-  }
-  return best;
 }
 
 const RecordedCause* cause_of(const Effect& effect, std::span<const RecordedCause> records,
