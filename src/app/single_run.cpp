@@ -32,6 +32,7 @@ constexpr auto kRuleGaps = std::to_array<RuleGap>({
     {"VersionSkew", Gap::kHistory},
     {"DataRolledBack", Gap::kHistory},
     {"WatchesLost", Gap::kHistory},
+    {"RequestsRejected", Gap::kHistory},
     {"LeaderChanges", Gap::kHistory},
     {"etcdHighNumberOfLeaderChanges", Gap::kHistory},
     {"CompactionStalled", Gap::kHistory},
