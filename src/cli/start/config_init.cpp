@@ -444,16 +444,15 @@ Command config_init_command() {
       .about =
           "Tests the connection to etcd, then writes the settings and all members that it can "
           "reach to ./config.yaml, or to --config. The file is readable only by its owner. Channel "
-          "flags "
-          "also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints are "
-          "given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\nWithout "
-          "any endpoints, it looks for the etcd of kubeadm, Kubespray, k3s or RKE2 on this host, "
-          "which requires root.\n\nExit "
-          "code 0: written; 1: the test failed, or the file cannot be written; 2: invalid flags.",
+          "flags also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints "
+          "are given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n"
+          "Without any endpoints, it looks for the etcd of kubeadm, Kubespray, k3s or RKE2 on this "
+          "host, which requires root.\n\nExit code 0: written; 1: the test failed, or the file "
+          "exists or cannot be written; 2: invalid flags.",
       .examples =
           "  etcd-monitor config init --cluster-name=prod --config=/etc/etcd-monitor/config.yaml\n"
-          "  etcd-monitor config init --endpoints=etcd1:2379 --backup-directory=backups \\\n      "
-          "--slack=https://hooks.slack.com/services/...\n"
+          "  etcd-monitor config init --endpoints=etcd1:2379 --backup-directory=backups \\\n"
+          "      --slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
           "--cert=client.crt --key=client.key \\\n"
           "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key\n",
