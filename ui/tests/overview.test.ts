@@ -65,7 +65,9 @@ test("failed requests are shown with their method", async () => {
     Object.assign(metrics, { error_ratio: 0.219, failing_method: "Lock" });
     metrics.totals.error_ratio = 0.219;
   });
-  await page.locator(".facts > div", { hasText: "Failed / rejected requests22 % / 0 %mostly Lock, last 30 s" }).waitFor();
+  await page
+    .locator(".facts > div", { hasText: "Failed / rejected requests22 % / 0 %mostly Lock, last 30 s" })
+    .waitFor();
   await page.getByRole("button", { name: /^22 %.* failed mostly Lock/ }).waitFor();
 });
 

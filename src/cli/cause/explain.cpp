@@ -28,6 +28,17 @@ std::string date_and_time(const openapi::Time& time) {
   return timeline_time(time, TimeZone::utc());
 }
 
+// "2026-03-02 03:12:44 to 03:14:09 UTC"
+std::string period_of_problem(const openapi::ExplainedProblem& problem) {
+  auto since = date_and_time(problem.since);
+  if (!problem.until) return "since " + since;
+  auto until = date_and_time(problem.until);
+  if (until == since) return since;
+  const auto day = since.substr(0, since.find(' ') + 1);
+  if (until.starts_with(day)) until.erase(0, day.size());
+  return fmt::format("{} to {}", since.substr(0, since.rfind(' ')), until);
+}
+
 void print_section(std::string_view title, std::vector<std::vector<std::string>> rows) {
   for (auto& row : rows) row.front().insert(0, "  ");
   if (!rows.empty()) fmt::print("\n{}\n{}", title, columns(std::move(rows)));
@@ -37,12 +48,11 @@ void print_problems(const openapi::Explanation& page) {
   const auto at = date_and_time(page.at);
   if (page.problems.empty()) return fmt::print("Time analysed: {}.\n", at);
   const auto& first = page.problems.front();
-  fmt::print("Time analysed: {}. This problem began at {}{}.\n", at, date_and_time(first.since),
-             first.until ? " and ended at " + date_and_time(first.until) : "");
+  fmt::print("Time analysed: {}. Time of this problem: {}.\n", at, period_of_problem(first));
   std::vector<std::vector<std::string>> rows;
   for (const auto& problem : std::span(page.problems).subspan(1)) {
     const auto& cause = problem.cause;
-    rows.push_back({"since " + date_and_time(problem.since), problem.text});
+    rows.push_back({period_of_problem(problem), problem.text});
     rows.push_back(
         {"", cause ? fmt::format("{}: {}", model::label_of(model::parse_certainty(cause.certainty)),
                                  cause.text)
@@ -64,11 +74,9 @@ void print_explanation(const openapi::Explanation& page) {
   }
   print_section(fmt::format("What changed in {}", page.cluster), std::move(changes));
   std::vector<std::vector<std::string>> earlier;
-  for (const auto& problem : page.earlier) {
-    earlier.push_back(
-        {fmt::format("{} to {}", date_and_time(problem.since), date_and_time(problem.until)),
-         problem.text});
-  }
+  earlier.reserve(page.earlier.size());
+  for (const auto& problem : page.earlier)
+    earlier.push_back({period_of_problem(problem), problem.text});
   print_section("Earlier problems, which had ended", std::move(earlier));
   if (const auto& next = page.next; !next.text.empty()) {
     fmt::print("\n{}\n", next.text);

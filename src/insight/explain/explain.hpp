@@ -95,7 +95,7 @@ struct ExplainedProblem {
   std::string subject{};
   model::Severity severity = model::Severity::kWarning;
   WallTime since{};
-  std::optional<WallTime> until{};    ///< nullopt: it has not ended yet
+  std::optional<WallTime> until{};    ///< nullopt: it lasts; `since`: a sudden loss
   model::Diagnosis cause{};           ///< may be unknown
   std::vector<std::string> alerts{};  ///< ids of those that report it
 };

@@ -348,6 +348,12 @@ TEST(Explain, NeverOffersAnEarlierProblemAsTheCause) {
   }
 }
 
+TEST(Explain, DoesNotInventTheEndOfADeletion) {
+  QuietPast quiet;
+  quiet.problem("KeysDeleted", "", "900 keys were deleted.", minutes(20), minutes(10));
+  EXPECT_EQ(explain(quiet.past()).earlier.at(0).until, kAsked - minutes(20));
+}
+
 TEST(Explain, IncludesAllOfTheMinuteThatWasTyped) {
   QuietPast quiet;
   quiet.restart(seconds(-40));

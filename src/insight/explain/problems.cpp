@@ -98,7 +98,7 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
                         .subject = problem.subject,
                         .severity = problem.severity,
                         .since = problem.since.value_or(past.at),
-                        .until = problem.until});
+                        .until = alert::is_loss(problem) ? problem.since : problem.until});
       same = std::prev(listed.end());
     }
     if (!problem.alert_id.empty()) same->alerts.push_back(problem.alert_id);

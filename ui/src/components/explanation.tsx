@@ -106,7 +106,7 @@ export function Explanation({ cluster, at, now }: Props) {
               title="Earlier problems"
               problems={earlier}
               now={now}
-              more={({ until }) => `(until ${moment(parse(until) ?? now, now)})`}
+              more={({ since: from, until }) => (until === from ? "" : `(until ${moment(parse(until) ?? now, now)})`)}
             />
             {missing && (
               <p className="note">

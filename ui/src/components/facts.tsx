@@ -31,7 +31,10 @@ interface Fact {
 function leaderFact({ status, leader, now }: FactSources): Fact {
   const from = parse(leader?.since);
   const more = !leader ? "" : from === undefined ? "elected before monitoring started" : `since ${since(from, now)}`;
-  return { value: status.leader ?? UNKNOWN, more: status.leader ? more : status.state === "unknown" ? "" : "no leader" };
+  return {
+    value: status.leader ?? UNKNOWN,
+    more: status.leader ? more : status.state === "unknown" ? "" : "no leader",
+  };
 }
 
 function electionsFact({ leader, now }: FactSources): Fact {

@@ -25,7 +25,8 @@ export const afterText = (seconds: number): string => (seconds < 1 ? "within 1 s
 
 const CAUSE_LABELS = { possible: "Possible cause", likely: "Most likely cause", certain: "Cause" };
 
-export const causeLabel = (cause: IncidentStory["likely_cause"]): string => CAUSE_LABELS[cause?.certainty ?? "certain"];
+export const causeLabel = (cause: { certainty: keyof typeof CAUSE_LABELS } | null): string =>
+  CAUSE_LABELS[cause?.certainty ?? "certain"];
 
 /** A cause can end before its incident. */
 export const currentCause = ({ likely_cause: cause }: Pick<IncidentStory, "likely_cause">) =>
