@@ -114,6 +114,17 @@ TEST_F(ReportOfAMonth, ListsWhatNeedsWorkByUrgency) {
   EXPECT_EQ(work[3].subject, "backup");
 }
 
+TEST_F(ReportOfAMonth, TheCaCertificateBelongsToNoMember) {
+  auto& cluster = sample_.facts().clusters.front();
+  auto view = std::make_shared<model::ClusterView>(*cluster.view);
+  for (auto& member : view->observation.members)
+    member.certificates = {{"certificate authority", "CN=ca", "CN=ca", {}, test::kEnd + 48h}};
+  cluster.view = view;
+  const auto work = report().work;
+  ASSERT_EQ(work.size(), 4U);
+  EXPECT_EQ(work[0].subject, "CA certificate CN=ca");
+}
+
 TEST_F(ReportOfAMonth, SaysWhatARestoreWouldLose) {
   auto& own = sample_.facts().clusters.emplace_back(sample_.facts().clusters.front());
   auto view = std::make_shared<model::ClusterView>(*own.view);

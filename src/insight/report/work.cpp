@@ -63,14 +63,16 @@ void add_certificates(const model::ClusterView& view, WallTime now,
       if (!known.emplace(certificate.where, certificate.subject, certificate.not_after).second)
         continue;
       const auto left = certificate.not_after - now;
-      work.push_back(
-          {.cluster = view.cluster,
-           .subject = fmt::format("certificate of {} ({})", member.entry.name, certificate.where),
-           .text = left > Duration(0)
-                       ? fmt::format("Renew it: it expires in {}.", human_duration(left))
-                       : "Renew it: it has expired.",
-           .due = certificate.not_after,
-           .source = "TLS handshake with the member"});
+      work.push_back({.cluster = view.cluster,
+                      .subject = certificate.where == model::CertificateFacts::kAuthority
+                                     ? "CA certificate " + certificate.subject
+                                     : fmt::format("certificate of {} ({})", member.entry.name,
+                                                   certificate.where),
+                      .text = left > Duration(0)
+                                  ? fmt::format("Renew it: it expires in {}.", human_duration(left))
+                                  : "Renew it: it has expired.",
+                      .due = certificate.not_after,
+                      .source = "TLS handshake with the member"});
     }
   }
 }
