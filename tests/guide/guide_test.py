@@ -102,10 +102,10 @@ def demo(stage, reader):
     stage.start_cluster(tls=True)
     stage.put({f"/orders/{number}": "paid" for number in range(100)})
     reader.show(page, "etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 \\\n"
-                      '    --cacert=ca.crt --cert=client.crt --key=client.key --slack="$SLACK_WEBHOOK_URL"')
+                      "    --cacert=ca.crt --cert=client.crt --key=client.key \\\n"
+                      '    --backup-directory=backups --slack="$SLACK_WEBHOOK_URL"')
     reader.show(page, "etcd-monitor alerts test slack")
-    reader.show(page, 'echo "backup: {directory: $PWD/backups}" >>config.yaml', Command("etcd-monitor backup now", prints="verified: restored"),
-                varies=[BACKUP_SOURCE])
+    reader.show(page, Command("etcd-monitor backup now", prints="verified: restored"), varies=[BACKUP_SOURCE])
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
     assert len(stage.slack.requests) == 1
     terminal.stop_monitor()
