@@ -341,6 +341,34 @@ TEST(StartDiagnosis, MentionsTheRestoreIfNoQuorumIsPossibleWithoutTheUnreachedHo
   }
 }
 
+TEST(StartDiagnosis, MentionsTheReplacementOfAnUnreachedHostIfTheOthersHaveAQuorum) {
+  const auto questions = [](bool has_quorum, PortState third) {
+    std::vector sites{serving_site(1, 0xc, {1, 2, 3}, 5), serving_site(2, 0xc, {1, 2, 3}, 5)};
+    add_listed_members(sites, {});
+    sites[0].client.has_quorum = sites[1].client.has_quorum = has_quorum;
+    sites.at(2).client.port = third;
+    return questions_for(facts_of(sites));
+  };
+  EXPECT_THAT(questions(true, PortState::kUnknown),
+              has_in_order({"Run this check on the host of m3", "Only if m3 is lost for good",
+                            "member replace m3 [http://10.0.0.1:2379,http://10.0.0.2:2379]"}));
+  EXPECT_THAT(questions(false, PortState::kUnknown), Not(HasSubstr("lost for good")));
+  EXPECT_THAT(questions(true, PortState::kRejects), Not(HasSubstr("lost for good")));
+}
+
+TEST(StartDiagnosis, PrefersAQuorumToTheOlderVolumeOfAnEmptyContainer) {
+  const auto advice = [](bool has_quorum) {
+    auto keeper = serving_site(1, 0xc, {1, 2, 3}, 5);
+    keeper.client.has_quorum = has_quorum;
+    return advice_for(
+        {keeper,
+         site_with(3, "kind docker\nstate stopped\nvolume kept\nfiles none\nother-data old_m3",
+                   {start_line(3), fatal_line("member 3 has already been bootstrapped")})});
+  };
+  EXPECT_THAT(advice(true), has_in_order({"data-lost", "member replace m3"}));
+  EXPECT_THAT(advice(false), has_in_order({"wrong-data-dir", "with old_m3"}));
+}
+
 TEST(StartDiagnosis, NamesARollbackToAVersionThatCannotReadTheStorage) {
   EXPECT_THAT(advice_for({failed_site(1, R"(version \"3.7.0\" is not supported)")}),
               AllOf(testing::StartsWith("version-too-old"), HasSubstr("Install etcd 3.7")));

@@ -273,6 +273,24 @@ bool lacks_quorum_without_unreached(const Situation& situation) {
   return 2 * lost >= voters;
 }
 
+std::optional<FixStep> mention_of_replacement(const Situation& situation, const Subject& gone) {
+  const auto* const keeper = situation.quorum_for(gone);
+  const auto* const entry =
+      keeper == nullptr ? nullptr : entry_of(gone, keeper->answered_members());
+  if (entry == nullptr || entry->name.empty()) return {};
+  const auto command = [&](std::string_view verb) {
+    return situation.own_command(fmt::format("member {} {}", verb, shell_word(entry->name)),
+                                 keeper);
+  };
+  const auto rejoin = keeper->run_by().rejoin;
+  const auto way_out =
+      rejoin.empty()
+          ? fmt::format("replace it. If the new host has another address, add --peer-urls to `{}`",
+                        command("replace"))
+          : fmt::format("remove it with `{}`. {}", command("remove"), rejoin);
+  return FixStep{.text = fmt::format("Only if {} is lost for good, {}", gone.name(), way_out)};
+}
+
 // The plan takes a snapshot from a member that answers. Empty: no file has to be copied.
 std::string how_to_copy(const Subjects& left) {
   auto sources = left;
@@ -408,9 +426,10 @@ std::optional<FixStep> mention_of_lost_hosts(const Situation& situation) {
   Subjects gone;
   Subjects left;
   for (const auto& each : all) (is_out_of_reach(each) ? gone : left).push_back(&each);
-  if (!situation.was_asked() || gone.empty() || std::ranges::any_of(all, &Subject::is_serving) ||
-      !lacks_quorum_without_unreached(situation))
-    return {};
+  if (!situation.was_asked() || gone.empty()) return {};
+  if (!lacks_quorum_without_unreached(situation))
+    return mention_of_replacement(situation, *gone.front());
+  if (std::ranges::any_of(all, &Subject::is_serving)) return {};
   const auto condition = fmt::format("Only if {} {} lost for good and no other member has the data",
                                      names_of(gone), gone.size() == 1 ? "is" : "are");
   if (left.empty()) {

@@ -42,7 +42,8 @@ const Subject* newest_member(const Situation& situation);
 /// A sentence on how to restore a backup if the data is nowhere else.
 std::string mention_of_backup(const Situation& situation, const Subject& subject);
 /// The way out if the hosts that were not reached never return. Only the user can know that, so the
-/// step is a sentence with its condition. nullopt: a quorum is possible without those hosts.
+/// step is a sentence with its condition: a replacement if the others have a quorum, and a restore
+/// if they cannot have one. nullopt: neither is known.
 std::optional<FixStep> mention_of_lost_hosts(const Situation& situation);
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,

@@ -391,14 +391,18 @@ StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) 
 StartFinding without_data(const Situation& situation, const Subject& subject) {
   const auto& report = subject.report();
   if (auto finding = volume_not_mounted(situation, subject)) return *std::move(finding);
-  if (report.other_data.size() == 1 &&
-      (subject.run_by().name == "systemd" || is_container(subject)))
+  // An older volume may be that of an earlier cluster with the same ids, so a quorum comes first.
+  const bool needs_older_volume =
+      is_container(subject) &&
+      (situation.quorum_for(subject) == nullptr || returning_with(situation, subject).size() > 1);
+  if (report.other_data.size() == 1 && (subject.run_by().name == "systemd" || needs_older_volume))
     return wrong_data_dir(situation, subject);
   auto finding =
       finding_for(subject, "data-lost",
                   fmt::format("{} has had data before, but its data directory does not have it.",
                               subject.name()));
-  for (const auto& volume : report.other_volumes)
+  const bool has_read_volumes = is_container(subject) && !report.other_data.empty();
+  for (const auto& volume : has_read_volumes ? report.other_data : report.other_volumes)
     finding.evidence.push_back({fmt::format("The older volume {} may have it.", volume)});
   finding.fix = choose_fix(
       situation,
