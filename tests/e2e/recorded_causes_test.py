@@ -54,8 +54,8 @@ class RecordedCauses(MonitorCase):
 
         self.cluster.start(victim)
         self.wait("the end of the cause", lambda: findings()[0]["ended_at"] and incident()["likely_cause"]["ended_at"])
-        self.assertRegex(self.printed("explain"), rf"diagnosed: {stopped}.*\(ended after ")
-        self.assertRegex(self.printed("explain"), rf"(?s)Earlier problems.* to .*{victim}")
+        self.assertRegex(findings()[0]["text"], rf"diagnosed: {stopped}.*\(ended after ")
+        self.assertRegex(self.printed("explain"), rf"(?s)Earlier problems.* to .*{victim}.*Most likely cause: {stopped}")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"\n  \S+ to \S+ +{victim} ")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"Most likely cause \(ended .*\)\n +{stopped}")
         self.assertIn(stopped, json.dumps(self.api("report?format=json")["incidents"]))

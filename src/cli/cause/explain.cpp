@@ -44,13 +44,9 @@ void print_section(std::string_view title, std::vector<std::vector<std::string>>
   if (!rows.empty()) fmt::print("\n{}\n{}", title, columns(std::move(rows)));
 }
 
-void print_problems(const openapi::Explanation& page) {
-  const auto at = date_and_time(page.at);
-  if (page.problems.empty()) return fmt::print("Time analysed: {}.\n", at);
-  const auto& first = page.problems.front();
-  fmt::print("Time analysed: {}. Time of this problem: {}.\n", at, period_of_problem(first));
+void print_problems(std::string_view title, std::span<const openapi::ExplainedProblem> problems) {
   std::vector<std::vector<std::string>> rows;
-  for (const auto& problem : std::span(page.problems).subspan(1)) {
+  for (const auto& problem : problems) {
     const auto& cause = problem.cause;
     rows.push_back({period_of_problem(problem), problem.text});
     rows.push_back(
@@ -58,12 +54,15 @@ void print_problems(const openapi::Explanation& page) {
                                  cause.text)
                    : "The cause is not known."});
   }
-  print_section("Other problems at that time", std::move(rows));
+  print_section(title, std::move(rows));
 }
 
 void print_explanation(const openapi::Explanation& page) {
   fmt::print("{}\n", page.summary);
-  print_problems(page);
+  const std::span problems(page.problems);
+  fmt::print("Time analysed: {}.{}\n", date_and_time(page.at),
+             problems.empty() ? "" : " This problem: " + period_of_problem(problems.front()) + ".");
+  if (!problems.empty()) print_problems("Other problems at that time", problems.subspan(1));
   std::vector<std::vector<std::string>> changes;
   for (const auto& finding : page.findings) {
     if (finding.of_problem == true) continue;
@@ -73,11 +72,7 @@ void print_explanation(const openapi::Explanation& page) {
                        finding.text});
   }
   print_section(fmt::format("What changed in {}", page.cluster), std::move(changes));
-  std::vector<std::vector<std::string>> earlier;
-  earlier.reserve(page.earlier.size());
-  for (const auto& problem : page.earlier)
-    earlier.push_back({period_of_problem(problem), problem.text});
-  print_section("Earlier problems, which had ended", std::move(earlier));
+  print_problems("Earlier problems, which had ended", page.earlier);
   if (const auto& next = page.next; !next.text.empty()) {
     fmt::print("\n{}\n", next.text);
     if (!next.command.empty())

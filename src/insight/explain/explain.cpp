@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/cause/explains.hpp"
+#include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
 #include "insight/explain/signals.hpp"
@@ -137,12 +138,35 @@ std::vector<Occurrence> list_rises(std::vector<RecordedCause> records, WallTime 
   return occurrences;
 }
 
-bool is_listed_problem(const Occurrence& event, const Explanation& explanation) {
-  const auto reports = [&event](const ExplainedProblem& problem) {
-    return std::ranges::find_first_of(event.alerts, problem.alerts) != event.alerts.end();
-  };
-  return std::ranges::any_of(explanation.problems, reports) ||
-         std::ranges::any_of(explanation.earlier, reports);
+// Whether an event that is no alert states the same as the problem.
+bool states_problem(const Occurrence& event, const ExplainedProblem& problem) {
+  if (event.at > problem.until.value_or(event.at) + kValuesLag ||
+      event.until.value_or(event.at) < problem.since - kValuesLag)
+    return false;
+  const auto& type = event.event_type;
+  if (type == "keys_deleted") return problem.rule == alert::kKeysDeleted;
+  if (type == "leases_expired") return problem.rule == alert::kLeasesExpired;
+  const auto* const rule = alert::find_rule(problem.rule);
+  return type == "member_down" && problem.subject == event.member && rule != nullptr &&
+         rule->topic == alert::Topic::kLostMember;
+}
+
+bool is_shown_by(const Occurrence& finding, const ExplainedProblem& problem) {
+  if (finding.certainty)
+    return finding.cause == problem.cause.kind && finding.member == problem.cause.member;
+  return std::ranges::find_first_of(finding.alerts, problem.alerts) != finding.alerts.end() ||
+         states_problem(finding, problem);
+}
+
+void mark_shown(Explanation& explanation) {
+  for (auto& finding : explanation.occurrences) {
+    const auto shows = [&finding](const ExplainedProblem& one) {
+      return is_shown_by(finding, one);
+    };
+    finding.is_of_problem = finding.is_of_problem ||
+                            std::ranges::any_of(explanation.problems, shows) ||
+                            std::ranges::any_of(explanation.earlier, shows);
+  }
 }
 
 // `ranked`: in the order of their ranks.
@@ -256,13 +280,13 @@ Explanation explain(const RecordedPast& past) {
   all.insert(std::ranges::find(all, false, &Occurrence::is_of_problem), changes.begin(),
              changes.end());
   auto events = find_events(past);
-  for (auto& event : events) event.is_of_problem = is_listed_problem(event, out);
   // Of too many events, the last ones are listed.
   const auto room = kMostFindings - std::min(kMostFindings, all.size());
   const auto omitted = static_cast<std::ptrdiff_t>(events.size() - std::min(events.size(), room));
   std::move(events.begin() + omitted, events.end(), std::back_inserter(all));
   for (std::size_t i = 0; i < all.size(); ++i) all[i].rank = i + 1;
   link_alerts(all);
+  mark_shown(out);
   if (!out.problems.empty())
     out.summary = summary_of(out.problems.front());
   else if (all.empty() && out.earlier.empty())

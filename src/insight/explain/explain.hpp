@@ -86,7 +86,7 @@ struct Occurrence {
   /// Of a recorded cause or rise of writes that is over. Of a repeated event: the last one.
   std::optional<WallTime> until{};
   std::vector<std::string> alerts{};  ///< ids of the alerts that it stands for, or that it explains
-  bool is_of_problem = false;         ///< it is a listed problem, or the cause of a present one
+  bool is_of_problem = false;         ///< it is a listed problem, or the cause of one
 };
 
 struct ExplainedProblem {

@@ -354,6 +354,19 @@ TEST(Explain, DoesNotInventTheEndOfADeletion) {
   EXPECT_EQ(explain(quiet.past()).earlier.at(0).until, kAsked - minutes(20));
 }
 
+TEST(Explain, DoesNotListAProblemOrItsCauseAgainAsAChange) {
+  QuietPast quiet;
+  quiet.restart(seconds(240))
+      .add(seconds(900), "member_down", "m1", "m1 is down.")
+      .add(seconds(240), "member_down", "m3", "m3 is down.")
+      .add(seconds(5), "keys_deleted", "prod", "900 keys are gone.", {})
+      .problem("KeysDeleted", "", "900 keys were deleted.", seconds(5));
+  const auto found = explain(quiet.past());
+  ASSERT_EQ(found.occurrences.size(), 4U);
+  for (const auto& each : found.occurrences)
+    EXPECT_EQ(each.is_of_problem, each.member != "m1") << each.text;
+}
+
 TEST(Explain, IncludesAllOfTheMinuteThatWasTyped) {
   QuietPast quiet;
   quiet.restart(seconds(-40));

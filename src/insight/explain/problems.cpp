@@ -56,7 +56,7 @@ std::vector<Problem> all_problems(const RecordedPast& past) {
     const auto& cause = record.diagnosis;
     if (!record.is_cause() || is_of_notice ||
         alert::correction_of(record, past.causes) != nullptr ||
-        !alert::can_produce(cause.key(), alert::rule_for_cause(cause), cause.member))
+        !alert::sustains(cause.key(), alert::rule_for_cause(cause), cause.member))
       continue;
     const bool has_problem = std::ranges::any_of(all, [&](const Problem& problem) {
       if (!record.overlaps(problem.since.value_or(past.at),

@@ -70,6 +70,9 @@ function Problems({ title, problems, now, more }: ProblemsProps) {
 const causeText = ({ cause }: ExplainedProblem) =>
   cause ? `${causeLabel(cause)}: ${cause.text}` : "The cause is not known.";
 
+const endText = ({ since, until }: ExplainedProblem, now: number) =>
+  until === since ? "" : `Ended at ${moment(parse(until) ?? now, now)}. `;
+
 interface Props {
   cluster: string;
   /** A time of the API. */
@@ -106,7 +109,7 @@ export function Explanation({ cluster, at, now }: Props) {
               title="Earlier problems"
               problems={earlier}
               now={now}
-              more={({ since: from, until }) => (until === from ? "" : `(until ${moment(parse(until) ?? now, now)})`)}
+              more={(problem) => endText(problem, now) + causeText(problem)}
             />
             {missing && (
               <p className="note">
