@@ -16,6 +16,7 @@
 #include "cli/target/default_endpoint.hpp"
 #include "cli/target/target.hpp"
 #include "config/flag_aliases.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::cli {
 
@@ -120,6 +121,8 @@ Result<void> add_service_file(const CommandPath& path, Options& options) {
   if (!is_used) return {};
   print_warning("using the service's configuration, {}", app::kServiceConfigFile);
   options.given.values.push_back({"config", std::string(app::kServiceConfigFile)});
+  // As in the unit. Without it, `token create` would write to ./data, which no monitor reads.
+  os::set_variable("STATE_DIRECTORY", "/var/lib/etcd-monitor");
   return {};
 }
 

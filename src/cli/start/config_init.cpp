@@ -385,10 +385,12 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   for (const auto& channel : channels.children)
     fmt::print("    etcd-monitor alerts test {}{}\n", channel.key, flag);
   if (!takes_backups) fmt::print("Backups are off; --backup-directory=DIR turns them on.\n");
-  fmt::print(
-      "Start the monitor:\n    etcd-monitor{0}\n"
-      "Then check that everything works:\n    etcd-monitor doctor{0}\n",
-      flag);
+  // A monitor that root starts by hand would hold the service's port.
+  if (path == app::kServiceConfigFile)
+    fmt::print("Start the service, as in docs/guide/deploy-host.md.\n");
+  else
+    fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
+  fmt::print("Then check that everything works:\n    etcd-monitor doctor{}\n", flag);
 }
 
 Result<Exit> write_initial_configuration(const InitOptions& options) {

@@ -57,6 +57,9 @@ TEST(Doctor, NamesWhyTheServiceDoesNotAnswer) {
     Expected expected;
   } table[] = {
       {failing, refused, {kFailed, "The service has failed: slak: unknown key."}},
+      {SystemdUnit{.state = kFailing, .last_error = "cannot read /root/key: Permission denied"},
+       refused,
+       {kFailed, "LoadCredential=NAME:FILE"}},
       {SystemdUnit{}, refused, {kFailed, "systemctl enable --now"}},
       {SystemdUnit{.state = kRunning, .running_for = 1s}, refused, {kFailed, "is running", true}},
       {SystemdUnit{.state = kRunning, .running_for = 1h}, refused, {kFailed, "changed `api`"}},

@@ -45,17 +45,21 @@ std::string free_the_port(const Expectation& expected) {
                      expected.unit ? restart_step(expected) : "start the monitor");
 }
 
-std::string describe_failed_service(const SystemdUnit& unit) {
-  return unit.last_error.empty() ? "The service has failed."
-                                 : fmt::format("The service has failed: {}.", unit.last_error);
+Finding judge_failed_service(std::string_view error) {
+  constexpr std::string_view kUnreadableFile =
+      "The service cannot read the private files of other users. In `systemctl edit "
+      "etcd-monitor`, add LoadCredential=NAME:FILE under [Service], and let the service use "
+      "/run/credentials/etcd-monitor.service/NAME instead (see docs/guide/deploy-host.md). Then";
+  const bool is_denied = error.find("ermission denied") != std::string_view::npos;
+  return failed(fmt::format("The service has failed{}{}.", error.empty() ? "" : ": ", error),
+                fmt::format("{} run `systemctl restart etcd-monitor`. `journalctl -u "
+                            "etcd-monitor` has its log.",
+                            is_denied ? kUnreadableFile : "Correct that, and"));
 }
 
 Finding judge_closed_port(const Expectation& expected, const Error& error) {
-  if (has_unit_in(expected, UnitState::kFailing)) {
-    return failed(describe_failed_service(*expected.unit),
-                  fmt::format("Correct that, and {}. `journalctl -u etcd-monitor` has its log.",
-                              restart_step(expected)));
-  }
+  if (expected.unit && expected.unit->state == UnitState::kFailing)
+    return judge_failed_service(expected.unit->last_error);
   if (has_unit_in(expected, UnitState::kStopped))
     return failed("The service is not running.", "Run `systemctl enable --now etcd-monitor`.");
   if (expected.unit) {
