@@ -406,6 +406,13 @@ def disk_full(stage):
 
 
 @case
+def serves_with_a_full_disk(stage):
+    only, = stage.serve(1)
+    only.host.run(f"cat /dev/zero >{DATA}/old.tar || true")
+    stage.expect("disk-full", ["m1"], {"move other files elsewhere": lambda _: only.host.run(f"rm {DATA}/old.tar")})
+
+
+@case
 def data_was_copied_as_root(stage):
     restart_with(stage.serve(1)[0], f"chown -R root: {DATA}/member")
     stage.expect("data-not-writable", ["m1"])
@@ -566,13 +573,30 @@ def two_of_three_disks_were_replaced(stage):
     stage.expect("data-lost", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
 
 
+def lose_host(stage, member):
+    member.crash()
+    member.host.in_network("nft -f -", stdin="table inet wall { chain in { type filter hook input priority 0; drop; }\n}\n")
+    stage.members.remove(member)
+    stage.update_ssh()
+
+
+@case
+def one_of_three_hosts_is_gone(stage):
+    first, _, third = stage.serve()
+    lose_host(stage, third)
+    first.put({"/later": "write"})
+    print(stage.type(f"etcd-monitor check --hosts {stage.flags} || [ $? = 2 ]"))
+    mention = stage.diagnose()["open_questions"][0]["steps"][-1]["text"]
+    assert mention.startswith("Only if m3 is lost for good"), mention
+    fourth, = stage.prepare(1)
+    print(stage.type(f"{mention.split('`')[1]} --peer-urls={fourth.url(2380)} --new-name=m4 --no-wait --yes"))
+    stage.expect("stopped", ["m4"])
+
+
 def lose_two_hosts(stage):
     first, *lost = stage.serve()
     for member in lost:
-        member.crash()
-        member.host.in_network("nft -f -", stdin="table inet wall { chain in { type filter hook input priority 0; drop; }\n}\n")
-    stage.members = [first]
-    stage.update_ssh()
+        lose_host(stage, member)
     require(lambda: "lost leader" in first.log() or "stepped down" in first.log(), 60, "the loss of the quorum")
     return first
 
@@ -600,20 +624,38 @@ def two_hosts_are_gone_and_the_third_was_restarted(stage):
     assert first.keys() == stage.keys and stage.diagnose()["findings"] == []
 
 
+def start_empty_and_write(stage, member):
+    """The log no longer has the earlier start."""
+    member.stop()
+    member.host.run(f"rm -r {DATA}/member; : >/var/log/journal")
+    member.start()
+    for number in range(3):
+        require(lambda number=number: member.etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")
+    stage.has_recording = False
+
+
+@case
+def serves_less_than_the_monitor_has_seen(stage):
+    only, = stage.serve(1)
+    for number in range(20):
+        only.put({f"/later/{number}": "write"})
+    (stage.folder / "config.yaml").write_text(f"storage: {{directory: {stage.folder}/state}}")
+    stage.login = "--config=config.yaml"
+    stage.type(f"etcd-monitor {stage.flags} >monitor.log 2>&1 &")
+    require(lambda: "The monitor has seen revision 22" in stage.type(f"etcd-monitor check --hosts {stage.flags}"), 90, "the monitor's record", pause=2)
+    start_empty_and_write(stage, only)
+    require(lambda: "DataLost" in stage.type("etcd-monitor alerts list -o json || true"), 90, "the alert", pause=2)
+    stage.wait_for_cause("started-empty", ["m1"])
+
+
 @case
 def serves_less_than_its_backup(stage):
-    """The log no longer has the earlier start."""
     only, = stage.serve(1)
     (stage.folder / "config.yaml").write_text(f"backup: {{directory: {stage.folder}/backups}}")
     stage.login = "--config=config.yaml"
     stage.type(f"etcd-monitor backup now {stage.flags}")
     assert "has 100 keys at revision 2" in stage.type(f"etcd-monitor check --hosts {stage.flags}")
-    only.stop()
-    only.host.run(f"rm -r {DATA}/member; : >/var/log/journal")
-    only.start()
-    for number in range(3):
-        require(lambda number=number: only.etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")
-    stage.has_recording = False
+    start_empty_and_write(stage, only)
     finding, = stage.wait_for_cause("started-empty", ["m1"])
     print(stage.type(finding["steps"][-1]["text"].split("`")[1] + " && restore/restore.sh --yes"))
     assert only.keys() == stage.keys and stage.diagnose()["findings"] == []
