@@ -8,6 +8,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/incident/consequences.hpp"
 #include "alert/rule.hpp"
 #include "alert/testing/scene.hpp"
 
