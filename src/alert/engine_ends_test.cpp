@@ -189,7 +189,7 @@ TEST(EndOfAnAlert, NeedsOnlyAnAnswerOfItsMemberAfterARestart) {
   }
 }
 
-TEST(EndOfAnAlert, KeepsTheNextStepOfItsProblem) {
+TEST(EndOfAnAlert, DoesNotAdviseToStartAMemberThatIsBack) {
   Watched watched("MemberUnreachable");
   auto& member = watched.scene.assessment.members[0];
   const auto healthy = member;
@@ -202,7 +202,7 @@ TEST(EndOfAnAlert, KeepsTheNextStepOfItsProblem) {
   watched.scene.assessment.verdicts.clear();
   member = healthy;
   watched.run(5s);
-  EXPECT_THAT(next_step(), testing::StartsWith("Start infra1"));
+  EXPECT_EQ(next_step(), "");
 }
 
 TEST(EndOfAnAlert, ComesSoonAfterItsMemberIsRemoved) {

@@ -115,6 +115,8 @@ const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
   if (about.subject.empty() && std::ranges::count(members, false, &AdvisedMember::runs) == 1)
     member = &*std::ranges::find(members, false, &AdvisedMember::runs);
   for (const auto& cause : about.facts.stated) {
+    // If several members are missing, the cause of one is no reason to leave the others stopped.
+    if (member == nullptr && cause.kind != CauseKind::kQuota) continue;
     if (sustains(cause.key(), about.rule, member == nullptr ? about.subject : member->name))
       return &cause;
   }

@@ -69,9 +69,9 @@ std::vector<Rule> client_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "Requests are being rejected.",
                    .level = model::Impact::kSomeFail,
-                   .impact = "etcd works, but has rejected some requests since {since}.",
+                   .impact = "The cluster works, but has rejected some requests since {since}.",
                    .past = {"Requests were rejected.",
-                            "etcd worked, but rejected some requests for {lasted}."}},
+                            "The cluster worked, but rejected some requests for {lasted}."}},
        .ended = {Condition::kClusterWorks,
                  "The share of rejected requests in {cluster} is no longer unusually high. It was "
                  "high for {duration}."},
