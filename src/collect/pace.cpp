@@ -58,14 +58,16 @@ bool Pace::on_wake_up(std::size_t jobs, Duration lag, SteadyTime now) {
 void Pace::choose_step(bool was_late, SteadyTime now) {
   const bool is_trying = sped_up_at_ && now - *sped_up_at_ < kTryTakes;
   if (was_late) {
-    if (is_trying) failed_tries_ = std::min(failed_tries_ + 1, kCalmBeforeTry.size() - 1);
+    if (is_trying) failed_ = {step_, std::min(failed_.count + 1, kCalmBeforeTry.size() - 1)};
     step_ = std::min(step_ + 1, kLadder.size() - 1);
     changed_at_ = now;
     sped_up_at_.reset();
     return;
   }
-  if (sped_up_at_ && !is_trying) failed_tries_ = 0;
-  if (step_ == 0 || now - changed_at_ < kCalmBeforeTry.at(failed_tries_)) return;
+  if (sped_up_at_ && !is_trying && step_ <= failed_.step) failed_ = {};
+  // While its backlog drains, the monitor slows down too much. It soon takes that back.
+  const auto calm = kCalmBeforeTry.at(step_ == failed_.step + 1 ? failed_.count : 0);
+  if (step_ == 0 || now - changed_at_ < calm) return;
   --step_;
   changed_at_ = now;
   sped_up_at_ = now;

@@ -48,6 +48,11 @@ class Pace {
     Duration longest_lag{0};
   };
 
+  struct FailedTries {
+    std::size_t step = 0;  ///< of the last one
+    std::size_t count = 0;
+  };
+
   void choose_step(bool was_late, SteadyTime now);
 
   Period period_{};
@@ -55,7 +60,7 @@ class Pace {
   std::size_t step_of_windows_ = 0;
   SteadyTime changed_at_{};
   std::optional<SteadyTime> sped_up_at_{};  ///< nullopt: it has slowed down since then
-  std::size_t failed_tries_ = 0;
+  FailedTries failed_{};
   Duration slack_{0};
   bool is_overloaded_ = false;
 };

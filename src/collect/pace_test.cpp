@@ -41,8 +41,13 @@ TEST(Pace, ThinsOutScrapesBeforeThePulse) {
                {2, {2, 3}},   {4, {4, 6}},   {50, {10, 12}}};
   for (const auto& row : table) {
     SimulatedLoop loop;
-    loop.run(row.demand, 1h);
-    EXPECT_EQ(loop.pace.requests(), row.expected) << row.demand;
+    int seconds_as_expected = 0;
+    for (int second = 0; second < 3'600; ++second) {
+      loop.run(row.demand, 1s);
+      seconds_as_expected += loop.pace.requests() == row.expected ? 1 : 0;
+    }
+    // The rest of the hour is spent on tries.
+    EXPECT_GT(seconds_as_expected, 3'200) << row.demand;
     EXPECT_EQ(loop.changes_of_overload, row.demand > 1 ? 1 : 0) << row.demand;
     if (row.demand < 10) {
       EXPECT_LT(loop.late_for, 2min) << row.demand;
