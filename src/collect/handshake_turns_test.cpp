@@ -47,6 +47,16 @@ TEST(HandshakeTurns, BeginWithHundredsOfMembers) {
   }
 }
 
+TEST(HandshakeTurns, BeginInTheFirstHealthCheck) {
+  HandshakeTurns turns;
+  model::MemberFacts member;
+  member.connection.since = SteadyTime(1h);
+  int handshakes = 0;
+  for (member.entry.id.value = 0; member.entry.id.value < 1'000; ++member.entry.id.value)
+    handshakes += turns.is_turn_of(member, 30s, {.steady = SteadyTime(1h + 30s)}) ? 1 : 0;
+  EXPECT_LT(handshakes, 400);
+}
+
 TEST(HandshakeTurns, DoNotDelayAMemberInDoubt) {
   using Facts = model::MemberFacts;
   const struct {
