@@ -14,6 +14,7 @@
 #include "app/cluster_step.hpp"
 #include "app/invocations.hpp"
 #include "app/recording.hpp"
+#include "collect/calm.hpp"
 #include "collect/scrape/derive.hpp"
 #include "collect/scrape/wanted_series.hpp"
 #include "model/service.hpp"
@@ -78,10 +79,10 @@ model::ClusterViewPtr empty_view(const std::string& cluster) {
 
 // The longest time between two steps: time alone changes some judgements. Each round of pulses ends
 // with a step, so a wait as long as a round would often cause a second one.
-Duration longest_wait(const collect::MonitoringOptions& monitoring) {
+Duration longest_wait(const collect::MonitoringOptions& monitoring, bool is_calm) {
   constexpr std::chrono::milliseconds kSlack{250};
   const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
-  return std::max<Duration>(round, std::chrono::seconds(1)) + kSlack;
+  return std::max<Duration>(round, std::chrono::seconds(1)) * (is_calm ? 2 : 1) + kSlack;
 }
 
 bool has_older_data(const model::Assessment& assessment) {
@@ -279,7 +280,8 @@ Task<> ClusterMonitor::run() {
     const auto now = std::chrono::steady_clock::now();
     // An alert must fire when its wait is over, not at the next pulse.
     const auto due = engine_.next_due().value_or(SteadyTime::max());
-    const auto wait_until = std::min({step_by_, now + longest_wait(collector_.monitoring()), due});
+    const auto wait_until =
+        std::min({step_by_, now + longest_wait(collector_.monitoring(), is_calm(*view_)), due});
     if (wait_until > now) {
       changed_.reset();
       co_await changed_.wait_until(wait_until);
@@ -349,6 +351,7 @@ void ClusterMonitor::step() {
   const bool settled = is_settled(*view);
   if (view->assessment.healthy) decided_.set();
   if (settled) view_ = std::move(view);
+  collector_.set_calm(settled && is_calm(*view_));
 
   for (const auto& event : judgement.events) {
     if (listener_.on_event) listener_.on_event(event);
@@ -359,6 +362,12 @@ void ClusterMonitor::step() {
   }
   if (listener_.on_step) listener_.on_step(alerts, engine_.state());
   if (settled && listener_.on_view) listener_.on_view(view_);
+}
+
+// Commands and the library wait for fresh views, so only the daemon skips rounds.
+bool ClusterMonitor::is_calm(const model::ClusterView& view) const {
+  return listener_.notifier != nullptr && !view.maintenance &&
+         collect::is_calm(view.assessment, collector_.monitoring());
 }
 
 // With the state of a predecessor, its last assessment is valid until there is a new one.

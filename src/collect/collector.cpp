@@ -134,6 +134,7 @@ Task<> Collector::stop() {
 }
 
 void Collector::changed(Urgency urgency) {
+  context_.may_skip_round = false;
   if (on_change_) on_change_(urgency);
 }
 
@@ -204,7 +205,7 @@ Task<> Collector::pulse(Duration lag) {
   if (pulses_.last_void) ++pulses_.voided;
   ++pulses_.completed;
   follow_up();
-  changed(Urgency::kNow);
+  if (!std::exchange(context_.may_skip_round, false) || pulses_.last_void) changed(Urgency::kNow);
 }
 
 // Starts the requests that the answers to a pulse make necessary.

@@ -65,6 +65,9 @@ class Collector {
   /// While `needed`, the members are scraped every 2 s, and each page is judged at once.
   void set_metrics_needed_soon(bool needed);
 
+  /// After the judgement of a calm cluster: the next round is only reported if it brings news.
+  void set_calm(bool is_calm) { context_.may_skip_round = is_calm; }
+
   /// While planned work runs, Observation::longest_pause is measured.
   void measure_pauses(bool is_on);
 

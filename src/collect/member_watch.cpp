@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
+#include "collect/calm.hpp"
 #include "model/slow_answer.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
@@ -164,8 +165,10 @@ Task<> MemberWatch::pulse() {
   facts_.asked_since.reset();
   if (connection != connection_.current()) co_return;
   const auto timed = stopwatch.stop(status);
+  bool is_news = true;
   if (status) {
     status->received = std::clamp(timed.outcome.finished, status->sent, status->received);
+    is_news = !is_routine(*status, facts_);
     const bool has_new_page =
         facts_.metrics && facts_.status && facts_.metrics->at > facts_.status->received;
     losses_.add_pulse(connection->lost_packets(), facts_, status->received);
@@ -180,7 +183,7 @@ Task<> MemberWatch::pulse() {
     on_missed(timed.outcome);
   }
   check_path_if_slow();
-  context_.changed(Urgency::kSoon);
+  if (is_news || !context_.may_skip_round) context_.changed(Urgency::kSoon);
 }
 
 void MemberWatch::check_path_if_slow() {

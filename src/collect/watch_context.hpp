@@ -32,6 +32,7 @@ struct WatchContext {
   /// The last member list that a member returned. Usually all are equal and share this one.
   model::MemberListPtr member_list;
   bool metrics_awaited = false;  ///< the judgement depends on the next pages of /metrics
+  bool may_skip_round = false;   ///< the cluster was calm, and all answers since were routine
 
   std::function<void(Urgency)> changed;
   /// The result of a Status call or of an attempt to connect. Called for every pulse.
