@@ -324,7 +324,7 @@ TEST(StartDiagnosis, MentionsTheRestoreIfNoQuorumIsPossibleWithoutTheUnreachedHo
       {kAnswers, false, kUnknown,
        has_in_order({"Run this check on the host of m2 and m3", "Only if m2 and m3 are lost",
                      "no other member has the data", "restore-plan --at=latest",
-                     "--initial-cluster=m1=http://10.0.0.1:2380 "})},
+                     "--initial-cluster='m1=http://10.0.0.1:2380' "})},
       {kSilent, false, kUnknown,
        has_in_order({"Only if", "copy its file /data/member/snap/db", "restore-plan ./member.db"})},
       {kAnswers, true, kUnknown, Not(HasSubstr("restore"))},
