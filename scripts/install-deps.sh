@@ -4,7 +4,7 @@
 #   --build  compilers and libraries     --demo  etcd, for `make demo` and `make benchmark`
 #   --unit   for `make test`     --test  also the servers and tools of `make test-all`     --lint  for `make lint` and `make tidy`
 #   --all    all of them (the default)
-#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make dist`     --wine  to test for Windows     --image  to try the container image; none of these is part of --all
+#   --matrix  for `make matrix`     --package  for `make package`     --cross  for `make dist`     --wine  to test for Windows     --image  to try the container image     --guest  to try the package in QEMU; none of these is part of --all
 #   --check  installs nothing; exit 1 and a list if something is missing
 #   --list   prints every package and what it is for
 # Servers among the packages are neither started nor enabled: the tests start their own.
@@ -124,6 +124,11 @@ image  podman                                         runs it
 image  runc                                           starts its processes
 image  age                                            encrypts backups in the image
 image  mmdebstrap                                     a base image without a registry
+guest  qemu-system-x86                                the virtual machine that runs the unit with its sandbox
+guest  mmdebstrap                                     its Debian
+guest  e2fsprogs                                      its disk
+guest  iproute2                                       its network
+guest  openssl                                        the certificates of its etcd
 TABLE
 }
 
@@ -151,7 +156,7 @@ first_available() {
 groups='' check=no
 for argument; do
   case $argument in
-    --build | --demo | --lint | --package | --cross | --wine | --image | --matrix) groups+=" ${argument#--}" ;;
+    --build | --demo | --lint | --package | --cross | --wine | --image | --guest | --matrix) groups+=" ${argument#--}" ;;
     --unit) groups+=" demo unit" ;;
     --test) groups+=" demo unit test" ;;
     --all) groups=" build demo unit test lint" ;;

@@ -32,6 +32,7 @@ etcd-3.7      the same on 3.7
 dashboards    all tests of the dashboard in a browser, and the Grafana dashboards on a real Prometheus
 helm          the Helm chart for every distribution
 packages      the Debian packages in a fresh system
+guest         the package, its unit and the recipe for a host, in a virtual machine
 clone         `make install` and FetchContent from a fresh clone
 image         the container images
 static        the static program in an empty root and in an old Debian, and its CPU
@@ -211,6 +212,11 @@ run_part() {
     packages)
       make package
       tests/e2e/package_test.sh build
+      ;;
+    guest)
+      scripts/install-deps.sh --guest
+      make package
+      tests/guest/guest_test.py build/etcd-monitor_*.deb
       ;;
     clone) tests/e2e/clone_test.sh ;;
     image)

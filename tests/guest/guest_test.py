@@ -1,0 +1,149 @@
+#!/usr/bin/python3 -B
+"""guest_test.py PACKAGE.deb: installs the package in a Debian guest, follows docs/guide/deploy-host.md there, and reboots.
+
+This is the only test in which the unit runs with its sandbox. QEMU emulates the processor, so the test does not need KVM.
+It needs root, and the programs of `scripts/install-deps.sh --guest`.
+"""
+
+import os
+import re
+import shlex
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, Program, Receiver, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
+
+PACKAGE = Path(sys.argv[1]).resolve()
+IMAGE = ROOT / ".deps/guest"
+CONFIG = "/etc/etcd-monitor/config.yaml"
+SHELL_PORT = 2323
+# The guest's address for this machine's loopback.
+OUTSIDE = "10.0.2.2"
+ETCD = "https://127.0.0.1:2379"
+CONNECTION = f"--endpoints={ETCD} --cacert=/root/ca.crt --cert=/root/client.crt --key=/root/client.key"
+
+
+class Guest:
+    """Its changes to the disk survive a reboot, and end with QEMU."""
+
+    def __init__(self, console: Path) -> None:
+        self.qemu = Program(["qemu-system-x86_64", "-accel", "tcg", "-m", "1024", "-nodefaults", "-display", "none", "-serial", "stdio",
+                             "-kernel", str(IMAGE / "vmlinuz"), "-append", "root=/dev/nvme0n1 rw rootwait console=ttyS0 quiet mitigations=off",
+                             "-drive", f"id=disk,file={IMAGE}/disk.img,format=raw,if=none,snapshot=on", "-device", "nvme,drive=disk,serial=guest",
+                             "-netdev", f"user,id=net,hostfwd=tcp:127.0.0.1:{SHELL_PORT}-:{SHELL_PORT}", "-device", "virtio-net-pci,netdev=net,romfile="],
+                            console)
+
+    def run(self, script: str, stdin: bytes = b"", timeout: float = 600) -> tuple[int, str]:
+        """In a new root shell. Returns the exit code and both outputs."""
+        line = f"head -c {len(stdin)} | bash -e -o pipefail -c {shlex.quote(script)} 2>&1; echo \"exit $?\"; exit\n"
+        with socket.create_connection(("127.0.0.1", SHELL_PORT), timeout) as connection:
+            connection.sendall(line.encode() + stdin)
+            output, _, code = connection.makefile(errors="replace").read().rpartition("exit ")
+        return int(code), output
+
+    def wait_for_boot(self, previous: str = "") -> str:
+        """Returns the ID of the new boot."""
+        read_id = "cat /proc/sys/kernel/random/boot_id"
+        wait_for(lambda: self.run(read_id, timeout=10)[1] != previous, 600, "the guest to boot", pause=2)
+        self.run("systemctl is-system-running --wait")
+        return self.run(read_id)[1]
+
+
+class Recipe(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.slack = self.enterContext(Receiver(lambda _: (200, b"ok")))
+        self.began = time.monotonic()
+        self.guest = Guest(self.folder / "console")
+        self.addCleanup(lambda: print((self.folder / "console").read_text(errors="replace")))
+        self.addCleanup(self.guest.qemu.stop)
+
+    def type(self, script: str, code: int = 0, prints: str = "", stdin: bytes = b"") -> str:
+        result, output = self.guest.run(script, stdin)
+        print(f"[{time.monotonic() - self.began:.0f} s] $ {script.strip()}\n{output}", flush=True)
+        if result != code or not re.search(prints, output):
+            journal = self.guest.run("journalctl -u etcd-monitor -n 60 -o cat")[1]
+            self.fail(f"exit code {result}; expected: {code}, and {prints!r} in the output. The journal has:\n{journal}")
+        return output
+
+    def start_etcd(self) -> None:
+        """With TLS and a login, whose files only root can read."""
+        authority = Authority.create(self.folder)
+        for name in ("server", "client"):
+            authority.issue(self.folder / name)
+        files = subprocess.check_output(["tar", "-cC", self.folder, "ca.crt", "server.crt", "server.key", "client.crt", "client.key"])
+        settings = (f"ETCD_LISTEN_CLIENT_URLS={ETCD} ETCD_ADVERTISE_CLIENT_URLS={ETCD} ETCD_CLIENT_CERT_AUTH=true ETCD_BCRYPT_COST=4 "
+                    "ETCD_TRUSTED_CA_FILE=/etc/etcd/ca.crt ETCD_CERT_FILE=/etc/etcd/server.crt ETCD_KEY_FILE=/etc/etcd/server.key")
+        self.type(f"""tar -xm; install -D -o etcd -t /etc/etcd ca.crt server.*; echo secret >password; chmod 600 client.key password
+                      printf '%s\\n' {settings} >/etc/default/etcd; systemctl restart etcd
+                      for words in 'put /kept value' 'user add root:secret' 'user grant-role root root' 'auth enable'; do
+                        etcdctl {CONNECTION} --dial-timeout=30s --command-timeout=30s $words
+                      done""", stdin=files)
+
+    def follow_recipe(self) -> None:
+        """Pastes each step twice. The second step is not needed, because Debian's etcd is in PATH."""
+        page = (ROOT / "docs/guide/deploy-host.md").read_text()
+        configure, _, start = re.findall(r"^```bash\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+        flags = f"{CONNECTION} --distribution=systemd --user=root --password-file=/root/password"
+        configure = f"SLACK_WEBHOOK_URL=http://{OUTSIDE}:{self.slack.port}/hook\n" + configure.replace("config init", f"config init {flags}")
+        self.type(configure, prints=f"Wrote {CONFIG}")
+        self.type(configure, 1, "already has these settings")
+        self.type(start * 2)
+        self.assertEqual(re.findall(r"^\$ (.*)", page, re.MULTILINE), ["etcd-monitor doctor"])
+
+    def expect_working_service(self) -> str:
+        """Returns the name of the backup that the service has verified."""
+        self.slack.requests.clear()
+        backup = re.findall(r"(\S+) is verified", self.type("etcd-monitor doctor", prints="is verified"))[0]
+        self.assertTrue(any("Nothing is wrong" in request.text for request in self.slack.requests))
+        return backup
+
+    def expect_sandbox(self) -> None:
+        self.type("cmp - /lib/systemd/system/etcd-monitor.service", stdin=(ROOT / "deploy/systemd/etcd-monitor.service").read_bytes())
+        self.type("cd /proc/$(systemctl show --value -p MainPID etcd-monitor); grep -E '^(Uid|CapBnd|NoNewPrivs|Seccomp):' status; grep -m1 ' / / ' mountinfo",
+                  prints=r"Uid:\s6\d{4}\s.*\nCapBnd:\s0+\nNoNewPrivs:\s1\nSeccomp:\s2\n.* / / ro,")
+
+    def expect_named_failures(self) -> None:
+        """What `doctor` learns from systemd."""
+        self.type("systemctl disable etcd-monitor; etcd-monitor doctor", 1, "will not start after a reboot")
+        self.type("systemctl stop etcd-monitor; etcd-monitor doctor", 1, "The service is not running")
+        self.type(f"echo 'alert: {{}}' >>{CONFIG}; systemctl start etcd-monitor || true; etcd-monitor doctor", 1, "The service has failed: .*alert: unknown key")
+        self.type("etcd-monitor config check", 2, f"{CONFIG}:.*unknown key")
+
+    def test_recipe_and_reboot(self) -> None:
+        boot = self.guest.wait_for_boot()
+        self.type("cat >/var/tmp/package.deb; dpkg --install /var/tmp/package.deb", stdin=PACKAGE.read_bytes())
+        self.start_etcd()
+        self.follow_recipe()
+        first = self.expect_working_service()
+        self.expect_sandbox()
+
+        self.type("systemd-run --quiet --on-active=1s --timer-property=AccuracySec=1s systemctl reboot")
+        self.guest.wait_for_boot(previous=boot)
+        self.assertNotEqual(self.expect_working_service(), first)
+        self.type(f"etcd-monitor backup fetch {first} --output=first.db; etcd-monitor ctl --file=first.db get /kept", prints="(?m)^value$")
+        self.type(f"sed -i '/^storage:/,+1d' {CONFIG}; etcd-monitor state check; test ! -e data", prints="/var/lib/etcd-monitor/state.db")
+        self.type("systemctl restart etcd-monitor")
+        self.expect_named_failures()
+
+
+def dependencies() -> list[str]:
+    """The guest cannot download them."""
+    depends = subprocess.check_output(["dpkg-deb", "--field", PACKAGE, "Depends"], text=True)
+    return [entry.split()[0] for entry in depends.split(",")]
+
+
+if __name__ == "__main__":
+    if os.getpid() == 1:
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        unittest.main(argv=sys.argv[:1])
+    subprocess.run([ROOT / "scripts/fetch/get-guest.sh", IMAGE, "etcd-server", "etcd-client", *dependencies()], check=True)
+    # The guest's shell does not have a login, so only this test may reach it.
+    sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--pid", "--mount-proc", "--kill-child", sys.executable, "-B", *sys.argv]))
