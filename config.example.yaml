@@ -27,7 +27,7 @@ api:
   #host: 0.0.0.0
   #port: 8080
 
-# Until a channel is enabled, alerts are only printed. Test one with `etcd-monitor alerts test slack`. More: docs/guide/channels.md.
+# Until a channel is enabled, alerts are only printed. `etcd-monitor doctor` tests the running monitor's. More: docs/guide/channels.md.
 alerts:
   slack:
     #enabled: true

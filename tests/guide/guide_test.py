@@ -28,6 +28,7 @@ MAX_PAGES, MAX_WORDS = 22, 20_000
 SCENARIOS = {}
 # The monitor chooses among the healthy followers.
 BACKUP_SOURCE = r"(?<=B from )etcd[23]"
+RELEASE = r"(?<=etcd-monitor )\d\S+"
 CTL = f"etcd-monitor ctl --config={CONFIG}"
 
 
@@ -104,17 +105,17 @@ def demo(stage, reader):
     reader.show(page, "etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 \\\n"
                       "    --cacert=ca.crt --cert=client.crt --key=client.key \\\n"
                       '    --backup-directory=backups --slack="$SLACK_WEBHOOK_URL"')
-    reader.show(page, "etcd-monitor alerts test slack")
-    reader.show(page, Command("etcd-monitor backup now", prints="verified: restored"), varies=[BACKUP_SOURCE])
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
+    reader.show(page, Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
     assert len(stage.slack.requests) == 1
     terminal.stop_monitor()
 
     make, own_cluster = Page(ROOT / "README.md").code("bash")
     assert re.findall(r"^make (\w+)", make, re.MULTILINE) == ["demo", "test"]
     assert "\n\t$(WITH)bin/etcd-monitor demo $(ARGS)\n" in (ROOT / "Makefile").read_text()
-    reader.type(Command(f"rm -r config.yaml backups data\n{own_cluster}", prints="verified: restored"))
-    assert len(stage.slack.requests) == 2
+    reader.type(Command(f"rm -r config.yaml backups data\n{own_cluster}", prints="is verified"))
+    reader.type(Command(f"set +e\n{own_cluster}", prints="(?s)already has these settings.*is verified"))
+    assert len(stage.slack.requests) == 3
     # The other pages work with this configuration.
     reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster-name=prod", prints="(?s)restored.*/orders/"))
 
@@ -244,7 +245,8 @@ def recovery(stage, reader):
     stage.put(keys)
     stage.start_monitor(backup={"directory": "/var/lib/etcd-monitor/backups", "changes": {"interval": "1s"}})
     reader.type(eventually("etcd-monitor backup list", "restored\n"))
-    reader.show("deploy-host.md", "etcd-monitor alerts test slack", "etcd-monitor backup now", varies=[BACKUP_SOURCE])
+    reader.show("deploy-host.md", Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
+    reader.type("etcd-monitor backup now")
     stage.put({"/orders/0": "paid"})
     reader.type(eventually("etcd-monitor backup list", "revisions 2 to 3"))
     reader.show("backups.md", "etcd-monitor backup now", varies=[BACKUP_SOURCE])

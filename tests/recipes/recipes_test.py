@@ -57,16 +57,17 @@ class Recipe:
         self.machine.run(f"rm -f /var/tmp/slack; setsid --fork /usr/bin/python3 -c {shlex.quote(SLACK)} </dev/null >/var/tmp/slack.log 2>&1")
 
     def follow_blocks(self, *commands):
-        """Runs them in one shell, which stops at the first error."""
-        output = self.type(f"SLACK_WEBHOOK_URL={self.webhook} bash -e -o pipefail -c {shlex.quote(''.join(commands))} 2>&1")
+        """Pastes each one twice, into a new shell that stops at the first error. `config init` must refuse to replace its file."""
+        scripts = [block + block.replace("etcd-monitor config init", "! etcd-monitor config init") for block in commands]
+        output = "".join(self.type(f"SLACK_WEBHOOK_URL={self.webhook} bash -e -o pipefail -c {shlex.quote(script)} 2>&1") for script in scripts)
         print(output, flush=True)
         return output
 
     def expect_message_and_backup(self, output, fetch):
         """`fetch` writes the newest backup to prod.db."""
-        self.assertIn("verified: restored", output)
+        self.assertRegex(output, "ok +backups .* is verified")
         self.assertRegex(self.type("cat /var/tmp/slack; : >/var/tmp/slack"), "(?i)test")
-        self.follow_blocks(fetch)
+        self.type(fetch)
         self.assertEqual(self.type("etcd-monitor ctl --file=prod.db get /kept --print-value-only 2>/dev/null; rm prod.db"), "value\n")
 
 
@@ -128,8 +129,8 @@ class Hosts(Recipe, unittest.TestCase):
         self.assertIn(found, output)
         self.assertNotIn("cannot read the metrics", output)
         self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
-        self.expect_message_and_backup(output, f"{self.monitor} backup fetch --output=prod.db")
-        self.type(f"for _ in $(seq 60); do ! {self.monitor} status | grep -z '3 of 3 voting.*Monitor: http' || exit 0; sleep 1; done; cat /var/log/etcd-monitor.log >&2; false")
+        self.assertIn("sees 3 of 3 members", output)
+        self.expect_message_and_backup(output, "etcd-monitor backup fetch --output=prod.db")
         self.assertEqual(self.type("find /var/lib/private/etcd-monitor -user root"), "", "the service must own all its files")
         return json.loads(self.type(f"{self.monitor} config show -o json"))
 
@@ -200,11 +201,9 @@ class Systemd(Recipe, installations.Systemd):
         self.type("systemctl restart etcd")
         configure, _, start = blocks("deploy-host.md")
         flags = f"--endpoints={url} --distribution=systemd --cacert=/etc/pki/ca.crt --cert=/etc/pki/client.crt --key=/etc/pki/client.key"
-        self.webhook = "http://127.0.0.1:8099/hook"
-        self.follow_blocks(configure.replace("config init", f"config init {flags}"), start)
-        # The service takes this backup itself, for its change log.
-        self.wait_for("etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml | grep -w restored")
-        self.assertRegex(self.type("etcd-monitor status --config=/etc/etcd-monitor/config.yaml"), r"(?s)1 of 1 voting.*Monitor: http")
+        self.start_slack("127.0.0.1")
+        output = self.follow_blocks(configure.replace("config init", f"config init {flags}"), start, "etcd-monitor doctor\n")
+        self.assertRegex(output, "(?s)sees 1 of 1 member.*is verified")
 
 
 class Compose(Recipe, installations.Compose):
@@ -286,14 +285,14 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         self.wait_for("etcdctl --endpoints=milvus-etcd-headless.milvus.svc.cluster.local:2379 put /kept value")
         # Compose.test_recipe builds the image.
         output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="An etcd in a StatefulSet"))
-        self.assertIn("3 of 3 voting members available", output)
+        self.assertIn("sees 3 of 3 members", output)
         self.expect_message_and_backup(output, "kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
 
     def follow_kubeadm_recipe(self):
         self.add_volume("monitoring", "etcd-monitor")
         self.network.dns.set("etcd-monitor-etcd.kube-system.svc.cluster.local", self.machine.address)
         self.type(f"{installations.KubeadmNode.etcdctl} --endpoints=https://127.0.0.1:2379 put /kept value")
-        output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="The etcd of Kubernetes"))
+        output = self.follow_blocks("".join(blocks("deploy-kubernetes.md", section="The etcd of Kubernetes")))
         self.expect_message_and_backup(output, "kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
 
     def test_recipes(self):

@@ -318,16 +318,15 @@ Command doctor_command() {
           .summary = "ask the running monitor whether its set-up works",
           .action = doctor::examine,
           .about =
-              "Asks the running monitor whether its set-up works, and prints the fix for what does "
-              "not:\n"
-              "  configuration  it runs --config, ./config.yaml or /etc/etcd-monitor/config.yaml\n"
-              "  members        it sees every member\n"
-              "  permissions    etcd allows what is configured\n"
-              "  channels       each one accepts a real test message from the monitor\n"
-              "  backups        it has verified a backup since its start, or backups are off\n"
-              "It starts that backup if necessary. With logins, it needs the role operator.\n"
+              "Asks the running monitor whether it has loaded its configuration file, sees every "
+              "member, has the permissions that it needs, can send to each channel, and has "
+              "verified a backup. Prints the fix for each problem.\n\n"
+              "The monitor sends a real test message through every channel, and takes a backup if "
+              "necessary. The file is --config, ./config.yaml or /etc/etcd-monitor/config.yaml. "
+              "With authentication, the command needs the role operator.\n"
               "To check etcd itself, see `etcd-monitor status`.\n\n"
-              "Exit code 0: all hold; 1: one has failed; 2: one is unknown, or invalid flags.",
+              "Exit code 0: all checks passed; 1: a check failed; 2: a result is unknown, or "
+              "invalid flags.",
           .examples =
               "  etcd-monitor doctor\n"
               "  etcd-monitor doctor --config=/srv/monitor.yaml --wait=30m -o json\n",
