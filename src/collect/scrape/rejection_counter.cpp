@@ -19,6 +19,12 @@ std::size_t RejectionCounter::index_of(ErrorCode code, std::uint8_t method) {
 void RejectionCounter::on_own_error(std::string_view method, ErrorCode code) {
   if (std::ranges::count(kRejectionCodes, code) > 0)
     ++kinds_[index_of(code, number_of_method(method))].own;
+  if (code != ErrorCode::kDeadlineExceeded && code != ErrorCode::kCancelled) return;
+  // A stalled member still denies a probe after the monitor has stopped waiting for the answer.
+  for (auto& kind : kinds_) {
+    if (kind.code == ErrorCode::kPermissionDenied && kind.method == number_of_method(method))
+      ++kind.own;
+  }
 }
 
 void RejectionCounter::on_restart() {

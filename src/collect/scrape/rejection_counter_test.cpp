@@ -23,11 +23,11 @@ class RejectedRequests : public testing::Test {
     member_.scrape();
   }
 
-  void deny_own_reads(int count) {
+  void deny_own_reads(int count, ErrorCode code = ErrorCode::kPermissionDenied) {
     auto& own = *member_.metrics().own_requests();
     for (int i = 0; i < count; ++i) {
       own.on_started("/etcdserverpb.KV/Range");
-      own.on_ended("/etcdserverpb.KV/Range", true, ErrorCode::kPermissionDenied);
+      own.on_ended("/etcdserverpb.KV/Range", true, code);
     }
   }
   // "CODE METHOD TOTAL RATE; " for each kind.
@@ -65,6 +65,13 @@ TEST_F(RejectedRequests, LeaveTheRatesAfterThreeIntervals) {
   member_.calls("Range", 60, "OutOfRange");
   for (const auto* const rate : {"6", "3", "2", "0"})
     EXPECT_EQ(scrape(), fmt::format("OutOfRange Range 60 {}; ", rate));
+}
+
+TEST_F(RejectedRequests, IncludeNoProbeThatWasDeniedAfterItsTimeout) {
+  deny_own_reads(1);
+  deny_own_reads(12, ErrorCode::kDeadlineExceeded);
+  member_.calls("Range", 13, "PermissionDenied");
+  EXPECT_EQ(scrape(), "");
 }
 
 TEST_F(RejectedRequests, OfTheMonitorAreNotThoseOfClients) {
