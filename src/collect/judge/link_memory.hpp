@@ -79,6 +79,7 @@ struct HeartbeatSize {
 
 struct LinkMemory {
   std::vector<CutLink> cuts;
+  std::vector<CutLink> recent_cuts;  ///< `since` is the last time that each was cut
   std::vector<SilentLink> silent;
   std::vector<MemberId> members;  ///< between which there are links
   HeartbeatSize heartbeat_size;

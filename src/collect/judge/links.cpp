@@ -384,6 +384,26 @@ bool judge_silence(const Links& links) {
   return suspected;
 }
 
+// etcd smooths its round trips, so a probe that waited for a cut link inflates them for minutes.
+void drop_inflated_round_trips(const Links& links, LinkMemory& memory) {
+  constexpr std::chrono::minutes kInflatedFor{10};
+  const auto now = links.input.now;
+  auto& recent = memory.recent_cuts;
+  std::erase_if(recent, [&](const CutLink& cut) { return now - cut.since > kInflatedFor; });
+  for (std::size_t a = 0; a < links.size(); ++a) {
+    for (std::size_t b = 0; b < links.size(); ++b) {
+      const auto [from, to] = std::pair(links.member(a).id, links.member(b).id);
+      auto known = std::ranges::find_if(
+          recent, [&](const CutLink& cut) { return cut.from == from && cut.to == to; });
+      if (links.is_broken(a, b)) {
+        if (known == recent.end()) known = recent.insert(known, {from, to, now});
+        known->since = now;
+      }
+      if (known != recent.end()) links.peers.rtt_ms[a * links.size() + b].reset();
+    }
+  }
+}
+
 }  // namespace
 
 Links make_links(const JudgeInput& input, MemberMemories members, const LeaderMemory& leader,
@@ -429,6 +449,7 @@ model::PeerMatrix peer_matrix(const JudgeInput& input, MemberMemories members,
   }
   memory.suspected = judge_silence(links);
   judge_heartbeats(links, memory);
+  drop_inflated_round_trips(links, memory);
   return peers;
 }
 

@@ -65,8 +65,12 @@ void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
 
   if (!facts.pulse || facts.pulse->sent == memory.last_pulse) return;
   memory.last_pulse = facts.pulse->sent;
-  if (facts.missed == 0)
-    memory.requests.add_answer(was_slow(facts, facts.pulse), facts.pulse->finished);
+  const bool is_slow = was_slow(facts, facts.pulse);
+  const bool is_fast = facts.pulse->rtt() - distance_to(facts) < model::kSlowAnswer / 5;
+  if (facts.missed == 0 && (is_slow || is_fast))
+    memory.requests.add_answer(is_slow, facts.pulse->finished);
+  else if (facts.missed == 0)
+    memory.requests.add_delayed_answer();
   const bool refused_to_answer = facts.pulse->error && facts.pulse->error->cause == Cause::kNone;
   memory.error_answers = refused_to_answer ? memory.error_answers + 1 : 0;
 }

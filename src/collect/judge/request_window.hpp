@@ -15,6 +15,11 @@ class RequestWindow {
     if (was_slow) return add_slow(at);
     if (slow_ > 0 && ++fast_ >= kGoodAsProof) slow_ = 0;
   }
+  /// An answer that was neither slow nor fast does not end a slow time.
+  void add_delayed_answer() {
+    if (answered_ < kGoodAsProof) ++answered_;
+    fast_ = 0;
+  }
   void add_slow(SteadyTime at) {
     slow_ = at - last_slow_ < kSlowCounts ? slow_ + 1 : 1;
     fast_ = 0;
