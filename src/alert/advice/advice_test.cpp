@@ -448,7 +448,8 @@ const std::vector<StepCase> kSteps = {
      "Fix the cause named in the alert before etcd compacts its history. The capture then catches "
      "up automatically.\n$ \n()"},
     {"PrefixGrowth", "", as_it_is,
-     "Find out which part of it is growing, and stop the client that writes there. Deleting keys "
+     "Find out which keys under /registry/pods/ are growing, and stop the client that writes "
+     "them. Deleting keys "
      "by hand can "
      "break the applications that use them.\n"
      "$ etcd-monitor ctl "

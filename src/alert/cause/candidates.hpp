@@ -120,7 +120,7 @@ class Patient {
 
 // resources.cpp: disks, CPU, and what keeps them busy.
 void add_stalled_disks(const Patient& patient, Candidates& candidates);
-void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates);
+void add_disk_pauses(const Patient& patient, Candidates& candidates);
 void add_slow_resources(const Patient& patient, Candidates& candidates);
 /// Only the observation, for a status in which no cause is known.
 void add_slow_member(const Patient& patient, Candidates& candidates);

@@ -17,6 +17,7 @@ using model::RecordedCause;
 constexpr std::chrono::seconds kFollowsDirectly{15};
 // Until then, the values of a diagnosis still include the time before the problem.
 constexpr std::chrono::seconds kFirstValues{60};
+constexpr std::chrono::seconds kFadesWithin{45};
 
 /// How much a diagnosis explains.
 enum class Depth : std::uint8_t { kSymptom, kGuess, kEvent, kRoot };
@@ -74,8 +75,12 @@ const RecordedCause* cause_of(const Effect& effect, std::span<const RecordedCaus
   const auto rank = [&](const RecordedCause& record) {
     const auto depth = depth_of(record.diagnosis);
     const bool holds = at ? record.overlaps(*at, *at) : !effect.until && !record.until;
+    // The cause of the previous problem is still found while its values fade.
+    const bool has_faded = record.since < effect.since && record.until &&
+                           *record.until < effect.since + kFadesWithin &&
+                           effect.until.value_or(WallTime::max()) > *record.until + kFadesWithin;
     return std::tuple(
-        std::ranges::count(record.alerts, effect.alert) > 0,
+        std::ranges::count(record.alerts, effect.alert) > 0, !has_faded,
         holds && depth != Depth::kSymptom && record.diagnosis.kind != CauseKind::kSnapshot, depth,
         -record.since.time_since_epoch());
   };

@@ -117,6 +117,8 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
   // Searches from the end, where the latest culprit is.
   const auto last = std::find_if(entries_.rbegin(), entries_.rend(), [&](const Entry& each) {
     const auto& known = each.record.diagnosis;
+    // A disk that has stalled is not the same cause as one that is merely slow.
+    if (known.blocks && !diagnosis.blocks && diagnosis.culprit != known.culprit) return false;
     return each.may_continue && each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
            known.members == diagnosis.members && known.key().agrees_with(diagnosis.key());
   });

@@ -44,8 +44,13 @@ Candidates candidates_for_requests(const Patient& patient) {
   add_stalled_disks(patient, candidates);
   // Without a majority, nothing is slow: it stands still.
   const auto& quorum = patient.assessment().quorum;
-  if (!candidates.empty() || (quorum.has_quorum == false && quorum.available < quorum.quorum_size))
+  if (!candidates.empty()) return candidates;
+  if (quorum.has_quorum == false && quorum.available < quorum.quorum_size) {
+    const auto is_up = [](const auto& member) { return member.state.is_up(); };
+    if (std::ranges::all_of(patient.assessment().members, is_up))
+      add_disk_pauses(patient, candidates);
     return candidates;
+  }
   add_slow_resources(patient, candidates);
   add_sources_of_work(patient, candidates);
   add_slow_network(patient, candidates);
@@ -53,7 +58,7 @@ Candidates candidates_for_requests(const Patient& patient) {
     return std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; });
   };
   if (has_sign()) return candidates;
-  for (std::size_t i = 0; i < patient.size(); ++i) add_disk_pause(patient, i, candidates);
+  add_disk_pauses(patient, candidates);
   if (!has_sign()) add_elections(patient, candidates);
   return candidates;
 }
@@ -150,9 +155,12 @@ Diagnosis diagnose(const Symptoms& symptoms) {
 
 Diagnosis cause_of_status(const model::ClusterView& view) {
   auto found = diagnose(symptoms_of(view));
-  if (!found.is_known() || is_observation(found)) return {};
   const auto& problem = view.next;
-  if (!problem || problem->rule == rule_for_cause(found)) return found;
+  const auto* const rule = problem ? find_rule(problem->rule) : nullptr;
+  const bool is_growth = rule != nullptr && rule->topic == Topic::kGrowth;
+  if (!is_growth && (!found.is_known() || is_observation(found))) return {};
+  if (!problem || (problem->rule == rule_for_cause(found) && problem->subject == found.member))
+    return found;
   return diagnose(symptoms_of(view), problem->rule, problem->subject);
 }
 

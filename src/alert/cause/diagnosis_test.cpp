@@ -58,6 +58,14 @@ TEST(Diagnosis, TellsDisksFromCpu) {
          s.assessment.verdicts.back().member = s.assessment.members[1].id;
        },
        "disk possible infra2", "stalls at times", "MemberFlapping", "infra2"},
+      {"two disks that stall take the quorum with them", kWell,
+       [](Scene& s) {
+         pause_disk_of_second(s);
+         s.members[2].recent.syncs->p99 = 3;
+         s.assessment.quorum.has_quorum = false;
+         s.assessment.quorum.available = 1;
+       },
+       "disk possible infra2", "The disks of infra2 and infra3 stall at times."},
       {"but not that another one is down", kWell, &pause_disk_of_second, "", "",
        "MemberUnreachable", "infra3"},
       {"a slow disk does not explain that the majority is gone",

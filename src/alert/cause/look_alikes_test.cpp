@@ -18,6 +18,7 @@ void set_pulses(Scene& scene, std::size_t member, float seconds) {
 const std::vector<Times> kSlowThird{{}, {}, {.read = 300, .metrics = 600, .handshake = 0.05}};
 
 void starve_follower(Scene& scene) {
+  set_pulses(scene, 0, 0.001F);
   set_pulses(scene, 2, 0.2F);
   set_link(scene, 0, 2, 40);
   set_link(scene, 1, 2, 40);
@@ -37,6 +38,13 @@ TEST(LookAlikes, OfAFollowerWithoutCpu) {
       {"its network may be slow", kSlowThird,
        starved_but([](Scene& s) { s.seen.members[2].path.round_trip.reset(); }), kObserved,
        "infra3 is responding slowly."},
+      {"its pages happened to be fast",
+       {{}, {}, {.read = 300, .handshake = 0.05}},
+       starved_but([](Scene& s) {
+         set_link(s, 0, 2, 110);
+         set_link(s, 1, 2, 110);
+       }),
+       kObserved},
       {"packets are lost", kSlowThird,
        starved_but([](Scene& s) { s.seen.members[2].path.losses = 3; }), kObserved},
       {"a proxy may delay its clients", kSlowThird,

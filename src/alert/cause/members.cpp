@@ -174,7 +174,7 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
         "restarted");
     return;
   }
-  if (is_flapping) add_disk_pause(patient, member, candidates);
+  if (is_flapping) add_disk_pauses(patient, candidates);
   if (judged.cause == Cause::kTls) add_expired_certificate(patient, member, candidates);
   if (!judged.state.is_silent() || judged.state == model::State::kStarting) return;
   const bool is_silent = judged.cause == Cause::kTimeout || judged.cause == Cause::kUnreachable;

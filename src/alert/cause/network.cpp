@@ -24,9 +24,13 @@ constexpr double kSlowNetwork = 0.1;
 constexpr double kDetourIsFaster = 5;
 // A member that serves its metrics within these seconds has enough CPU.
 constexpr double kPromptAnswer = 0.05;
+// Seconds of an fsync. A member with such a disk serves slowly, whatever its links do.
+constexpr double kSlowDisk = 0.3;
 
 bool answers_steadily(const Patient& patient, std::size_t i) {
   const auto& member = patient.judged(i);
+  const auto& syncs = patient.recent(i).syncs;
+  if (syncs && syncs->p99 >= kSlowDisk) return false;
   return member.state.has_status() && patient.now() - member.since >= std::chrono::minutes(1);
 }
 
@@ -81,7 +85,9 @@ void add_slow_links_of_member(const Patient& patient, Candidates& candidates) {
     return answers_steadily(patient, i) && has_sound_peer(patient, i) ? patient.fastest_link(i)
                                                                       : std::nullopt;
   });
-  if (!links || patient.slow_answer(links->member)) return;
+  if (!links || patient.slow_answer(links->member) ||
+      patient.usual_pulse(links->member) >= links->value / 2)
+    return;
   const auto name = patient.name(links->member);
   auto& found = links->stands_out(kDetourIsFaster)
                     ? add_candidate(candidates, CauseKind::kNetwork, name,
@@ -158,7 +164,8 @@ std::string describe_cut(const std::vector<std::string>& ends, bool is_one_link)
 void add_slow_network(const Patient& patient, Candidates& candidates) {
   bool has_effect = false;
   for (std::size_t i = 0; i < patient.size(); ++i) has_effect |= patient.reads_slowly(i);
-  if (!has_effect) return;
+  // Reads also wait for links that are cut.
+  if (!has_effect || model::is_cut(patient.assessment().partition)) return;
   for (std::size_t a = 0; a < patient.size(); ++a) {
     for (std::size_t b = a + 1; b < patient.size(); ++b) add_slow_link(patient, a, b, candidates);
   }

@@ -353,31 +353,43 @@ void add_stalled_disks(const Patient& patient, Candidates& candidates) {
 }
 
 // A process that was stopped during a sync measures the same, so this is never more than possible.
-void add_disk_pause(const Patient& patient, std::size_t member, Candidates& candidates) {
-  const auto slowest = patient.highest(kPausedSync, [&patient](std::size_t i) {
+void add_disk_pauses(const Patient& patient, Candidates& candidates) {
+  const auto pause_of = [&patient](std::size_t i) -> std::optional<double> {
     const auto& syncs = patient.recent(i).syncs;
-    return syncs ? std::optional(syncs->p99) : std::nullopt;
-  });
-  if (!slowest || slowest->member != member) return;
-  // Without CPU, everything takes about as long as a sync.
-  if (patient.slow_answer(member) > slowest->value / 2) return;
-  const auto name = patient.name(member);
-  add_candidate(candidates, CauseKind::kDisk, name,
-                fmt::format("The disk of {} stalls at times.", name))
-      .identify({name}, model::culprits::kStall)
-      .weigh(kSign, patient.compare("The p99 fsync latency", *slowest));
+    // Without CPU, everything takes about as long as a sync.
+    if (!syncs || patient.slow_answer(i) > syncs->p99 / 2) return std::nullopt;
+    return syncs->p99;
+  };
+  std::vector<std::size_t> pausing;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < patient.size(); ++i) {
+    if (!patient.judged(i).state.is_up() || !(pause_of(i) >= kPausedSync)) continue;
+    pausing.push_back(i);
+    names.push_back(patient.name(i));
+  }
+  if (names.empty()) return;
+  std::ranges::sort(names);
+  const auto* const text =
+      names.size() == 1 ? "The disk of {} stalls at times." : "The disks of {} stall at times.";
+  auto& found = add_candidate(candidates, CauseKind::kDisk, names.front(),
+                              fmt::format(fmt::runtime(text), model::join_names(names)))
+                    .identify(names, model::culprits::kStall);
+  for (const auto i : pausing) {
+    found.weigh(i == pausing.front() ? kSign : 0,
+                patient.compare("The p99 fsync latency", {i, pause_of(i).value_or(0), {}}));
+  }
 }
 
+// Status calls are the most frequent requests, so their median is the steadiest.
 void add_slow_member(const Patient& patient, Candidates& candidates) {
-  const auto answer = patient.slowest_answer();
-  if (!answer || !answer->stands_out(kAnswerStandsOut) || !patient.is_comparable(*answer)) return;
-  const auto i = answer->member;
-  const bool is_slow_now =
-      patient.reads_slowly(i) || patient.judged(i).state == model::State::kSlow;
-  if (!is_slow_now || !(patient.usual_pulse(i) >= kSlowPulse)) return;
+  const auto pulse =
+      patient.highest(kSlowPulse, [&patient](std::size_t i) { return patient.usual_pulse(i); });
+  if (!pulse || !pulse->stands_out(kAnswerStandsOut) || !patient.is_comparable(*pulse)) return;
+  const auto i = pulse->member;
+  if (!patient.reads_slowly(i) && patient.judged(i).state != model::State::kSlow) return;
   const auto name = patient.name(i);
   add_candidate(candidates, CauseKind::kLatency, name, name + " is responding slowly.")
-      .weigh(kLikely, patient.compare("The response time of /metrics", *answer));
+      .weigh(kLikely, patient.compare("The median time of a Status call", *pulse));
 }
 
 void add_slow_resources(const Patient& patient, Candidates& candidates) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "alert/cause/candidates.hpp"
+#include "alert/rules/readings.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -56,6 +57,14 @@ std::string describe_rise(const Patient& patient, std::size_t member, const mode
   return text;
 }
 
+// A rise stays in the rates of a minute after its end, and so do the bytes and events of its
+// writes.
+bool have_writes_fallen(const Patient& patient, std::size_t member) {
+  const auto* const rise = patient.trends(member).find(Indicator::kWrites);
+  const auto latest = last_interval(patient.view(member), model::Metric::kWriteRequestRate);
+  return rise != nullptr && latest && *latest < rise->now / 4;
+}
+
 }  // namespace
 
 std::vector<model::CauseEvidence> largest_changes(const Symptoms& symptoms) {
@@ -74,8 +83,8 @@ void add_risen_load(const Patient& patient, Candidates& candidates) {
                                          [](const MemberRise& one) { return one.rise.indicator; });
   if (busiest == work.end()) return;
   const auto cpu = *busiest;
-  std::erase_if(work, [&cpu](const MemberRise& one) {
-    return !one.rise.is_client_work() ||
+  std::erase_if(work, [&](const MemberRise& one) {
+    return !one.rise.is_client_work() || have_writes_fallen(patient, one.member) ||
            std::chrono::abs(one.rise.since - cpu.rise.since) > kRiseTogether;
   });
   // A new process reads its log, and its clients all reconnect.

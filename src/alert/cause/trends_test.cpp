@@ -25,6 +25,14 @@ TEST(Diagnosis, BlamesTheLoadThatRoseTogetherWithCpuUsage) {
        "Writes on infra2 rose from 0 to 900 per second"},
       {"nothing is slow", kWell, load(Indicator::kWrites), ""},
       {"the writes rose long before", slow, load(Indicator::kWrites, 10min), ""},
+      {"the writes have fallen again", slow,
+       [&load](Scene& s) {
+         load(Indicator::kWrites)(s);
+         model::ShortValues values;
+         values.last_interval.set(Metric::kWriteRequestRate, 8);
+         s.members[1].short_values = std::make_shared<const model::ShortValues>(values);
+       },
+       ""},
       {"no request rose", slow, load(Indicator::kDescriptors), "",
        "Open file descriptors on infra2 rose", "HighLatency", "infra2"},
       {"CPU usage did not rise", slow, [](Scene& s) { add_rise(s, 1, Indicator::kWrites, 0, 900); },
