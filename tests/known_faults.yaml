@@ -49,7 +49,7 @@ check:
       If all have stopped, the status of `check` is unknown too.
   - story: total-loss
     from: 75
-    until: 105
+    until: 129
     differences:
       - >-
         check says "unknown, etcd1 unknown, etcd2 unknown, etcd3 unknown, http://etcd.default.svc.test:2379 down",
@@ -71,35 +71,22 @@ check:
 
 # A message of the simulated week is false, missing or superfluous (tests/week).
 week:
-  - mistake: 'nothing new: {s3} of {shop} has caught up with the leader'
-    steps: '{{1200s, kSlowDisk, 3}, {1560s, kIsolate, 2}, {2100s, kHealNetwork, 0}}'
-    user_sees: &extra_end When faults overlap, a resolved notification may repeat an earlier one, or name a problem that was not notified by itself.
-  - mistake: 'nothing new: {s3} is no longer a member of {shop}'
-    seeds: [17302, 19307]
-    user_sees: *extra_end
   - mistake: 'nothing new: The disk of {s1} of {shop} is fast again'
     seeds: [19491]
-    user_sees: *extra_end
+    user_sees: &extra_end When faults overlap, a resolved notification may repeat an earlier one, or name a problem that was not notified by itself.
   - mistake: an end without a start
-    seeds: [3909, 4475, 6884, 9608, 12837, 15051, 20153, 21171, 22339, 22524, 22566]
+    seeds: [3909, 4475, 6884, 9608, 12837, 15051, 20153, 21171, 22339, 22566]
     user_sees: *extra_end
 
   - mistake: 'nothing new: {s3} of {shop} [is|are] down'
-    seeds: [4617, 19645, 24305, 25928, 27744, 28323]
+    seeds: [4617, 19645, 24305, 25928, 28323]
     user_sees: &repeated When one of several faults changes, a problem that you already know may be notified again.
   - mistake: 'nothing new: Network fault in {shop}: {s3} may be cut off from the leader {s1}'
     seeds: [8776]
     user_sees: *repeated
-  - mistake: 'nothing new: Only {2} of the {3} members of {shop} are up'
-    seeds: [17302]
-    user_sees: *repeated
   - mistake: 'nothing new: {20} % of the requests to {s1} of {shop} are failing'
-    seeds: [2550, 7501, 7804, 24836]
+    seeds: [2550, 7501, 24836]
     user_sees: *repeated
-
-  - mistake: 'no end: all writes fail'
-    seeds: [29154]
-    user_sees: If a CORRUPT alarm overlaps a lost quorum and a restart of the monitor, the incident may stay open in a chat channel after writes work again.
 
   - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'
     steps: '{{0s, kCutLink, 2}, {600s, kStop, 1}, {600s, kHealNetwork, 0}, {760s, kIsolate, 3}}'
@@ -108,7 +95,7 @@ week:
       While a member is down, the monitor may miss that a partition or failing requests have ended.
       The resolved notification is then late, and its duration includes that time.
   - mistake: 'untrue: The error rate was high for {10 min}'
-    seeds: [11088, 23852, 27124]
+    seeds: [23852]
     user_sees: *too_long
   - mistake: 'untrue: It refused them for {10 min}'
     steps: '{{3000s, kCorrupt, 1}, {3000s, kFill, 100}, {3000s, kRaiseCorrupt, 0}, {3060s, kRepairData, 0}}'

@@ -229,25 +229,19 @@ const FaultCase kFaultCases[] = {
       "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the cluster shop is down: only 1 of its 3 members is up, and 2 are needed.",
       "Resolved: the cluster shop is available again. It was down for 1 min 1 s. Not resolved: s2 "
-      "of "
-      "shop is "
-      "down.",
-      "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "of shop is down.",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s2 of shop is responding again. It was down for 1 h 4 min. Not resolved: The disk "
-      "of s1 "
-      "of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 40 min."}},
     {"SlowDiskWhileAMemberHangs",
      {{3000s, kHang, 3}, {3000s, kSlowDisk, 1}, {3600s, kStart, 3}},
-     {"Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
-      "but stops "
-      "if one more member fails.",
+     {"Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Warning: s3 of shop is hanging: it is running, but not responding. The cluster still works, "
+      "but stops if one more member fails.",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s3 of shop is responding again. It was unresponsive for 10 min. Not resolved: The "
-      "disk of s1 "
-      "of "
-      "shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 20 min."}},
     {"RequestsFailAfterALostQuorum",
      {{600s, kHang, 2}, {600s, kFailRequests, 26}, {660s, kStop, 1}, {1260s, kStart, 2}},
@@ -288,10 +282,10 @@ const FaultCase kFaultCases[] = {
       "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "Warning: s1 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
-      "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s1 is no longer a member of shop. Not resolved: The disk of s2 of shop is slow: "
       "p99 fsync latency is 1.9 s (limit 1 s).",
+      "Resolved: s1 is no longer a member of shop. This problem lasted 10 min. Not resolved: The "
+      "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 20 min."}},
     {"SlowMemberRestartsDuringASilence",
      {{0s, kSlowDisk, 1}, {1200s, kSilence, 59}, {1800s, kStop, 1}, {1800s, kStart, 1}},
@@ -408,6 +402,8 @@ const FaultCase kFaultCases[] = {
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: The "
       "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
+      "Resolved: s3 of shop is responding again. It was down for 20 min. Not resolved: The disk of "
+      "s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 40 s."}},
     {"OneFileIsStillFullDuringASilence",
      {{2400s, kFill, 99},
@@ -474,11 +470,11 @@ const FaultCase kFaultCases[] = {
     {"MemberReturnsAfterASlowDisk",
      {{0s, kHang, 1}, {1200s, kSlowDisk, 3}, {1800s, kRepairDisk, 3}, {1920s, kStart, 1}},
      {"Warning: s1 of shop is hanging: it is running, but not responding. The cluster still works, "
-      "but stops "
-      "if one more member fails.",
+      "but stops if one more member fails.",
       "Warning: s3 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s3 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: s1 of shop is responding again. It was unresponsive for 32 min."}},
+      "Resolved: s1 of shop is responding again. It was unresponsive for 32 min.",
+      "Resolved: the disk of s3 of shop is fast again. It was slow for 9 min 50 s."}},
     {"MemberStopsAgainDuringLeaderChanges",
      {{2400s, kStop, 3},
       {2400s, kElect, 2},

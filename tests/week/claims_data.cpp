@@ -205,6 +205,10 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     Claim{"{s1} of {shop} is slow: p99 request latency is {1 s} (limit {0.15 s})",
           &takes<kSlowRequest>, kSlow, 1min}
         .after(kIsSlow),
+    Claim{"{s1} of {shop} is slow: p99 request latency is {1 s} (limit {0.15 s}) over the last 10 "
+          "min",
+          &takes<kSlowRequest>, kSlow, 10min}
+        .after(kIsSlow),
     Claim{"The disk of {s1} of {shop} is slow: p99 fsync latency is {1.9 s} (limit {1 s})",
           &takes<kSlowFsync>, kSlow, 1min}
         .after(kIsSlow)
@@ -288,6 +292,9 @@ constexpr auto kDataClaims = std::to_array<Claim>({
     {"Check which requests are failing on {s1}, and why", &requests_fail, kFine, 1min},
     {"Compact, then defragment one member at a time with the leader last", &has_large_database},
     {"Compact, defragment one member at a time with the leader last, then disarm the alarm",
+     &all<kIsFull, &no<kHasCorruptAlarm>>},
+    {"Defragment one member at a time with the leader last", &has_large_database},
+    {"Defragment one member at a time with the leader last, then disarm the alarm",
      &all<kIsFull, &no<kHasCorruptAlarm>>},
     {"Each disk needs free space for a copy of the data", &any<&has_large_database, kIsFull>},
     {"Defragment {s3} during off-peak hours", &all<&is_mostly_unused, &no<&leads>>},

@@ -74,8 +74,8 @@ const FaultCase kNetworkCases[] = {
       "Warning: Network fault in shop: s2 is cut off from s1 and s3. The cluster still works, but "
       "requests through s2 fail.",
       "CRITICAL: 100 % of the requests to s2 of shop are failing.",
-      "Resolved: the members of shop can reach each other again. The partition lasted 10 min. Now "
-      "firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Now firing: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). Resolved: the "
+      "members of shop can reach each other again. The partition lasted 10 min.",
       "Resolved: s2 of shop is fast again. It was slow for 12 min."}},
     {"MemberReturnsBehindACutLink",
      {{872s, kStop, 2}, {1143s, kCutLink, 2}, {1240s, kStart, 2}, {1293s, kHang, 1}},
@@ -107,7 +107,7 @@ const FaultCase kNetworkCases[] = {
      {{1800s, kStop, 3}, {2400s, kIsolate, 1}, {2434s, kStop, 1}},
      {"Warning: s3 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: the cluster shop has no leader, so writes fail.", "CRITICAL: s1 of shop is down.",
-      "Resolved: the cluster shop has a leader again. It had none for 10 min."}},
+      "Resolved: the cluster shop is available again. It was down for 10 min."}},
     {"SpaceIsFreedBehindACutLink",
      {{600s, kFill, 99}, {780s, kCutLink, 3}, {780s, kFreeSpace, 0}},
      {"CRITICAL: the database of shop is 99.0 % full: 2.1 GB of 2.1 GB. It will probably be full "

@@ -148,10 +148,10 @@ const OverlapCase kOverlapCases[] = {
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
       "CRITICAL: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "CRITICAL: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
+      "Warning: s1 of shop is slow: median read latency is 0.18 s (limit 0.1 s).",
       "CRITICAL: the disk of s1 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 60 min. Not resolved: s2 "
-      "of shop is down.",
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 60 min. Not resolved: s2 of "
+      "shop is down.",
       "Resolved: s2 of shop is responding again. It was down for 3 h 20 min.",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 16 min."}},
     {"DatabaseFillsAgainWhileAMemberIsDown",

@@ -132,7 +132,17 @@ TEST(FixedFailures, StayFixed) {
       // A member is not known to be fast when it returns, and a defragmentation hides nothing.
       random_steps(12407),
       random_steps(3645),
-      random_steps(1019)};
+      random_steps(1019),
+      // Problems with different causes are different incidents.
+      {{1200s, kSlowDisk, 3}, {1560s, kIsolate, 2}, {2100s, kHealNetwork, 0}},
+      random_steps(7804),
+      random_steps(11088),
+      random_steps(17302),
+      random_steps(19307),
+      random_steps(22524),
+      random_steps(27124),
+      random_steps(27744),
+      random_steps(29154)};
   for (const auto& steps : table) {
     const Played played(steps);
     for (const auto& mistake : played.mistakes)

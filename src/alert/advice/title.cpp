@@ -61,6 +61,10 @@ std::string problem_without_members(const model::Alert& alert, std::string_view 
 std::string title_for(const model::Alert& alert, const AdviceFacts& facts) {
   const auto* const cause = find_blame(alert, facts);
   if (cause == nullptr) return {};
+  // A disk that is merely slow does not make requests fail.
+  if (cause->kind == model::CauseKind::kDisk && !cause->blocks &&
+      impact_of(alert.rule, alert.subject) > model::Impact::kSlow)
+    return {};
   const auto named = first_member_in(alert.summary, facts);
   if (named.empty() || named == cause->member || std::ranges::count(cause->members, named) > 0)
     return {};

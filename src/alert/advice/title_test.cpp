@@ -4,6 +4,7 @@
 
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "model/texts.hpp"
 
@@ -39,7 +40,9 @@ TEST(AlertTitle, NeverNamesAnotherMemberThanItsCause) {
         EXPECT_EQ(title_for(alert, cluster.facts), "") << "the cause is not that of the alert";
         alert.cause = std::make_shared<const model::Diagnosis>(cause);
         const auto title = title_for(alert, cluster.facts);
-        EXPECT_EQ(!title.empty(), member != "s1") << title;
+        const bool is_too_mild =
+            &cause == causes && impact_of(rule.name, member) > model::Impact::kSlow;
+        EXPECT_EQ(!title.empty(), member != "s1" && !is_too_mild) << title;
         if (title.empty()) continue;
         ++replaced;
         EXPECT_EQ(model::find_word(title, "s3"), std::string::npos) << title;

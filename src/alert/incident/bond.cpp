@@ -19,9 +19,14 @@ using model::Severity;
 constexpr std::chrono::seconds kCauseIsNoticed{15};
 // Slow or failed requests are in the metrics this long after their cause has ended, at the latest.
 constexpr std::chrono::seconds kEffectIsMeasured{30};
+constexpr std::chrono::minutes kDiagnosisReachesBack{2};
 
 Fact fact_about(const IncidentPart& part) {
   return fact_of(part.rule, part.subject);
+}
+
+bool is_alarm(const Fact& fact) {
+  return fact.topic == Topic::kFullDatabase || fact.topic == Topic::kCorruptAlarm;
 }
 
 // Users are not notified of info alerts, so these must not hide others.
@@ -47,7 +52,8 @@ bool causes_differ(const IncidentPart& one, const IncidentPart& other) {
 
 // Requests are slow for many reasons, so their diagnosis overrules the relations between rules.
 bool has_other_cause(const IncidentPart& effect, const IncidentPart& cause) {
-  if (!has_root_cause(effect) || !fades_after_cause(effect.rule)) return false;
+  if (!has_root_cause(effect) || !fades_after_cause(effect.rule) || is_alarm(fact_about(cause)))
+    return false;
   return has_root_cause(cause) ? causes_differ(effect, cause)
                                : !can_produce(*effect.cause, cause.rule, cause.subject);
 }
@@ -70,6 +76,21 @@ bool follows(const IncidentPart& added, const IncidentPart& known) {
           (later <= kCauseIsNoticed && explains_part(known, added, Joins::kTogether)));
 }
 
+// A diagnosis is about the present, and does not explain why requests failed long before.
+bool is_older_symptom(const IncidentPart& one, const IncidentPart& other) {
+  return fades_after_cause(one.rule) && !fades_after_cause(other.rule) &&
+         one.since < other.since - kDiagnosisReachesBack;
+}
+
+// The diagnosis may have come too late for the first of its problems.
+bool shares_cause(const IncidentPart& added, const IncidentPart& known) {
+  if (!added.cause || is_older_symptom(added, known) || is_older_symptom(known, added))
+    return false;
+  if (known.cause) return added.cause->agrees_with(*known.cause);
+  return std::ranges::count(added.cause->members, known.subject) > 0 &&
+         sustains(*added.cause, known.rule, known.subject);
+}
+
 // Both are present, and they are different problems.
 Bond causal_bond(const IncidentPart& added, const IncidentPart& known) {
   const bool may_hide = would_hide(known, added);
@@ -77,8 +98,7 @@ Bond causal_bond(const IncidentPart& added, const IncidentPart& known) {
   if (!(may_hide && fades_after_cause(added.rule)) && explains_part(added, known, Joins::kEither))
     return Bond::kExplains;
   if (may_hide) return Bond::kNone;
-  if (added.cause && known.cause && added.cause->agrees_with(*known.cause))
-    return Bond::kSharesCause;
+  if (shares_cause(added, known)) return Bond::kSharesCause;
   return follows(added, known) ? Bond::kFollows : Bond::kNone;
 }
 
@@ -106,8 +126,10 @@ Bond bond_between(const IncidentPart& added, const IncidentPart& known) {
   const bool belongs = fact.topic != Topic::kOwn && belongs_to(fact, other) &&
                        (is_filling || !would_hide(known, added));
   const bool is_present = was_present_at_start(known, added);
-  if (belongs && (is_present || (known.fires && known.hidden)))
-    return is_filling || is_same_problem(fact, other) ? Bond::kSameProblem : Bond::kSameOutage;
+  if (belongs && (is_present || (known.fires && known.hidden))) {
+    if (is_filling || is_same_problem(fact, other)) return Bond::kSameProblem;
+    return is_alarm(fact) || is_alarm(other) ? Bond::kOtherOutage : Bond::kSameOutage;
+  }
   if (is_present) return known.hidden ? Bond::kNone : causal_bond(added, known);
   const bool is_same_alert = added.rule == known.rule && added.subject == known.subject;
   const bool is_related = is_same_alert || belongs ||

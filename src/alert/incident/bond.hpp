@@ -35,6 +35,7 @@ enum class Bond : std::uint8_t {
   kSharesCause,  ///< the same cause was diagnosed for both
   kExplains,     ///< the new one explains the known one
   kIsExplained,  ///< the known one explains it, whichever began first
+  kOtherOutage,  ///< both stop writes, each for a reason of its own
   kSameOutage,
   kSameProblem,  ///< reported by another rule, or by another member
 };

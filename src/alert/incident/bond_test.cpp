@@ -38,7 +38,7 @@ std::string incidents_of_staged(const std::vector<StagedProblem>& problems) {
       const auto& [rule, subject, since, until, resolved, cause] = problems[i];
       if (second < since || second > resolved) continue;
       auto alert = RouterScene::alert(rule, subject);
-      alert.pending_since = start.wall + since * 1s;
+      alert.firing_since = alert.pending_since = start.wall + since * 1s;
       if (second >= until) alert.cleared_at = start.wall + until * 1s;
       alert.cause = std::make_shared<const model::Diagnosis>(
           model::Diagnosis{.kind = cause.kind,
@@ -69,14 +69,17 @@ TEST(IncidentsOfProblems, FollowTheirCauses) {
         {"MemberFlapping", "m2", 400, 600, 1'000, disks},
         {"MemberFlapping", "m3", 410, 600, 1'000, disks},
         {"HighLatency", "m1", 420, 600, 840, disks},
-        {"MemberUnreachable", "m1", 700, 780, 790, down("m1")},
-        {"MemberUnreachable", "m2", 800, 880, 890, down("m2")}},
+        {"MemberUnreachable", "m1", 720, 800, 810, down("m1")},
+        {"MemberUnreachable", "m2", 820, 900, 910, down("m2")}},
        "AABBBCD"},
       {"a total outage after an overload in which leases expired",
        {{"MemberFlapping", "m1", 0, 100, 400, cpu},
         {"LeasesExpired", "", 60, 240, 300, cpu},
         {"QuorumLost", "", 200, 400, 410, {CauseKind::kMemberDown, {"m1", "m2", "m3"}}}},
        "AAB"},
+      {"the cause of two members is found only with the second",
+       {{"MemberFlapping", "m2", 0, 200, 300}, {"MemberFlapping", "m3", 30, 200, 300, disks}},
+       "AA"},
       {"an outage while a member is down",
        {{"MemberUnreachable", "m1", 0, 900, 910, down("m1")}, {"QuorumLost", "", 200, 400, 410}},
        "AA"},

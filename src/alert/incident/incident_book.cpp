@@ -36,6 +36,17 @@ bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severit
              std::pair(severity > Severity::kInfo, other);
 }
 
+constexpr std::chrono::minutes kReturnsWithin{10};
+
+// The first diagnosis of a problem may be corrected. Another one after that is the cause of a new
+// problem, which keeps the alert firing but does not take over its incident.
+bool has_cause_of_later_problem(const model::Alert& alert, const IncidentPart& known, Now now) {
+  constexpr std::chrono::seconds kCorrectedWithin{90};
+  return alert.cause && known.cause && known.cause->kind == alert.cause->kind &&
+         !known.cause->agrees_with(alert.cause->key()) && !known.cause->members.empty() &&
+         now.wall - known.since > kCorrectedWithin;
+}
+
 }  // namespace
 
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
@@ -60,14 +71,16 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   if (!earlier.problem.fires) by_rule_[{alert.cluster, alert.rule}].insert(alert.id);
   count(entry, part, true, alert.severity);
   part.is_restored = false;
+  const bool keeps_cause = continues && has_cause_of_later_problem(alert, earlier.problem, now);
   part.problem = part_of(alert);
+  if (keeps_cause) part.problem.cause = earlier.problem.cause;
   // A problem that returns continues: what began before its return may be its consequence.
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
   const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
-  if (!part.problem.hidden) name_after(alert, is_news, incident);
+  if (!part.problem.hidden && !keeps_cause) name_after(alert, is_news, incident);
   if (state() != before) note_change(incident.id);
   if (!continues) take_consequences(alert, now);
   return entry.record;
@@ -125,6 +138,10 @@ Bond IncidentBook::bond_to(const std::string& known_id, const IncidentPart& adde
       fact_of(known.problem.rule, {}).topic == Topic::kFewerMembers)
     return Bond::kNone;
   if (bond != Bond::kReturns) return bond;
+  // An aftermath may keep the incident open for longer than a problem can return to it.
+  if (!incident.ended_at && !known.problem.fires && known.problem.until &&
+      added.since - *known.problem.until > kReturnsWithin)
+    return Bond::kNone;
   // An incident keeps its headline and its cause, so a returning consequence does not continue it.
   const auto fact = fact_of(added.rule, {});
   const auto cause = parts_.find(incident.cause);
@@ -150,12 +167,13 @@ void IncidentBook::name_after(const model::Alert& alert, bool is_news,
 
 void IncidentBook::update(const model::Alert& alert, Now now) {
   const auto known = parts_.find(alert.id);
-  if (known != parts_.end()) {
+  if (known != parts_.end() && known->second.problem.fires) {
     auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    if (alert.cause) part.cause = part_of(alert).cause;
+    if (alert.cause && !has_cause_of_later_problem(alert, part, now))
+      part.cause = part_of(alert).cause;
     const auto& incident = entries_.at(known->second.incident).record.incident;
-    const bool has_only_new_texts = part.fires && part.severity == alert.severity &&
+    const bool has_only_new_texts = part.severity == alert.severity &&
                                     part.hidden == (alert.evidence == model::Evidence::kHidden) &&
                                     !incident.effect.until && !stops_writes(alert.rule);
     const auto& title = alert.next->title;
@@ -170,7 +188,7 @@ void IncidentBook::note_outage(const std::string& cluster, model::Outage outage)
                                 {.rule = std::string(name_of(model::Check::kQuorumLost)),
                                  .severity = Severity::kCritical,
                                  .since = outage.since});
-  if (match.bond < Bond::kSameOutage) return unclaimed_[cluster].add(outage);
+  if (match.bond < Bond::kOtherOutage) return unclaimed_[cluster].add(outage);
   auto& incident = entries_.at(match.incident).record.incident;
   auto& outages = incident.outages;
   // An alert that fires counts its own outage.
@@ -285,11 +303,19 @@ IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
   const auto started = alert.firing_since.value_or(now.wall);
   const auto seconds = std::chrono::floor<std::chrono::seconds>(started).time_since_epoch();
   const auto id = fmt::format("{}-{}", alert.id, seconds.count());
+  // The key selects the incident of a pager, so two open ones must not share it.
+  bool is_key_taken = false;
+  for (auto other = entries_.lower_bound(alert.id);
+       other != entries_.end() && other->first.starts_with(alert.id); ++other) {
+    const auto& earlier = other->second.record.incident;
+    is_key_taken |= earlier.id != id && earlier.key == alert.id && !earlier.ended_at;
+  }
   auto& entry = entries_[id];
   entry.record.opened_by = *alert.labels;
   auto& incident = entry.record.incident;
   incident.id = id;
-  incident.key = incident.cause = alert.id;
+  incident.key = is_key_taken ? id : alert.id;
+  incident.cause = alert.id;
   incident.cluster = alert.cluster;
   incident.began_at = incident.started_at = started;
   return entry;

@@ -206,6 +206,22 @@ TEST(IncidentBook, KeepsTheKeyWhenTheCauseChanges) {
   EXPECT_EQ(book.find(incident.id)->ended_at, now.wall);
 }
 
+TEST(IncidentBook, TwoOpenIncidentsNeverShareAKey) {
+  IncidentBook book;
+  Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  for (const auto* const step : {"MemberUnreachable/a", "QuorumLost!", "LeaderChanges",
+                                 "-QuorumLost", "-MemberUnreachable/a"})
+    play(book, step, now);
+  now = {now.steady + 20min, now.wall + 20min};
+  play(book, "MemberUnreachable/a", now);
+  std::vector<std::string> keys;
+  for (const auto* const incident : book.all()) {
+    if (!incident->ended_at) keys.push_back(incident->key);
+  }
+  ASSERT_EQ(keys.size(), 2U);
+  EXPECT_NE(keys[0], keys[1]);
+}
+
 TEST(IncidentBook, WhatBeganBeforeTheCauseIsNoConsequence) {
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
