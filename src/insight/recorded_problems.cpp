@@ -5,6 +5,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -61,6 +62,8 @@ bool overlap_in_time(const Problem& one, const Problem& other) {
 /// Reads events in the order of time.
 class ProblemLog {
  public:
+  explicit ProblemLog(WallTime as_of) : as_of_(as_of) {}
+
   void read(const EventLogEntry& event) {
     if (event.type == "leader_changed")
       last_election_ = event.at;
@@ -75,25 +78,41 @@ class ProblemLog {
   }
 
   /// The view knows more about an alert that still fires than the log does.
-  void add_current(Problem current) {
+  void add_current(Problem current, WallTime now) {
     if (!current.since) return;
     const auto open = firing_.find(current.alert_id);
     // The log may end before an earlier firing of the same alert does.
-    if (open == firing_.end() || current.since > open->second.fired_at)
+    if (open == firing_.end() || current.since > open->second.fired_at) {
       problems_.push_back(std::move(current));
-    else
-      problems_[open->second.index] = std::move(current);
+      return;
+    }
+    auto& logged = problems_[open->second.index];
+    if (open->second.was_information) current.since = logged.since;
+    if (now > as_of_) {
+      current.summary = std::move(logged.summary);
+      current.severity = logged.severity;
+    }
+    logged = std::move(current);
+  }
+
+  /// The log does not have the time at which an alert became mere information.
+  void end_at_last_event(const std::string& alert_id) {
+    if (const auto open = firing_.extract(alert_id); !open.empty())
+      problems_[open.mapped().index].until = open.mapped().last_event_at;
   }
 
   std::vector<Problem> take() {
-    for (auto& absence : absences_) {
-      const auto reports_it = [&absence](const Problem& problem) {
-        const auto* const rule = alert::find_rule(problem.rule);
-        return rule != nullptr && rule->topic == alert::Topic::kLostMember &&
-               problem.subject == absence.subject && overlap_in_time(problem, absence);
-      };
-      if (std::ranges::none_of(problems_, reports_it)) problems_.push_back(std::move(absence));
+    std::vector<const Problem*> lost;
+    for (const auto& problem : problems_) {
+      const auto* const rule = alert::find_rule(problem.rule);
+      if (rule != nullptr && rule->topic == alert::Topic::kLostMember) lost.push_back(&problem);
     }
+    std::erase_if(absences_, [&lost](const Problem& absence) {
+      return std::ranges::any_of(lost, [&absence](const Problem* problem) {
+        return overlap_in_time(*problem, absence) && problem->subject == absence.subject;
+      });
+    });
+    std::ranges::move(absences_, std::back_inserter(problems_));
     std::ranges::stable_sort(problems_, {}, &Problem::since);
     return std::move(problems_);
   }
@@ -102,6 +121,8 @@ class ProblemLog {
   struct Firing {
     std::size_t index = 0;  ///< in `problems_`
     WallTime fired_at{};
+    WallTime last_event_at{};
+    bool was_information = false;  ///< its problem began only when the severity rose
   };
 
   // An absence without an end has an alert by now, or is in the current view.
@@ -133,18 +154,29 @@ class ProblemLog {
   }
 
   void read_firing(const EventLogEntry& event) {
-    if (event.severity == model::Severity::kInfo) return;
     const auto logged = logged_alert_of(event);
+    if (event.severity == model::Severity::kInfo) {
+      information_.insert(logged.id);
+      return;
+    }
+    const bool was_information = information_.erase(logged.id) > 0;
     const auto [open, is_new] = firing_.try_emplace(logged.id, Firing{problems_.size(), event.at});
     auto& problem = is_new ? add(event, logged) : problems_[open->second.index];
+    open->second.last_event_at = event.at;
+    if (is_new && event.type == "alert_changed" && was_information) {
+      open->second.was_information = true;
+      problem.since = event.at;
+    }
+    if (!is_new && event.at > as_of_) return;
     problem.severity = std::max(problem.severity, event.severity);
     problem.summary = event.text;
   }
 
   void read_end(const EventLogEntry& event) {
     const auto logged = logged_alert_of(event);
+    if (event.severity == model::Severity::kInfo) return end_at_last_event(logged.id);
     const auto open = firing_.extract(logged.id);
-    if (open.empty() && (!logged.since || event.severity == model::Severity::kInfo)) return;
+    if (open.empty() && !logged.since) return;
     auto& problem = open.empty() ? add(event, logged) : problems_[open.mapped().index];
     auto until = logged.until.value_or(alert::estimated_end(problem.rule, event.at));
     if (alert::counts_elections(problem) && last_election_)
@@ -153,11 +185,13 @@ class ProblemLog {
     alert::add_past_state(logged.member_state, problem);
   }
 
+  WallTime as_of_;
   std::vector<Problem> problems_;
   std::vector<Problem> absences_;
   std::map<std::string, Firing> firing_;              ///< by alert id
   std::map<std::string, WallTime> pending_since_;     ///< by alert id
   std::map<std::string, const EventLogEntry*> down_;  ///< by member
+  std::set<std::string> information_;  ///< ids of the alerts that fired with severity info
   std::optional<WallTime> last_election_;
 };
 
@@ -169,17 +203,21 @@ std::vector<std::string> problem_event_types() {
 }
 
 std::vector<Problem> recorded_problems(std::span<const EventLogEntry> events,
-                                       const model::ClusterView* now) {
+                                       const model::ClusterView* now, WallTime as_of) {
   std::vector<const EventLogEntry*> in_order;
   for (const auto& event : events) in_order.push_back(&event);
   std::ranges::stable_sort(
       in_order, {}, [](const EventLogEntry* event) { return std::pair(event->at, event->id); });
-  ProblemLog log;
+  ProblemLog log(as_of);
   for (const auto* const event : in_order) log.read(*event);
   if (now != nullptr) {
     auto current = alert::problems_of(*now);
-    for (auto& problem : current.present) log.add_current(std::move(problem));
-    for (auto& problem : current.aftermaths) log.add_current(std::move(problem));
+    const auto at = now->assessment.at.wall;
+    for (auto& problem : current.present) log.add_current(std::move(problem), at);
+    for (auto& problem : current.aftermaths) log.add_current(std::move(problem), at);
+    for (const auto& alert : *now->alerts) {
+      if (alert->severity == model::Severity::kInfo) log.end_at_last_event(alert->id);
+    }
   }
   return log.take();
 }

@@ -18,8 +18,9 @@ std::vector<std::string> problem_event_types();
 /// for an alert; the oldest first. `events` are those of one cluster, in any order.
 ///
 /// `now` is the current view of that cluster, or nullptr. It has the ends that are not logged yet,
-/// and the problems that have no alert yet.
+/// and the problems that have no alert yet. Summaries and severities are those of `as_of`.
 std::vector<alert::Problem> recorded_problems(std::span<const store::EventLogEntry> events,
-                                              const model::ClusterView* now);
+                                              const model::ClusterView* now,
+                                              WallTime as_of = WallTime::max());
 
 }  // namespace etcdmon::insight

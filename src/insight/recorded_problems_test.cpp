@@ -67,6 +67,10 @@ TEST(RecordedProblems, HaveTheTimesOfTheProblemAndNotOfItsAlert) {
         logged(640, "alert_resolved", "LeaderChanges")},
        " LeaderChanges 10-100"},
       {"an info alert", {logged(10, "alert_firing", "QuotaSteps", {}, Severity::kInfo)}, ""},
+      {"information that becomes a warning",
+       {logged(10, "alert_firing", "QuotaSteps", {}, Severity::kInfo),
+        logged(500, "alert_changed", "QuotaSteps", logged_times(0, 0))},
+       " QuotaSteps 500-"},
       {"an alert that fires again",
        {logged(10, "alert_firing", "Mine"), logged(20, "alert_resolved", "Mine"),
         logged(30, "alert_firing", "Mine")},
@@ -77,6 +81,17 @@ TEST(RecordedProblems, HaveTheTimesOfTheProblemAndNotOfItsAlert) {
   };
   for (const auto& row : table)
     EXPECT_EQ(spans_of(recorded_problems(row.events, nullptr)), row.problems) << row.name;
+}
+
+TEST(RecordedProblems, DoNotShowLaterFiguresForAnEarlierTime) {
+  std::vector events{logged(10, "alert_firing", "QuotaSteps"),
+                     logged(900, "alert_changed", "QuotaSteps", {}, Severity::kCritical)};
+  events[0].text = "76 %";
+  events[1].text = "86 %";
+  const auto then = recorded_problems(events, nullptr, kLogBegins + 100s).at(0);
+  EXPECT_EQ(then.summary, "76 %");
+  EXPECT_EQ(then.severity, Severity::kWarning);
+  EXPECT_EQ(recorded_problems(events, nullptr).at(0).summary, "86 %");
 }
 
 TEST(RecordedProblems, TakeFromTheViewWhatIsNotLoggedYet) {

@@ -25,11 +25,13 @@ auto place_of(const Problem& problem) {
                     problem.expires.value_or(WallTime::max()));
 }
 
-// A loss is a problem until a newer one begins.
-WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems) {
+// A loss is a problem until a newer one begins, unless that has passed without an alert.
+WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems, WallTime now) {
   auto end = std::min<WallTime>(*loss.since + kLossLasts, loss.until.value_or(WallTime::max()));
   for (const auto& other : problems) {
-    if (other.since > loss.since && !is_standing(other)) end = std::min(end, *other.since);
+    const bool has_passed = !other.fires && other.until && *other.until <= now;
+    if (other.since > loss.since && !is_standing(other) && !has_passed)
+      end = std::min(end, *other.since);
   }
   return end;
 }
@@ -39,7 +41,7 @@ WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems) 
 Problems rank_problems(std::vector<Problem> problems, WallTime now) {
   for (auto& problem : problems) {
     if (!is_loss(problem) || !problem.since) continue;
-    if (const auto end = end_of_loss(problem, problems); end <= now) problem.until = end;
+    if (const auto end = end_of_loss(problem, problems, now); end <= now) problem.until = end;
   }
   std::ranges::stable_sort(problems, {}, &place_of);
   Problems ranked;

@@ -24,6 +24,11 @@ Problem problem_between(const char* rule, Duration since, std::optional<Duration
   return problem;
 }
 
+Problem unfired(Problem problem) {
+  problem.fires = false;
+  return problem;
+}
+
 TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheAftermaths) {
   const struct {
     const char* name;
@@ -51,6 +56,10 @@ TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheAftermaths) {
        {problem_between("KeysDeleted", 0min), problem_between("HighLatency", 1min, 2min)},
        3min,
        " -KeysDeleted -HighLatency"},
+      {"a few failed requests without an alert do not",
+       {problem_between("KeysDeleted", 0min), unfired(problem_between("HighLatency", 1min, 2min))},
+       3min,
+       " KeysDeleted -HighLatency"},
       {"an old backup does not",
        {problem_between("KeysDeleted", 0min), problem_between("BackupAge", 1min)},
        599s,

@@ -35,7 +35,8 @@ class IncidentAnalyzerTest : public testing::Test {
     const model::RecordedCause record{
         .diagnosis = {.kind = model::CauseKind::kMemberDown,
                       .text = std::string(kStopped),
-                      .certainty = model::Certainty::kLikely},
+                      .certainty = model::Certainty::kLikely,
+                      .members = {"s3"}},
         .since = test::kNoon,
         .until = until ? std::optional(test::kNoon + *until) : std::nullopt,
         .alerts = {"0a"}};

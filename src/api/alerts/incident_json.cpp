@@ -166,6 +166,8 @@ void write_next(JsonWriter& out, const Incident& incident,
   };
   const model::Alert* best = nullptr;
   for (const auto& alert : firing) {
+    // Its problem is not found at present, so its step may have been done.
+    if (alert->evidence == model::Evidence::kHidden) continue;
     if (!alert->next->text.empty() && (best == nullptr || rank(*alert) > rank(*best)))
       best = alert.get();
   }

@@ -131,7 +131,7 @@ Task<std::vector<alert::Problem>> PastReader::problems(std::string cluster, Wall
                           .to = to,
                           .limit = kMostExplainedEvents};
   const auto events = co_await events_with_ends(std::move(query));
-  auto found = insight::recorded_problems(events, view.get());
+  auto found = insight::recorded_problems(events, view.get(), to);
   std::erase_if(found, [from, to](const alert::Problem& problem) {
     return problem.since > to || problem.until.value_or(from) < from;
   });

@@ -183,10 +183,11 @@ void link_alerts(std::vector<Occurrence>& ranked) {
   }
 }
 
-std::string summary_without_problem(const std::vector<Occurrence>& ranked) {
+std::string summary_without_problem(const std::vector<Occurrence>& ranked, WallTime at) {
   const std::string_view none = "No problem was recorded at this time.";
   std::vector<std::string_view> changes;
   for (const auto& each : ranked) {
+    if (each.until && *each.until < at) continue;
     const bool is_rise = each.event_type == "writes_rose" || each.event_type == "reads_rose";
     if (is_rise || each.deviation) changes.emplace_back(each.text);
     // The sentence of a rise says more than the values that changed with it.
@@ -292,7 +293,7 @@ Explanation explain(const RecordedPast& past) {
   else if (all.empty() && out.earlier.empty())
     out.summary = nothing_found(past, out);
   else
-    out.summary = summary_without_problem(all);
+    out.summary = summary_without_problem(all, past.at);
   std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
 }

@@ -416,10 +416,12 @@ TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
   quiet.record(CauseKind::kUnknown, "Writes rose to 610 a second. Most go to widgets.", minutes(20),
                minutes(8));
   const auto found = explain(quiet.past());
-  EXPECT_EQ(found.summary,
-            "No problem was recorded at this time. What changed most: writes rose to 610 a second. "
-            "Most go to "
-            "widgets (ended within 12 min).");
+  EXPECT_THAT(found.summary, testing::Not(testing::HasSubstr("widgets"))) << "that rise has ended";
+  auto during = quiet.past();
+  during.at = kAsked - minutes(10);
+  EXPECT_THAT(
+      explain(during).summary,
+      testing::HasSubstr("What changed most: writes rose to 610 a second. Most go to widgets"));
   EXPECT_FALSE(first_ranked(found).certainty);
   EXPECT_EQ(largest_changes(quiet.past(), kAsked - minutes(9)).at(0).text,
             "Writes rose to 610 a second. Most go to widgets");
