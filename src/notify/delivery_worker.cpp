@@ -69,6 +69,7 @@ struct DeliveryWorker::LaneState {
   ChannelHealth health;
   async::Event pushed;
   bool outbox_failing = false;
+  bool has_only_failed_tests = false;
   metrics::Counter* delivered = nullptr;
   metrics::Counter* failed = nullptr;
   metrics::Counter* dead = nullptr;
@@ -302,7 +303,8 @@ void DeliveryWorker::record_health(LaneState& lane, const Outcome& outcome) {
   health.last_failed = now;
   health.last_error = outcome.why;
   health.refused = outcome.refused;
-  const bool first = !health.failing_since;
+  // A test is not retried, so nothing is known about the time since then.
+  const bool first = std::exchange(lane.has_only_failed_tests, false) || !health.failing_since;
   if (first) health.failing_since = now;
   if (outcome.kind == Outcome::Kind::kRejected) {
     lane.dead->add();
@@ -333,12 +335,14 @@ void DeliveryWorker::note_delivered(std::string_view channel) {
   }
 }
 
-void DeliveryWorker::note_failed(std::string_view channel, const std::string& why) {
+void DeliveryWorker::note_failed(std::string_view channel, const Outcome& outcome) {
   for (const auto& lane : lanes_) {
     if (lane->lane.name != channel) continue;
     auto& health = lane->health;
     health.last_failed = clock_.now().wall;
-    health.last_error = why;
+    health.last_error = outcome.why;
+    health.refused = outcome.refused;
+    lane->has_only_failed_tests |= !health.failing_since;
     if (!health.failing_since) health.failing_since = health.last_failed;
   }
 }

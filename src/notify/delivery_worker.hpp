@@ -85,7 +85,7 @@ class DeliveryWorker {
   /// A message that was not in the outbox was delivered.
   void note_delivered(std::string_view channel);
   /// Such a message was not. The channel counts as failing until its next delivery.
-  void note_failed(std::string_view channel, const std::string& why);
+  void note_failed(std::string_view channel, const Outcome& outcome);
 
  private:
   struct LaneState;

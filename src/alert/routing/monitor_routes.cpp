@@ -49,14 +49,16 @@ Route default_route(const RoutingOptions& options, Severity severity,
   return route;
 }
 
-// Its children are the configured routes of the alert, without the channels that fail.
+// Its children are the configured routes of the alert, without the channels that fail. A channel
+// that refuses only some recipients can tell the others itself.
 Route route_around(const std::string& channel, const RoutingOptions& options,
                    std::set<std::string> failing) {
   failing.insert(channel);
   const auto severity = severity_if_broken(options.filter_of(channel));
   auto around = default_route(options, severity, failing);
   around.name = fmt::format("root/(without {})", channel);
-  around.matchers = {label_is("alertname", kChannelBroken), label_is("channel", channel)};
+  around.matchers = {label_is("alertname", kChannelBroken), label_is("channel", channel),
+                     label_is("refused", "")};
   const promql::Labels labels{{"alertname", std::string(kChannelBroken)},
                               {"channel", channel},
                               {"cluster", std::string(kThisMonitor)},

@@ -132,6 +132,7 @@ class Recipients {
                    .why = truncated(std::move(why_), kMaxWhy)};
     if (left_.size() < count_) {
       for (const auto& [recipient, reason] : left_) result.refused.push_back(recipient);
+      result.why += " (the other recipients received it)";
     }
     if (waiting().size() < count_) result.undelivered = std::move(left_);
     return result;

@@ -119,7 +119,7 @@ Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string c
   auto result = co_await notify::send_test_message(**row, options.channels, options.external_url,
                                                    parts_.outbound, std::move(message));
   if (result && result->outcome.delivered()) worker_->note_delivered(channel);
-  if (result && !result->outcome.delivered()) worker_->note_failed(channel, result->outcome.why);
+  if (result && !result->outcome.delivered()) worker_->note_failed(channel, result->outcome);
   co_return result;
 }
 

@@ -62,11 +62,13 @@ alert::Finding finding_about(const ChannelHealth& health, const alert::ChannelFi
                              const alert::EtcdAccess& access, Now now) {
   const auto& name = health.channel;
   const auto lasted = now.wall - health.failing_since.value_or(now.wall);
+  promql::Labels labels{{"channel", name}};
+  if (!health.refused.empty()) labels.emplace("refused", "some");
   return {.subject = name,
           .severity = alert::severity_if_broken(filter),
           .summary = describe_failure(health, lasted),
           .detail = health.last_error.empty() ? "" : "The last error: " + health.last_error,
-          .labels = {{"channel", name}},
+          .labels = std::move(labels),
           .since = now.steady - lasted,
           .next = test_of_channel(name, access)};
 }
