@@ -194,9 +194,11 @@ std::vector<ConfigDigest> digests_of(const Loaded& loaded, const FileContents& c
   if (!root) return digests;
   for (const auto& section : root->children)
     digests.push_back({section.key, sha256_hex(section.key + config::to_json(section))});
+  // Without this salt, anyone who may compare digests could test guesses of a password.
+  const auto salt = digests.front().sha256;
   for (const auto& path : loaded.files) {
     if (const auto file = contents.find(path); file != contents.end() && file != main)
-      digests.push_back({path, sha256_hex("file " + file->second)});
+      digests.push_back({path, sha256_hex(salt + file->second)});
   }
   return digests;
 }

@@ -30,8 +30,8 @@ constexpr auto kConnectionFixes = std::to_array<ConnectionFix>({
      "Set `--cacert` (`tls.ca_file` in the configuration) to the CA that signed etcd's "
      "certificate."},
     {") is not valid for ",
-     "In `--endpoints`, use a host name or address that etcd's certificate is valid for, or set "
-     "`tls.server_name` in the configuration."},
+     "Use a host name or address that etcd's certificate is valid for, or reissue the certificate "
+     "with this one. `tls.server_name` helps only if all members' certificates have that name."},
     {"requires a client certificate",
      "etcd requires a client certificate: set `--cert` and `--key` (`tls.cert_file` and "
      "`tls.key_file` in the configuration)."},

@@ -100,7 +100,8 @@ FeaturePermission judge_call(const Result<T>& answer, const etcd::LoginToCheck& 
 
 std::string remedy_for_root(const etcd::Credentials& privileged) {
   if (privileged.user.empty())
-    return "Create a user with the root role in etcd, and add it to the cluster as `privileged`.";
+    return "Create an etcd user with the root role, and add `privileged: {user: NAME, "
+           "password_file: FILE}` to the cluster in the monitor's configuration.";
   return fmt::format("Run `etcdctl --user=root user grant-role {} root`.",
                      shell_word(privileged.user));
 }

@@ -132,8 +132,14 @@ Finding judge_refusal(const Expectation& expected, const openapi::Health& health
 // Empty: the monitor has read the same.
 std::string describe_difference(const Expectation& expected, const openapi::Setup& setup) {
   std::vector<std::string> parts;
+  // The digests of the files that it refers to depend on the whole configuration.
+  bool has_changed = false;
   for (const auto& digest : expected.digests) {
-    if (!digest.part.empty() && std::ranges::count(setup.different, digest.sha256) > 0)
+    if (std::ranges::count(setup.different, digest.sha256) == 0) continue;
+    const bool is_file = digest.part.find_first_of("/.") != std::string::npos;
+    if (digest.part.empty())
+      has_changed = true;
+    else if (!has_changed || !is_file)
       parts.push_back(fmt::format("`{}`", digest.part));
   }
   if (!parts.empty()) return model::join_names(parts);

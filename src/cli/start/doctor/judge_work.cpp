@@ -60,13 +60,15 @@ Finding judge_unseen_member(const openapi::Member& member, const std::string& co
 std::string fix_for_backups(const std::string& error) {
   if (mentions(error, backup::kNeedsEtcd)) {
     return "Install etcd, etcdctl and etcdutl of that version where the monitor runs: in its PATH, "
-           "or in a directory of `backup.verify.etcd_dir`.";
+           "or in a directory that the list `backup.verify.etcd_dir` names.";
   }
   if (mentions(error, "ead-only file system") || mentions(error, "ermission denied")) {
     return "Let the monitor's user write to `backup.directory`. The systemd unit and the image can "
            "write only below /var/lib/etcd-monitor.";
   }
-  return "Correct that, and run this command again. The monitor's log has the details.";
+  if (mentions(error, "File exists") || mentions(error, "ot a directory"))
+    return "Make `backup.directory` a directory: it may be a file, or a link to a missing target.";
+  return "Fix this error, and run this command again. The monitor's log may have more details.";
 }
 
 }  // namespace
@@ -124,7 +126,7 @@ Finding judge_permissions(const openapi::Permissions& permissions) {
 
 Finding judge_channel(const openapi::Trial& trial, const openapi::Setup& setup,
                       std::string_view shell_proxy) {
-  if (trial.delivered == true) return passed("It accepted a test message from the monitor.");
+  if (trial.delivered == true) return passed("The monitor has delivered a test message.");
   const auto summary = fmt::format("The monitor's test message was not delivered: {}.", trial.why);
   const bool has_no_answer = !trial.status && !trial.steps.empty();
   if (has_no_answer && !shell_proxy.empty() && setup.uses_proxy == false) {
