@@ -349,24 +349,29 @@ Result<void> write_private_file(const std::string& path, const std::string& text
 }
 
 // A list or a section of the file may have more entries than `wanted`.
-bool includes_settings(const config::Node& present, const config::Node& wanted) {
+bool includes_settings(const config::Node& present, const config::Node& wanted,
+                       std::string_view ignored_key) {
+  if (!ignored_key.empty() && wanted.key == ignored_key) return true;
   if (wanted.children.empty()) return present.text == wanted.text;
-  return std::ranges::all_of(wanted.children, [&present](const config::Node& each) {
-    return std::ranges::any_of(present.children, [&each](const config::Node& other) {
-      return other.key == each.key && includes_settings(other, each);
+  return std::ranges::all_of(wanted.children, [&](const config::Node& each) {
+    return std::ranges::any_of(present.children, [&](const config::Node& other) {
+      return other.key == each.key && includes_settings(other, each, ignored_key);
     });
   });
 }
 
-Result<void> refuse_to_replace(const std::string& path, const std::string& text, bool is_forced) {
+Result<void> refuse_to_replace(const std::string& path, const std::string& text,
+                               const InitOptions& options) {
   std::error_code ignored;
   const auto existing = std::filesystem::status(path, ignored);
   if (!exists(existing)) return {};
   if (!is_regular_file(existing)) return command_error("--config: {} is not a regular file", path);
-  if (is_forced) return {};
+  if (options.force) return {};
   const auto present = config::parse_yaml(config::read_file(path).value_or(""));
   const auto wanted = config::parse_yaml(text);
-  if (present && wanted && includes_settings(*present, *wanted))
+  // The file has the members that were found through the default endpoint.
+  const std::string_view found = options.start.loaded.has_default_endpoint ? "endpoints" : "";
+  if (present && wanted && includes_settings(*present, *wanted, found))
     return command_error("{} already has these settings, and was not changed", path);
   return command_error(
       "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
@@ -410,7 +415,7 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
     print_issues(loaded.issues);
     return Exit::kUsage;
   }
-  if (const auto free = refuse_to_replace(path, text, options.force); !free) return free.error();
+  if (const auto free = refuse_to_replace(path, text, options); !free) return free.error();
   report_local_member(options);
   if (const auto ports = reject_peer_ports(loaded.settings.clusters.front()); !ports) {
     if (!options.force) return ports.error();
@@ -446,10 +451,10 @@ Command config_init_command() {
       .about =
           "Tests the connection to etcd, then writes the settings and all members that it can "
           "reach to ./config.yaml, or to --config. The file is readable only by its owner. Channel "
-          "flags also accept @FILE, which keeps the secret in that file.\n\nUnless other endpoints "
-          "are given, it also uses the endpoints, TLS files and login in ETCDCTL_* variables.\n"
-          "Without any endpoints, it looks for the etcd of kubeadm, Kubespray, k3s or RKE2 on this "
-          "host, which requires root.\n\nExit code 0: written; 1: the test failed, or the file "
+          "flags also accept @FILE, which keeps the secret in that file.\n\nWithout --endpoints, "
+          "it uses the ETCDCTL_* variables, or else the etcd of kubeadm, Kubespray, k3s or RKE2 on "
+          "this host, which requires root.\n\nExit code 0: written; 1: the test failed, or the "
+          "file "
           "exists or cannot be written; 2: invalid flags.",
       .examples =
           "  etcd-monitor config init --cluster-name=prod --config=/etc/etcd-monitor/config.yaml\n"

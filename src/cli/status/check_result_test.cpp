@@ -132,6 +132,7 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
        s.later = [late = s.now.steady + 4s](CheckScene& scene) {
          if (scene.now.steady < late) return;
          for (auto& member : scene.members) member.read_probe_median_1m_ms = 2;
+         for (auto& member : scene.seen.members) member.linearizable_read.reset();
        };
      },
      "--max-latency-ms=1 is not met", 1, 1, 1},
@@ -227,7 +228,7 @@ TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
          lose_members(s, 1);
          s.thresholds.max_db_size = Bytes{1U << 20U};
        },
-       2, "ETCD CRITICAL - prod: The database", ""},
+       2, "ETCD CRITICAL - prod: ", "The database of prod has reached 1,000 % of its limit"},
       {[](CheckScene& s) { s.flags.values.push_back({"max-leader-changes", "3"}); }, 0, "ETCD OK",
        "Not checked: --max-leader-changes. |"},
       {[](CheckScene& s) { s.discard_latency_of(1); }, 3,
