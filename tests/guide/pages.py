@@ -15,6 +15,8 @@ VARYING = [
     (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b", "ID"),
     # The measurements in the table of `status`.
     (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*B$", r"\1 MEASUREMENTS"),
+    # A single rejected request adds this line for some seconds.
+    (r"(?m)^  Requests: .* rejected \(.*\n", ""),
     (r"READ P\d+", "READ QUANTILE"),
     (rf"(?<![\w.]){NUMBER} ?[kKMG]?i?B\b", "SIZE"),
     (rf"(?<![\w.])(?:{NUMBER} ?(?:µs|ms|s|min|h)\b ?)+(?:ago)?|just now", "DURATION "),
