@@ -414,6 +414,11 @@ TEST(Diagnosis, ExplainsTheProblemOfAnAlert) {
     };
   };
   const model::PathFacts silent{.tried_at = SteadyTime{}};
+  auto answers_again = silent;
+  answers_again.round_trip = 1ms;
+  expect_causes({{"a host that was down, and whose etcd hangs now", kWell,
+                  lost(Reach::kUnreachable, Cause::kTimeout, answers_again), "", "",
+                  "MemberUnreachable", "infra3"}});
   const auto has = [](std::vector<std::pair<Metric, double>> values) {
     return [values = std::move(values)](Scene& s) {
       for (auto& member : s.members) {

@@ -90,6 +90,8 @@ constexpr auto kProducts = std::to_array<Products>({
 // its cause, any other one only as late as the judgement needs.
 constexpr std::chrono::seconds kMeasuredWithin{75};
 constexpr std::chrono::seconds kJudgedWithin{5};
+// A measured problem is dated by the start of its interval.
+constexpr std::chrono::seconds kScrapedWithin{15};
 // A diagnosis needs a minute of values, so a cause may be found this long after its problem began.
 constexpr std::chrono::seconds kDiagnosedWithin{90};
 
@@ -189,7 +191,8 @@ bool explains(const model::RecordedCause& cause, const Effect& effect) {
   const auto row = products_of(key);
   const auto lasting = key.members.empty() ? row.anywhere : lasting_products(key, effect.subject);
   if ((lasting & kind) != 0) return cause.since <= effect.since + kDiagnosedWithin;
-  return (row.at_first & kind) != 0 && cause.since <= effect.since + kJudgedWithin &&
+  const auto dated_early = (kind & harm::kMeasuredLate) != 0 ? kScrapedWithin : kJudgedWithin;
+  return (row.at_first & kind) != 0 && cause.since <= effect.since + dated_early &&
          effect.since <= cause.since + delay;
 }
 

@@ -185,7 +185,8 @@ void add_lost_member(const Patient& patient, std::size_t member, Candidates& can
           "The other members still receive its messages");
   } else if (judged.cause == Cause::kRefused) {
     add_stopped_process(patient, member, candidates);
-  } else if (is_silent && was_silent && judged.state == model::State::kDown) {
+  } else if (is_silent && was_silent && judged.state == model::State::kDown &&
+             !patient.facts(member).path.round_trip) {
     // Its peers have lost it too. Otherwise, the monitor itself may be cut off.
     const std::string evidence = "Its host does not respond to a TCP handshake";
     add(CauseKind::kMemberDown, model::culprits::kHost, kSign, "The host of {} is down.", evidence);
