@@ -81,8 +81,8 @@ class ProblemLog {
   void add_current(Problem current, WallTime now) {
     if (!current.since) return;
     const auto open = firing_.find(current.alert_id);
-    // The log may end before an earlier firing of the same alert does.
-    if (open == firing_.end() || current.since > open->second.fired_at) {
+    // The log may end before an earlier firing of the same alert does. Its times are rounded.
+    if (open == firing_.end() || current.since > open->second.fired_at + std::chrono::seconds(1)) {
       problems_.push_back(std::move(current));
       return;
     }

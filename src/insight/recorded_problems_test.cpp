@@ -94,6 +94,15 @@ TEST(RecordedProblems, DoNotShowLaterFiguresForAnEarlierTime) {
   EXPECT_EQ(recorded_problems(events, nullptr).at(0).summary, "86 %");
 }
 
+TEST(RecordedProblems, HaveAnAlertWithoutAWaitOnlyOnce) {
+  alert::ClusterState cluster;
+  auto slow = cluster.alert_of("HighLatency", Severity::kWarning, "m1", 10min);
+  slow.pending_since += 400us;
+  cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
+  const std::vector events{logged(3'000, "alert_firing", "HighLatency")};
+  EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)), " HighLatency 3000-");
+}
+
 TEST(RecordedProblems, TakeFromTheViewWhatIsNotLoggedYet) {
   alert::ClusterState cluster;
   auto slow = cluster.alert_of("HighLatency", Severity::kWarning, "m1", 10min);
