@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -83,6 +84,16 @@ Duration longest_wait(const collect::MonitoringOptions& monitoring, bool is_calm
   constexpr std::chrono::milliseconds kSlack{250};
   const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
   return std::max<Duration>(round, std::chrono::seconds(1)) * (is_calm ? 2 : 1) + kSlack;
+}
+
+// MonitorOverloaded says once what each cluster would otherwise report by itself.
+void leave_stalls_to_overload(model::Assessment& assessment) {
+  auto& verdicts = assessment.verdicts;
+  const auto stall =
+      std::ranges::find(verdicts, model::Check::kMonitorStalled, &model::Verdict::check);
+  if (stall == verdicts.end()) return;
+  stall->severity = model::Severity::kInfo;
+  std::ranges::stable_sort(verdicts, std::greater(), &model::Verdict::severity);
 }
 
 bool has_older_data(const model::Assessment& assessment) {
@@ -306,6 +317,8 @@ void ClusterMonitor::step() {
   judged_ = std::move(judgement.state);
   collector_.set_metrics_needed_soon(judgement.needs_metrics_soon);
   view->assessment = std::move(judgement.assessment);
+  if (monitoring.metrics_interval > options_.collect.monitoring.metrics_interval)
+    leave_stalls_to_overload(view->assessment);
   view->members = collector_.member_views(now);
   model::copy_states(view->assessment, view->members);
   view->metrics = collect::combine(view->observation, view->members);

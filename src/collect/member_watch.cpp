@@ -20,6 +20,7 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr milliseconds kPulseDeadline{900};
+constexpr milliseconds kPatienceIfOverloaded{5'000};
 constexpr milliseconds kUrgentScrapeTimeout{1'500};
 // Does not exist, so that reading it costs etcd only a read index or a lookup.
 constexpr std::string_view kProbeKey = "health";
@@ -153,11 +154,14 @@ bool MemberWatch::refuses_login() const {
 
 Task<> MemberWatch::pulse() {
   const auto connection = connection_.current();
-  discarded_pulse_ = false;
+  const bool is_in_doubt = std::exchange(discarded_pulse_, false) || facts_.missed > 0;
   if (!connection || facts_.asked_since) co_return;
   const auto stopwatch = context_.schedule.time_request(kPulseDeadline);
   facts_.asked_since = stopwatch.sent();
-  auto status = co_await connection->client().status(stopwatch.deadline());
+  // An overloaded monitor may use up every timeout itself, and would never notice a hung member.
+  auto deadline = stopwatch.deadline();
+  if (is_in_doubt && context_.schedule.pace().is_overloaded()) deadline += kPatienceIfOverloaded;
+  auto status = co_await connection->client().status(deadline);
   if (!status && etcd::is_not_authorised(status.error()) && read_by_other_member_) {
     auto other = co_await find_other_member(connection, stopwatch.sent(), stopwatch.deadline());
     if (other) status = *std::move(other);

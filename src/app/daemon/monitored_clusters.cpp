@@ -150,7 +150,8 @@ ClusterMonitor* MonitoredClusters::find(std::string_view name) const {
 std::vector<notify::ClusterStatus> MonitoredClusters::statuses() {
   std::vector<model::ClusterViewPtr> views;
   for (const auto& cluster : clusters_) views.push_back(cluster->view());
-  const auto monitoring = schedule_.pace().achieved(settings_.monitoring);
+  const collect::MonitoringOptions& configured = settings_.monitoring;
+  const auto monitoring = schedule_.pace().achieved(configured);
   const Duration interval = monitoring.pulse_interval > Milliseconds(0)
                                 ? monitoring.pulse_interval
                                 : monitoring.health_check_interval;
