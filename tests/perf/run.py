@@ -18,7 +18,7 @@ NUMBERS = {
     "alerting": (alerting.measure, "from a member's death to the request at a webhook"),
     "control": (control.measure, "alerts while nothing is wrong, under load; CONTROL_MINUTES=60 for an hour"),
     "rules": (rules.measure, "CPU of rules: the engines, and all of it against Prometheus with rules"),
-    "sizing": (sizing.measure, "memory, CPU and disk for 3 to 10,000 members"),
+    "sizing": (sizing.measure, "memory, CPU and disk for 3 to 5,000 members"),
     "fleet": (fleet.measure, "CPU and memory of watching a thousand simulated members; the API meanwhile"),
     "previous": (previous.measure, "the same beside the release in ETCDMON_RELEASED_PROGRAM"),
     "idle": (previous.measure_idle, "CPU for one idle cluster, beside that release and Prometheus"),

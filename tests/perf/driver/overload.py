@@ -18,6 +18,7 @@ from .sims import Sims
 CLUSTERS, MEMBERS = 40, 5
 SHARE_OF_DEMAND = 0.4
 PERIOD = 0.1  # of Linux's CPU limits
+TICK = 0.004  # Linux stops a process at most this late; this thread may be much later
 
 
 class CpuLimit(threading.Thread):
@@ -32,7 +33,8 @@ class CpuLimit(threading.Thread):
         while not self._ends.is_set():
             end = time.monotonic() + PERIOD
             # What it has used too much is taken from the next periods, and what it has left is lost.
-            allowed = min(allowed, self._program.cpu()) + self._quota
+            used = self._program.cpu()
+            allowed = min(max(allowed, used - TICK), used) + self._quota
             while time.monotonic() < end and (left := allowed - self._program.cpu()) > 0:
                 self._program.signal(signal.SIGCONT)
                 time.sleep(min(max(left, 0.001), 0.01))
@@ -67,7 +69,8 @@ def measure(quick: bool) -> Section:
         "real follower is suspended (SIGSTOP), which only timeouts can reveal. Pending alerts are read every 10 s.", quick=quick)
     with scratch() as top, Receiver() as receiver, Sims(Path(top), CLUSTERS, MEMBERS) as sims, etcds.Cluster(etcds.versions()[-1], Path(top)) as cluster:
         clusters = [{"name": "real", "endpoints": cluster.urls.split(",")}, *sims.configured()]
-        config = config_file(Path(top) / "overload.yaml", clusters, {"alerts": {"webhook": {"enabled": True, "url": receiver.url}}})
+        config = config_file(Path(top) / "overload.yaml", clusters,
+                             {"alerts": {"webhook": {"enabled": True, "url": receiver.url}}, "storage": {"directory": f"{top}/state"}})
         with Monitor([f"--config={config}"], Path(top), read_stdout=False, name="overload") as monitor:
             wait_for(lambda: all(row["healthy"] for row in monitor.clusters()), 60, "all clusters to be healthy", 1)
             time.sleep(20)
@@ -87,7 +90,7 @@ def measure(quick: bool) -> Section:
     sent = notified(receiver)
     blamed = Counter(rule for name, rule in raised if name != "real" and not rule.startswith("Monitor"))
     overloaded = [summary for _, _, rule, summary in sent if rule == "MonitorOverloaded"]
-    hung = [at - hung_at for at, name, rule, _ in sent if hung_at and name == "real" and rule == "MemberHung"]
+    hung = [at - hung_at for at, name, rule, _ in sent if hung_at and name == "real" and rule in ("MemberHung", "MemberUnreachable")]
     section.row("alerts about healthy members, also pending ones", "0", f"{sum(blamed.values())}", not blamed)
     section.row("healthy clusters that are shown as healthy at the end", "all", f"{healthy} of {CLUSTERS}", healthy == CLUSTERS)
     section.row("messages that say that the monitor is overloaded", "1", f"{len(overloaded)}", len(overloaded) == 1)

@@ -1,4 +1,4 @@
-"""The sizing table of docs/reference/installation.md: memory, CPU and disk for 3 to 10,000 members."""
+"""The sizing table of docs/reference/installation.md: memory, CPU and disk for 3 to 5,000 members."""
 
 import contextlib
 import re
@@ -10,7 +10,6 @@ from typing import Dict, List, Optional, Sequence, Tuple
 
 from harness import Missing, Program, certificates, etcds, tool, wait_for
 
-from . import largest
 from .measuring import round_to, scratch, window
 from .monitor import Monitor, config_file
 from .report import Section, Table
@@ -18,6 +17,7 @@ from .sims import Sims
 
 COLUMNS = ["members", "memory", "share of a core", "disk after 30 days", "disk after 2 years"]
 MINUTES, RATE = 12, 100
+MOST = 5_000  # members
 DAY, SCRAPE = 86_400_000, 10_000  # in milliseconds, as in history.db
 RAW, BY_MINUTE = 0, 1  # its levels
 # The default retention, plus the blocks that are only partly outdated. A block has an hour of raw values, a day of minutes, or 32 days of hours.
@@ -115,6 +115,11 @@ class Load:
     clusters: Sequence[Dict]
 
 
+def has_full_rate(monitor: Monitor, load: Load) -> bool:
+    """Scrapes are the first to slow down, and rates cover three of them."""
+    return bool(monitor.api.json(f"/api/v1/metrics/current?cluster={load.clusters[0]['name']}")["windows"]["rates_seconds"] == 3 * SCRAPE / 1000)
+
+
 def costs(section: Section, folder: Path, loads: Sequence[Load], counted: Sims, minutes: int) -> List[Tuple[float, float]]:
     """The megabytes and the percent of a core of a monitor for each load. They run at the same time."""
     with contextlib.ExitStack() as running:
@@ -128,10 +133,11 @@ def costs(section: Section, folder: Path, loads: Sequence[Load], counted: Sims, 
         call_rate = (counted.counters()["calls"] - calls) / (counted.clusters * counted.members) / seen.seconds
         found = [(monitor.memory()["VmHWM"], 100 * cpu / seen.seconds) for monitor, cpu in zip(monitors, seen.cpu)]
         section.notes += [f"{load.label}: {health_of(monitor)}" for load, monitor in zip(loads, monitors)]
-    # A monitor that lacks CPU skips pulses, which are due every second, and then seems cheap.
-    section.valid &= call_rate >= 1
+        keeps_pace = all(has_full_rate(monitor, load) for load, monitor in zip(loads, monitors))
+    # A monitor that lacks CPU asks less often, and then seems cheap.
+    section.valid &= keeps_pace
     section.notes.append(f"Each simulated member got {call_rate:.2f} calls a second."
-                         + ("" if call_rate >= 1 else " The machine is too busy: the figures are not valid."))
+                         + ("" if keeps_pace else " The machine is too busy: the figures are not valid."))
     section.notes.append(f"Other processes, the members included, used {seen.others:.2f} cores.")
     return found
 
@@ -139,12 +145,11 @@ def costs(section: Section, folder: Path, loads: Sequence[Load], counted: Sims, 
 def measure(quick: bool) -> Section:
     minutes = 2 if quick else MINUTES
     version = etcds.versions()[-1]
-    most = largest.CLUSTERS * largest.MEMBERS
     section = Section(
         "sizing", "Sizing",
         "This is the method of the [sizing table](../reference/installation.md#sizing). One monitor for each row runs with default settings and a state directory.\n\n"
         f"- The 3 members are etcd {version.name} under {RATE} operations a second. The others are simulated, in clusters of five, and serve the `/metrics` page of a real member under load.\n"
-        f"- The last row is scaled from {most:,} members, which fit into the machine's limit of 20,000 open files. It is measured alone, and the other rows at the same time.\n"
+        "- The last row is measured alone, and the other rows at the same time.\n"
         f"- CPU is the average of {minutes} minutes that begin 30 s after all members were found. Memory is the peak RSS until their end.\n"
         "- Disk is extrapolated from the real members. Their recorded values are repeated to fill a day, which the monitor then compresses and aggregates. "
         "The bytes in `history.db` are scaled to the default retention and the number of members. An hourly aggregate is assumed to take as much as that of a minute.", quick=quick)
@@ -163,11 +168,9 @@ def measure(quick: bool) -> Section:
                 if not bench.alive():
                     raise OSError("the load has ended early: " + (folder / "load.log").read_text())
         disk = disk_of(folder, "recorder", real)
-        half = largest.CLUSTERS // 2
-        with Sims(folder, half) as one, Sims(folder, largest.CLUSTERS - half, first=half + 1) as other:
-            [(megabytes, percent)] = costs(section, folder, [Load(f"{most:,}", most, one.configured() + other.configured())], one, minutes)
-        loads.append(Load("10,000", 10_000, []))
-        found.append((megabytes * 10_000 / most, percent * 10_000 / most))
+        with Sims(folder, MOST // 5) as sims:
+            loads.append(Load(f"{MOST:,}", MOST, sims.configured()))
+            found += costs(section, folder, loads[-1:], sims, minutes)
     section.sizing = Table("Sizing", COLUMNS, [
         [load.label, f"{megabytes:,.0f} MB", f"{round_to(percent, 2)} %", size(load.members * disk.after(30)), size(load.members * disk.after(HOUR_DAYS))]
         for load, (megabytes, percent) in zip(loads, found)])
