@@ -4,9 +4,13 @@
 # `check` and the monitor give different results in a recorded story (tests/replay).
 check:
   - story: large-reads
-    from: 142
+    from: 137
     until: 172
-    differences: &misses_latency [check misses HighLatency etcd1, check misses HighLatency etcd2, check misses HighLatency etcd3]
+    differences:
+      - check says "healthy, etcd3 serving, etcd1 serving, etcd2 serving", the monitor "healthy, etcd3 slow, etcd1 serving, etcd2 serving"
+      - check misses HighLatency etcd1
+      - check misses HighLatency etcd2
+      - check misses HighLatency etcd3
     user_sees: &latency_lags For about 30 s after reads are fast again, the monitor still reports them as slow, while `check` does not.
   - story: little-cpu
     from: 109
@@ -16,13 +20,13 @@ check:
   - story: slow-disk
     from: 136
     until: 166
-    differences: *misses_latency
+    differences: [check misses HighLatency etcd1, check misses HighLatency etcd2, check misses HighLatency etcd3]
     user_sees: *latency_lags
   - story: link-cut
     from: 84
     until: 93
     differences:
-      - check says "healthy, etcd3 serving, etcd1 serving, etcd2 serving", the monitor "unhealthy, etcd3 serving, etcd1 serving, etcd2 failing"
+      - check says "healthy, etcd3 serving, etcd1 serving, etcd2 slow", the monitor "unhealthy, etcd3 serving, etcd1 serving, etcd2 failing"
     user_sees: &recovery_lags After a member starts or a link is repaired, `check` may say "Healthy" some seconds before the monitor does.
   - story: member-replace
     from: 40

@@ -66,6 +66,7 @@ class Restored(OwnCluster):
         orders = {f"/orders/{number}": "paid" for number in range(20)}
         self.put({"/app/config": "second", "/drafts/1": "text", **orders})
         last = self.delete("/drafts/1")
+        self.wait("the monitor to see that", lambda: self.monitor.api.json("/api/v1/cluster/members")["members"][0]["revision"] == last)
         self.moment()
         self.restore("nightly.db", "another")
         self.assertNotIn("backup failed", (self.folder / "monitor.log").read_text())

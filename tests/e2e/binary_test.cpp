@@ -248,11 +248,11 @@ TEST(Binary, CheckPermissionsTestsBothUsers) {
   };
   const auto one = run_monitor({"check", "permissions", config_of("")});
   EXPECT_EQ(one.status.code, 0) << "the hash check is optional\n" << one.out << one.err;
-  EXPECT_THAT(one.out, AllOf(ContainsRegex("HashKV +denied"), HasSubstr("`privileged`")));
+  EXPECT_THAT(one.out, AllOf(ContainsRegex("HashKV +denied"), HasSubstr("privileged: {user: ")));
   const auto none =
       run_monitor({"check", "permissions", config_of("monitoring:\n  hash_check_interval: 0s\n")});
   EXPECT_EQ(none.status.code, 0) << none.out << none.err;
-  EXPECT_THAT(none.out, Not(HasSubstr("`privileged`")));
+  EXPECT_THAT(none.out, HasSubstr("sufficient for monitoring"));
 
   const auto privileged = config_of("  privileged: {user: root, password: root-password}\n");
   const auto both = run_monitor({"check", "permissions", privileged});

@@ -27,7 +27,7 @@ class Doctor(MonitorCase):
 
     def command(self, *words, stdin="", **variables):
         """In the directory of config.yaml."""
-        return subprocess.run([self.program, *words], cwd=self.folder, env=os.environ | {"HOME": str(self.folder), "XDG_CONFIG_HOME": ""} | variables,
+        return subprocess.run([self.program, *words], cwd=self.folder, env=os.environ | {"ETCD_MONITOR_LOGIN_FILE": str(self.folder / "login.json")} | variables,
                               input=stdin, capture_output=True, text=True, timeout=200)
 
     def expect(self, code, *patterns, flags=(), **variables):
@@ -93,10 +93,11 @@ class Doctor(MonitorCase):
         self.expect(2, "unknown +configuration .* requires a valid token", "unknown +members")
         token = self.command("token", "create", "ann", "--role=operator").stdout.strip()
         denied = "FAILED +permissions +prod: etcd does not allow backups for the user watcher"
-        self.expect(1, "ok +members", denied, "Fix: .*`privileged`", "unknown +backups", ETCD_MONITOR_TOKEN=token)
+        self.expect(1, "ok +members", denied, "Fix: .*`privileged: ", "unknown +backups", ETCD_MONITOR_TOKEN=token)
 
         self.ctl("--user=root:secret", "user", "grant-role", "watcher", "root")
-        self.assertEqual(self.command("login", f"https://127.0.0.1:{self.port}", f"--cacert={authority.certificate}", stdin=token).returncode, 0)
+        login = self.command("login", f"https://127.0.0.1:{self.port}", f"--cacert={authority.certificate}", stdin=token)
+        self.assertEqual(login.returncode, 0, login.stderr)
         self.expect(0, "etcd allows monitoring and backups", "is verified")
 
 

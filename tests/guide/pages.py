@@ -14,7 +14,7 @@ VARYING = [
     (r"(?<=127\.0\.0\.1:)\d{5}", "PORT"),
     (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b", "ID"),
     # The measurements in the table of `status`.
-    (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*B$", r"\1 MEASUREMENTS"),
+    (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*[B-]$", r"\1 MEASUREMENTS"),
     # A single rejected request adds this line for some seconds.
     (r"(?m)^  Requests: .* rejected \(.*\n", ""),
     (r"READ P\d+", "READ QUANTILE"),

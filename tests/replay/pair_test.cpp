@@ -114,9 +114,14 @@ class PairedMonitor final : private Clock {
                                             .problems = insight::recorded_problems(log_, &view_)})
                               .problems;
     if (!problems.empty()) account_.explained = problems.front().cause.statement();
-    const auto worst = std::ranges::find_if(*view_.alerts, [](const model::AlertPtr& alert) {
+    const auto is_found = [](const model::AlertPtr& alert) {
       return !alert->incident.empty() && alert->evidence == model::Evidence::kFound;
+    };
+    // A symptom of the first story may still fire in the incident of that story.
+    auto worst = std::ranges::find_if(*view_.alerts, [&](const model::AlertPtr& alert) {
+      return is_found(alert) && !problems.empty() && problems.front().rule == alert->rule;
     });
+    if (worst == view_.alerts->end()) worst = std::ranges::find_if(*view_.alerts, is_found);
     if (worst == view_.alerts->end()) return;
     const auto& incident = *notifier_.router().incidents().find((*worst)->incident);
     const auto cause = insight::recorded_cause_of(incident, records);

@@ -708,7 +708,7 @@ def config_init_and_check_count_the_members(stage):
     first.stop()
     require(lambda: second.etcdctl("put", "/after", "m1"), 60, "a new leader")
     assert written(host="m1") == urls[1:]
-    assert checked(host="m1") == ({"m1": "down", "m2": "serving", "m3": "serving"}, [])
+    assert checked(host="m1") == ({"m1": "down", "m2": "serving", "m3": "serving"}, ["http://127.0.0.1:2379"])
 
     first.configure(listen_client_urls="http://127.0.0.1:2379")
     first.start()
