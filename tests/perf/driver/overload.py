@@ -1,5 +1,6 @@
 """What a monitor says that lacks CPU time."""
 
+import contextlib
 import signal
 import threading
 import time
@@ -85,7 +86,8 @@ def measure(quick: bool) -> Section:
                     if hung_at is None and time.monotonic() - began >= 60:
                         cluster.programs[next(name for name in cluster.names if name != cluster.leader())].signal(signal.SIGSTOP)
                         hung_at = time.monotonic()
-                    raised |= {(alert["cluster"], alert["rule"]) for alert in alerts_of(monitor)} - before
+                    with contextlib.suppress(OSError):  # the API is slow too
+                        raised |= {(alert["cluster"], alert["rule"]) for alert in alerts_of(monitor)} - before
                 healthy = sum(row["healthy"] is True for row in monitor.clusters() if row["name"] != "real")
     sent = notified(receiver)
     blamed = Counter(rule for name, rule in raised if name != "real" and not rule.startswith("Monitor"))
