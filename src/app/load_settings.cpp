@@ -17,6 +17,7 @@
 #include "app/distribution_defaults.hpp"
 #include "app/fleet_settings.hpp"
 #include "app/named_files.hpp"
+#include "app/settings_check.hpp"
 #include "base/digest.hpp"
 #include "config/yaml.hpp"
 
@@ -232,6 +233,11 @@ Loaded load_from(const LoadRequest& request) {
   loaded.warnings = loader.warnings();
   append(loaded.warnings, notify::channel_warnings(loaded.settings.alerts));
   append(loaded.warnings, fleet_warnings(loaded.settings));
+  if (uses_example_key(loaded.settings)) {
+    loaded.warnings.emplace_back(
+        "backup.encryption.recipients has the example key age1ql3z7hjy…, whose secret key you do "
+        "not have: replace it with a public key from `age-keygen`");
+  }
   read_rule_files(request, loaded);
   append(loaded.warnings, unmet_conditions(loaded.settings));
   return loaded;

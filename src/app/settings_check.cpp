@@ -139,6 +139,13 @@ std::vector<std::string> service_errors(const Settings& settings) {
   return errors.take();
 }
 
+bool uses_example_key(const Settings& settings) {
+  constexpr std::string_view kExample =
+      "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+  const auto& encryption = settings.backup.encryption;
+  return encryption.enabled && std::ranges::count(encryption.recipients, kExample) > 0;
+}
+
 std::vector<std::string> disabled_channel_warnings(const Settings& settings) {
   const auto given = config::dump(settings.alerts);
   const auto defaults = config::dump(AlertSettings{});

@@ -26,6 +26,10 @@ std::vector<std::string> service_errors(const Settings& settings);
 /// network disk may be mounted later.
 std::vector<std::string> backup_errors(const Settings& settings);
 
+/// Whether backups are encrypted for the key that older guides showed as an example. Nothing else
+/// notices that, since a backup is verified before it is encrypted.
+bool uses_example_key(const Settings& settings);
+
 /// A warning for each channel that has settings, but is not enabled.
 std::vector<std::string> disabled_channel_warnings(const Settings& settings);
 

@@ -81,6 +81,13 @@ class Doctor(MonitorCase):
         other.write_text(json.dumps(settings | {"api": {"port": self.webhook.port}}))
         self.expect(1, "Another program holds", flags=[f"--config={other}"])
 
+    def test_the_example_key_of_older_guides(self):
+        encryption = {"enabled": True, "recipients": ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]}
+        self.configure(alerts=self.alerts, backup=self.backup | {"encryption": encryption})
+        self.assertRegex(self.command("config", "check").stdout, "(?s)warning: .* the example key.*is valid")
+        self.start_answering_monitor()
+        self.expect(1, "ok +channels", "FAILED +backups .* the example key")
+
     def test_logins(self):
         for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add watcher",
                       "role grant-permission watcher read health", "user grant-role watcher watcher", "auth enable"):

@@ -120,7 +120,7 @@ def demo(stage, reader):
     reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster-name=prod", prints="(?s)restored.*/orders/"))
 
 
-def check_configurations(reader, terminal):
+def check_configurations(reader, terminal, public_key):
     """Every ```yaml block of the guide that is a part of the monitor's configuration is valid, with the channels that routes name."""
     channels = {"slack": {"enabled": True, "webhook_url": "https://slack.example.com/"}, "pagerduty": {"enabled": True, "routing_key": "0" * 32},
                 "email": {"enabled": True, "smtp_server": "mail.example.com", "from": "a@example.com", "to": ["b@example.com"]}}
@@ -129,7 +129,7 @@ def check_configurations(reader, terminal):
             if not settings.keys() & {"services", "secrets", "scrape_configs", "groups", "tests"}:
                 if "routing" in settings.get("alerts", {}):
                     settings["alerts"] |= channels
-                terminal.write("/etc/etcd-monitor/example.yaml", json.dumps(settings))
+                terminal.write("/etc/etcd-monitor/example.yaml", json.dumps(settings, ensure_ascii=False).replace("age1…", public_key))
                 reader.type(f"etcd-monitor config check --config=/etc/etcd-monitor/example.yaml  # {page.name}")
 
 
@@ -146,7 +146,8 @@ def setup(stage, reader):
                 "--cacert=ca.crt --cert=client.crt --key=client.key --user=etcd-monitor --password-file=password")
     reader.show("security.md", "etcd-monitor check permissions")
 
-    production = reader.pages["production.md"].code("yaml")[0]
+    public_key = re.findall(r"age1\w+", reader.type("age-keygen -o backups.key"))[0]
+    production = reader.pages["production.md"].code("yaml")[0].replace("age1…", public_key)
     terminal.write(CONFIG, production)
     terminal.environment["ETCD_MONITOR_CONFIG"] = CONFIG
     reader.type(f"cp ca.crt client.crt client.key {folder}")
@@ -164,7 +165,7 @@ def setup(stage, reader):
     terminal.write(f"{folder}/rules.yml", rules)
     terminal.write(f"{folder}/rules_test.yml", test)
     reader.show("rules.md", f"etcd-monitor rules test {folder}/rules_test.yml")
-    check_configurations(reader, terminal)
+    check_configurations(reader, terminal, public_key)
 
     # The stage has no bucket. The backup shows that the production configuration logs in with the root role.
     settings = yaml.safe_load(production)

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "app/settings_check.hpp"
 #include "base/printable_text.hpp"
 #include "base/version.hpp"
 #include "cli/commands.hpp"
@@ -133,6 +134,7 @@ class Examination {
       expected_.file = std::filesystem::absolute(file, ignored).lexically_normal().string();
     expected_.version = version();
     expected_.digests = loaded.digests;
+    settings_ = loaded.settings;
     if (!loaded.issues.empty()) {
       const auto& issue = loaded.issues.front();
       expected_.file_error = loaded.digests.empty() ? issue.message : config::to_string(issue);
@@ -249,6 +251,12 @@ class Examination {
 
   // After a failure the monitor waits for minutes, while the user may have removed the cause.
   Finding check_backups(const std::string& cluster) const {
+    if (app::uses_example_key(settings_)) {
+      return failed(
+          "The backups are encrypted for the example key age1ql3z7hjy…, whose secret key you do "
+          "not have.",
+          "Replace it in `backup.encryption.recipients` with a public key from `age-keygen`.");
+    }
     const auto path = with_parameter("/api/v1/backups", "cluster", cluster);
     const auto look = [&] {
       const auto page = client().get<openapi::Backups>(path);
@@ -299,6 +307,7 @@ class Examination {
   SteadyTime began_ = steady_clock::now();
   SteadyTime end_;
   Expectation expected_;
+  app::Settings settings_;  ///< of the expected file
   MonitorAddress address_;
   openapi::Health health_;
   openapi::Setup setup_;  ///< false: the monitor has not told it
