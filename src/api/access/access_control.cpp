@@ -41,6 +41,13 @@ bool only_reads(const Access& access) {
   return access.action == auth::Action::kRead && access.scope != Access::Scope::kPublic;
 }
 
+// Other routes ignore the parameter, so it must not keep their changes out of the audit log.
+bool is_dry_run(const HttpRouter::Route& route, const Request& request) {
+  if (!route.has_dry_run) return false;
+  const auto is_set = boolean_parameter(request, "dry_run");
+  return is_set && *is_set;
+}
+
 std::optional<auth::TokenBuckets> buckets_of(const auth::RateLimit& limit) {
   if (limit.burst == 0) return std::nullopt;
   return auth::TokenBuckets(limit, kMaxBuckets);
@@ -128,7 +135,8 @@ Task<Response> AccessControl::handle_forwarded(const Request& request,
 
 Task<Response> AccessControl::recorded(HttpRouter::Match match, const Request& request,
                                        const Caller& caller) {
-  if (is_read_only(request) || only_reads(match.route->access)) {
+  if (is_read_only(request) || only_reads(match.route->access) ||
+      is_dry_run(*match.route, request)) {
     auto response = co_await parts_.router.answer(std::move(match), request, caller);
     if (is_refused(response.status)) record_refusal(request, caller, response.status);
     co_return response;

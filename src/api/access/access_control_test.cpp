@@ -242,6 +242,30 @@ TEST_F(AccessControlTest, RecordsChangesAndRefusals) {
   EXPECT_EQ(audit_[1].status, 403);
 }
 
+TEST_F(AccessControlTest, DoesNotRecordDryRuns) {
+  router_.add({.method = "POST",
+               .pattern = "/plan",
+               .access = Access::monitor(Action::kAdmin),
+               .about = "",
+               .has_dry_run = true},
+              [](const net::Request&, const PathParameters&) { return answered(net::Response()); });
+  lock();
+  const struct {
+    const char* target;
+    const char* role;
+    std::size_t entries;
+  } table[] = {{"/plan?dry_run=true", "admin", 0},
+               {"/plan?dry_run=true", "viewer", 1},
+               {"/plan?dry_run=false", "admin", 1},
+               {"/plan", "admin", 1},
+               {"/all?dry_run=true", "admin", 1}};
+  for (const auto& [target, role, entries] : table) {
+    audit_.clear();
+    ask("POST", target, as(role));
+    EXPECT_EQ(audit_.size(), entries) << target << " as " << role;
+  }
+}
+
 TEST_F(AccessControlTest, RecordsEveryKindOfRefusal) {
   lock();
   const net::HttpField revoked{"Authorization", "Bearer etcdmon_revoked"};

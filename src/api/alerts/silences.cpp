@@ -97,7 +97,11 @@ void Silences::add_to(HttpRouter& router) {
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return list(r, caller);
              });
-  router.add({"POST", "/api/v1/silences", Access::any_cluster(Action::kAlert), "create a silence"},
+  router.add({.method = "POST",
+              .pattern = "/api/v1/silences",
+              .access = Access::any_cluster(Action::kAlert),
+              .about = "create a silence",
+              .has_dry_run = true},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return create(r, caller);
              });

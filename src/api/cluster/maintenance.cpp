@@ -142,8 +142,11 @@ void MaintenanceEndpoints::add_to(HttpRouter& router) {
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return answered(list(r, caller));
              });
-  router.add({"POST", std::string(kPath), Access::any_cluster(Action::kAlert),
-              "start planned work: expected alerts are not sent"},
+  router.add({.method = "POST",
+              .pattern = std::string(kPath),
+              .access = Access::any_cluster(Action::kAlert),
+              .about = "start planned work: expected alerts are not sent",
+              .has_dry_run = true},
              [this](const Request& r, const PathParameters&, const Caller& caller) {
                return create(r, caller);
              });

@@ -60,6 +60,7 @@ class HttpRouter {
     Access access;
     std::string about;  ///< one line for the index page and the OpenAPI document
     Changes changes = Changes::kState;
+    bool has_dry_run = false;  ///< with `?dry_run=true`, the handler changes nothing
   };
 
   /// What a request leads to; valid until a route is added.

@@ -11,7 +11,7 @@ import { useRights } from "../data/rights";
 import type { AuditEntry } from "../data/types";
 import { UNKNOWN } from "../text/units";
 
-// These answer 201 if they create something, and 200 to the dry runs with which the forms show their effect.
+// Releases up to 0.8.0 recorded dry runs. These routes answer them with 200, and a real change with 201.
 const WITH_DRY_RUN = ["/api/v1/silences", "/api/v1/maintenance"];
 
 function Result({ entry: { what, target, status, why } }: { entry: AuditEntry }) {
@@ -77,11 +77,7 @@ export function AuditScreen() {
       <div className="title">
         <div>
           <h1>Audit log</h1>
-          <p>
-            {may("admin")
-              ? "Logins, changes and refused requests, newest first. Dry runs change nothing."
-              : why("admin")}
-          </p>
+          <p>{may("admin") ? "Logins, changes and refused requests, newest first." : why("admin")}</p>
         </div>
         {may("admin") && (
           <form className="push" onSubmit={find}>
