@@ -43,6 +43,28 @@ std::string one_line(const Field& field, const Node& node) {
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
+// `defaults` come from the parent, which may give a section other defaults than its own type has.
+Node non_default(const Schema& schema, const void* options, const void* defaults) {
+  Node map = Node::map();
+  for (const auto& field : schema.fields()) {
+    if (field.nested == nullptr) {
+      auto value = field.to_node(options);
+      if (value == field.to_node(defaults)) continue;
+      map.set(field.name, field.secret ? redacted(std::move(value)) : std::move(value));
+    } else if (field.shape == Shape::kSection) {
+      auto section =
+          non_default(field.nested(), field.section(options, 0), field.section(defaults, 0));
+      if (!section.children.empty()) map.set(field.name, std::move(section));
+    } else if (field.count(options) > 0) {
+      Node list = Node::list();
+      for (std::size_t i = 0; i < field.count(options); ++i)
+        list.add(dump_non_default(field.nested(), field.section(options, i)));
+      map.set(field.name, std::move(list));
+    }
+  }
+  return map;
+}
+
 // --- difference ---
 
 class Comparison {
@@ -319,6 +341,10 @@ Node dump(const Schema& schema, const void* options, Secrets secrets) {
     }
   }
   return map;
+}
+
+Node dump_non_default(const Schema& schema, const void* options) {
+  return non_default(schema, options, schema.make_default().get());
 }
 
 std::vector<Difference> diff(const Schema& schema, const void* before, const void* after) {

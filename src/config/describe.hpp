@@ -21,6 +21,13 @@ Node dump(const T& options, Secrets secrets = Secrets::kHidden) {
   return dump(schema_of<T>(), &options, secrets);
 }
 
+/// As dump(), without the options that have their default value. Secrets are always hidden.
+Node dump_non_default(const Schema& schema, const void* options);
+template <class T>
+Node dump_non_default(const T& options) {
+  return dump_non_default(schema_of<T>(), &options);
+}
+
 /// An option with two different values.
 struct Difference {
   std::string path;  ///< "clusters[prod].dial_timeout"; an entry is named by its identity_key where

@@ -44,6 +44,23 @@ TEST(Dump, RedactsSecretsAndRoundTrips) {
   EXPECT_THAT(diff(options, again), IsEmpty());
 }
 
+TEST(Dump, CanLeaveOutDefaults) {
+  EXPECT_THAT(dump_non_default(ExampleOptions()).children, IsEmpty());
+  auto options = with_servers({"default", "b"});
+  options.interval = 45s;
+  options.servers[1].password = Secret("s3cret");
+  options.servers[1].tls.key_file = "key";
+  const auto text = to_yaml(dump_non_default(options));
+  for (const auto* absent : {"s3cret", "default", "cert_file", "weight", "port"})
+    EXPECT_THAT(text, Not(HasSubstr(absent)));
+
+  ExampleOptions again;
+  Loader loader(again, read_file);
+  loader.apply_yaml(text, "dump");
+  options.servers[1].password = Secret("<secret>");
+  EXPECT_THAT(diff(options, again), IsEmpty()) << text;
+}
+
 TEST(Diff, MarksChangesThatNeedARestart) {
   const auto before = with_servers({"a", "b"});
   auto after = with_servers({"b", "c"});

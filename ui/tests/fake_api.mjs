@@ -1186,7 +1186,11 @@ export function serveFake(clusters, port = 0) {
       problem: null,
     }),
     "/openapi.json": () => contract,
-    "/api/v1/config": () => ({ file: "/etc/etcd-monitor/config.yaml", text: "clusters:\n  - name: prod-eu\n" }),
+    "/api/v1/config": () => ({
+      file: "/etc/etcd-monitor/config.yaml",
+      text: "clusters:\n  - name: prod-eu\n    dial_timeout: 5s\n",
+      non_default_text: "clusters:\n  - name: prod-eu\n",
+    }),
     "/api/v1/repairs": () => repairs(clusters),
     "/api/v1/maintenance": () => ({ maintenance: work.all }),
     "/api/v1/alerts/acks": () => ({ acknowledgements: [...acknowledgements.values()] }),

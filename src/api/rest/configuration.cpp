@@ -14,7 +14,8 @@ void add_configuration(HttpRouter& router, std::function<EffectiveConfiguration(
                const auto configuration = read();
                JsonWriter out;
                out.begin_object().member_or_null("file", configuration.file);
-               out.member("text", configuration.text).end_object();
+               out.member("text", configuration.text);
+               out.member("non_default_text", configuration.non_default_text).end_object();
                return answered(json_response(200, out.take()));
              });
 }

@@ -9,8 +9,9 @@
 namespace etcdmon::api {
 
 struct EffectiveConfiguration {
-  std::string file;  ///< empty: none was read
-  std::string text;  ///< YAML, without secrets
+  std::string file;              ///< empty: none was read
+  std::string text;              ///< YAML, without secrets
+  std::string non_default_text;  ///< the same without the options that have their default value
 };
 
 /// Needs the permission `admin`. `read` and what it uses outlive the router.

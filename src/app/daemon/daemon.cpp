@@ -371,7 +371,8 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                               [this] {
                                 return api::EffectiveConfiguration{
                                     invocations_->config_file,
-                                    config::to_yaml(config::dump(settings_))};
+                                    config::to_yaml(config::dump(settings_)),
+                                    config::to_yaml(config::dump_non_default(settings_))};
                               }},
       api::ApiServerOptions{
           .api = settings_.api,

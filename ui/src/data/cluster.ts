@@ -11,6 +11,7 @@ import type {
   Channels,
   ClusterStatus,
   ClusterSummary,
+  Configuration,
   CurrentMetrics,
   Events,
   Leader,
@@ -81,8 +82,7 @@ export function useRepairs(): Resource<Repairs> {
 
 export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { every: 20_000, topics: ["alert"] });
 /** The effective configuration; only for users who may read it. */
-export const useConfiguration = (allowed: boolean) =>
-  useResource<{ file: string | null; text: string }>(allowed ? "/api/v1/config" : null, {});
+export const useConfiguration = (allowed: boolean) => useResource<Configuration>(allowed ? "/api/v1/config" : null, {});
 export const useMe = () => useResource<Me>(ME, { every: 300_000 });
 
 export function useEvents(parameters: Record<string, string | number | null>) {

@@ -5,6 +5,7 @@ type Schemas = components["schemas"];
 
 export type Severity = Schemas["Severity"];
 export type ClusterSummary = Schemas["ClusterSummary"];
+export type Configuration = Schemas["Configuration"];
 export type Verdict = Schemas["Verdict"];
 export type Members = Schemas["Members"];
 export type Member = Schemas["Member"];

@@ -144,13 +144,24 @@ function Configuration() {
   const { may, why } = useRights();
   const allowed = may("admin");
   const configuration = useConfiguration(allowed);
+  const [showsDefaults, setShowsDefaults] = useState(false);
   return (
     <section className="section">
       <h2>
         Configuration <small>{configuration.data?.file}</small>
       </h2>
       {allowed ? (
-        <Block of={configuration}>{({ text }) => <pre>{text}</pre>}</Block>
+        <Block of={configuration}>
+          {({ text, non_default_text: changed = text }) => (
+            <>
+              <label>
+                <input type="checkbox" checked={showsDefaults} onChange={() => setShowsDefaults(!showsDefaults)} />
+                Also show the settings that have their default value
+              </label>
+              <pre>{showsDefaults ? text : changed}</pre>
+            </>
+          )}
+        </Block>
       ) : (
         <p className="second">{why("admin")}</p>
       )}
