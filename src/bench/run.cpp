@@ -81,6 +81,7 @@ class Run {
     ETCDMON_TRY(auto token, cluster_->log_in());
     token_.set(std::move(token));
     ETCDMON_TRY(members_, cluster_->members());
+    if (auto list = cluster_->member_list()) member_list_ = std::move(list->members);
     ETCDMON_TRY(const auto endpoints, load_endpoints());
     for (const auto& endpoint : endpoints) result_.endpoints.push_back(endpoint.url());
     ETCDMON_TRY(load_, LoadGenerator::make(spec_, type_, endpoints, &token_, hooks_.stop));
@@ -261,6 +262,19 @@ class Run {
     load_->halt();
   }
 
+  // The member that advertises the endpoint. Another address may lead to several members.
+  std::string name_at(const net::Endpoint& endpoint) const {
+    std::vector<std::string> names;
+    for (const auto& member : member_list_) {
+      const bool advertises = std::ranges::any_of(member.client_urls, [&](const std::string& url) {
+        const auto advertised = net::parse_endpoint(url);
+        return advertised && advertised->authority() == endpoint.authority();
+      });
+      if (advertises) names.push_back(member.name);
+    }
+    return names.size() == 1 ? names.front() : endpoint.url();
+  }
+
   void add_stats() {
     result_.leader_changes = monitor_->leader_changes();
     auto& client = result_.client;
@@ -278,7 +292,11 @@ class Run {
         if (std::ranges::none_of(result_.leader_changes, same))
           result_.leader_changes.push_back(change);
       }
-      for (const auto& error : connections.errors) result_.notes.push_back(error);
+      for (const auto& [endpoint, message] : connections.errors) {
+        auto note = fmt::format("a connection to {} failed: {}", name_at(endpoint), message);
+        if (std::ranges::find(result_.notes, note) == result_.notes.end())
+          result_.notes.push_back(std::move(note));
+      }
     }
     std::ranges::sort(result_.leader_changes, {}, &LeaderChange::at);
     add_client_notes();
@@ -350,7 +368,8 @@ class Run {
   const WorkloadType& type_;
   std::unique_ptr<ClusterClient> cluster_;
   SharedToken token_;
-  std::vector<MemberStatus> members_;  // before the run
+  std::vector<MemberStatus> members_;            // before the run
+  std::vector<model::MemberEntry> member_list_;  // empty: it could not be read
   std::unique_ptr<LoadGenerator> load_;
   std::optional<RunMonitor> monitor_;
   std::optional<GrowthSampler> growth_;

@@ -337,7 +337,8 @@ TEST(BenchContinues, WhenAFollowerFails) {
   EXPECT_LE(result.failed, asked.load.clients);
   for (const auto& [code, error] : result.errors)
     EXPECT_EQ(code, ErrorCode::kUnavailable) << error.example;
-  EXPECT_THAT(result.notes, Contains(HasSubstr(cluster.endpoint(follower))));
+  EXPECT_THAT(result.notes,
+              Contains(HasSubstr("a connection to " + cluster.member(follower).name + " failed")));
 }
 
 TEST(BenchContinues, WhenTheLeaderChanges) {

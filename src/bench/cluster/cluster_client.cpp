@@ -160,6 +160,12 @@ bool ClusterClient::any_responds(Milliseconds timeout) {
   return false;
 }
 
+Result<etcd::MemberListReply> ClusterClient::member_list() {
+  return call([this](etcd::EndpointConnection& connection) {
+    return connection.client().member_list(etcd::Consistency::kSerializable, deadline());
+  });
+}
+
 Result<etcd::RangeReply> ClusterClient::range(const etcd::RangeRequest& request) {
   return call([&](etcd::EndpointConnection& connection) {
     return connection.client().range(request, deadline());

@@ -43,6 +43,7 @@ class ClusterClient {
   Result<std::vector<MemberStatus>> members(Milliseconds timeout);
   Result<std::vector<MemberStatus>> members() { return members(timeout_); }
   bool any_responds(Milliseconds timeout);
+  Result<etcd::MemberListReply> member_list();
 
   Result<etcd::RangeReply> range(const etcd::RangeRequest& request);
   /// See etcd::Client::put_if().

@@ -312,11 +312,11 @@ void ConnectionPool::check_open(std::uint32_t index) {
 }
 
 void ConnectionPool::add_error(const PooledConnection& connection, const Error& why) {
-  const auto error = with_context(why, options_.endpoints[connection.endpoint].url());
-  if (!first_error_) first_error_ = error;
+  const ConnectionError error{options_.endpoints[connection.endpoint], why.message};
+  if (!first_error_) first_error_ = with_context(why, error.endpoint.url());
   if (stats_.errors.size() < kMaxErrors &&
-      std::ranges::find(stats_.errors, error.message) == stats_.errors.end()) {
-    stats_.errors.push_back(error.message);
+      std::ranges::find(stats_.errors, error) == stats_.errors.end()) {
+    stats_.errors.push_back(error);
   }
 }
 

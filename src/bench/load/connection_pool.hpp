@@ -45,12 +45,19 @@ struct PooledConnection {
   }
 };
 
+struct ConnectionError {
+  net::Endpoint endpoint;
+  std::string message;
+
+  bool operator==(const ConnectionError&) const = default;
+};
+
 struct ConnectionStats {
   std::uint64_t reconnects = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t bytes_received = 0;
   TransportCounts transport;
-  std::vector<std::string> errors;  ///< the first few different ones
+  std::vector<ConnectionError> errors;  ///< the first few different ones
 };
 
 class ConnectionEvents {

@@ -1,5 +1,15 @@
 import { expect, test } from "vitest";
-import { bandOf, baselineOf, countsOf, headlineOf, latencyCurve, placeOf, type Result, type Run } from "./benchmark";
+import {
+  bandOf,
+  baselineOf,
+  countsOf,
+  headlineOf,
+  latencyCurve,
+  placeOf,
+  type Result,
+  type Run,
+  targetsOf,
+} from "./benchmark";
 
 const result = {
   throughput: 326.4,
@@ -75,3 +85,17 @@ test.each([
 ])("headline %#", (given, text) => {
   expect(headlineOf(given).join(" ")).toBe(text);
 });
+
+test.each([
+  [{}, false, "missed", ["write rate", "P99"]],
+  [{ rate: "100" }, false, "not judged", ["P99"]],
+  [{ rate: "100" }, true, "not judged", ["P99"]],
+  [{ rate: "30000" }, true, "missed", ["write rate", "P99"]],
+])(
+  "the targets of a run with %j, if the rate's target is enforced (%s) and %s",
+  (settings, enforced, outcome, names) => {
+    const targets = [{ name: "write rate", enforced, outcome }, { name: "P99" }];
+    const shown = targetsOf(run({ settings, result: { targets } as Result }));
+    expect(shown.map(({ name }) => name)).toEqual(names);
+  },
+);

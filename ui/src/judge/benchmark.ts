@@ -18,7 +18,7 @@ export interface Result {
   latency: Latency;
   operations: { name: string; counted: boolean; histogram_ms: [number, number][] }[];
   seconds: { at: number; length: number; successful: number; p99_ms: number | null }[];
-  targets: { name: string; target: string; measured: string; outcome: string }[];
+  targets: { name: string; target: string; measured: string; outcome: string; why?: string; enforced?: boolean }[];
   notes: string[];
   /** Of the program that created the load; missing in old results. */
   client?: { dropped?: number };
@@ -93,6 +93,14 @@ export function countsOf({ successful, failed, client }: Result): string {
   const total = successful + failed + dropped;
   const parts = [`${successful} succeeded`, `${failed} failed`, ...(dropped > 0 ? [`${dropped} were dropped`] : [])];
   return `Of ${total} operations, ${list(parts)}.`;
+}
+
+/** At a fixed rate, the throughput is the user's choice. A target for it is shown only if the user set one that applies. */
+export function targetsOf({ result, settings }: Run): Result["targets"] {
+  const isFixedRate = Number(settings.rate) > 0;
+  return (result?.targets ?? []).filter(
+    ({ name, enforced, outcome }) => !isFixedRate || name === "P99" || (enforced && outcome !== "not judged"),
+  );
 }
 
 export const PERCENTILES = [0.5, 0.9, 0.99, 0.999, 0.9999];

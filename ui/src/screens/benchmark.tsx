@@ -9,7 +9,7 @@ import { change, query } from "../data/client";
 import { MINUTE, resources, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
-import { baselineOf, countsOf, headlineOf, type Result, type Run, toneOf } from "../judge/benchmark";
+import { baselineOf, countsOf, headlineOf, type Run, targetsOf, toneOf } from "../judge/benchmark";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { age, digits, percent, UNKNOWN } from "../text/units";
@@ -46,32 +46,27 @@ function Running({ run }: { run: Run }) {
   );
 }
 
-function Targets({ result }: { result: Result }) {
-  if (result.targets.length === 0) return null;
+function Targets({ run }: { run: Run }) {
+  const targets = targetsOf(run);
+  if (targets.length === 0) return null;
   return (
-    <table className="section compared">
-      <thead>
-        <tr>
-          <th>Target</th>
-          <th className="num">Goal</th>
-          <th className="num">Measured</th>
-          <th />
-        </tr>
-      </thead>
-      <tbody>
-        {result.targets.map((target) => (
-          <tr key={target.name}>
-            <td>{target.name}</td>
-            <td className="num">{target.target}</td>
-            <td className="num wrap">{target.measured}</td>
-            <td>
-              <Sign tone={target.outcome === "met" ? "ok" : target.outcome === "missed" ? "warn" : "unknown"} />
-              {target.outcome}
-            </td>
-          </tr>
+    <>
+      <h2 className={run.comparison ? "section" : undefined}>Targets</h2>
+      <ul className="lines">
+        {targets.map(({ name, measured, target, outcome, why }) => (
+          <li key={name}>
+            <div>
+              <Sign tone={outcome === "met" ? "ok" : outcome === "missed" ? "warn" : "unknown"} />
+              <b>{name}:</b> {measured}
+              <p className="second">
+                Target: {target}. {sentence(why)}
+              </p>
+            </div>
+            <span>{outcome}</span>
+          </li>
         ))}
-      </tbody>
-    </table>
+      </ul>
+    </>
   );
 }
 
@@ -96,7 +91,9 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
   const baseline = useMemo(() => baselineOf(run, earlier).flatMap((each) => each.result ?? []), [run, earlier]);
   const [title, rest] = headlineOf(run);
   const { result } = run;
-  const settings = Object.entries(run.settings).map(([name, value]) => `${name} ${value}`);
+  const settings = Object.entries(run.settings)
+    .filter(([name]) => !name.endsWith("prefix"))
+    .map(([name, value]) => `${name.replaceAll("_", " ")} ${value}`);
   const how = [`${run.type ?? "mixed"} on ${run.cluster}`, ...settings].join(", ");
   return (
     <>
@@ -132,13 +129,13 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
         </section>
         <section>
           <Compared run={run} against={against} />
-          {result && <Targets result={result} />}
+          <Targets run={run} />
           {result?.notes.map((note) => (
             <p key={note} className="note">
               {sentence(note)}
             </p>
           ))}
-          <h2 className="section">Earlier runs</h2>
+          <h2 className="section">Recent runs</h2>
           <EarlierRuns cluster={cluster} runs={runs} />
         </section>
       </div>
