@@ -1,7 +1,11 @@
-// A command to copy. It wraps and never scrolls.
+// A command to copy. It wraps at spaces, and scrolls only if a single word is wider than its box.
 import { type RefObject, useContext, useRef, useState } from "react";
 import { forCluster } from "../text/commands";
 import { ShownCluster } from "./shown_cluster";
+import { Words } from "./words";
+
+// A longer word may not fit on a phone, and the keyboard must be able to scroll to its end.
+const LONG_WORD = /\S{36}/;
 
 async function copy(element: HTMLElement): Promise<boolean> {
   try {
@@ -31,10 +35,13 @@ function CopyButton({ of, shortcut }: { of: RefObject<HTMLElement>; shortcut?: s
 /** `comment` is shown and not copied, since an interactive zsh would take it for arguments. */
 export function Command({ text, comment }: { text: string; comment?: string | undefined }) {
   const command = useRef<HTMLElement>(null);
+  const shown = forCluster(text, useContext(ShownCluster));
   return (
     <div className="command">
-      <code>
-        <span ref={command}>{forCluster(text, useContext(ShownCluster))}</span>
+      <code tabIndex={LONG_WORD.test(shown) ? 0 : undefined}>
+        <span ref={command}>
+          <Words text={shown} />
+        </span>
         {comment && <small className="muted">{comment}</small>}
       </code>
       <CopyButton of={command} shortcut="c" />
@@ -47,7 +54,9 @@ export function InlineCommand({ text }: { text: string }) {
   const command = useRef<HTMLElement>(null);
   return (
     <span className="inline-command">
-      <code ref={command}>{text}</code>
+      <code ref={command}>
+        <Words text={text} />
+      </code>
       <CopyButton of={command} />
     </span>
   );

@@ -6,6 +6,7 @@ import { anchorsOf, destinationOf, sessionOf, type Token, unescaped } from "../t
 import { Command, InlineCommand } from "./command";
 import { Link } from "./link";
 import { ShownCluster } from "./shown_cluster";
+import { Words } from "./words";
 
 interface Props {
   /** Below docs/. */
@@ -37,7 +38,7 @@ function InlineCode({ text }: { text: string }) {
   return isCommand ? (
     <InlineCommand text={shown} />
   ) : (
-    <code className={/^-\S+$/.test(shown) ? "word" : undefined}>{shown}</code>
+    <code>{shown.includes("-") ? <Words text={shown} /> : shown}</code>
   );
 }
 

@@ -2,17 +2,18 @@
 import { Fragment, useContext } from "react";
 import { forCluster } from "../text/commands";
 import { ShownCluster } from "./shown_cluster";
+import { Words } from "./words";
 
 export function proseParts(text: string | null | undefined, cluster: string | null) {
-  return (text ?? "")
-    .split(/`([^`]+)`/)
-    .map((part, index) =>
-      index % 2 === 1 ? (
-        <code key={`${index}`}>{forCluster(part, cluster)}</code>
-      ) : (
-        <Fragment key={`${index}`}>{part}</Fragment>
-      ),
-    );
+  return (text ?? "").split(/`([^`]+)`/).map((part, index) =>
+    index % 2 === 1 ? (
+      <code key={`${index}`}>
+        <Words text={forCluster(part, cluster)} />
+      </code>
+    ) : (
+      <Fragment key={`${index}`}>{part}</Fragment>
+    ),
+  );
 }
 
 /** `cluster`: for rows of a list that has several clusters. */

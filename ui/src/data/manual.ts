@@ -1,8 +1,10 @@
-// The pages of the manual, and what the reader may know about the cluster that a runbook is for.
+// The pages of the manual, its contents, and what the reader may know about the cluster that a runbook is for.
 import { useEffect, useMemo, useState } from "react";
 import { manualPath, type Subject } from "../address";
 import type { Target } from "../text/commands";
+import { BOOKS, type Chapter, chaptersOf, readmeOf } from "../text/contents";
 import { type Token, tokensOf } from "../text/markdown";
+import { type Section, sectionsOf } from "../text/search";
 import { query, read, send } from "./client";
 import { useMe, useMembers, useStatus } from "./cluster";
 import type { Resource } from "./resources";
@@ -20,22 +22,64 @@ async function load(file: string, subject: Subject): Promise<string> {
   return textAt(query(path, { ...subject })).catch(() => textAt(query(path, { generic: "" })));
 }
 
-/** `file` is below docs/. It never returns the text for an earlier file or subject. */
-export function useManualPage(file: string, { cluster, member }: Subject): Resource<Token[]> {
-  const key = JSON.stringify([file, cluster, member]);
-  const [page, setPage] = useState<Resource<Token[]> & { key: string }>();
+/** The result of `request`, which runs again when `key` changes. It never returns the result for an earlier key. */
+function useLoaded<T>(key: string, request: () => Promise<T>): Resource<T> {
+  const [result, setResult] = useState<Resource<T> & { key: string }>();
   useEffect(() => {
     let isShown = true;
-    load(file, { cluster, member }).then(
-      (text) => isShown && setPage({ key, data: tokensOf(text), problem: undefined }),
-      (problem: Error) => isShown && setPage({ key, data: undefined, problem }),
+    request().then(
+      (data) => isShown && setResult({ key, data, problem: undefined }),
+      (problem: Error) => isShown && setResult({ key, data: undefined, problem }),
     );
     return () => {
       isShown = false;
     };
   }, [key]);
-  return page?.key === key ? page : { data: undefined, problem: undefined };
+  return result?.key === key ? result : { data: undefined, problem: undefined };
 }
+
+/** `file` is below docs/. */
+export const useManualPage = (file: string, { cluster, member }: Subject): Resource<Token[]> =>
+  useLoaded(JSON.stringify([file, cluster, member]), () => load(file, { cluster, member }).then(tokensOf));
+
+/** A page as it is for every cluster, which needs neither a login nor the active monitor. */
+const genericPage = (file: string) => textAt(query(manualPath(file), { generic: "" })).then(tokensOf);
+
+/** Keeps what `make` returns until the page is reloaded, unless it fails. */
+function kept<T>(make: (name: string) => Promise<T>): (name: string) => Promise<T> {
+  const results = new Map<string, Promise<T>>();
+  return (name) => {
+    const result = results.get(name) ?? make(name);
+    results.set(name, result);
+    result.catch(() => results.delete(name));
+    return result;
+  };
+}
+
+const chaptersIn = kept(async (folder) => chaptersOf(folder, await genericPage(readmeOf(folder))));
+const sectionsIn = kept(async (file) => sectionsOf(file, await genericPage(file)));
+
+export const useChapters = (folder: string): Resource<Chapter[]> => useLoaded(folder, () => chaptersIn(folder));
+
+// A browser has six connections for a host, and the timeout of a request also runs while it waits for one.
+const PARALLEL = 5;
+
+async function allSections(): Promise<Section[]> {
+  const files: string[] = [];
+  for (const { folder } of BOOKS) {
+    const pages = (await chaptersIn(folder)).flatMap((chapter) => chapter.pages);
+    files.push(readmeOf(folder), ...pages.map(({ file }) => file));
+  }
+  const waiting = files.values();
+  const work = async () => {
+    for (const file of waiting) await sectionsIn(file);
+  };
+  await Promise.all(Array.from({ length: PARALLEL }, work));
+  return (await Promise.all(files.map(sectionsIn))).flat();
+}
+
+/** The text of the three books. The first search requests their pages, so no other page pays for it. */
+export const useSections = (): Resource<Section[]> => useLoaded("", allSections);
 
 /** The names of the clusters that the reader may read. */
 export const useReadableClusters = (): string[] => useMe().data?.clusters.map((each) => each.name) ?? [];

@@ -1,7 +1,8 @@
-// A page of the manual: the guide, a runbook or the reference.
-import { useEffect } from "react";
+// A page of the manual, or the results of a search, beside the table of contents.
+import { useEffect, useState } from "react";
 import { GUIDE, manualAddress, type Subject, setParameters, type View } from "../address";
 import { Loading, Unreadable } from "../components/block";
+import { Fold } from "../components/fold";
 import { Link } from "../components/link";
 import { Markdown } from "../components/markdown";
 import { usePageTitle } from "../components/title";
@@ -11,29 +12,8 @@ import { loginAddress } from "../data/page";
 import { byName, nameOf } from "../judge/member";
 import { type Target, urlOf } from "../text/commands";
 import { plainText } from "../text/markdown";
-
-const BOOKS = [
-  { folder: "guide", text: "Guide" },
-  { folder: "runbooks", text: "Runbooks" },
-  { folder: "reference", text: "Reference" },
-];
-
-function Books({ file, subject }: { file: string; subject: Subject }) {
-  return (
-    <nav className="pick" aria-label="Manual">
-      {BOOKS.map(({ folder, text }) => (
-        <Link
-          key={folder}
-          className="button"
-          href={manualAddress(`${folder}/README.md`, subject)}
-          aria-current={file.startsWith(`${folder}/`) ? "true" : undefined}
-        >
-          {text}
-        </Link>
-      ))}
-    </nav>
-  );
-}
+import { Contents } from "./manual/contents";
+import { Results } from "./manual/results";
 
 /** For the ids and URLs that a step leaves to the reader. */
 function MemberList({ target }: { target: Target }) {
@@ -111,6 +91,23 @@ function Failure({ problem }: { problem: Error }) {
   );
 }
 
+const MAX_QUERY = 200;
+
+/** The address holds the query, so that Back leads from a result to the list. */
+function SearchField({ typed }: { typed: string }) {
+  return (
+    <input
+      type="search"
+      aria-label="Search the manual"
+      placeholder="Search the manual"
+      data-key="/"
+      maxLength={MAX_QUERY}
+      value={typed}
+      onChange={(event) => setParameters({ q: event.target.value || null }, typed !== "")}
+    />
+  );
+}
+
 /** `isPublic`: the monitor requires a login, and the reader has none. */
 export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean }) {
   const file = view.id ?? GUIDE;
@@ -123,6 +120,9 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
   const { target, isLoading } = useTarget(isRunbook ? subject : {});
   const { data, problem } = useManualPage(file, subject);
   const tokens = isLoading ? undefined : data;
+  const typed = view.parameters.get("q")?.slice(0, MAX_QUERY) ?? "";
+  const query = typed.trim();
+  const [showsContents, setShowsContents] = useState(false);
   const title = tokens?.find((token) => token.type === "heading");
   usePageTitle(`${title ? plainText([title]) : "Manual"} · etcd-monitor`);
   // The browser looks for the fragment before the page is drawn.
@@ -131,16 +131,28 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
   }, [tokens, view]);
   return (
     <div className="manual">
-      <Books file={file} subject={subject} />
-      {isRunbook && isPublic && (
-        <p className="subject">
-          <a href={loginAddress()}>Log in</a> to get the endpoints and members of your cluster in these commands.
-        </p>
+      <aside className={showsContents ? "open" : undefined}>
+        <SearchField typed={typed} />
+        <Fold open={showsContents} onToggle={() => setShowsContents(!showsContents)}>
+          Contents
+        </Fold>
+        <Contents {...{ file, tokens, subject }} />
+      </aside>
+      {query ? (
+        <Results query={query} subject={subject} />
+      ) : (
+        <div>
+          {isRunbook && isPublic && (
+            <p className="subject">
+              <a href={loginAddress()}>Log in</a> to get the endpoints and members of your cluster in these commands.
+            </p>
+          )}
+          {isRunbook && only !== undefined && <SubjectChoice subject={subject} target={target} />}
+          {problem && <Failure problem={problem} />}
+          {!problem && !tokens && <Loading rows={6} />}
+          {tokens && <Markdown file={file} tokens={tokens} subject={subject} target={target} />}
+        </div>
       )}
-      {isRunbook && only !== undefined && <SubjectChoice subject={subject} target={target} />}
-      {problem && <Failure problem={problem} />}
-      {!problem && !tokens && <Loading rows={6} />}
-      {tokens && <Markdown file={file} tokens={tokens} subject={subject} target={target} />}
     </div>
   );
 }
