@@ -4,7 +4,7 @@ import type { Backups, ChangeLog } from "../src/data/types";
 import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
 
 const open = fakePages();
-const PAGE = "/ui/c/prod-eu/backups";
+const PAGE = "/ui/c/prod-eu/backups?restore=";
 const PATH = "/api/v1/backups";
 
 test("the commands have the chosen time and key, and a time in a gap is flagged", async () => {

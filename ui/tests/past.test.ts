@@ -70,7 +70,7 @@ test("the Keys page names the most written prefix, and counts the keys on reques
 test("the commands of the Backups page get an overwritten key back", async () => {
   const isCovered = async () => (await backups()).changes.covered.some(({ until }) => Date.parse(until) > before);
   await waitFor(isCovered, "the changes are stored", 90);
-  const { page, errors } = await openTab(browser, `${url}/backups`, { timezoneId: "Asia/Tokyo" });
+  const { page, errors } = await openTab(browser, `${url}/backups?restore=`, { timezoneId: "Asia/Tokyo" });
   const form = page.getByRole("region", { name: "Point-in-time recovery" });
   const inTokyo = new Date(before + 9 * 3_600_000).toISOString();
   await form.getByLabel("Time").fill(inTokyo.replace(/(:00)?\.000Z$/, ""));

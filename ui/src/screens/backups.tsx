@@ -1,5 +1,6 @@
 // Backups of a cluster: what a restore would lose, how long it takes, and which backups were tried.
 import { useEffect, useState } from "react";
+import { setParameters, useView } from "../address";
 import { Block, Unreadable } from "../components/block";
 import { Command } from "../components/command";
 import { EventList } from "../components/event_list";
@@ -18,6 +19,7 @@ import { proofOf, restoreTitle, TONES, verificationText } from "../judge/backup"
 import { since } from "../text/time";
 import { duration, integer, size } from "../text/units";
 import { ChangeLogSection } from "./backups/change_log";
+import { Restore } from "./backups/restore";
 
 const PATH = "/api/v1/backups";
 
@@ -50,6 +52,43 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
         {backup.for_change_log && <div className="second">for the change log</div>}
       </td>
     </tr>
+  );
+}
+
+const FIRST_BACKUPS = 5;
+
+function BackupTable({ backups, now }: { backups: readonly BackupRecord[]; now: number }) {
+  const [showsAll, setShowsAll] = useState(false);
+  const hasFailed = ({ verification }: BackupRecord) =>
+    [verification.state, verification.changes?.state].includes("failed");
+  const shown = backups.filter((backup, index) => showsAll || index < FIRST_BACKUPS || hasFailed(backup));
+  return (
+    <section className="section">
+      <table className="backups">
+        <thead>
+          <tr>
+            <th>Taken</th>
+            <th>Verification</th>
+            <th className="num">Test restore</th>
+            <th className="num">Size</th>
+            <th className="num">Keys</th>
+            <th className="num">Revision</th>
+            <th>Member</th>
+            <th>File</th>
+          </tr>
+        </thead>
+        <tbody>
+          {shown.map((backup) => (
+            <Row key={backup.name} backup={backup} now={now} />
+          ))}
+        </tbody>
+      </table>
+      {shown.length < backups.length && (
+        <button type="button" onClick={() => setShowsAll(true)}>
+          Show all {backups.length} backups
+        </button>
+      )}
+    </section>
   );
 }
 
@@ -96,19 +135,6 @@ function BackUpNow({ page: { cluster, location, activity } }: { page: Backups })
       onConfirm={start}
       className="first"
     />
-  );
-}
-
-function Restore({ command, hasChanges }: { command: string; hasChanges: boolean }) {
-  return (
-    <section className="section half">
-      <h2>Restore a backup</h2>
-      <p className="second">
-        Run this on the monitor’s host. It plans the restore, and does not change the cluster.
-        {hasChanges && " To keep the writes after the backup, use point-in-time recovery instead."}
-      </p>
-      <Command text={command} />
-    </section>
   );
 }
 
@@ -164,6 +190,7 @@ function DeletionEvents({ cluster, now }: { cluster: string; now: number }) {
 export function BackupsScreen({ cluster }: { cluster: string }) {
   const now = useNow(MINUTE);
   const answer = useResource<Backups>(query(PATH, { cluster }), { every: 10_000, topics: ["event"] });
+  const isRestoring = useView().parameters.has("restore");
   const { known, may } = useRights();
   const RecentDeletions = may("keys", cluster) ? DeletionList : DeletionEvents;
   usePageTitle(`Backups · ${cluster}`);
@@ -187,38 +214,23 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
                 )}
               </div>
               <div className="push">
+                {page.restore_command && (
+                  <button
+                    type="button"
+                    aria-pressed={isRestoring}
+                    onClick={() => setParameters({ restore: isRestoring ? null : "" }, true)}
+                  >
+                    Restore
+                  </button>
+                )}
                 <BackUpNow page={page} />
               </div>
             </div>
+            {isRestoring && page.restore_command && <Restore page={page} />}
+            {page.backups.length > 0 && <BackupTable backups={page.backups} now={now} />}
             {known && <RecentDeletions cluster={cluster} now={now} />}
-            {page.restore_command && (
-              <Restore command={page.restore_command} hasChanges={page.changes?.covered.length > 0} />
-            )}
             {/* Monitors up to 0.5.0 do not send `changes`. */}
-            {page.location && page.changes && (
-              <ChangeLogSection log={page.changes} commands={page.point_in_time_commands} />
-            )}
-            {page.backups.length > 0 && (
-              <table className="section backups">
-                <thead>
-                  <tr>
-                    <th>Taken</th>
-                    <th>Verification</th>
-                    <th className="num">Test restore</th>
-                    <th className="num">Size</th>
-                    <th className="num">Keys</th>
-                    <th className="num">Revision</th>
-                    <th>Member</th>
-                    <th>File</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {page.backups.map((backup) => (
-                    <Row key={backup.name} backup={backup} now={now} />
-                  ))}
-                </tbody>
-              </table>
-            )}
+            {page.location && page.changes && <ChangeLogSection log={page.changes} />}
           </>
         );
       }}

@@ -5,12 +5,11 @@ import { HeatStrip } from "../../charts/heat_strip";
 import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { useNow } from "../../data/page";
-import type { Backups, ChangeLog } from "../../data/types";
+import type { ChangeLog } from "../../data/types";
 import { type Period, periodsOf, rangeOf, STATES } from "../../judge/change_log";
 import { sentence } from "../../text/sentence";
 import { moment, utc } from "../../text/time";
 import { age, count, exact, size, UNKNOWN } from "../../text/units";
-import { PointInTime } from "./point_in_time";
 
 const FIRST_PERIODS = 5;
 const COVERED_SHADE = 8;
@@ -91,31 +90,28 @@ function Periods({ periods, now }: { periods: readonly Period[]; now: number }) 
   );
 }
 
-export function ChangeLogSection({ log, commands }: { log: ChangeLog; commands: Backups["point_in_time_commands"] }) {
+export function ChangeLogSection({ log }: { log: ChangeLog }) {
   const now = useNow(10_000);
   const periods = useMemo(() => periodsOf(log, now), [log, now]);
   const isOff = log.state === "off";
   const why = log.why ? `: ${log.why}` : "";
   return (
-    <>
-      <section className="section half" aria-label="Change log">
-        <h2>
-          Change log <small>every write between the backups</small>
-        </h2>
-        {!isOff && <Facts log={log} />}
-        {(isOff || log.why) && (
-          <p className={log.state === "stalled" ? "page-note warn" : "page-note second"}>
-            <Prose text={sentence(isOff ? `The change log is off${why}` : log.why)} />
-          </p>
-        )}
-        {!isOff && log.needed_bytes && <Shortfall log={log} neededBytes={log.needed_bytes} />}
-        {periods.length > 0 ? (
-          <Periods periods={periods} now={now} />
-        ) : (
-          !isOff && <p className="page-note second">The change log does not cover any time yet.</p>
-        )}
-      </section>
-      {commands && log.covered.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
-    </>
+    <section className="section half" aria-label="Change log">
+      <h2>
+        Change log <small>every write between the backups</small>
+      </h2>
+      {!isOff && <Facts log={log} />}
+      {(isOff || log.why) && (
+        <p className={log.state === "stalled" ? "page-note warn" : "page-note second"}>
+          <Prose text={sentence(isOff ? `The change log is off${why}` : log.why)} />
+        </p>
+      )}
+      {!isOff && log.needed_bytes && <Shortfall log={log} neededBytes={log.needed_bytes} />}
+      {periods.length > 0 ? (
+        <Periods periods={periods} now={now} />
+      ) : (
+        !isOff && <p className="page-note second">The change log does not cover any time yet.</p>
+      )}
+    </section>
   );
 }

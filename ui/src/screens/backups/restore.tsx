@@ -1,15 +1,16 @@
-// The commands that get a key, a prefix or the cluster back as it was at a time.
-import { useState } from "react";
+// The commands that restore the cluster, or get a key or a prefix back as it was at a time.
+import { useMemo, useState } from "react";
 import { Command } from "../../components/command";
 import { Sign } from "../../components/sign";
+import { useNow } from "../../data/page";
 import type { Backups } from "../../data/types";
-import { doubtAbout, latestTime, type Period, withValues } from "../../judge/change_log";
+import { doubtAbout, latestTime, type Period, periodsOf, withValues } from "../../judge/change_log";
 import { fieldText, fieldTime, zone } from "../../text/time";
 
 const PURPOSES = {
   get: "Read the key as it was (read-only):",
   revert: "Undo the changes to this key or prefix since then. The command shows its plan before it writes:",
-  restore: "Plan a restore of the whole cluster to that time. The command does not change the cluster:",
+  restore: "Plan a restore of the whole cluster to that time (read-only):",
 };
 
 interface Props {
@@ -18,7 +19,7 @@ interface Props {
   now: number;
 }
 
-export function PointInTime({ commands, periods, now }: Props) {
+function PointInTime({ commands, periods, now }: Props) {
   // There is no default: the latest time may be after the accident.
   const [field, setField] = useState("");
   const latest = latestTime(periods);
@@ -26,10 +27,8 @@ export function PointInTime({ commands, periods, now }: Props) {
   const time = fieldTime(field);
   const doubt = Number.isNaN(time) ? null : doubtAbout(time, periods);
   return (
-    <section className="section half" aria-label="Point-in-time recovery">
-      <h2>
-        Point-in-time recovery <small>run these commands on the monitor’s host</small>
-      </h2>
+    <section className="section" aria-label="Point-in-time recovery">
+      <h2>Point-in-time recovery</h2>
       <div className="point-in-time">
         <label>
           Time ({zone(Number.isNaN(time) ? now : time)})
@@ -53,6 +52,25 @@ export function PointInTime({ commands, periods, now }: Props) {
           <Command text={withValues(commands[name], key, time)} />
         </div>
       ))}
+    </section>
+  );
+}
+
+export function Restore({ page }: { page: Backups }) {
+  const now = useNow(10_000);
+  const { changes, restore_command: command, point_in_time_commands: commands } = page;
+  // Monitors up to 0.5.0 do not send `changes`.
+  const periods = useMemo(() => (changes?.covered.length > 0 ? periodsOf(changes, now) : []), [changes, now]);
+  return (
+    <section className="restore" aria-label="Restore">
+      <div className="half">
+        <h2>
+          Restore <small>run these commands on the monitor’s host</small>
+        </h2>
+        <p className="second">Plan a restore of the whole cluster to the latest state that is stored (read-only):</p>
+        {command && <Command text={command} />}
+        {commands && periods.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
+      </div>
     </section>
   );
 }
