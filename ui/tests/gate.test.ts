@@ -18,7 +18,7 @@ const SCREENS = [
   ["overview", "/ui/c/prod-eu", "Healthy. Tolerates the loss of 1 member."],
   ["member", "/ui/c/prod-eu/members/infra1", "Linearizable read"],
   ["metrics", "/ui/c/prod-eu/metrics", "latest values"],
-  ["incidents", "/ui/c/prod-eu/incidents", "No incidents."],
+  ["incidents", "/ui/c/prod-eu/incidents?state=affected", "No matching incidents."],
   ["alerts", "/ui/c/prod-eu/alerts", "No alerts sent to webhook yet."],
   ["rules", "/ui/c/prod-eu/alerts?tab=rules", "QuorumLost"],
   ["channels", "/ui/c/prod-eu/alerts?tab=channels", "Send a test"],
@@ -76,6 +76,12 @@ test("no screen has a fault, and a dead member is seen within 3 s", async () => 
     expect(await accessibilityFaults(page), name).toEqual([]);
     expect(errors(), name).toEqual([]);
   }
+
+  const paths = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  expect(
+    paths.filter((path) => path.includes("/docs/")),
+    "only the manual requests its pages",
+  ).toEqual([]);
 
   await page.getByRole("link", { name: "Overview" }).click();
   await page.getByRole("heading", { name: "Healthy." }).waitFor();

@@ -19,9 +19,9 @@ export const useIncident = (id: string | null): Resource<IncidentStory> =>
 export const useIncidentSummary = (id: string | null): Resource<IncidentStory> =>
   useResource<IncidentStory>(pathOf(id), SUMMARY);
 
-/** Without those for information. While a new search is under way, the answer to the last one stays. */
+/** While a new search is under way, the answer to the last one stays. */
 export function useIncidents(parameters: Record<string, string | number | null>): Resource<Incidents> {
-  const answer = useResource<Incidents>(query("/api/v1/incidents", { severity: "warning", ...parameters }), LIST);
+  const answer = useResource<Incidents>(query("/api/v1/incidents", parameters), LIST);
   const last = useRef<Incidents>();
   if (answer.data) last.current = answer.data;
   return answer.data || answer.problem ? answer : { data: last.current, problem: undefined };

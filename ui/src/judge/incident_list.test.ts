@@ -13,6 +13,7 @@ const incident = (cluster: string, tone: Headline["tone"], started: string, unav
 
 test("the worst is first, then the oldest, then the name", () => {
   const rows = [
+    { ...incident("info", "warning", "2026-11-01"), severity: "info" as const },
     incident("c10", "warning", "2026-12-02"),
     incident("c9", "warning", "2026-12-02"),
     incident("old", "warning", "2026-12-01"),
@@ -20,7 +21,7 @@ test("the worst is first, then the oldest, then the name", () => {
     incident("slow", "critical", "2026-12-03"),
     incident("down", "critical", "2026-12-04", 60),
   ];
-  expect(rows.sort(byUrgency).map((row) => row.cluster)).toEqual(["down", "slow", "gone", "old", "c9", "c10"]);
+  expect(rows.sort(byUrgency).map((row) => row.cluster)).toEqual(["down", "slow", "gone", "old", "c9", "c10", "info"]);
 });
 
 test("ended incidents are grouped by month", () => {

@@ -3,9 +3,12 @@ import type { Incident } from "../data/types";
 import { parse } from "../text/time";
 import { byTone } from "./severity";
 
-/** The worst first, then those that stop writes, then the oldest. */
+const isInformational = ({ severity }: Incident) => Number(severity === "info");
+
+/** The worst first, then those that stop writes, then the oldest. Informational ones come last. */
 export function byUrgency(a: Incident, b: Incident): number {
   return (
+    isInformational(a) - isInformational(b) ||
     byTone(a, b) ||
     Number(Boolean(b.unavailable_seconds)) - Number(Boolean(a.unavailable_seconds)) ||
     a.started_at.localeCompare(b.started_at) ||

@@ -34,7 +34,7 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
   const { headline, acknowledgement, began_at: began, ended_at: ended, unavailable_seconds: without } = incident;
   const { text, impact, inUtc } = wordsOf(headline, now);
   const lasted = incident.resolved_after_seconds;
-  const tone = ended === null ? toneOf(headline.tone) : toneOf(incident.severity);
+  const tone = toneOf(ended === null && incident.severity !== "info" ? headline.tone : incident.severity);
   return (
     <tr>
       <td>
@@ -135,8 +135,8 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
     q: words || null,
     limit,
   });
-  const open = answer.data?.incidents.filter((each) => each.ended_at === null).length;
-  const title = open === undefined || answer.problem ? "Incidents" : count(open, "open incident");
+  const open = answer.data?.incidents.filter((each) => each.ended_at === null && each.severity !== "info").length;
+  const title = !open || answer.problem ? "Incidents" : count(open, "open incident");
   usePageTitle(cluster ? `${title} · ${cluster}` : title);
   return (
     <>

@@ -32,7 +32,13 @@ export const openAt = (incidents: readonly Incident[], at: number): Incident[] =
 
 function Incidents({ cluster, at, now }: { cluster: string; at: number; now: number }) {
   const time = new Date(at).toISOString();
-  const answer = useIncidents({ cluster, from: time, to: new Date(at + 1).toISOString(), limit: 50 });
+  const answer = useIncidents({
+    cluster,
+    severity: "warning",
+    from: time,
+    to: new Date(at + 1).toISOString(),
+    limit: 50,
+  });
   return (
     <Block of={answer} name="The incidents">
       {({ incidents }) => {

@@ -37,7 +37,7 @@ const idOfAlert = (alert: Alert) => alert.id;
 
 export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
   const withInfo = useView().parameters.has("info");
-  const known = useIncidents({ cluster, state: "open" }).data?.incidents ?? NO_INCIDENTS;
+  const known = useIncidents({ cluster, state: "open", severity: "warning" }).data?.incidents ?? NO_INCIDENTS;
   const shown = useMemo(() => alerts.filter((alert) => withInfo || alert.severity !== "info"), [alerts, withInfo]);
   const incidents = useMemo(() => openIncidents(shown, known), [shown, known]);
   const pending = useMemo(() => shown.filter((alert) => alert.state === "pending").sort(byRank), [shown]);
