@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { placed } from "./axis";
+import { spacedMarks } from "./plot";
 
 const marks = [
   { at: 20, text: "benchmark", tone: "" },
@@ -8,9 +9,15 @@ const marks = [
 ] as const;
 
 test.each([
-  [1000, ["infra3 went down", "leader changed"]],
+  [1000, ["infra3 went down", "leader changed", "benchmark"]],
   [200, ["infra3 went down"]],
   [60, []],
 ])("labels in a chart of %i pixels", (width, texts) => {
   expect(placed(marks, { from: 0, to: 100 }, width).map((label) => label.text)).toEqual(texts);
+});
+
+test("of marks at nearly the same place, the worst is drawn", () => {
+  const texts = (to: number) => spacedMarks(marks, { from: 0, to }).map((mark) => mark.text);
+  expect(texts(50)).toEqual(["infra3 went down", "benchmark"]);
+  expect(texts(1000)).toEqual(["infra3 went down", "leader changed"]);
 });

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import type { Mark } from "../judge/events";
 import { clock, day, minute } from "../text/time";
-import { Marks } from "./plot";
+import { Marks, spacedMarks } from "./plot";
 import { type Range, xOf } from "./scale";
 import { type TimeTick, timeTicks } from "./time_ticks";
 
@@ -71,21 +71,26 @@ interface Label extends Mark {
   toTheLeft: boolean;
 }
 
-/** The labels that have room in a chart of this width; the worst first, then the newest. */
+// Pixels between a label and its line, and after the label.
+const LABEL_MARGIN = 16;
+
+/** The labels that have room in a chart of this width, on either side of their lines. */
 export function placed(marks: readonly Mark[], range: Range, pixels = USUAL_WIDTH): Label[] {
-  const order = { crit: 0, warn: 1, "": 2 };
   const taken: [number, number][] = [];
-  const labels: Label[] = [];
-  for (const mark of [...marks].sort((a, b) => order[a.tone] - order[b.tone] || b.at - a.at)) {
+  const isFree = ([start, end]: [number, number]) =>
+    start >= 0 && end <= 100 && taken.every(([from, to]) => start >= to || end <= from);
+  return spacedMarks(marks, range).flatMap((mark) => {
     const x = xOf(mark.at, range);
-    const width = (100 * (mark.text.length + 1) * LETTER) / pixels;
-    const toTheLeft = x + width > 100;
-    const [start, end] = toTheLeft ? [x - width, x] : [x, x + width];
-    if (x < 0 || x > 100 || start < 0 || taken.some(([from, to]) => start < to && end > from)) continue;
-    taken.push([start, end]);
-    labels.push({ ...mark, x, toTheLeft });
-  }
-  return labels;
+    const width = (100 * (mark.text.length * LETTER + LABEL_MARGIN)) / pixels;
+    const sides: [number, number][] = [
+      [x, x + width],
+      [x - width, x],
+    ];
+    const side = sides.find(isFree);
+    if (!side) return [];
+    taken.push(side);
+    return { ...mark, x, toTheLeft: side[0] < x };
+  });
 }
 
 export function MarkLabels({ marks, range }: { marks: readonly Mark[]; range: Range }) {

@@ -38,11 +38,24 @@ export interface PlotProps {
   picked?: Range | null;
 }
 
+// Percent of the width: closer lines would run into each other.
+const MARK_DISTANCE = 1.2;
+
+/** The marks that have room in the range; the worst first, then the newest. */
+export function spacedMarks(marks: readonly Mark[], range: Range): Mark[] {
+  const order = { crit: 0, warn: 1, "": 2 };
+  const kept: Mark[] = [];
+  for (const mark of [...marks].sort((a, b) => order[a.tone] - order[b.tone] || b.at - a.at)) {
+    const hasRoom = kept.every(({ at }) => Math.abs(xOf(at, range) - xOf(mark.at, range)) >= MARK_DISTANCE);
+    if (hasRoom && mark.at >= range.from && mark.at <= range.to) kept.push(mark);
+  }
+  return kept;
+}
+
 export function Marks({ marks, range, top = 0 }: { marks: readonly Mark[]; range: Range; top?: number }) {
-  return marks.map((mark, index) => {
+  return spacedMarks(marks, range).map((mark) => {
     const x = `${xOf(mark.at, range)}%`;
-    if (mark.at < range.from || mark.at > range.to) return null;
-    return <line key={`${mark.at} ${index}`} className={`event ${mark.tone}`} x1={x} x2={x} y1={top} y2="100%" />;
+    return <line key={mark.at} className={`event ${mark.tone}`} x1={x} x2={x} y1={top} y2="100%" />;
   });
 }
 

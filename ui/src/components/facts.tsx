@@ -1,5 +1,4 @@
-// Eight facts of a healthy cluster, each with a second line.
-import type { ReactNode } from "react";
+// The tiles of the Overview: up to eight facts of a cluster, each with a second line.
 import { address } from "../address";
 import type { ClusterStatus, CurrentMetrics, Leader, Member } from "../data/types";
 import { restoreText } from "../judge/backup";
@@ -24,21 +23,16 @@ interface Fact {
   more: string;
   title?: string;
   href?: string;
-  /** In the line of a sick cluster; default: the value. */
-  brief?: string;
 }
 
-function leaderFact({ status, leader, now }: FactSources): Fact {
+function leaderFact({ status, leader, now }: FactSources): Fact | null {
   const from = parse(leader?.since);
   const more = !leader ? "" : from === undefined ? "elected before monitoring started" : `since ${since(from, now)}`;
-  return {
-    value: status.leader ?? UNKNOWN,
-    more: status.leader ? more : status.state === "unknown" ? "" : "no leader",
-  };
+  return status.leader ? { value: status.leader, more } : null;
 }
 
-function electionsFact({ leader, now }: FactSources): Fact {
-  if (!leader) return { value: UNKNOWN, more: "" };
+function electionsFact({ leader, now }: FactSources): Fact | null {
+  if (!leader) return null;
   const today = leader.history.filter((each) => sameDay(parse(each.at) ?? 0, now)).length;
   const last = leader.history.at(-1);
   const reason = last?.reason ? `, ${last.reason}` : "";
@@ -48,21 +42,22 @@ function electionsFact({ leader, now }: FactSources): Fact {
   return { value: `${today}${isCut ? "+" : ""} seen today`, more };
 }
 
-function databaseFact({ metrics }: FactSources): Fact {
+function databaseFact({ metrics }: FactSources): Fact | null {
   const share = percent(metrics?.db_size, metrics?.db_quota);
+  if (share === UNKNOWN) return null;
   const limit = nextLimit(metrics);
   return {
-    value: share === UNKNOWN ? share : `${share} of quota`,
-    more: !metrics ? "" : limit ? limit.name + limit.forecast.text : "no forecast yet",
+    value: `${share} of quota`,
+    more: limit ? limit.name + limit.forecast.text : "no forecast yet",
     title: datesOf(limit?.forecast),
   };
 }
 
-function latencyFact({ metrics }: FactSources): Fact {
-  if (!metrics) return { value: UNKNOWN, more: "" };
+function latencyFact({ metrics }: FactSources): Fact | null {
+  if (!metrics) return null;
   const [read, write] = [latencyOf(metrics, "read"), latencyOf(metrics, "write")];
   const known = [read, write].filter((each) => each !== undefined);
-  if (known.length === 0) return { value: UNKNOWN, more: "" };
+  if (known.length === 0) return null;
   const both = (text: (latency: Latency) => string) => [...new Set(known.map(text))].join(" / ");
   const quantiles = both(({ name }) => name);
   const value = `${milliseconds(read?.seconds)} / ${milliseconds(write?.seconds)} ms`;
@@ -72,14 +67,13 @@ function latencyFact({ metrics }: FactSources): Fact {
     value,
     more: [quantiles, both(({ source }) => source), both(({ metric }) => windowText(metric, windows))].join(", "),
     title: `reads: ${sources.read_latency ?? "unknown"}; writes: ${sources.write_latency ?? "unknown"}${why}`,
-    brief: `${value} (${quantiles}, ${both(({ source }) => source)})`,
   };
 }
 
-function failuresFact({ metrics }: FactSources): Fact {
-  if (!metrics) return { value: UNKNOWN, more: "" };
+function failuresFact({ metrics }: FactSources): Fact | null {
+  if (!metrics) return null;
   const [failed, rejected] = [failedShare(failedRatio(metrics)), failedShare(metrics.rejected_ratio)];
-  if (failed === UNKNOWN && rejected === UNKNOWN) return { value: UNKNOWN, more: "" };
+  if (failed === UNKNOWN && rejected === UNKNOWN) return null;
   const which = metrics.error_ratio ? failingText(metrics) : rejectedText(metrics) || failingText(metrics);
   return {
     value: `${failed} / ${rejected}`,
@@ -90,41 +84,36 @@ function failuresFact({ metrics }: FactSources): Fact {
   };
 }
 
-function versionsFact({ status, members = [] }: FactSources): Fact {
+function versionsFact({ status, members = [] }: FactSources): Fact | null {
   const { version_min: least, version_max: most } = status;
-  if (least === null) return { value: UNKNOWN, more: "" };
+  if (least === null) return null;
   if (least !== most) return { value: `${least} – ${most}`, more: "mixed versions" };
   const known = members.filter(({ version }) => version !== null).length;
   const more = known === 0 ? "" : known === members.length ? "all members" : `${known} of ${members.length} members`;
   return { value: least, more };
 }
 
-function backupFact({ status, now }: FactSources): Fact {
+function backupFact({ status, now }: FactSources): Fact | null {
   const { last, source, trouble, verification } = status.backup;
   const href = address(status.cluster, "backups");
-  if (last === null) return { value: UNKNOWN, more: trouble ?? "not reported", href };
-  const value = `${age(secondsSince(last, now))} ago`;
-  const { text, isVerified } = restoreText(status.backup);
+  if (last === null) return trouble ? { value: "none", more: trouble, href } : null;
   const title = [source, verification].filter(Boolean).join(", ");
-  return { value, more: trouble ?? text, title, href, brief: isVerified ? value : `${value}, ${text}` };
+  return { value: `${age(secondsSince(last, now))} ago`, more: trouble ?? restoreText(status.backup), title, href };
 }
 
-function certificatesFact({ members }: FactSources): Fact {
+function certificatesFact({ members }: FactSources): Fact | null {
   const all = (members ?? []).flatMap((member) =>
     member.certificates.map((each) => ({ ...each, member: member.name })),
   );
   const first = all.sort((a, b) => a.days_left - b.days_left)[0];
-  if (!first) {
-    const usesTls = members?.some(({ endpoint }) => endpoint.startsWith("https:"));
-    return { value: UNKNOWN, more: !members?.length ? "" : usesTls ? "not read" : "no TLS" };
-  }
+  if (!first) return null;
   return {
     value: `${Math.floor(first.days_left)} days`,
     more: `${first.member}, ${first.where}`,
   };
 }
 
-const FACTS: readonly [string, (sources: FactSources) => Fact][] = [
+const FACTS: readonly [string, (sources: FactSources) => Fact | null][] = [
   ["Leader", leaderFact],
   ["Elections", electionsFact],
   ["Database", databaseFact],
@@ -150,11 +139,14 @@ export const NoFacts = () => (
   </dl>
 );
 
+/** A fact without a value has no tile. */
 export function Facts(sources: FactSources) {
   return (
     <dl className="facts">
       {FACTS.map(([name, factOf]) => {
-        const { value, more, title, href } = factOf(sources);
+        const fact = factOf(sources);
+        if (!fact) return null;
+        const { value, more, title, href } = fact;
         return (
           <div key={name} title={title}>
             <dt>{name}</dt>
@@ -172,19 +164,5 @@ export function Facts(sources: FactSources) {
         );
       })}
     </dl>
-  );
-}
-
-/** The same facts in one line, below the problems of a sick cluster. */
-export function AlsoChecked(sources: FactSources): ReactNode {
-  const known = FACTS.flatMap(([name, factOf]) => {
-    const { value, brief = value } = factOf(sources);
-    return value === UNKNOWN ? [] : [`${name.toLowerCase()} ${brief}`];
-  });
-  if (known.length === 0) return null;
-  return (
-    <p className="note also">
-      <b>Status:</b> {known.join(" · ")}
-    </p>
   );
 }

@@ -24,12 +24,9 @@ test("a backup that was not restored in a test is never called good", () => {
     "A test restore of one member took 42 s.",
   );
   const backup = { state: "known", last: null, source: null, trouble: null, restore_seconds: 42 } as const;
-  expect(restoreText({ ...backup, verification: "restored" })).toEqual({
-    text: "verified in 42 s",
-    isVerified: true,
-  });
+  expect(restoreText({ ...backup, verification: "restored" })).toBe("verified in 42 s");
   for (const verification of [null, "not verified: needs etcd 3.5"])
-    expect(restoreText({ ...backup, verification })).toEqual({ text: "not verified", isVerified: false });
+    expect(restoreText({ ...backup, verification })).toBe("not verified");
   expect(verificationText({ state: "not_verified", why: "needs etcd 3.5" })).toBe("not verified: needs etcd 3.5");
 });
 

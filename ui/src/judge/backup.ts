@@ -38,11 +38,10 @@ export function proofOf({ changes }: Pick<Verification, "changes">): { tone: Ton
   return { tone, text: changes.why ? `${text}: ${changes.why}` : text };
 }
 
-/** The second line of the fact; `isVerified`: the newest backup was restored in a test. */
-export function restoreText(backup: ClusterStatus["backup"]): { text: string; isVerified: boolean } {
-  const { restore_seconds: seconds, verification } = backup;
-  if (verification !== "restored") return { text: "not verified", isVerified: false };
-  return { text: seconds == null ? "verified" : `verified in ${duration(seconds)}`, isVerified: true };
+/** The second line of the tile. */
+export function restoreText({ restore_seconds: seconds, verification }: ClusterStatus["backup"]): string {
+  if (verification !== "restored") return "not verified";
+  return seconds == null ? "verified" : `verified in ${duration(seconds)}`;
 }
 
 /** The title of the screen: what is lost, then the time of a test, which lacks the copying and restarts of a real restore. */

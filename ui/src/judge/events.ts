@@ -114,7 +114,7 @@ const LABELS: Record<string, (event: Event) => string> = {
   leader_lost: () => "no leader",
   defrag_ended: (event) => `${event.member ?? event.subject} defragmented`,
   benchmark_ended: () => "benchmark",
-  alarm_raised: (event) => `alarm ${event.subject}`,
+  alarm_raised: (event) => `alarm on ${event.subject}`,
 };
 export const MARKED = Object.keys(LABELS).join(",");
 

@@ -67,7 +67,7 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
   return (
     <div className={open === undefined ? "section" : "with-aside section"}>
       <div>
-        <table>
+        <table className="key-list">
           <thead>
             <tr>
               <th>Key</th>

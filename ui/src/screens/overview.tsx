@@ -146,14 +146,15 @@ function Content({ status }: { status: ClusterStatus }) {
       </HeadlineSection>
       {alerts.problem && headline.tone === "unknown" && live ? (
         <NoAlerts cluster={cluster} problem={alerts.problem} />
-      ) : status.headline.tone === "ok" ? (
-        <Facts {...facts} />
       ) : (
-        <div className="next">
-          <NextStep advice={status.next} finding={status.verdicts[0]} />
-          <Why {...{ facts, problems, incident }} alerts={serious} links={isSplit && links} />
-        </div>
+        status.headline.tone !== "ok" && (
+          <div className="next">
+            <NextStep advice={status.next} finding={status.verdicts[0]} />
+            <Why {...{ facts, problems, incident }} alerts={serious} links={isSplit && links} />
+          </div>
+        )
       )}
+      <Facts {...facts} />
       <section className="section">
         <Block of={answer} name="The members" quiet unknown={(problem) => (problem ? null : <NoMembers />)}>
           {() => (

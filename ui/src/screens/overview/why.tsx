@@ -1,7 +1,7 @@
 // Beside the next step: what applications can still do, or the most likely cause, with the alerts folded below.
 import { type ReactNode, useState } from "react";
 import { address } from "../../address";
-import { AlsoChecked, type FactSources } from "../../components/facts";
+import type { FactSources } from "../../components/facts";
 import { Fold } from "../../components/fold";
 import { type Problem, Problems } from "../../components/problems";
 import { Works } from "../../components/works";
@@ -46,7 +46,6 @@ export function Why({ facts, problems, alerts, incident, links }: Props) {
           Problems <small>{title}</small>
         </h2>
         <Problems rows={problems} more={more} />
-        <AlsoChecked {...facts} />
       </section>
     );
   }
