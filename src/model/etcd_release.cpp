@@ -222,14 +222,27 @@ std::optional<int> safe_patch(const Release& release, const ClusterTraits& trait
   if (!branch) return std::nullopt;
   int patch = 0;
   for (const auto& fault : kFaults) {
-    if (!concerns(fault, traits)) continue;
     if (has_fix(fault, release)) {
       patch = std::max(patch, fault.fixed.at(*branch));
-    } else if (fault.kind == kSecurity) {
+    } else if (fault.kind == kSecurity && concerns(fault, traits)) {
       return std::nullopt;
     }
   }
   return patch;
+}
+
+std::string describe_faults(const Release& release, const ClusterTraits& traits) {
+  const auto plural = [](auto count) { return count == 1 ? "" : "s"; };
+  const auto all = faults_of(release, {.voters = traits.voters});
+  const auto relevant = faults_of(release, traits);
+  auto text = fmt::format("{} known bug{}", all.size(), plural(all.size()));
+  if (const auto security = std::ranges::count(relevant, kSecurity, &KnownFault::kind))
+    text += fmt::format(", including {} security issue{}", security, plural(security));
+  if (!relevant.empty() && relevant.front()->grave) text += ", and can lose data";
+  const auto safe = safe_patch(release, traits);
+  return safe ? fmt::format("{}. Fixed in {}.{}.{}.", text, release.major, release.minor, *safe)
+              : fmt::format("{}. No {}.{} release has all the fixes.", text, release.major,
+                            release.minor);
 }
 
 std::size_t voters_needed_to_add(const Release& oldest, std::size_t voters) {

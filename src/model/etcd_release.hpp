@@ -56,9 +56,13 @@ struct KnownFault {
 std::vector<const KnownFault*> faults_of(const Release& release, const ClusterTraits& traits);
 /// True if a release of the same branch has the fix.
 bool has_fix(const KnownFault& fault, const Release& release);
-/// The first patch level of the branch without the faults that a release of it fixes; nullopt:
-/// security holes stay.
+/// The first patch level of the branch without the faults that a release of it fixes. It is
+/// the same for all clusters, since they may turn on TLS or a login later. nullopt: security holes
+/// stay that concern such clusters.
 std::optional<int> safe_patch(const Release& release, const ClusterTraits& traits);
+/// "17 known bugs, including 5 security issues. Fixed in 3.5.33." The count is that of the release;
+/// security issues are named if they concern such clusters.
+std::string describe_faults(const Release& release, const ClusterTraits& traits);
 
 /// With `up` of `voters` voters connected, etcd adds a member. Before 3.5.30 and 3.6.11, it needs
 /// all of them.

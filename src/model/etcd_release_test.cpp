@@ -86,7 +86,19 @@ TEST(KnownFaults, AreNotReportedIfNoReleaseHelps) {
     EXPECT_FALSE(faults_of({3, minor, *patch - 1}, {}).empty());
   }
   EXPECT_EQ(safe_patch({3, 4}, {}), std::nullopt) << "3.4 gets no fixes any more";
-  EXPECT_EQ(safe_patch({3, 4}, kPlain), 42);
+  EXPECT_EQ(safe_patch({3, 4}, kPlain), 44);
+}
+
+TEST(KnownFaults, HaveOneCountAndOneTargetForEachRelease) {
+  const struct {
+    Release release;
+    ClusterTraits traits;
+    const char* text;
+  } table[] = {{{3, 5, 16}, kPlain, "17 known bugs. Fixed in 3.5.33."},
+               {{3, 5, 16}, {}, "17 known bugs, including 5 security issues. Fixed in 3.5.33."},
+               {{3, 7, 0}, kWithTls, "2 known bugs, including 1 security issue. Fixed in 3.7.1."}};
+  for (const auto& [release, traits, text] : table)
+    EXPECT_EQ(describe_faults(release, traits), text);
 }
 
 TEST(ClusterTraits, AreReadFromPagesAndTheMemberList) {

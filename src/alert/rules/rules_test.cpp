@@ -352,7 +352,7 @@ TEST(KnownBadVersion, SaysWhichAndWhatIsSafe) {
     const char* says;
   };
   for (const auto& row : {
-           Row{"3.5.2", kWarn, "which can lose data. Fixed in 3.5.33."},
+           Row{"3.5.2", kWarn, "and can lose data. Fixed in 3.5.33."},
            Row{"3.5.16", Severity::kInfo, "Fixed in 3.5.33."},
            Row{"3.5.33", kSilent, ""},
            Row{"3.4.44", Severity::kInfo, "No 3.4 release has all the fixes."},

@@ -1,5 +1,4 @@
 // Rules on releases of etcd.
-#include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
@@ -21,22 +20,12 @@ using model::Severity;
 Finding finding_of(const std::string& cluster, std::string_view version, const Release& release,
                    const model::ClusterTraits& traits, const std::vector<const KnownFault*>& faults,
                    const std::string& members) {
-  const bool grave = faults.front()->grave;
-  const auto security = std::ranges::count(faults, KnownFault::Kind::kSecurity, &KnownFault::kind);
-  const auto safe = safe_patch(release, traits);
   Finding finding{.subject = fmt::format("etcd {}", version),
-                  .severity = grave ? Severity::kWarning : Severity::kInfo,
+                  .severity = faults.front()->grave ? Severity::kWarning : Severity::kInfo,
                   .value = static_cast<double>(faults.size())};
-  const auto what =
-      grave ? std::string("which can lose data")
-      : security > 0
-          ? fmt::format("which has {} known security issue{}", security, security > 1 ? "s" : "")
-          : fmt::format("which has {} known bug{}", faults.size(), faults.size() > 1 ? "s" : "");
-  finding.summary = fmt::format(
-      "The cluster {} runs etcd {}, {}. {}", cluster, version, what,
-      safe ? fmt::format("Fixed in {}.{}.{}.", release.major, release.minor, *safe)
-           : fmt::format("No {}.{} release has all the fixes.", release.major, release.minor));
-  finding.detail = fmt::format("On {}: ", members);
+  finding.summary = fmt::format("The cluster {} runs etcd {}, which has {}", cluster, version,
+                                describe_faults(release, traits));
+  finding.detail = fmt::format("These affect {}: ", members);
   for (std::size_t i = 0; i < faults.size(); ++i)
     finding.detail.append(i == 0 ? "" : "; ").append(faults[i]->text);
   finding.detail += '.';

@@ -29,18 +29,10 @@ void add_versions(const model::ClusterView& view, std::vector<PendingWork>& work
     std::ranges::sort(names);
     const auto release = model::parse_release(version);
     if (!release) continue;
-    const auto faults = model::faults_of(*release, traits);
-    if (faults.empty()) continue;
-    const auto security =
-        std::ranges::count(faults, model::KnownFault::Kind::kSecurity, &model::KnownFault::kind);
-    const auto safe = model::safe_patch(*release, traits);
+    if (model::faults_of(*release, traits).empty()) continue;
     work.push_back({.cluster = view.cluster,
                     .subject = fmt::format("etcd {} on {}", version, model::join_names(names)),
-                    .text = fmt::format("{} known bug{}, {} of them security-related. {}",
-                                        faults.size(), faults.size() == 1 ? "" : "s", security,
-                                        safe ? fmt::format("Upgrade to {}.{}.{}.", release->major,
-                                                           release->minor, *safe)
-                                             : "Upgrade to the next minor release."),
+                    .text = model::describe_faults(*release, traits),
                     .due = {},
                     .source = "etcd's changelog, as of this release of the monitor"});
   }
