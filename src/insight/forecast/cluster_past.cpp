@@ -69,6 +69,17 @@ std::optional<LimitForecast> to_forecast(const std::optional<TimeToLimit>& time,
                        .based_on = time->based_on};
 }
 
+// Whether most of the growth that `file` continues is free again, as after a burst of writes that
+// was compacted. The file keeps its size, but does not grow before those pages are used.
+bool has_grown_by_free_pages(const TimeToLimit& file, double quota,
+                             const model::MetricValues& latest) {
+  const auto size = latest.get(Metric::kDbSize);
+  const auto in_use = latest.get(Metric::kDbSizeInUse);
+  if (!size || !in_use || file.expected <= Duration(0)) return false;
+  const auto share = std::chrono::duration<double>(file.based_on) / *file.expected;
+  return *size - *in_use > (quota - *size) * share / 2;
+}
+
 std::optional<LimitForecast> first_of(std::optional<LimitForecast> a,
                                       std::optional<LimitForecast> b) {
   if (!a || !b) return a ? std::move(a) : std::move(b);
@@ -143,7 +154,10 @@ model::Forecasts ClusterPast::forecast(MemberId id) const {
     auto time = member.db_size.time_to(*quota, Drops::kAlwaysReset);
     // While the file has free pages, only the part in use grows. Neither forecast is better alone.
     const auto in_use = member.db_size_in_use.time_to(*quota, Drops::kMayBeUsual);
-    if (time && in_use) time = series::forecast::combine(*time, *in_use);
+    if (time && has_grown_by_free_pages(*time, *quota, member.latest))
+      time = in_use;
+    else if (time && in_use)
+      time = series::forecast::combine(*time, *in_use);
     out.db_full = to_forecast(time, member.db_size.last_at().value_or(WallTime{}), member.name);
   }
   if (member.latest.get(Metric::kDiskFree))

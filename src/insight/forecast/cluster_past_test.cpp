@@ -74,6 +74,26 @@ TEST(ClusterPast, ForecastsFromTheStoredHistory) {
   EXPECT_FALSE(forecasts.disk_full);
 }
 
+TEST(ClusterPast, DoesNotContinueABurstThatWasCompacted) {
+  const struct {
+    int minutes;
+    bool is_compacted;
+  } table[] = {{12, true}, {30, true}, {180, true}, {12, false}, {30, false}};
+  for (const auto& [minutes, is_compacted] : table) {
+    ClusterPast past;
+    for (int minute = 0; minute <= minutes; ++minute) {
+      const double size = minute < 5 ? 1e6 : 30e6;
+      past.add(view_at(kNow + minute * 1min,
+                       {{Metric::kDbSize, size},
+                        {Metric::kDbSizeInUse, is_compacted && minute >= 7 ? 1e6 : size},
+                        {Metric::kDbQuota, 67e6}}));
+    }
+    const auto full = past.forecast(MemberId{1}).db_full;
+    const bool is_soon = full && full->earliest && *full->earliest < kNow + minutes * 1min + 4h;
+    EXPECT_EQ(is_soon, !is_compacted) << minutes;
+  }
+}
+
 TEST(ClusterPast, ForecastsNothingForAMemberThatStoppedAnswering) {
   ClusterPast past;
   const auto full = [&past] { return past.forecast(MemberId{1}).db_full.has_value(); };
