@@ -33,7 +33,7 @@ class WriteHistoryTest : public testing::Test, public WriteSource, public Clock 
     std::erase_if(found, [&](const WritePeriod& p) { return p.start < from || p.start >= to; });
     co_return found;
   }
-  std::string problem(std::string_view /*cluster*/) const override { return {}; }
+  std::string problem(std::string_view /*cluster*/) const override { return problem_; }
   bool keeps_keys() const override { return keeps_keys_; }
 
   net::Response request(const std::string& query, const api::Caller& caller) {
@@ -48,6 +48,7 @@ class WriteHistoryTest : public testing::Test, public WriteSource, public Clock 
   }
 
   test::WriteMinutes minutes_ = test::WriteMinutes::storm(40);
+  std::string problem_;
   bool keeps_keys_ = true;
   api::test::FakeViews views_;
   api::HttpRouter router_{views_};
@@ -93,6 +94,16 @@ TEST_F(WriteHistoryTest, SelectsAPrefixOrAResource) {
     EXPECT_EQ(ask(std::string("?under=") + under)["groups"].size(), groups) << under;
   EXPECT_EQ(ask("?from=9h&to=8h")["total"], nullptr);
   EXPECT_EQ(request("?from=1h&to=2h", api::Caller::unrestricted()).status, 400);
+}
+
+TEST_F(WriteHistoryTest, ShowsNoWritesOnlyIfNoneWereMissed) {
+  minutes_ = test::WriteMinutes(41);
+  EXPECT_EQ(ask("")["total"]["writes_per_second"], 0);
+  problem_ = "the user is not allowed to read all keys";
+  EXPECT_EQ(ask("")["total"], nullptr);
+  EXPECT_EQ(ask("?from=30m&to=10m")["total"]["writes_per_second"], 0);
+  minutes_.all.erase(minutes_.all.begin() + 20);
+  EXPECT_EQ(ask("?from=30m&to=10m")["total"], nullptr);
 }
 
 TEST_F(WriteHistoryTest, SaysIfReadsRoseInstead) {

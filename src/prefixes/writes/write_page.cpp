@@ -24,6 +24,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+// The sample of the last moments is still to come.
+constexpr auto kSampleDelay = 70s;
 constexpr int kMaxWriteSteps = 240;
 constexpr std::size_t kShownGroups = 20;
 constexpr std::size_t kShownDetails = 3;
@@ -159,8 +161,7 @@ class WritePageRenderer {
 
   void write_gaps() {
     out_.key("gaps").begin_array();
-    // The sample of the last moments is still to come.
-    const auto pending = page_.problem.empty() ? page_.now - 70s : page_.now;
+    const auto pending = page_.problem.empty() ? page_.now - kSampleDelay : page_.now;
     for (std::size_t i = 0; i < seconds_.size() && time_of(i) <= pending; ++i) {
       if (seconds_[i] > 0) continue;
       const auto first = i;
@@ -239,8 +240,21 @@ class WritePageRenderer {
     out_.end_array().end_object();
   }
 
+  // Idle seconds need no read, so they count as sampled also while writes cannot be read.
+  bool may_have_missed_writes() const {
+    const auto is_sampled = [](double seconds) { return seconds > 0; };
+    const auto gap =
+        std::find_if_not(std::ranges::find_if(seconds_, is_sampled), seconds_.end(), is_sampled);
+    if (gap != seconds_.end() &&
+        time_of(static_cast<std::size_t>(gap - seconds_.begin())) <= page_.now - kSampleDelay)
+      return true;
+    if (range_.to < page_.now) return false;
+    return !page_.problem.empty() ||
+           (page_.view && page_.view->metrics.totals.get(model::Metric::kWriteRequestRate) > 0.0);
+  }
+
   void write_groups() {
-    if (sum_.seconds <= 0) {
+    if (sum_.seconds <= 0 || (sum_.tally.total.writes <= 0 && may_have_missed_writes())) {
       out_.key("total").null().key("groups").begin_array().end_array();
       return;
     }
