@@ -1,4 +1,4 @@
-// alert/runbook_reference.hpp: how text for a terminal refers to a runbook.
+// alert/runbook_reference.hpp: how text without links refers to a runbook.
 #pragma once
 
 #include <string>

@@ -10,6 +10,7 @@
 
 #include "alert/incident/situation.hpp"
 #include "alert/routing/cluster_alerts.hpp"
+#include "alert/runbook_reference.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 #include "net/percent_encoding.hpp"
@@ -332,7 +333,7 @@ MessagePart part_of(const NotifiedIncident& incident, std::string_view external_
   }
   part.tone = tone_of(incident.severity());
   part.next = shortened(cause.next);
-  part.runbook = runbook_link(cause, external_url);
+  part.runbook = alert::runbook_reference(runbook_link(cause, external_url));
   if (part.runbook.size() > kMaxLink) part.runbook.clear();
   // The measurement is not in such a title.
   auto detail = has_own_title(cause) ? cause.summary : std::string();

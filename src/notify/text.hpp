@@ -40,7 +40,7 @@ struct MessagePart {
   std::string headline;           ///< empty in the first part, which the title describes
   model::Advice next;             ///< what to do
   std::string dashboard;          ///< URL of its page in the dashboard
-  std::string runbook;            ///< URL or path
+  std::string runbook;            ///< URL, or the command that prints it
   std::string list_title;         ///< "Also:", or the name of a cluster
   std::vector<std::string> list;  ///< further alerts
   std::string detail;

@@ -142,6 +142,12 @@ MemberUnreachable, QuorumAtRisk and HighLatency · shop/s3 · since 2026-11-25 1
 )");
 }
 
+TEST(Text, WithoutAnExternalUrlTheRunbookIsACommand) {
+  EXPECT_NE(plain_text(test::member_down(), "")
+                .find("Runbook: etcd-monitor rules show MemberUnreachable\n"),
+            std::string::npos);
+}
+
 TEST(Text, AResolvedMessageIsShort) {
   auto notification = test::member_down();
   notification.kind = MessageKind::kResolved;

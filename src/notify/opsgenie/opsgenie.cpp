@@ -118,7 +118,7 @@ std::string opsgenie_body(const NotifiedIncident& incident, std::string_view ext
   add("Rule", cause.rule);
   add("Since", utc_text(incident.started_at()));
   add("Dashboard", dashboard_link(cause, external_url));
-  add("Runbook", runbook_link(cause, external_url));
+  add("Runbook", part.runbook);
   return detail::text_of(Json{
       {"message", message},
       {"alias", alias_of(incident, severity)},
