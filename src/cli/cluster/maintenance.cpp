@@ -198,7 +198,10 @@ std::vector<std::string> names_in_flag(const TextFlag& flag) {
   return names;
 }
 
-// Waits until the next member may be stopped, and prints each reason why it may not.
+// Whether a wait prints each reason for which it continues.
+enum class WaitReasons : std::uint8_t { kPrinted, kOmitted };
+
+// Waits until the next member may be stopped.
 class SafetyWait {
  public:
   SafetyWait(const MonitorClient& monitor, openapi::Maintenance maintenance, Words after,
@@ -209,7 +212,7 @@ class SafetyWait {
         after_(std::move(after)),
         ends_(steady_clock::now() + limit) {}
 
-  Result<Exit> run() {
+  Result<Exit> run(WaitReasons reasons) {
     Interrupt interrupt;
     std::optional<SteadyTime> safe_since;
     while (true) {
@@ -221,7 +224,7 @@ class SafetyWait {
       if (safe_since && now - *safe_since >= kSafeFor) return Exit::kOk;
       if (const auto why = reason_to_give_up(); !why.empty()) return command_error("{}", why);
       if (now >= ends_ && !safe_since) return report_timeout();
-      if (!safe_since) print_progress();
+      if (!safe_since && reasons == WaitReasons::kPrinted) print_progress();
       std::this_thread::sleep_for(kPollMaintenance);
       if (interrupt.stop()) return Exit::kInterrupted;
       if (auto updated = update(); !updated) return updated.error();
@@ -302,7 +305,7 @@ Result<Exit> wait_and_print(const MonitorClient& monitor, const WaitOptions& opt
                             openapi::Maintenance maintenance, Words after) {
   if (!options.wait_safe) return print_answer(options.output, maintenance, print_maintenance);
   SafetyWait wait(monitor, std::move(maintenance), std::move(after), *options.wait_timeout);
-  ETCDMON_TRY(const auto exit, wait.run());
+  ETCDMON_TRY(const auto exit, wait.run(WaitReasons::kPrinted));
   return exit == Exit::kOk ? print_answer(options.output, wait.maintenance(), print_maintenance)
                            : exit;
 }
@@ -359,7 +362,7 @@ Result<Exit> end_maintenance(const MonitorClient& monitor, const WaitAfterOption
   }
   if (options.wait_safe) {
     SafetyWait wait(monitor, found, names_in_flag(options.after), *options.wait_timeout);
-    ETCDMON_TRY(const auto exit, wait.run());
+    ETCDMON_TRY(const auto exit, wait.run(WaitReasons::kOmitted));
     if (exit != Exit::kOk) return exit;
   }
   ETCDMON_TRY(const auto answer, monitor.remove<openapi::Maintenance>(path_of_maintenance(found)));
