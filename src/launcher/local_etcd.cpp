@@ -354,7 +354,6 @@ Result<void> LocalEtcd::launch(std::size_t i) {
 
 Task<Result<void>> LocalEtcd::ready(std::size_t i, Deadline deadline) {
   auto& slot = state_->slot(i);
-  const auto begin = std::chrono::steady_clock::now();
   if (!slot.process || !slot.notify) {
     co_return Error{ErrorCode::kNotFound, slot.member.name + " was not started"};
   }
@@ -370,9 +369,6 @@ Task<Result<void>> LocalEtcd::ready(std::size_t i, Deadline deadline) {
                                 to_string(*ended), last_line(slot.member.log_file))};
   }
   slot.notify.reset();
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
-  state_->report_progress(fmt::format("{} is ready at {} ({:.1f} s)", slot.member.name,
-                                      slot.member.client_url, took.count()));
   co_return Result<void>{};
 }
 

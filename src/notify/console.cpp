@@ -145,7 +145,9 @@ void Console::print(const model::Notification& message) {
     for (const auto& remaining : std::exchange(remains, {})) line.text += " " + remaining;
     if (!first.resolved) {
       line.severity = incident.severity();
-      for (const auto& other : part_of(incident, {}).list) line.text += " Also: " + other;
+      // When it gets worse, the other alerts have their lines already.
+      for (const auto& other : part_of(incident, {}).list)
+        if (!message.got_worse) line.text += " Also: " + other;
     }
     print(std::move(line));
   }
@@ -200,7 +202,9 @@ void Console::write_to_log(const AlertEvent& event) const {
 }
 
 void Console::print(const model::Event& event, const model::ClusterView* view) {
-  if (view == nullptr || !is_said_by_alert(event, *view)) {
+  const bool is_own_work =
+      event.kind == model::EventKind::kBackupMade && !logger_.enabled(log::Level::kInfo);
+  if (!is_own_work && (view == nullptr || !is_said_by_alert(event, *view))) {
     const bool has_advice = event.severity > Severity::kInfo && view != nullptr && view->next &&
                             view->next->subject == event.subject;
     print(Line{.at = event.at,

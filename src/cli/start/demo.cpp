@@ -195,7 +195,10 @@ Result<void> write_demo_configuration(const app::Settings& settings, const std::
 
 Result<Exit> monitor_demo(Loop& loop, std::unique_ptr<launcher::LocalEtcd> etcd, app::Loaded loaded,
                           bool is_idle) {
-  const auto& logging = loaded.settings.logging;
+  auto& logging = loaded.settings.logging;
+  // The terminal shows what happens to the cluster, not the monitor's own work.
+  if (loaded.flags.last("log-level") == nullptr && logging.format != log::Format::kJson)
+    logging.level = log::Level::kWarn;
   const Logger logger(log::stderr_sink(logging.level, logging.format));
   DemoParts parts(loop.get_executor(), std::move(etcd), logger);
   auto prepared = write_demo_configuration(loaded.settings, parts.etcd->directory());
@@ -286,7 +289,7 @@ Result<Exit> fill_demo(const DemoOptions& options) {
   const auto filled = run_on(loop, fill_demo_database(connection));
   run_on(loop, connection.close());
   if (!filled) return filled.error();
-  fmt::print("etcd now refuses writes. The dashboard and `etcd-monitor check` show what to do.\n");
+  fmt::print("etcd now refuses writes. The dashboard and `etcd-monitor status` show what to do.\n");
   return Exit::kOk;
 }
 
