@@ -8,6 +8,10 @@
 
 namespace etcdmon::model {
 
+/// With fewer failed or rejected requests than this, their share says nothing about applications.
+/// etcd does not count by client, and one run of `doctor` or a start with a login causes several.
+inline constexpr double kFewRequests = 20;
+
 /// What a code and a method prove. They are the same from etcd 3.4 to 3.7.
 enum class RejectionReason : std::uint8_t {
   kPassword,    ///< InvalidArgument of Authenticate

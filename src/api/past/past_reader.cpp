@@ -149,8 +149,10 @@ Task<std::vector<insight::FailedRequests>> PastReader::failures(std::string clus
                             .to = std::min(to, now),
                             .step = std::chrono::seconds(10),
                             .member = MemberId{}};
-  const auto ratios = co_await log_.query(std::move(query));
-  co_return ratios ? insight::failures_in(*ratios, now) : Failures();
+  const auto ratios = co_await log_.query(query);
+  query.metric = model::Metric::kRequestRate;
+  const auto rates = co_await log_.query(std::move(query));
+  co_return ratios&& rates ? insight::failures_in(*ratios, *rates, now) : Failures();
 }
 
 Task<Result<insight::RecordedPast>> PastReader::read(std::string cluster, WallTime at) {

@@ -102,9 +102,8 @@ TEST(IncidentFacts, ShowFailuresThatOutlastTheProblem) {
       .alert(5s, 300s, "etcdHighNumberOfFailedGRPCRequests", "m1", "9 % fail on m1.");
   story.records.failures = {{kFirstSign - 4min, kFirstSign - 3min, 0.1, 10s},
                             {kFirstSign + 10s, kFirstSign + 130s, 0.59, 10s}};
-  EXPECT_THAT(story.lines(),
-              ElementsAre("0..80 impact: m2 hangs.",
-                          "10..130 problem: Up to 59 % of the requests fail, measured over 10 s."));
+  EXPECT_THAT(story.lines(), ElementsAre("0..80 impact: m2 hangs.",
+                                         "10..130 problem: Up to 59 % of the requests failed."));
 }
 
 TEST(IncidentFacts, HaveOneLineForARiseAndOnlyTheirOwnCauses) {
@@ -169,14 +168,19 @@ TEST(FailedRequests, EndWithTheLastIntervalThatHadThem) {
   } rows[] = {{{0, 0.005, 0}, ""},
               {{0, 0.2, 0.59, 0}, "10..30 "},
               {{0.2, 0, 0, 0.2, 0}, "0..40 "},
-              {{0.2, 0, 0, 0, 0, 0.2}, "0..10 50.. "}};
+              {{0.2, 0, 0, 0, 0, 0.2}, "0..10 50.. "},
+              // Those of `doctor` are fewer.
+              {{0, 0.015, 0}, ""},
+              {{0, 0.015, 0.015, 0}, "10..30 "}};
   for (const auto& row : rows) {
     store::MetricsResult history{.step = 10s, .series = {store::MetricsSeries()}};
     auto at = kFirstSign;
     for (const double ratio : row.ratios)
       history.series[0].points.push_back({.at = std::exchange(at, at + 10s), .average = ratio});
+    auto rates = history;
+    for (auto& point : rates.series[0].points) point.average = 100;
     std::string periods;
-    for (const auto& failed : failures_in(history, at))
+    for (const auto& failed : failures_in(history, rates, at))
       periods += fmt::format("{}..{} ", (failed.since - kFirstSign) / 1s,
                              failed.until ? std::to_string((*failed.until - kFirstSign) / 1s) : "");
     EXPECT_EQ(periods, row.periods);

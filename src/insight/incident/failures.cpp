@@ -6,20 +6,22 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
+#include "model/rejections.hpp"
 
 namespace etcdmon::insight {
 
 std::string FailedRequests::text() const {
-  return fmt::format("Up to {} of the requests fail, measured over {}.",
-                     human_percent(100 * highest_share), human_duration(interval));
+  return fmt::format("Up to {} of the requests fail{}.", human_percent(100 * highest_share),
+                     until ? "ed" : "");
 }
 
-std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios, WallTime now) {
+std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios,
+                                        const store::MetricsResult& rates, WallTime now) {
   constexpr double kLeastShare = 0.01;
   // Clients that back off send no requests for a while, and the newest value may not be stored yet.
   constexpr std::chrono::seconds kLongestPause{30};
   std::vector<FailedRequests> found;
-  if (ratios.series.empty()) return found;
+  if (ratios.series.empty() || rates.series.empty()) return found;
   const auto& points = ratios.series.front().points;
   const Duration interval = ratios.coarsest == store::HistoryResolution::kRaw
                                 ? Duration(ratios.step)
@@ -31,10 +33,15 @@ std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios, Wall
     auto& last = found.back();
     last.until = point.at + interval;
     last.highest_share = std::max(last.highest_share, point.average);
+    const auto& all = rates.series.front().points;
+    const auto rate = std::ranges::lower_bound(all, point.at, {}, &store::MetricsPoint::at);
+    if (rate != all.end())
+      last.count += point.average * rate->average * std::chrono::duration<double>(interval).count();
   }
   if (!found.empty() && points.back().average > kLeastShare &&
       now - *found.back().until <= kLongestPause)
     found.back().until.reset();
+  std::erase_if(found, [](const FailedRequests& one) { return one.count < model::kFewRequests; });
   return found;
 }
 

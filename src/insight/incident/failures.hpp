@@ -16,12 +16,14 @@ struct FailedRequests {
   std::optional<WallTime> until{};  ///< nullopt: they still fail
   double highest_share = 0;         ///< of one interval, from 0 to 1
   Duration interval{0};             ///< of the values, and so the precision of the times
+  double count = 0;
 
-  /// "Up to 59 % of the requests fail, measured over 10 s."
+  /// "Up to 59 % of the requests fail."
   std::string text() const;
 };
 
-/// `ratios` has the error ratio of the cluster. The oldest first.
-std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios, WallTime now);
+/// From the error ratio and the request rate of the cluster. The oldest first.
+std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios,
+                                        const store::MetricsResult& rates, WallTime now);
 
 }  // namespace etcdmon::insight
