@@ -121,8 +121,7 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
   // An end that was seen before still counts.
   if (alert.evidence == Evidence::kAssumed) record.last_true = input.seen.at.steady;
   if (alert.evidence == Evidence::kHidden) {
-    auto text =
-        doubt ? std::move(doubt->text) : ending_text(alert.rule, alert.subject, alert.cluster);
+    auto text = doubt ? std::move(doubt->text) : ending_text(alert.rule, alert.subject);
     if (alert.summary != text) {
       alert.summary = std::move(text);
       alert.detail.clear();

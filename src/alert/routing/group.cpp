@@ -60,7 +60,7 @@ void add(std::vector<std::string>& channels, const std::string& channel) {
 model::NotifiedAlert with_present_text(model::NotifiedAlert alert, Evidence evidence) {
   const auto* const rule = find_rule(alert.rule);
   if (evidence != Evidence::kEnding || rule == nullptr || rule->recurs) return alert;
-  alert.summary = ending_text(alert.rule, alert.subject, alert.cluster);
+  alert.summary = ending_text(alert.rule, alert.subject);
   alert.detail.clear();
   alert.next = {};
   return alert;

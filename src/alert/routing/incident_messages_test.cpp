@@ -493,9 +493,7 @@ TEST(IncidentMessages, DoNotRepeatTheTextOfAProblemThatIsNoLongerFound) {
   ASSERT_THAT(scene.step(),
               testing::ElementsAre(testing::EndsWith("QuotaSteps/infra1 Partition/")));
   const auto& listed = scene.last.notifications[0].alerts[1];
-  EXPECT_EQ(listed.summary,
-            "Partition is not currently detected on prod. The alert stays open until its end is "
-            "confirmed.");
+  EXPECT_EQ(listed.summary, "The network was partitioned.");
   EXPECT_EQ(listed.next.text, "");
 }
 

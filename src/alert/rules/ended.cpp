@@ -286,10 +286,8 @@ std::string with_duration(std::string ended, std::string_view rule, Duration las
   return ended;
 }
 
-std::string ending_text(std::string_view rule, std::string_view subject, std::string_view cluster) {
-  return fmt::format(
-      "{} is not currently detected on {}{}{}. The alert stays open until its end is confirmed.",
-      rule, subject, subject.empty() ? "" : " of ", cluster);
+std::string ending_text(std::string_view rule, std::string_view subject) {
+  return describe_recovery(problem_of(rule, subject, model::Severity::kWarning, {})).text;
 }
 
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,

@@ -48,6 +48,6 @@ std::string retired_text(const model::Alert& alert);
 /// The cluster was removed from the configuration.
 std::string unwatched_text(const model::Alert& alert);
 /// Of an alert that still fires although its rule no longer finds the problem.
-std::string ending_text(std::string_view rule, std::string_view subject, std::string_view cluster);
+std::string ending_text(std::string_view rule, std::string_view subject);
 
 }  // namespace etcdmon::alert

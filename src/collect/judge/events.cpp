@@ -278,6 +278,14 @@ bool holds(const std::vector<model::Verdict>& verdicts, const model::Verdict& ve
   });
 }
 
+std::string describe_cleared(const model::Verdict& verdict) {
+  const auto where = verdict.subject.empty() ? "" : " on " + verdict.subject;
+  if (!is_alarm(verdict.check))
+    return fmt::format("{}{} has ended.", name_of(verdict.check), where);
+  return fmt::format("The {} alarm{} was cleared.",
+                     verdict.check == Check::kAlarmNospace ? "NOSPACE" : "CORRUPT", where);
+}
+
 void add_verdict_events(const std::vector<model::Verdict>& now,
                         const std::vector<model::Verdict>& before, EventRecorder& recorder) {
   for (const auto& verdict : now) {
@@ -288,8 +296,7 @@ void add_verdict_events(const std::vector<model::Verdict>& now,
   for (const auto& verdict : before) {
     if (has_own_event(verdict.check) || has_no_end(verdict.check) || holds(now, verdict)) continue;
     recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmCleared : EventKind::kVerdictCleared,
-                 Severity::kInfo, verdict.member, verdict.subject,
-                 "No longer true: " + verdict.summary);
+                 Severity::kInfo, verdict.member, verdict.subject, describe_cleared(verdict));
   }
 }
 
