@@ -68,12 +68,13 @@ std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
   const auto problem = headline_problem(view, cause);
   if (problem && problem->cause) return advice_.of(cause, input);
   // Verdicts are sorted by severity, and know the present without waiting. Without a problem, the
-  // first one is a notice, or says why the state of the cluster is unknown.
+  // first one is a notice, or says why the state of the cluster is unknown. A restart is over.
   const auto& verdicts = view.assessment.verdicts;
   const auto verdict = std::ranges::find_if(verdicts, [&problem](const model::Verdict& each) {
-    return !problem || (each.severity >= problem->severity &&
-                        is_same_problem(fact_of(name_of(each.check), each.subject),
-                                        fact_of(problem->rule, problem->subject)));
+    if (!problem) return each.check != model::Check::kMemberRestarted;
+    return each.severity >= problem->severity &&
+           is_same_problem(fact_of(name_of(each.check), each.subject),
+                           fact_of(problem->rule, problem->subject));
   });
   if (verdict != verdicts.end()) {
     return model::NextStep{std::string(name_of(verdict->check)), verdict->subject,

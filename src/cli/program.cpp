@@ -9,6 +9,7 @@
 #include "cli/command/plugin.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
+#include "cli/output/screen.hpp"
 #include "cli/output/style.hpp"
 #include "os/terminal.hpp"
 
@@ -56,6 +57,7 @@ Exit run_words(Words words) {
 
 int run(int argc, char** argv) {
   enable_colours(os::shows_colours(os::kStdout));
+  wrap_prose_at(os::terminal_width(os::kStdout));
   try {
     return finish_output(run_words(Words(argv + 1, argv + argc)));
   } catch (const std::exception& error) {

@@ -7,8 +7,8 @@
 
 namespace etcdmon::openapi {
 
-/// "Requests: 0 % failed, 21 % rejected (Put PermissionDenied 6 per second)". Empty: none is known
-/// to be rejected.
+/// "Requests: 0 % failed, 21 % rejected (Put PermissionDenied 6 per second)". Empty: too few are
+/// known to be rejected.
 std::string rejected_requests_text(const CurrentMetrics& metrics);
 
 }  // namespace etcdmon::openapi

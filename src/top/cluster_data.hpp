@@ -28,7 +28,7 @@ struct Quorum {
 struct ClusterFacts {
   std::string leader;        ///< "leader infra2 since 14 Dec"
   std::string version;       ///< "3.6.12"
-  std::string alarms;        ///< "no alarms, no alerts"
+  std::string alarms;        ///< "no alarms"
   std::string database;      ///< "38 % of quota"
   std::string backup;        ///< "backup 3 h ago"
   std::string certificates;  ///< "TLS 212 d left"
@@ -39,7 +39,7 @@ struct ClusterFacts {
 
 /// Sizes in bytes, times in seconds, `lag` in raft entries.
 struct MemberValues {
-  std::optional<double> db_size, db_in_use, lag;
+  std::optional<double> db_size, db_quota, lag;
   std::optional<double> read, fsync, commit, peer;
   std::optional<double> cpu, memory;
 };
@@ -80,6 +80,7 @@ struct AlertRow {
   std::vector<std::string> notified;  ///< names of channels
   std::string acknowledged_by;        ///< empty: not acknowledged
   bool pending = false;
+  bool is_folded = false;   ///< another alert leads its problem, or that has ended
   bool is_planned = false;  ///< a maintenance expects it, so it is not sent
   std::optional<WallTime> since;
   model::Advice next;
@@ -141,6 +142,7 @@ struct ClusterData {
   std::string name;
   Quorum quorum;
   model::Headline headline;  ///< with the times in its texts
+  std::string ended{};       ///< the problem that has just ended; empty: none
   ClusterFacts facts;
   std::string cause;  ///< why requests are slow, with the first evidence; empty: nothing is slow
   model::Advice next;

@@ -24,7 +24,7 @@ std::string text_of(const std::vector<Row>& rows) {
 constexpr std::string_view kHealthy80 =
     R"( ██│█ prod-eu  Healthy. One more member can fail.                 live 14:32:07
  leader infra2 since 14 Dec · 38 % of quota · backup 3 h ago · TLS 212 d left
- no alarms, no alerts · last linearizable read 12 s ago
+ no alarms · last linearizable read 12 s ago
 
    MEMBER  ROLE      STATE        DB GB     LAG  READ  FSYNC  COMMIT   CPU   MEM
  ● infra1  follower  up 41 d       3.28       0   3.9    2.6     5.8  0.31  1.92
@@ -51,7 +51,7 @@ constexpr std::string_view kHealthy80 =
 constexpr std::string_view kDown80 =
     R"( ██│░ prod-eu  One more failure stops the cluster.                live 03:25:12
  Applications work. infra3 has been down since 03:08.
- Not acknowledged.                                                     2 alerts
+ Not acknowledged.
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 · changes infra3 only
 
@@ -78,7 +78,7 @@ constexpr std::string_view kDown80 =
 constexpr std::string_view kAscii80 =
     R"( ##|. prod-eu  One more failure stops the cluster.                live 03:25:12
  Applications work. infra3 has been down since 03:08.
- Not acknowledged.                                                     2 alerts
+ Not acknowledged.
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 . changes infra3 only
 
@@ -121,7 +121,7 @@ constexpr std::string_view kDown60 = R"( ██│░ prod-eu  One more failure 
 
 constexpr std::string_view kDown120 =
     R"( ██│░ prod-eu   One more failure stops the cluster. Applications work. infra3 has been down since 03:08.  live 03:25:12
- Not acknowledged.                                                                                             2 alerts
+ Not acknowledged.
  next  Start infra3, and restart nothing else.
        sudo systemctl start etcd   on 10.20.3.14 · changes infra3 only
  status leader infra2 since 14 Dec · 38 % of quota · backup 3 h ago · TLS 212 d left

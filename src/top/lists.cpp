@@ -164,7 +164,8 @@ Block event_block(const ClusterData& cluster, std::size_t width, std::size_t hei
 Block alert_block(const ClusterData& cluster, std::size_t width, std::size_t height) {
   Block out;
   out.emplace_back(width).put(0, "ALERTS", Style::kLabel);
-  const auto& alerts = cluster.alerts;
+  auto alerts = cluster.alerts;
+  std::erase_if(alerts, [](const AlertRow& alert) { return alert.is_folded; });
   if (height == 0) return out;
   if (alerts.empty()) {
     out.emplace_back(width).put(0, "none");

@@ -56,12 +56,17 @@ bool is_cut_off(const openapi::ClusterStatus& status, const std::string& name) {
 void describe_state(const Pages& pages, const openapi::Member& member, const MetricValues& metrics,
                     MemberRow& row) {
   const auto& reach = member.reach;
-  row.state_since = member.since_seconds;
+  const auto& now = pages.status.timestamp;
+  const auto& state = member.state;
+  // A member may serve for a day over one connection, and then be cut off or unhealthy.
+  if (reach != "reachable")
+    row.state_since = member.since_seconds;
+  else if (state != "serving" && member.state_since && now)
+    row.state_since = std::chrono::duration<double>(*now - *member.state_since).count();
   const auto say = [&row](std::string_view word, Tone tone) {
     row.state = word;
     row.tone = tone;
   };
-  const auto& state = member.state;
   if (const auto* const known = word_of(kStateWords, state);
       known != nullptr && reach != "mis_addressed")
     return say(known->word, known->tone);
@@ -72,17 +77,14 @@ void describe_state(const Pages& pages, const openapi::Member& member, const Met
   if (const auto* const known = word_of(kReachWords, reach)) return say(known->word, known->tone);
   if (is_cut_off(pages.status, row.name)) return say("cut off", Tone::kWarning);
   if (pages.status.has_leader == false) {
-    // The time is that of its connection, not that of the lost leader.
+    // The time is that of its state, not that of the lost leader.
     row.state_since.reset();
     return say("no leader", Tone::kWarning);
   }
-  if (state == "slow" || state == "failing") {
-    row.state_since.reset();
-    return say(state, Tone::kWarning);
-  }
+  if (state == "slow" || state == "failing") return say(state, Tone::kWarning);
   if (member.healthy == false) return say("unhealthy", Tone::kWarning);
   const auto started = metrics["process_start_time_seconds"];
-  const auto& now = pages.status.timestamp;
+  row.state_since = member.since_seconds;
   if (!started || !now) return say("reachable", Tone::kGood);
   const std::chrono::duration<double> since_epoch = now->time_since_epoch();
   row.state_since = since_epoch.count() - *started;
@@ -91,7 +93,7 @@ void describe_state(const Pages& pages, const openapi::Member& member, const Met
 
 MemberValues values_of(const openapi::Member& member, const MetricValues& metrics, bool down,
                        const char* read_latency) {
-  MemberValues out{.db_size = member.db_size, .db_in_use = member.db_size_in_use};
+  MemberValues out{.db_size = member.db_size, .db_quota = member.db_quota};
   // What was measured before the member went down is not its state.
   if (down) return out;
   out.lag = member.lag;

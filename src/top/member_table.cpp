@@ -63,7 +63,7 @@ constexpr std::array kTableColumns = std::to_array<TableColumn>({
     {kDatabase, 5, 2, true, 3, &db_text, "db_size_bytes"},
     {"USED", 4, 2, true, 11,
      [](const MemberRow& row, const CellForm&) {
-       return percent_text(row.values.db_in_use, row.values.db_size);
+       return percent_text(row.values.db_size, row.values.db_quota);
      }},
     {"LAG", 6, 2, true, 6,
      [](const MemberRow& row, const CellForm&) { return number_text(row.values.lag, "{:.0f}"); }},

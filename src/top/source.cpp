@@ -65,17 +65,10 @@ double seconds_between(WallTime from, WallTime to) {
 
 std::string alarms_text(const Pages& pages) {
   const auto& alarms = pages.status.alarms;
-  const auto& alerts = pages.alerts.alerts;
-  const auto firing =
-      static_cast<double>(std::ranges::count(alerts, "firing", &openapi::ListedAlert::state));
-  const auto known = [](std::size_t count, const char* one) {
-    return count == 0 ? fmt::format("no {}s", one) : count_text(static_cast<double>(count), one);
-  };
-  const auto pending = static_cast<double>(alerts.size()) - firing;
-  return fmt::format(
-      "{}, {}{}", alarms ? known(alarms->size(), "alarm") : "alarms unknown",
-      pages.alerts ? known(static_cast<std::size_t>(firing), "alert") : "alerts unknown",
-      pending > 0 ? fmt::format(", {} pending", pending) : "");
+  const auto text = !alarms           ? std::string("alarms unknown")
+                    : alarms->empty() ? std::string("no alarms")
+                                      : count_text(static_cast<double>(alarms->size()), "alarm");
+  return pages.alerts ? text : text + ", alerts unknown";
 }
 
 std::string certificates_text(const openapi::Members& members) {
@@ -215,20 +208,22 @@ std::vector<AlertRow> alert_rows(const Pages& pages) {
   std::vector<AlertRow> out;
   std::map<std::string, std::size_t> incidents;  // in the order of their first alert
   for (const auto& alert : pages.alerts.alerts) {
-    AlertRow row{.id = alert.id,
-                 .incident = alert.incident_id,
-                 .tone = tone_of_severity(alert.severity),
-                 .rule = alert.rule,
-                 .summary = with_quotes(alert.summary),
-                 .detail = with_quotes(alert.detail),
-                 .comment = alert.acknowledgement.comment,
-                 .notified = alert.notified,
-                 .pending = alert.state != "firing",
-                 .is_planned = !alert.maintenance_id.empty(),
-                 .since = alert.pending_since,
-                 .next = advice_in(alert.next)};
+    AlertRow row{
+        .id = alert.id,
+        .incident = alert.incident_id,
+        .tone = tone_of_severity(alert.severity),
+        .rule = alert.rule,
+        .summary = with_quotes(alert.problem_ended_at ? alert.headline.text : alert.summary),
+        .detail = with_quotes(alert.detail),
+        .comment = alert.acknowledgement.comment,
+        .notified = alert.notified,
+        .pending = alert.state != "firing",
+        .is_folded = !alert.folded_into.empty() || alert.problem_ended_at.has_value(),
+        .is_planned = !alert.maintenance_id.empty(),
+        .since = alert.pending_since,
+        .next = advice_in(alert.next)};
     row.acknowledged_by = acknowledged[row.id];
-    if (row.pending || row.is_planned) row.tone = Tone::kNone;
+    if (row.pending || row.is_planned || alert.problem_ended_at) row.tone = Tone::kNone;
     incidents.emplace(row.incident.empty() ? row.id : row.incident, incidents.size());
     out.push_back(std::move(row));
   }
@@ -419,6 +414,8 @@ ClusterData cluster_data(const Pages& pages) {
   out.members = member_rows(pages);
   out.quorum = quorum_of(pages, out.members);
   out.headline = headline_in(pages.status);
+  if (const auto& ended = pages.status.ended; ended.at)
+    out.ended = fmt::format("Ended at {}: {}", since_text(*ended.at, out.at), ended.text);
   out.facts = facts_of(pages, out.at);
   out.next = advice_in(pages.status.next);
   out.incident = incident_of(pages, out.at);

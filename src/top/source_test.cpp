@@ -36,7 +36,39 @@ TEST(ClusterFacts, DoNotTakeUnknownAlertsForNone) {
   pages.status = json{{"alarms", json::array()}};
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, alerts unknown");
   pages.alerts = json{{"alerts", json::array()}};
-  EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms, no alerts");
+  EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms");
+}
+
+TEST(ClusterData, DoesNotShowTheAgeOfAConnectionAsThatOfAFault) {
+  Pages pages;
+  pages.status =
+      json::parse(R"({"timestamp": "2026-01-05T12:00:00Z", "partition": {"cut_off": ["m1"]}})");
+  for (const auto& [state, age] :
+       {std::pair("failing", std::optional(20.0)), std::pair("serving", std::optional<double>())}) {
+    pages.members = json{{"members",
+                          {{{"name", "m1"},
+                            {"reach", "reachable"},
+                            {"since_seconds", 86400},
+                            {"state", state},
+                            {"state_since", "2026-01-05T11:59:40Z"}}}}};
+    const auto row = cluster_data(pages).members.at(0);
+    EXPECT_EQ(row.state, "cut off");
+    EXPECT_EQ(row.state_since, age) << state;
+  }
+}
+
+TEST(ClusterData, HasWhatHasEndedInThePastTense) {
+  testing_scenes::use_utc();
+  Pages pages;
+  pages.status = json::parse(R"({"timestamp": "2026-01-05T12:00:00Z",
+    "ended": {"at": "2026-01-05T11:59:40Z", "text": "It was full."}})");
+  pages.alerts = json::parse(R"({"alerts": [{"state": "firing", "severity": "critical",
+    "summary": "It is full.", "headline": {"text": "It was full."},
+    "problem_ended_at": "2026-01-05T11:59:40Z"}]})");
+  const auto cluster = cluster_data(pages);
+  EXPECT_EQ(cluster.ended, "Ended at 11:59: It was full.");
+  EXPECT_EQ(cluster.alerts.at(0).summary, "It was full.");
+  EXPECT_EQ(cluster.alerts.at(0).tone, Tone::kNone);
 }
 
 TEST(ClusterData, ChartLabelsShowCurrentValuesAndNotTheLastPoint) {

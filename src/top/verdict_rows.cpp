@@ -179,11 +179,7 @@ void add_people(std::vector<Row>& rows, const ClusterData& cluster, std::size_t 
     if (alert.tone == Tone::kWarning || alert.tone == Tone::kCritical) firing.push_back(&alert);
   }
   const auto text = people_text(firing);
-  if (text.empty()) return;
-  const auto count = count_text(static_cast<double>(firing.size()), "alert");
-  auto& row = rows.emplace_back(width);
-  row.put(1, shorten(text, width - count.size() - 4));
-  row.put_right(width - 1, count, Style::kLabel);
+  if (!text.empty()) add_text(rows, width, text, Style::kPlain);
 }
 
 constexpr std::size_t kIndent = 7;  // below "next" and "cause"
@@ -293,6 +289,7 @@ std::vector<Row> verdict_rows(const Scene& scene, const Size& size) {
   }
   const bool advised = !cluster.next.text.empty() || !cluster.next.command.empty();
   if (!first.left_out.empty()) add_lines(rows, size, 1, first.left_out, Style::kPlain);
+  if (!cluster.ended.empty()) add_text(rows, size.width, cluster.ended, Style::kLabel);
   if (size.height >= kSmallHeight) add_people(rows, cluster, size.width);
   if (advised) add_next(rows, cluster.next, size);
   if (!cluster.cause.empty()) add_cause(rows, cluster.cause, size.width);

@@ -83,8 +83,8 @@ TEST_F(AlertsCommand, ShowsAnIncidentWithItsNotes) {
   EXPECT_EQ(added.status.code, 0) << added.err;
   const auto shown = alerts({"incident", id});
   EXPECT_THAT(shown.out, AllOf(HasSubstr("The database is full. All writes have failed since"),
-                               HasSubstr("Not acknowledged."), HasSubstr("Next step"),
-                               testing::ContainsRegex("[Cc]ause\n"),
+                               HasSubstr("Not acknowledged."), HasSubstr("Next: "),
+                               testing::ContainsRegex("[Cc]ause(: | is not known)"),
                                HasSubstr("ops: a new disk is on its way")));
   EXPECT_EQ(alerts_json({"incident", id})["timeline"].back()["by"], "ops");
   EXPECT_EQ(alerts({"incident", "0000"}).status.code, 1);

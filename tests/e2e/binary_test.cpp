@@ -147,7 +147,7 @@ TEST(Binary, ChecksShowsAndDocumentsTheConfiguration) {
 
 TEST(Binary, CheckReturnsTheVerdictAsExitCode) {
   EtcdCluster cluster;
-  const auto good = run_monitor({"check", "--endpoints=" + cluster.endpoint(0)});
+  const auto good = run_monitor({"check", "--all", "--endpoints=" + cluster.endpoint(0)});
   EXPECT_EQ(good.status.code, 0) << good.out << good.err;
   EXPECT_THAT(good.out, AllOf(HasSubstr("healthy"), HasSubstr("3 of 3 voting members"),
                               HasSubstr(": Healthy. Tolerates the loss of 1 member.\n")));

@@ -285,7 +285,7 @@ class Case(unittest.TestCase):
                 silence = json.loads(self.output(f"silence create {words} -o json"))
                 self.assertIn(matcher, silence["matchers"])
                 if "--alert" in words:
-                    self.assertIn("muted by silence", self.output("alerts list"))
+                    self.assertIn("muted by silence", self.output("alerts list --all"))
                 self.output(f"silence delete {silence['id'][:6]}")
         self.assertIn("did you mean FsyncSlow?", self.error("silence add FsyncSlo"))
         self.assertIn("AlarmNospace", self.output(f"alerts history --alert={alert[:6]}"))
@@ -300,7 +300,7 @@ class Case(unittest.TestCase):
         served = self.api.json("/api/v1/cluster/status?cluster=full")
         for field in ("cluster", "state", "headline", "cause", "next"):
             self.assertEqual(printed[field], served[field])
-        text = self.output("status", 1)
+        text = " ".join(self.output("status --all", 1).split())
         for part in ("prod: Healthy", "full: " + served["headline"]["text"], served["next"]["text"], "alerts list --cluster=full"):
             self.assertIn(part, text)
 
@@ -308,12 +308,13 @@ class Case(unittest.TestCase):
         server, no_file = f"--server=127.0.0.1:{json.loads(self.config.read_text())['api']['port']}", {"ETCD_MONITOR_CONFIG": ""}
         for flags, code, command, answer in (("", 1, "incident show ", "The database is full."), ("--cluster=prod", 0, "incident list ", "full")):
             last = self.output(f"status {server} {flags}", code, **no_file).splitlines()[-1]
-            self.assertTrue(last.startswith("  etcd-monitor " + command) and last.endswith(server), last)
-            self.assertIn(answer, self.output(last.removeprefix("  etcd-monitor "), **no_file))
+            words = last.partition(": etcd-monitor ")[2]
+            self.assertTrue(words.startswith(command) and words.endswith(server), last)
+            self.assertIn(answer, self.output(words, **no_file))
         endpoints = f"--endpoints={self.urls['prod']}"
-        self.assertEqual(self.output(f"status {endpoints}", **no_file).splitlines()[-1], f"  etcd-monitor run {endpoints}")
+        self.assertEqual(self.output(f"status {endpoints}", **no_file).splitlines()[-1].partition(": ")[2], f"etcd-monitor run {endpoints}")
         config = f"--config={self.write_config('absent')[0]}"
-        self.assertEqual(self.output(f"status {config} --cluster=prod").splitlines()[-1], f"  etcd-monitor run {config}")
+        self.assertEqual(self.output(f"status {config} --cluster=prod").splitlines()[-1].partition(": ")[2], f"etcd-monitor run {config}")
         self.assertTrue(self.output("check --cluster=prod").endswith("etcd-monitor status\n"))
 
     def test_status_and_member_list_ask_etcd_if_no_monitor_runs(self):
@@ -343,7 +344,7 @@ class Case(unittest.TestCase):
 
     def test_a_quiet_check_prints_only_a_failure(self):
         self.assertEqual(self.output("check --quiet --cluster=prod"), "")
-        self.assertIn("NOSPACE", self.output("check --quiet --cluster=full", 1))
+        self.assertIn("AlarmNospace", self.output("check --quiet --cluster=full", 1))
 
     def test_config_init_uses_the_variables_of_etcdctl(self):
         prod, full = self.urls["prod"], self.urls["full"]
@@ -432,8 +433,8 @@ class Case(unittest.TestCase):
                 self.assertIn("as laptop (viewer)", self.output(login, stdin=form, **laptop))
             self.output(login, ETCD_MONITOR_TOKEN=f"\ufeff{token}\r", **laptop)
             self.assertEqual(saved.stat().st_mode & 0o777, 0o600)
-            self.assertIn(f"Monitor: https://127.0.0.1:{port}", self.output("status --cluster=prod", **laptop))
-            self.assertIn("Monitor: http://", self.output("status --cluster=prod"), "the configuration comes first")
+            self.assertIn(f"Monitor: https://127.0.0.1:{port}", self.output("status --all --cluster=prod", **laptop))
+            self.assertIn("Monitor: http://", self.output("status --all --cluster=prod"), "the configuration comes first")
             self.output(f"incidents --config={config}")
         self.assertIn("cannot reach the monitor", self.error("status", **laptop))
         self.output("logout")

@@ -161,7 +161,7 @@ class Secured(Terminal):
         self.type("etcd-monitor alerts test slack")
         self.assertEqual(len(self.slack.requests), 1)
         self.start("etcd-monitor", ready="found default: 3 members")
-        for line in ('status  # "default"', 'check  # "3 of 3 voting members available"', "check --down=m2", "alerts list",
+        for line in ('status  # "default"', 'check --all  # "3 of 3 voting members available"', "check --down=m2", "alerts list",
                      'bundle  # "no secrets, keys or values"'):
             self.type(f"etcd-monitor {line}")
         configuration = self.folder / "config.yaml"

@@ -108,7 +108,7 @@ TEST(Installations, OneEndpointIsEnoughWhileItIsDown) {
   cluster.remove(3);
   cluster.kill(0);
 
-  EXPECT_THAT(run({"check"}).out, HasSubstr("2 of 3 voting members available"));
+  EXPECT_THAT(run({"check", "--all"}).out, HasSubstr("2 of 3 voting members available"));
   const auto backup = run({"backup", "now", "--no-verify"});
   EXPECT_EQ(backup.status.code, 0) << backup.err;
   const auto replace = run({"member", "replace", cluster.member(0).name, "--dry-run"});

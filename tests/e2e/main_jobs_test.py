@@ -66,7 +66,7 @@ class MainJobs(MonitorCase):
         second = self.cluster.leader()
         self.cluster.kill(second)
         self.wait("a notification of the lost quorum", lambda: "QuorumLost" in self.webhook.rules())
-        self.assertIn("UNHEALTHY", self.command("check", code=1))
+        self.assertIn("UNHEALTHY", self.command("check", "--all", code=1))
 
         for name in (leader, second):
             self.cluster.start(name)

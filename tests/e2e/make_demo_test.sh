@@ -9,7 +9,7 @@ demo=$!
 trap 'kill -INT -- "-$demo" 2>/dev/null && wait' EXIT
 
 started=
-until [[ $(bin/etcd-monitor status 2>/dev/null) == *'3 of 3'* ]]; do
+until [[ $(bin/etcd-monitor status --all 2>/dev/null) == *'3 of 3'* ]]; do
   kill -0 "$demo" 2>/dev/null || { echo 'make_demo_test: make demo has ended' >&2; exit 1; }
   [ ! -x bin/etcd-monitor ] || : "${started:=$SECONDS}"
   [ $((SECONDS - ${started:-$SECONDS})) -lt 120 ] || { echo 'make_demo_test: the cluster is not healthy after 2 minutes' >&2; exit 1; }

@@ -762,7 +762,7 @@ class Secured(SecuredCase):
             f"--cert={files[1]}", f"--key={files[2]}", "--user=root", f"--password-file={self.folder}/password",
             f"--backup-directory={self.folder}/backups", "--cluster-name=prod"])
         check = next(line.strip() for line in without_file.splitlines() if "etcd-monitor check" in line)
-        self.assertIn("healthy", self.execute(["bash", "-c", check.partition(" --cluster-id")[0]]))
+        self.assertIn("Healthy", self.execute(["bash", "-c", check.partition(" --cluster-id")[0]]))
         # A monitor with systemd's credentials gets its key as a flag, and so does the command that it prints.
         partial = self.folder / "partial.yaml"
         settings = json.loads(self.config.read_text())

@@ -65,9 +65,12 @@ def demo(stage, reader):
     reader.type(f"etcd-monitor demo ctl move-leader {next(member['ID'] for member in members if member['name'] == 'm1'):x}")
 
     reader.show(page, 'eval "$(bin/etcd-monitor demo env)"')
-    reader.show(page, eventually("etcd-monitor status", r"(?s)Healthy.*leader m1.*1 alert is firing"))
+    reader.show(page, eventually("etcd-monitor status", r"(?s)Healthy.*m1 +leader"))
+    reader.read(eventually("etcd-monitor status", "Healthy"), 35)
     reader.show(page, "etcd-monitor demo kill m3")
-    reader.show(page, eventually("etcd-monitor status", r"(?s)m3 has been down.*1 alert is firing", exit=1))
+    reader.show(page, eventually("etcd-monitor status", "m3 has been down", exit=1))
+    reader.read(eventually("etcd-monitor status", "m3 has been down", exit=1), 70)
+    reader.read(eventually("etcd-monitor check", "m3 has been down", exit=1), 90)
     reader.show(page, "etcd-monitor demo start m3")
     reader.show(page, "etcd-monitor ctl del --prefix /shop/config/", Command("etcd-monitor ctl undelete /shop/config/", answers="y"),
                 Command("etcd-monitor ctl get /shop/config/currency", prints="EUR"))
@@ -92,8 +95,15 @@ def demo(stage, reader):
     reader.type(eventually("etcd-monitor check && etcd-monitor explain", "m3"))
     reader.type("etcd-monitor demo fill")
     reader.type(eventually("etcd-monitor check", "AlarmNospace", exit=1))
+    full = reader.read(eventually("etcd-monitor status", "(?s)/shop/cache/.*repair approve", exit=1), 90)
+    timeline = full.splitlines()[-1].removeprefix("Timeline: ")
+    reader.read(eventually(timeline, "The database is full"), 150)
+    reader.read(eventually("etcd-monitor alerts list", r"AlarmNospace and \d+ related"), 90)
+    assert "not known" not in reader.read(eventually("etcd-monitor explain", "ause: .*/shop/cache/"), 130)
     follow_next_step(reader, "repair approve")
-    reader.type(eventually("etcd-monitor repair list && etcd-monitor check", "healthy, 3 of 3"))
+    reader.type(eventually("etcd-monitor repair list && etcd-monitor check --all", "healthy, 3 of 3"))
+    reader.read(eventually("etcd-monitor status", r"Healthy.*\n  Ended at .*: The database was full"), 50)
+    assert "is full" not in reader.read(eventually("etcd-monitor alerts list", ""), 90)
     reader.type("etcd-monitor demo ctl put /shop/config/currency USD")
     terminal.stop_monitor()
     assert reader.type("ls -A; ls -A $TMPDIR") == "bin\n", "Ctrl-C must remove all that the demo has written"
@@ -189,12 +199,14 @@ def incident(stage, reader):
     third.crash()
     del stage.terminal.environment["ETCD_MONITOR_CONFIG"]
     reader.show("README", eventually("etcd-monitor check --endpoints=etcd1:2379 --cluster-name=prod --distribution=systemd",
-                                     "(?s)etcd3 has been down.*Not checked: whether", exit=1))
+                                     "(?s)etcd3 has been down.*Not checked: data", exit=1))
     stage.terminal.environment["ETCD_MONITOR_CONFIG"] = CONFIG
-    reader.show("troubleshooting.md", eventually("etcd-monitor alerts list", "(?s)MemberUnreachable.*etcdMembersDown"))
+    reader.show("troubleshooting.md", eventually("etcd-monitor alerts list", "and 2 related"))
     time.sleep(6)  # otherwise the monitor takes the two failures for one
     second.crash()
-    reader.show("incidents.md", eventually("etcd-monitor status", "(?s)Quorum is lost.*1 alert is firing", exit=1))
+    reader.show("incidents.md", eventually("etcd-monitor status", "(?s)Quorum is lost.*Timeline", exit=1))
+    reader.read(eventually("etcd-monitor status", "Quorum is lost", exit=1), 80)
+    reader.read(eventually("etcd-monitor explain", "prod is down"), 130)
     alert = first_id(reader.type(eventually("etcd-monitor incident list", "Quorum is lost")))
     reader.show("troubleshooting.md", eventually(f"etcd-monitor alerts show {alert}", "delivered"))
     reader.show("incidents.md", "etcd-monitor incident list", f"etcd-monitor incident ack {alert} --comment='starting etcd2 and etcd3'")
@@ -287,7 +299,7 @@ def growth(stage, reader):
     reader.type(f"while {write}; do :; done")
     repair = first_id(reader.show(page, eventually("etcd-monitor repair list", "to approve"), varies=[r"; waiting: an operator.*", r"(?<=their data: )[^.]+"]))
     reader.show(page, f"etcd-monitor repair approve {repair}", varies=[r"(?<=their data: )[^.]+"])
-    reader.type(eventually("etcd-monitor check", "healthy, 3 of 3"))
+    reader.type(eventually("etcd-monitor check --all", "healthy, 3 of 3"))
     reader.show("benchmark.md", eventually("etcd-monitor bench write --rate=100 --duration=3s", r"met +P99"),
                 varies=[r" \(the load generator was the bottleneck.*", numbers])
 

@@ -12,11 +12,9 @@ NUMBER = r"\d[\d,]*(?:\.\d+)?"
 VARYING = [
     (r"\d{4}-\d\d-\d\d(?:[ T]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?|\d{8}T\d{6}Z|(?<![\d.])\d\d:\d\d(?::\d\d(?:\.\d+)?)?", "TIME"),
     (r"(?<=127\.0\.0\.1:)\d{5}", "PORT"),
-    (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b", "ID"),
+    (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b|(?<=incident show )[0-9a-f]{4,}", "ID"),
     # The measurements in the table of `status`.
     (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*[B-]$", r"\1 MEASUREMENTS"),
-    # A single rejected request adds this line for some seconds.
-    (r"(?m)^  Requests: .* rejected \(.*\n", ""),
     (r"READ P\d+", "READ QUANTILE"),
     (rf"(?<![\w.]){NUMBER} ?[kKMG]?i?B\b", "SIZE"),
     (rf"(?<![\w.])(?:{NUMBER} ?(?:µs|ms|s|min|h)\b ?)+(?:ago)?|just now", "DURATION "),

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Callable, Optional, Sequence
 
 from pages import ROOT, Page, comparable
+from screens import faults_of
 
 PATIENCE = 80
 REWRITE = bool(os.environ.get("ETCDMON_UPDATE_GUIDE"))
@@ -47,6 +48,13 @@ class Reader:
     def type(self, command):
         """A command whose output no page shows."""
         return self._run(command if isinstance(command, Command) else Command(command))
+
+    def read(self, command: Command, most_words: int) -> str:
+        """A screen that must keep to the limits. A busy machine adds passing findings."""
+        output = self._run(command, lambda text: not faults_of(text, most_words))
+        faults = faults_of(output, most_words)
+        assert not faults, "\n".join([f"$ {command.text}", output, *faults])
+        return output
 
     def show(self, name, *commands, varies=()):
         """One block of the page `name`. `varies` has patterns for what differs between runs, besides times, IDs and sizes."""

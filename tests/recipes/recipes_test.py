@@ -154,7 +154,7 @@ class Hosts(Recipe, unittest.TestCase):
     def test_rke2(self):
         self.play_rancher("rke2", "RKE2")
         # The survivor still follows its leader, and needs several election timeouts to notice the loss.
-        leader = re.search(r"leader (rke2\d)", self.type(f"{self.monitor} check"))[1]
+        leader = re.search(r"leader (rke2\d)", self.type(f"{self.monitor} check --all"))[1]
         survivor, *others = sorted(self.hosts, key=lambda host: host.name == leader)
         for host in others:
             host.kill("etcd")

@@ -167,7 +167,10 @@ std::optional<Headline> headline_without_problem(const ClusterView& cluster,
   const bool is_proven = assessment.service.reads || leads_with(problems, ProblemKind::kNoLeader);
   if (!assessment.healthy || is_replaced || !is_proven) return not_known(cluster);
   if (auto planned = planned_headline(cluster, problems)) return planned;
-  if (first_of(problems) != nullptr) return std::nullopt;
+  // No measurement shows that what was lost is back.
+  if (const auto* const first = first_of(problems);
+      first != nullptr && (!problems.present.empty() || is_loss(*first) || !*assessment.healthy))
+    return std::nullopt;
   return *assessment.healthy ? healthy(cluster) : not_known(cluster);
 }
 

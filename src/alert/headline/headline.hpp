@@ -15,7 +15,7 @@ namespace etcdmon::alert {
 
 struct Problem;  // alert/headline/problem.hpp
 
-/// Of a cluster: its worst problem, or else its worst aftermath.
+/// Of a cluster: its worst problem. Of those that have ended, it names only a loss.
 model::Headline headline_of(const model::ClusterView& cluster);
 /// The problem or aftermath that this headline names; nullopt: it names none. `cause`: what
 /// diagnose() finds in the view.

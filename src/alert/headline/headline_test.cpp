@@ -266,13 +266,6 @@ INSTANTIATE_TEST_SUITE_P(
                           .fires("PaymentQueue", kCritical);
                     },
                     "One member is down.", kOneDown, Tone::kCritical},
-        ClusterCase{"TheProblemIsOverAndItsAlertStillFires",
-                    [](ClusterState& c) { c.fires("QuorumLost", kCritical); }, "Quorum was lost.",
-                    "Applications are working again.", Tone::kNotice},
-        ClusterCase{"AMemberIsRepairedAndItsAlertStillFires",
-                    [](ClusterState& c) { c.fires("CrashLoop", kWarning, "infra3"); },
-                    "One member kept restarting.", "Applications are working again.",
-                    Tone::kNotice},
         ClusterCase{"NoMemberToSpareBehindACutLink", [](ClusterState& c) { split(c.tolerates(0)); },
                     "The network is partitioned.",
                     "Requests to infra4 and infra5 have failed since {since}.", Tone::kWarning,

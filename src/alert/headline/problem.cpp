@@ -348,6 +348,14 @@ Headline describe_end(const Problem& problem, WallTime ended) {
   return out;
 }
 
+std::string describe_past(const Problem& problem) {
+  auto alone = problem;
+  alone.otherwise = {};
+  const auto end = describe_end(alone, problem.until.value_or(WallTime()));
+  const bool names_members = problem.kind == kMemberDown || problem.kind == kOneMoreFailure;
+  return names_members && !problem.members.empty() ? end.impact : end.text + " " + end.impact;
+}
+
 Headline with_expired_leases(Headline headline, std::int64_t leases) {
   if (leases <= 0) return headline;
   const auto loss = fmt::format(" {} {} expired.", leases, leases == 1 ? "lease" : "leases");

@@ -79,6 +79,8 @@ model::Headline describe(const Problem& problem);
 /// The problem is over, but its alert still fires.
 model::Headline describe_recovery(const Problem& problem);
 model::Headline describe_end(const Problem& problem, WallTime ended);
+/// For one line about a problem that has `until`: "m3 was down for 40 s."
+std::string describe_past(const Problem& problem);
 /// Adds "30 leases expired." to the impact, unless there are none.
 model::Headline with_expired_leases(model::Headline headline, std::int64_t leases);
 

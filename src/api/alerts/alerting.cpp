@@ -211,7 +211,10 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
     if (auto view = views_.view(cluster)) views.push_back(std::move(view));
   }
   const HandlingWriter handling(service_, clock_.now().wall);
-  const auto add_handling = [&handling](JsonWriter& out, const model::Alert& alert) {
+  std::map<std::string, alert::AlertEntry> entries;
+  for (const auto& view : views) entries.merge(alert::alert_entries(*view));
+  const auto add_handling = [&handling, &entries](JsonWriter& out, const model::Alert& alert) {
+    rest::write_entry(out, alert, entries);
     handling.write(out, alert.id);
   };
   JsonWriter out;

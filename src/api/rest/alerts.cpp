@@ -55,6 +55,14 @@ std::string_view metric_of(std::string_view rule) {
   return chart ? name_of(chart->metric) : std::string_view();
 }
 
+void write_entry(JsonWriter& json, const model::Alert& alert,
+                 const std::map<std::string, alert::AlertEntry>& entries) {
+  const auto found = entries.find(alert.id);
+  const auto entry = found == entries.end() ? alert::AlertEntry() : found->second;
+  json.member_or_null("folded_into", entry.leader).member("related", entry.related);
+  write_time(json, "problem_ended_at", entry.problem_ended_at);
+}
+
 void write_alert(JsonWriter& json, const model::Alert& alert, const model::ClusterView* view,
                  const MoreMembers& more) {
   json.begin_object();
@@ -102,7 +110,11 @@ std::string alerts_page(const model::ClusterView& view) {
   json.begin_object();
   write_heading(json, view);
   json.key("alerts").begin_array();
-  for (const auto& alert : *view.alerts) write_alert(json, *alert, &view);
+  const auto add_entry = [entries = alert::alert_entries(view)](JsonWriter& out,
+                                                                const model::Alert& alert) {
+    write_entry(out, alert, entries);
+  };
+  for (const auto& alert : *view.alerts) write_alert(json, *alert, &view, std::ref(add_entry));
   json.end_array().end_object();
   return json.take();
 }

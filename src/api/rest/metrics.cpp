@@ -64,6 +64,8 @@ void write_rejected(JsonWriter& json, const ClusterView& view) {
         model::value_in(model::Period::kNow, view.members[i], model::Metric::kRejectedRatio))
       all.add(*page->rejections);
   }
+  json.member("rejections_matter",
+              all.per_second() * seconds(view.metrics.windows.rates) >= model::kFewRequests);
   json.key("rejected");
   if (!all.answers_per_second) {
     json.null();

@@ -1,3 +1,4 @@
+#include "alert/headline/entries.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "api/rest/common.hpp"
@@ -72,6 +73,22 @@ void write_verdicts(JsonWriter& json, const ClusterView& view) {
     json.end_object();
   }
   json.end_array();
+}
+
+void write_entries(JsonWriter& json, const ClusterView& view) {
+  json.key("findings").begin_array();
+  for (const auto& entry : alert::status_entries(view)) {
+    json.begin_object().member("rule", entry.rule).member("subject", entry.subject);
+    json.member("severity", name_of(entry.severity)).member("text", entry.text).end_object();
+  }
+  json.end_array().key("ended");
+  if (const auto ended = alert::ended_problem(view)) {
+    json.begin_object().member("rule", ended->rule).member("text", ended->text);
+    write_time(json, "at", ended->at);
+    json.end_object();
+  } else {
+    json.null();
+  }
 }
 
 void write_next(JsonWriter& json, const ClusterView& view) {
@@ -184,6 +201,7 @@ std::string status_page(const ClusterView& view) {
   json.member_or_null("version_min", oldest).member_or_null("version_max", newest);
   write_partition(json, view);
   write_verdicts(json, view);
+  write_entries(json, view);
   write_next(json, view);
   json.key("cause").json(cause_json(view));
   write_planned_work(json, view);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <sstream>
 
 #include <fmt/format.h>
 
@@ -13,29 +14,49 @@ namespace etcdmon::cli {
 
 using nlohmann::json;
 
-std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now) {
-  if (alerts.empty()) return "no alerts are pending or firing\n";
+std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now, Detail detail) {
+  std::map<std::string, int> related;
+  for (const auto& each : alerts) related[each.alert.id];
+  std::vector<const HandledAlert*> shown;
+  for (const auto& each : alerts) {
+    const auto& alert = each.alert;
+    // A filter may have removed the leading alert.
+    const auto leader = related.find(alert.folded_into);
+    const bool has_passed = alert.problem_ended_at && alert.state != "firing";
+    if (detail == Detail::kAll || (leader == related.end() && !has_passed))
+      shown.push_back(&each);
+    else if (leader != related.end())
+      ++leader->second;
+  }
   std::vector<std::vector<std::string>> rows = {
       {"ID", "SEVERITY", "STATE", "SINCE", "CLUSTER", "RULE"}};
-  for (const auto& handled : alerts) {
-    const auto& alert = handled.alert;
-    const auto& since = alert.state == "firing" ? alert.firing_since : alert.pending_since;
-    rows.push_back({alert.id, alert.severity, alert.state, relative_time(since, now), alert.cluster,
-                    alert.rule});
+  for (const auto* const each : shown) {
+    const auto& alert = each->alert;
+    const bool has_ended = alert.problem_ended_at && detail == Detail::kBrief;
+    const auto& since = has_ended                 ? alert.problem_ended_at
+                        : alert.state == "firing" ? alert.firing_since
+                                                  : alert.pending_since;
+    const auto more = related[alert.id];
+    rows.push_back({alert.id, alert.severity, has_ended ? "ended" : alert.state,
+                    relative_time(since, now), alert.cluster,
+                    more == 0 ? alert.rule : fmt::format("{} and {} related", alert.rule, more)});
   }
-  const auto lines = columns(rows);
-  std::string out;
-  std::size_t begin = 0;
-  for (std::size_t row = 0; row < rows.size(); ++row) {
-    const auto end = lines.find('\n', begin) + 1;
-    out += lines.substr(begin, end - begin);
-    begin = end;
-    if (row == 0) continue;
-    const auto& [alert, acknowledged_by, silenced_by] = alerts[row - 1];
-    out += fmt::format("    {}\n", alert.summary);
+  std::istringstream lines(columns(rows));
+  std::string line;
+  std::getline(lines, line);
+  auto out = (alerts.empty()  ? "no alerts are pending or firing"
+              : shown.empty() ? "no problems"
+                              : line) +
+             "\n";
+  for (const auto* const each : shown) {
+    const auto& [alert, acknowledged_by, silenced_by] = *each;
+    std::getline(lines, line);
+    out += line + "\n";
+    out += prose("    ", alert.problem_ended_at ? alert.headline.text : alert.summary, 4);
     if (acknowledged_by) out += fmt::format("    acknowledged by {}\n", *acknowledged_by);
     if (silenced_by) out += fmt::format("    muted by silence {}\n", *silenced_by);
   }
+  if (shown.size() < alerts.size()) out += "\nAdd --all to list every alert.\n";
   return out;
 }
 

@@ -83,13 +83,33 @@ TEST(AlertsText, HasALineAndASummaryEach) {
                         {"summary", "slow"},
                         {"pending_since", "2026-03-02T03:12:44Z"},
                         {"firing_since", nullptr}}};
-  EXPECT_EQ(alerts_text(unhandled(alerts), kAlertsNow),
+  EXPECT_EQ(alerts_text(unhandled(alerts), kAlertsNow, Detail::kBrief),
             "ID                SEVERITY  STATE    SINCE       CLUSTER  RULE\n"
             "9f3b7a12c04d5e66  critical  firing   10 min ago  prod     NoLeader\n"
             "    no leader for 3 s\n"
             "1                 info      pending  10 min ago  prod     FsyncSlow\n"
             "    slow\n");
-  EXPECT_EQ(alerts_text({}, kAlertsNow), "no alerts are pending or firing\n");
+  EXPECT_EQ(alerts_text({}, kAlertsNow, Detail::kBrief), "no alerts are pending or firing\n");
+}
+
+TEST(AlertsText, HasOneRowForEachProblem) {
+  const auto alerts = json::parse(R"([
+    {"id": "1", "severity": "critical", "state": "firing", "cluster": "prod", "rule": "AlarmNospace",
+     "summary": "It is full.", "headline": {"text": "It was full."},
+     "problem_ended_at": "2026-03-02T03:22:40Z"},
+    {"id": "2", "state": "firing", "rule": "QuotaSteps", "folded_into": "1"},
+    {"id": "3", "state": "pending", "rule": "FsyncSlow", "problem_ended_at": "2026-03-02T03:20:00Z"}])");
+  auto all = unhandled(alerts);
+  EXPECT_EQ(alerts_text(all, kAlertsNow, Detail::kBrief),
+            "ID  SEVERITY  STATE  SINCE    CLUSTER  RULE\n"
+            "1   critical  ended  7 s ago  prod     AlarmNospace and 1 related\n"
+            "    It was full.\n\nAdd --all to list every alert.\n");
+  EXPECT_THAT(alerts_text(all, kAlertsNow, Detail::kAll),
+              testing::AllOf(HasSubstr("QuotaSteps"), HasSubstr("FsyncSlow"),
+                             testing::Not(HasSubstr("--all"))));
+  all.erase(all.begin());
+  EXPECT_THAT(alerts_text(all, kAlertsNow, Detail::kBrief), HasSubstr("QuotaSteps"))
+      << "a filter has removed the leading alert";
 }
 
 TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
@@ -110,7 +130,7 @@ TEST(NoteCare, NamesTheAcknowledgingUserAndTheSilence) {
   EXPECT_EQ(alerts[0]["silenced_by"], nullptr);
   EXPECT_EQ(alerts[1]["acknowledged_by"], nullptr);
   EXPECT_EQ(alerts[1]["silenced_by"], "a");
-  EXPECT_THAT(alerts_text(handled, kAlertsNow),
+  EXPECT_THAT(alerts_text(handled, kAlertsNow, Detail::kBrief),
               testing::AllOf(HasSubstr("acknowledged by ann"), HasSubstr("muted by silence a")));
 }
 

@@ -22,6 +22,7 @@ struct AlertListOptions : QueryOptions {
   TextFlag rule{*this, {"rule", "name", "Only this rule."}};
   TextFlag state{
       *this, {"state", "state", "Only pending or only firing alerts."}, filter_of(kStates)};
+  AllFlag all{*this, "the related alerts of each problem, as --rule does"};
   TextFlag fail_on{
       *this,
       {"fail-on", "severity", "Exit with code 3 if an alert of this severity or higher is firing."},
@@ -80,7 +81,8 @@ Result<Exit> list_alerts(const MonitorClient& monitor, const AlertListOptions& o
   if (options.output.is_json()) {
     print_as_json(alerts_document(alerts));
   } else {
-    fmt::print("{}", alerts_text(alerts, SystemClock{}.now().wall));
+    const auto detail = options.rule.text().empty() ? options.all.detail() : Detail::kAll;
+    fmt::print("{}", alerts_text(alerts, SystemClock{}.now().wall, detail));
     if (listed.less_severe > 0) {
       std::fflush(stdout);
       fmt::print(stderr, "{} {} below {} not shown: use --severity=info to see all.\n",
@@ -155,7 +157,7 @@ Command alerts_command() {
           "  etcd-monitor alerts dead retry all\n"
           "  etcd-monitor alerts test slack --config=/etc/etcd-monitor/config.yaml\n",
       .subcommands = {
-          {"list", "", "list pending and firing alerts, most severe first",
+          {"list", "", "list the leading alert of each problem, most severe first",
            on_monitor(list_alerts)},
           {"history", "", "list alert state changes, newest first", on_monitor(list_alert_history)},
           {"show", "ID...", "show an alert with its state changes and notifications",

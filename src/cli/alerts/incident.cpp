@@ -15,6 +15,10 @@ struct IncidentListOptions : PeriodOptions {
   TextFlag severity{*this, {"severity", "severity", "Minimum severity."}, filter_of(kSeverities)};
 };
 
+struct IncidentShowOptions : QueryOptions {
+  AllFlag all{*this, "all evidence, the whole timeline, and how long each step took"};
+};
+
 Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOptions& options) {
   ETCDMON_TRY(const auto path, with_filters(monitor, "/api/v1/incidents",
                                             {&options.cluster, &options.severity, &options.from,
@@ -38,10 +42,10 @@ Result<Exit> add_note(const MonitorClient& monitor, const NoteOptions& options) 
   });
 }
 
-Result<Exit> show_incidents(const MonitorClient& monitor, const QueryOptions& options) {
-  return show_each(monitor, options, "incidents", [](const json& story) {
+Result<Exit> show_incidents(const MonitorClient& monitor, const IncidentShowOptions& options) {
+  return show_each(monitor, options, "incidents", [&options](const json& story) {
     return incident_text(openapi::read<openapi::IncidentStory>(story), SystemClock{}.now().wall,
-                         TimeZone::local());
+                         TimeZone::local(), options.all.detail());
   });
 }
 

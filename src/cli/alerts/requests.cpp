@@ -112,7 +112,7 @@ Exit acknowledge_each(const MonitorClient& monitor, const HandlingOptions& optio
 }
 
 Exit show_each(const MonitorClient& monitor, const QueryOptions& options, std::string_view kind,
-               std::string (*to_text)(const json& answer)) {
+               const std::function<std::string(const json& answer)>& to_text) {
   const auto ask = [&](const std::string& id) {
     return monitor.get(fmt::format("/api/v1/{}/{}", kind, url_escape(id)));
   };

@@ -61,7 +61,7 @@ Exit change_each(const QueryOptions& options, const Words& ids, std::string_view
 Exit acknowledge_each(const MonitorClient& monitor, const HandlingOptions& options,
                       std::string_view kind);
 Exit show_each(const MonitorClient& monitor, const QueryOptions& options, std::string_view kind,
-               std::string (*to_text)(const nlohmann::json& answer));
+               const std::function<std::string(const nlohmann::json& answer)>& to_text);
 
 /// Prints `document` for -o json, and else `rows`, or `none` if they have only the headings.
 Exit print_table(const QueryOptions& options, const nlohmann::json& document,

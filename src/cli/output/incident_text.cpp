@@ -10,8 +10,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/headline/problem.hpp"
-#include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/output/style.hpp"
 #include "model/diagnosis.hpp"
@@ -40,25 +38,26 @@ std::string text_after(std::optional<double> seconds) {
 
 class IncidentPage {
  public:
-  IncidentPage(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone)
+  IncidentPage(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone,
+               Detail detail)
       : story_(story),
         now_(now),
-        zone_(zone),
         started_(story.began_at.value_or(story.started_at.value_or(now))),
-        ended_(story.ended_at) {}
+        times_(started_, zone),
+        detail_(detail) {}
 
   std::string text() {
     line("{}: {}", story_.cluster, headline_text(story_.headline, now_));
-    if (ended_) {
-      line("Incident {}, {} to {}.", story_.id, moment(started_), moment(*ended_));
-      add_times();
-    } else {
-      add_handling();
-      line("Incident {}, since {}.", story_.id, moment(started_));
-      add_next();
-    }
     add_cause();
-    if (!story_.ended_by.empty()) line("\nResolution\n  {}", story_.ended_by);
+    out_ += prose("  Resolution: ", story_.ended_by, 4);
+    if (const auto& ended = story_.ended_at) {
+      line("\nIncident {}, {} to {}.", story_.id, times_.stated(), times_.of(*ended));
+      if (detail_ == Detail::kAll) add_times();
+    } else {
+      out_ += next_step_lines(story_.next, story_.likely_cause.text, detail_);
+      line("\nIncident {}, since {}.", story_.id, times_.stated());
+      add_handling();
+    }
     add_timeline();
     return std::move(out_);
   }
@@ -74,7 +73,6 @@ class IncidentPage {
     for (auto& row : rows) row.front().insert(0, "  ");
     out_ += columns(std::move(rows));
   }
-  std::string moment(WallTime time) const { return timeline_time(time, zone_); }
   std::string notified_channels() const { return fmt::to_string(fmt::join(story_.notified, ", ")); }
 
   void add_handling() {
@@ -83,29 +81,10 @@ class IncidentPage {
       const auto& comment = acknowledgement.comment;
       line("{} is working on it{}", by, comment.empty() ? "." : fmt::format(": {}", comment));
     } else if (const auto notified = story_.notified_at) {
-      line("Not acknowledged. Notified at {}: {}.", moment(*notified), notified_channels());
+      line("Not acknowledged. Notified at {}: {}.", times_.of(*notified), notified_channels());
     } else {
       line("Not acknowledged. No channel was notified.");
     }
-  }
-
-  void add_next() {
-    const auto& next = story_.next;
-    if (next.text.empty()) return;
-    line("\nNext step\n  {}", next.text);
-    if (next.command.empty()) return;
-    line("  {}", next.host.empty() ? "Run:" : fmt::format("Run on {}:", next.host));
-    for (const auto& each : lines_of(next.command)) line("    {}", each);
-    if (!next.touches.empty()) line("  Changes: {}", next.touches);
-  }
-  static std::vector<std::string> lines_of(const std::string& text) {
-    std::vector<std::string> lines;
-    for (std::size_t begin = 0; begin < text.size();) {
-      const auto end = std::min(text.find('\n', begin), text.size());
-      lines.push_back(printable_line(text.substr(begin, end - begin)));
-      begin = end + 1;
-    }
-    return lines;
   }
 
   void add_times() {
@@ -129,51 +108,44 @@ class IncidentPage {
     add_rows(std::move(rows));
   }
 
-  void add_cause() {
-    const auto& cause = story_.likely_cause;
-    const auto& text = cause.text;
-    const auto certainty = model::parse_certainty(cause.certainty);
-    const auto& ended = cause.ended_at;
-    const bool has_changes = !story_.changes.empty();
-    if (text.empty())
-      line("\nCause\n  No cause {}.{}", ended_ ? "was diagnosed" : "has been diagnosed yet",
-           has_changes ? " What changed most:" : "");
-    else
-      line("\n{}{}\n  {}", model::label_of(certainty),
-           ended ? fmt::format(" (ended {})", moment(*ended)) : "", text);
-    Rows rows;
-    for (const auto& evidence : text.empty() ? story_.changes : cause.evidence) {
-      std::string value;
-      if (evidence.before && evidence.now)
-        value = fmt::format("{} -> {}", text_of_number(*evidence.before, evidence.unit),
-                            text_of_number(*evidence.now, evidence.unit));
-      rows.push_back({evidence.text, value, evidence.at ? "since " + moment(*evidence.at) : ""});
-    }
-    add_rows(std::move(rows));
+  std::string evidence_text(const auto& evidence) const {
+    auto text = evidence.text;
+    if (evidence.before && evidence.now)
+      text += fmt::format(": {} -> {}", text_of_number(*evidence.before, evidence.unit),
+                          text_of_number(*evidence.now, evidence.unit));
+    if (evidence.at) text += fmt::format(", since {}", times_.of(*evidence.at));
+    return text + ".";
   }
 
-  // "03:12:44" on the day on which the incident began, else with its date.
-  std::string fact_time(WallTime time, bool is_to_the_minute) const {
-    auto text = is_to_the_minute ? timeline_minute(time, zone_) : moment(time);
-    const auto began = moment(started_);
-    const auto zone = began.substr(began.rfind(' '));
-    if (text.ends_with(zone)) text.resize(text.size() - zone.size());
-    const auto day = began.substr(0, began.find(' ') + 1);
-    return text.starts_with(day) ? text.substr(day.size()) : text;
+  void add_cause() {
+    const auto& cause = story_.likely_cause;
+    if (cause.text.empty()) {
+      line("  The cause is not known.");
+      for (const auto& change : story_.changes)
+        out_ += prose("  Meanwhile: ", evidence_text(change), 4);
+      return;
+    }
+    // The text of a cause is in the present tense.
+    const auto until = cause.ended_at ? fmt::format(" (until {})", times_.of(*cause.ended_at)) : "";
+    const auto label = model::label_of(model::parse_certainty(cause.certainty));
+    out_ += prose(fmt::format("  {}{}: ", label, until), cause.text, 4);
+    if (detail_ == Detail::kBrief) return;
+    for (const auto& evidence : cause.evidence) out_ += prose("    ", evidence_text(evidence), 4);
   }
 
   std::string fact_period(const openapi::IncidentFact& fact) const {
     const bool is_rough = fact.is_to_the_minute.value_or(false);
-    auto since = fact_time(fact.since.value_or(started_), is_rough);
+    auto since = times_.of(fact.since.value_or(started_), is_rough);
     if (fact.end == "ongoing") return since + " to now";
     if (fact.end == "unknown") return since + " to unknown";
-    const auto until = fact.until ? fact_time(*fact.until, is_rough) : since;
+    const auto until = fact.until ? times_.of(*fact.until, is_rough) : since;
     return until == since ? since : fmt::format("{} to {}", since, until);
   }
 
   void add_timeline() {
-    Rows rows;
+    std::vector<std::pair<std::string, std::string>> rows;
     for (const auto& fact : openapi::facts_in(story_)) {
+      if (fact.kind == "cause" && story_.likely_cause && detail_ == Detail::kBrief) continue;
       const auto& by = fact.by;
       auto text = fact.text;
       if (fact.kind == "acknowledgement")
@@ -181,18 +153,16 @@ class IncidentPage {
                             : fmt::format("{} acknowledged it: {}", by, text);
       else if (!by.empty())
         text = fmt::format("{}: {}", by, text);
-      rows.push_back({fact_period(fact), std::move(text)});
+      rows.emplace_back(fact_period(fact), std::move(text));
     }
-    const auto began = moment(started_);
-    line("\nTimeline ({},{})", began.substr(0, began.find(' ')), began.substr(began.rfind(' ')));
-    add_rows(std::move(rows));
+    out_ += "\nTimeline\n" + timed_lines(rows);
   }
 
   const openapi::IncidentStory& story_;
   WallTime now_;
-  const TimeZone& zone_;
   WallTime started_;
-  std::optional<WallTime> ended_;
+  ScreenTimes times_;
+  Detail detail_;
   std::string out_;
 };
 
@@ -204,8 +174,9 @@ std::string headline_text(const openapi::Headline& sent, WallTime now) {
   return model::with_times(fmt::format("{} {}", headline.text, headline.impact), headline, now);
 }
 
-std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone) {
-  return IncidentPage(story, now, zone).text();
+std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone,
+                          Detail detail) {
+  return IncidentPage(story, now, zone, detail).text();
 }
 
 }  // namespace etcdmon::cli

@@ -5,12 +5,14 @@
 
 #include "base/clock.hpp"
 #include "base/time_zone.hpp"
+#include "cli/output/screen.hpp"
 #include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
 
 /// Times are those of `zone`.
-std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone);
+std::string incident_text(const openapi::IncidentStory& story, WallTime now, const TimeZone& zone,
+                          Detail detail);
 
 /// "Quorum is lost. All writes have failed since 01:48 UTC."
 std::string headline_text(const openapi::Headline& sent, WallTime now = SystemClock{}.now().wall);

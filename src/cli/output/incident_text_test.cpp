@@ -27,27 +27,24 @@ json open_incident() {
   })");
 }
 
-std::string printed(const json& story) {
-  return incident_text(story, *parse_rfc3339("2026-12-22T00:58:12Z"), TimeZone::utc());
+std::string printed(const json& story, Detail detail = Detail::kAll) {
+  return incident_text(story, *parse_rfc3339("2026-12-22T00:58:12Z"), TimeZone::utc(), detail);
 }
 
 TEST(IncidentText, SaysWhatToDoWhileItIsOpen) {
   EXPECT_EQ(printed(open_incident()), R"(ledger: The database is full. It lasts.
-ann is working on it: freeing space
-Incident 7c1f20-1, since 2026-12-22 00:48:07 UTC.
+  Possible cause: The disk was full.
+    Free disk space of m3: 9.1 GB -> 0 B, since 00:20:00.
 
-Next step
-  Free space.
-  Run on m1:
+  Next: Free space.
+  Run on m1 (changes nothing):
     df -h
     du -sh .
-  Changes: nothing
 
-Possible cause
-  The disk was full.
-  Free disk space of m3  9.1 GB -> 0 B  since 2026-12-22 00:20:00 UTC
+Incident 7c1f20-1, since 2026-12-22 00:48:07 UTC.
+ann is working on it: freeing space
 
-Timeline (2026-12-22, UTC)
+Timeline
   2026-12-21 23:36:20  m2 is down.
   00:52:40             ann acknowledged it
   00:55:02             ben: 10 min [2J more
@@ -63,7 +60,7 @@ TEST(IncidentText, HasOneLineForEachFactWithTheKnownPrecision) {
      "text": "m2 is down."},
     {"since": "2026-12-22T00:42:00Z", "end": "unknown", "text": "m1 is defragmenting."},
     {"since": "2026-12-22T00:48:07Z", "end": "ongoing", "text": "The database is full."}])");
-  EXPECT_THAT(printed(story), testing::EndsWith(R"(Timeline (2026-12-22, UTC)
+  EXPECT_THAT(printed(story), testing::EndsWith(R"(Timeline
   00:40 to 00:44        Writes rose.
   00:41:05 to 00:41:50  m2 is down.
   00:42:00 to unknown   m1 is defragmenting.
@@ -82,8 +79,7 @@ TEST(IncidentText, OfAnOlderMonitorOmitsTheEventsOfOtherIncidents) {
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
-  EXPECT_THAT(printed(story),
-              testing::HasSubstr("Possible cause (ended 2026-12-22 00:56:00 UTC)\n"));
+  EXPECT_THAT(printed(story), testing::HasSubstr("Possible cause (until 00:56:00): "));
 }
 
 TEST(IncidentText, DoesNotSayNeverForStepsThatAnOlderMonitorOmits) {
@@ -107,7 +103,7 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   story["ended_by"] = "m2 answers again.";
   story["likely_cause"] = nullptr;
   const auto text = printed(story);
-  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22 00:47:07 UTC to 2026-12-22 01:42:19 UTC.
+  EXPECT_THAT(text, testing::HasSubstr(R"(2026-12-22 00:47:07 UTC to 01:42:19.
 
   alert sent           after 15 s         slack
   acknowledged         after 4 min 33 s   ann
@@ -116,9 +112,10 @@ TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {
   all alerts resolved  after 55 min 12 s
   error budget left    20 of 43 min
 )"));
-  EXPECT_THAT(text, testing::HasSubstr("No cause was diagnosed."));
-  EXPECT_THAT(text, testing::HasSubstr("Resolution\n  m2 answers again."));
-  EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next step")));
+  EXPECT_THAT(text, testing::HasSubstr("The cause is not known."));
+  EXPECT_THAT(text, testing::HasSubstr("Resolution: m2 answers again."));
+  EXPECT_THAT(text, testing::Not(testing::HasSubstr("Next:")));
+  EXPECT_THAT(printed(story, Detail::kBrief), testing::Not(testing::HasSubstr("alert sent")));
   story["impact_after_seconds"] = nullptr;
   story["acknowledged_after_seconds"] = nullptr;
   story["acknowledgement"] = nullptr;

@@ -9,11 +9,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/printable_text.hpp"
+#include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "cli/output/incident_text.hpp"
 #include "cli/output/style.hpp"
-#include "model/diagnosis.hpp"
 #include "openapi/rejected_requests.hpp"
 
 namespace etcdmon::cli {
@@ -33,27 +32,13 @@ std::string status_counts_line(const openapi::ClusterStatus& status) {
   return parts.empty() ? "" : fmt::format("  {}\n", fmt::join(parts, ", "));
 }
 
-std::string status_cause_lines(const openapi::SlowdownCause& cause) {
-  if (!cause) return {};
-  auto out = fmt::format("\n  {}: {}\n", model::label_of(model::parse_certainty(cause.certainty)),
-                         cause.text);
-  for (const auto& value : cause.evidence) out += fmt::format("    {}\n", value);
-  return out;
-}
-
-std::string status_next_step_lines(const openapi::NextStep& next) {
-  if (!next) return {};
-  auto out = fmt::format("\n  Next: {}\n", next.text);
-  if (next.command.empty()) return out;
-  const auto& host = next.host;
-  out += fmt::format("  {} (changes {}):\n", host.empty() ? "Run" : "Run on " + host, next.touches);
-  const auto& command = next.command;
-  for (std::size_t at = 0; at < command.size();) {
-    const auto end = std::min(command.find('\n', at), command.size());
-    out += fmt::format("    {}\n", printable_line(command.substr(at, end - at)));
-    at = end + 1;
-  }
-  return out;
+// With three significant digits.
+std::string latency_cell(double seconds) {
+  if (seconds >= 0.9995) return fmt::format("{:.3g} s", seconds);
+  return fmt::format("{:.{}f} ms", 1e3 * seconds,
+                     seconds >= 0.09995    ? 0
+                     : seconds >= 0.009995 ? 1
+                                           : 2);
 }
 
 std::string database_size_cell(const openapi::Member& member) {
@@ -77,7 +62,7 @@ std::vector<std::string> member_load_row(const openapi::Member& member,
   };
   const auto latency = [&](const char* metric) -> std::string {
     const auto value = measured.metrics[metric];
-    return value ? format_milliseconds(std::chrono::duration<double>(*value)) : "";
+    return value ? latency_cell(*value) : "";
   };
   std::vector<std::string> row{member.name,
                                member.role,
@@ -119,22 +104,49 @@ std::string verdicts_text(const std::vector<openapi::Verdict>& verdicts) {
   return out;
 }
 
-std::string cause_and_next_step_text(const openapi::SlowdownCause& cause,
-                                     const openapi::NextStep& next) {
-  return status_cause_lines(cause) + status_next_step_lines(next);
+std::string findings_text(const openapi::ClusterStatus& status, WallTime now) {
+  std::string out;
+  const auto& all = status.findings;
+  for (const auto& finding : all) {
+    const bool is_one_of_several =
+        std::ranges::count(all, finding.rule, &openapi::ClusterStatusFinding::rule) > 1 &&
+        finding.text.find(finding.subject) == std::string::npos;
+    out += prose(
+        fmt::format("  {}{}: ", finding.rule, is_one_of_several ? " on " + finding.subject : ""),
+        finding.text, 4);
+  }
+  if (const auto& ended = status.ended; ended.at) {
+    out += prose(fmt::format("  Ended at {}: ", brief_time(*ended.at, now, TimeZone::local())),
+                 ended.text, 4);
+  }
+  return out;
 }
 
-std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now) {
+std::string cause_and_next_step_text(const openapi::ClusterStatus& status, Detail detail) {
+  auto out = cause_lines(status.cause.certainty, status.cause.text);
+  for (const auto& evidence : status.cause.evidence) {
+    out += prose("    ", evidence + ".", 4);
+    if (detail == Detail::kBrief) break;
+  }
+  if (const auto& trouble = status.backup.trouble; !trouble.empty())
+    out += prose("  Warning: ", trouble + ".", 4);
+  return out + next_step_lines(status.next, status.cause.text, detail);
+}
+
+std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail) {
   const auto tone = model::parse_tone(status.headline.tone);
   auto out =
       fmt::format("{}: {}\n", status.cluster, coloured(headline_text(status.headline, now), tone));
-  out += status_counts_line(status);
-  out += verdicts_text(status.verdicts);
-  return out + cause_and_next_step_text(status.cause, status.next);
+  // Monitors up to 0.8.0 send only the verdicts.
+  if (detail == Detail::kBrief && status.document().contains("findings"))
+    out += findings_text(status, now);
+  else
+    out += status_counts_line(status) + verdicts_text(status.verdicts);
+  return out + cause_and_next_step_text(status, detail);
 }
 
 std::string member_load_text(const openapi::Members& members,
-                             const openapi::CurrentMetrics& metrics) {
+                             const openapi::CurrentMetrics& metrics, Detail detail) {
   std::vector<std::vector<std::string>> rows;
   // With few probes, only their median is known.
   const bool is_median =
@@ -156,7 +168,7 @@ std::string member_load_text(const openapi::Members& members,
   for (std::string line; std::getline(table, line);) out += fmt::format("  {}\n", line);
   if (const auto rejected = openapi::rejected_requests_text(metrics); !rejected.empty())
     out += fmt::format("  {}.\n", rejected);
-  return out + status_windows_line(metrics.windows);
+  return detail == Detail::kAll ? out + status_windows_line(metrics.windows) : out;
 }
 
 std::string member_table_text(const std::vector<openapi::Members>& pages) {

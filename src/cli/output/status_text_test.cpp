@@ -1,5 +1,6 @@
 #include "cli/output/status_text.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "base/rfc3339.hpp"
@@ -17,11 +18,11 @@ TEST(StatusText, HasTheTextsOfTheApi) {
     "verdicts": [{"severity": "warning", "check": "FsyncSlow", "summary": "Slow.", "detail": ""}],
     "cause": {"certainty": "likely", "text": "The disk of m2 is slow.", "evidence": ["80 ms"]},
     "next": {"text": "Look at it.", "host": "h2", "command": "iostat\ndf", "touches": "nothing"}})");
-  EXPECT_EQ(cluster_status_text(status, {}),
+  EXPECT_EQ(cluster_status_text(status, {}, Detail::kAll),
             "prod: Writes are slow. They work.\n"
             "  3 of 3 voting members available, failure tolerance 1, leader m1 [2J\n"
-            "  warning  FsyncSlow: Slow.\n\n"
-            "  Most likely cause: The disk of m2 is slow.\n    80 ms\n\n"
+            "  warning  FsyncSlow: Slow.\n"
+            "  Most likely cause: The disk of m2 is slow.\n    80 ms.\n\n"
             "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
 }
 
@@ -30,7 +31,7 @@ TEST(StatusText, OmitsFieldsOfAnotherType) {
     "cluster": "prod", "voters": 3, "available": "all", "leader": 7, "verdicts": {"check": "x"},
     "headline": {"text": "Writes are slow.", "impact": "They work.", "since": 5},
     "cause": "disk", "next": {"text": "Look at it.", "command": ["df"]}})");
-  EXPECT_EQ(cluster_status_text(status, {}),
+  EXPECT_EQ(cluster_status_text(status, {}, Detail::kAll),
             "prod: Writes are slow. They work.\n"
             "  ? of 3 voting members available, failure tolerance ?\n\n"
             "  Next: Look at it.\n");
@@ -50,26 +51,78 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   m1      leader    reachable  200      failing   1.25 ms   -          2.6 GB
   m2      follower  down       -        -         -         -          -
 )";
-  EXPECT_EQ(member_load_text(members, metrics), table);
+  EXPECT_EQ(member_load_text(members, metrics, Detail::kAll), table);
   metrics["windows"] = {{"rates_seconds", 6}, {"quantiles_seconds", 12}, {"probes_seconds", 60}};
-  EXPECT_EQ(member_load_text(members, metrics),
+  EXPECT_EQ(member_load_text(members, metrics, Detail::kAll),
             table + "  Rates cover the last 6 s, read latency 60 s and fsync latency 12 s.\n");
-  EXPECT_EQ(member_load_text(nlohmann::json::object(), metrics), "");
+  EXPECT_EQ(member_load_text(members, metrics, Detail::kBrief), table);
+  EXPECT_EQ(member_load_text(nlohmann::json::object(), metrics, Detail::kAll), "");
 
   metrics["error_ratio"] = 0;
   metrics["rejected_ratio"] = 0.21;
   metrics["rejected"] = nlohmann::json::array(
       {{{"code", "InvalidArgument"}, {"method", "Authenticate"}, {"per_second", 6}}});
-  const auto with_rejections = member_load_text(members, metrics);
+  const auto with_rejections = member_load_text(members, metrics, Detail::kAll);
   EXPECT_TRUE(with_rejections.starts_with(
       table +
       "  Requests: 0 % failed, 21 % rejected (Authenticate InvalidArgument 6 per second).\n"))
       << with_rejections;
+  metrics["rejections_matter"] = false;
+  EXPECT_EQ(member_load_text(members, metrics, Detail::kBrief), table);
+
+  for (const auto& [seconds, text] :
+       {std::pair(0.01239, " 12.4 ms "), std::pair(0.81789, " 818 ms "), std::pair(0.9999, " 1 s "),
+        std::pair(2.345678, " 2.35 s ")}) {
+    metrics["members"][0]["metrics"]["probe_read_p99_seconds"] = seconds;
+    EXPECT_THAT(member_load_text(members, metrics, Detail::kBrief), testing::HasSubstr(text));
+  }
 
   metrics["totals"] = metrics["members"][0]["metrics"] = {{"probe_read_p50_seconds", 0.00075}};
-  const auto with_few_probes = member_load_text(members, metrics);
+  const auto with_few_probes = member_load_text(members, metrics, Detail::kAll);
   EXPECT_NE(with_few_probes.find("READ P50"), std::string::npos) << with_few_probes;
   EXPECT_NE(with_few_probes.find("0.75 ms"), std::string::npos) << with_few_probes;
+}
+
+TEST(StatusText, OfAnOlderMonitorHasItsVerdicts) {
+  auto status = nlohmann::json::parse(R"({"cluster": "prod",
+    "verdicts": [{"severity": "warning", "check": "FsyncSlow", "summary": "Slow."}]})");
+  EXPECT_THAT(cluster_status_text(status, {}, Detail::kBrief), testing::HasSubstr("FsyncSlow"));
+  status["findings"] = nlohmann::json::array();
+  EXPECT_THAT(cluster_status_text(status, {}, Detail::kBrief),
+              testing::Not(testing::HasSubstr("FsyncSlow")));
+}
+
+TEST(StatusText, SaysTheCauseOnceAndWarnsAboutBackups) {
+  for (const std::string start : {"", "The disk is slow. ", "Possible cause: The disk is slow. "}) {
+    const nlohmann::json status{{"cause",
+                                 {{"certainty", "certain"},
+                                  {"text", "The disk is slow."},
+                                  {"evidence", {"80 ms", "more"}}}},
+                                {"backup", {{"trouble", "the last backup failed"}}},
+                                {"next", {{"text", start + "Check it."}}}};
+    EXPECT_EQ(cause_and_next_step_text(status, Detail::kBrief),
+              "  Cause: The disk is slow.\n    80 ms.\n  Warning: the last backup failed.\n\n"
+              "  Next: Check it.\n");
+  }
+}
+
+TEST(Prose, HasOneOrTwoSentencesOnALine) {
+  const std::string longer = std::string(112, 'x') + " y.";
+  const struct {
+    std::optional<std::size_t> terminal;
+    std::string text, lines;
+  } table[] = {{{}, "", ""},
+               {{}, "A. B. C.", "Next: A. B.\n  C.\n"},
+               {{}, "It is 0.5 s. " + longer, "Next: It is 0.5 s.\n  " + longer + "\n"},
+               {{}, longer, "Next: " + longer + "\n"},
+               {200, longer, "Next: " + std::string(112, 'x') + "\n  y.\n"},
+               {30, "Start m3, and do not restart anything.",
+                "Next: Start m3, and do not\n  restart anything.\n"}};
+  for (const auto& [terminal, text, lines] : table) {
+    wrap_prose_at(terminal);
+    EXPECT_EQ(prose("Next: ", text, 2), lines);
+  }
+  wrap_prose_at(std::nullopt);
 }
 
 TEST(RelativeTime, IsAnAgeOrTheTimeThatRemains) {

@@ -67,6 +67,7 @@ Result<model::Severity> failing_severity(const std::string& text) {
 struct CheckHealthOptions : CheckOptions {
   CheckHealthOptions() : CheckOptions(kCheckTimeout, {"simple", "json", kPluginFormat}) {}
 
+  AllFlag all{*this, "every finding and its evidence"};
   Switch quiet{*this, "quiet",
                "Print the result only if the exit code is not 0, so that cron sends mail only "
                "about problems."};
@@ -125,6 +126,7 @@ struct CheckRequest {
   Words down{};
   std::optional<model::Severity> fail_on{};
   bool is_quiet = false;
+  Detail detail = Detail::kBrief;
   const RestoreResult* restore = nullptr;  ///< becomes a field of the JSON output
 };
 
@@ -263,8 +265,7 @@ Exit print_outlooks(const std::vector<const CheckResult*>& results, const Words&
 // Without a monitor, `status` runs this check.
 std::string last_lines_of_check(const std::vector<const CheckResult*>& results,
                                 const CheckOptions& options) {
-  if (options.command != "status")
-    return "  For more, ask a running monitor: etcd-monitor status\n";
+  if (options.command != "status") return "For more, ask a running monitor: etcd-monitor status\n";
   std::vector<const model::ClusterView*> views;
   for (const auto* const result : results) views.push_back(&result->view);
   return follow_up_text(choose_follow_up(views, *invocations_of_check(options.start)));
@@ -288,7 +289,7 @@ Exit print_check_results(const std::vector<const CheckResult*>& results,
       all.push_back(check_json(*result));
       if (request.restore != nullptr) all.back()["restore"] = to_json(*request.restore);
     } else {
-      fmt::print("{}", check_text(*result));
+      fmt::print("{}", check_text(*result, request.detail));
     }
   }
   print_one_or_all(all);
@@ -382,7 +383,9 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
                         .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
                         .is_json = options.output.is_json()});
   }
-  CheckRequest request{.down = options.down.value_or(Words()), .is_quiet = options.quiet};
+  CheckRequest request{.down = options.down.value_or(Words()),
+                       .is_quiet = options.quiet,
+                       .detail = options.all.detail()};
   if (options.fail_on) request.fail_on.emplace(*options.fail_on);
   auto settings = options.checked_settings();
   for (auto& url : endpoints_beside_default(options.start))

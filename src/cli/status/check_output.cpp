@@ -45,10 +45,10 @@ std::vector<UncheckedPart> unchecked_parts(const CheckResult& result) {
   constexpr auto kTexts = std::to_array<std::pair<app::Gap, std::string_view>>(
       {{kTime, "{} (found, but not confirmed yet)"},
        {kValues, "{} (no data)"},
-       {kData, "whether the members have the same data"},
-       {kLinks, "the links between members"},
-       {kTrends, "disk latency, error rates and growth over minutes"},
-       {kHistory, "earlier restarts, elections and deletions"},
+       {kData, "data consistency"},
+       {kLinks, "peer links"},
+       {kTrends, "disk, error and growth trends"},
+       {kHistory, "earlier events"},
        {kBackups, "backups"}});
   std::vector<UncheckedPart> parts;
   for (const auto& limit : result.limits) {
@@ -75,8 +75,8 @@ std::string not_checked_lines(const CheckResult& result) {
   std::vector<std::string> texts;
   for (auto& part : unchecked_parts(result)) texts.push_back(std::move(part.text));
   if (texts.empty()) return {};
-  return fmt::format("\n  Not checked: {}.\n",
-                     printable_line(fmt::to_string(fmt::join(texts, "; "))));
+  return "\n" +
+         prose("Not checked: ", printable_line(fmt::format("{}.", fmt::join(texts, "; "))), 2);
 }
 
 json verdict_json(const model::Verdict& verdict) {
@@ -149,6 +149,18 @@ std::string check_state_line(const model::ClusterView& view) {
   return line + "\n";
 }
 
+// Info alerts also fire on healthy clusters. Those with a verdict are printed as that verdict.
+std::vector<model::AlertPtr> hidden_info_alerts(const model::ClusterView& view) {
+  std::vector<model::AlertPtr> hidden;
+  for (const auto& alert : *view.alerts) {
+    if (alert->state == model::AlertState::kFiring && alert->severity == model::Severity::kInfo &&
+        alert->evidence == model::Evidence::kFound &&
+        std::ranges::count(view.assessment.verdicts, alert->summary, &model::Verdict::summary) == 0)
+      hidden.push_back(alert);
+  }
+  return hidden;
+}
+
 // The verdicts, and the alerts that say something else.
 std::string check_finding_lines(const model::ClusterView& view) {
   const auto& verdicts = view.assessment.verdicts;
@@ -161,6 +173,10 @@ std::string check_finding_lines(const model::ClusterView& view) {
                              alert::scope_of(alert->rule) == alert::Scope::kCluster;
     if (is_repeated || std::ranges::count(verdicts, alert->summary, &model::Verdict::summary) > 0)
       continue;
+    findings.emplace_back(alert->severity, current_alert_json(*alert));
+    findings.back().second["check"] = alert->rule;
+  }
+  for (const auto& alert : hidden_info_alerts(view)) {
     findings.emplace_back(alert->severity, current_alert_json(*alert));
     findings.back().second["check"] = alert->rule;
   }
@@ -180,25 +196,6 @@ bool may_be_waiting(const SilentServer& server, const model::ClusterView& view) 
   if (finding == nullptr && member != nullptr)
     finding = model::peer_finding_of(findings, member->id);
   return finding != nullptr && finding->sign != model::PeerFinding::Sign::kSilent;
-}
-
-// Info alerts also fire on healthy clusters. Those with a verdict are printed as that verdict.
-std::vector<model::AlertPtr> hidden_info_alerts(const model::ClusterView& view) {
-  std::vector<model::AlertPtr> hidden;
-  for (const auto& alert : *view.alerts) {
-    if (alert->state == model::AlertState::kFiring && alert->severity == model::Severity::kInfo &&
-        alert->evidence == model::Evidence::kFound &&
-        std::ranges::count(view.assessment.verdicts, alert->summary, &model::Verdict::summary) == 0)
-      hidden.push_back(alert);
-  }
-  return hidden;
-}
-
-std::string hidden_info_line(const model::ClusterView& view) {
-  const auto count = hidden_info_alerts(view).size();
-  if (count == 0) return {};
-  return fmt::format("  {} info {} not shown: add -o json and see info_alerts.\n", count,
-                     count == 1 ? "alert is" : "alerts are");
 }
 
 std::string headline_sentences(const model::Headline& headline, const model::ClusterView& view) {
@@ -250,21 +247,21 @@ std::string check_summary(const CheckResult& result) {
   return fmt::format("{}: {}", result.view.cluster, fmt::join(sentences, " "));
 }
 
-std::string check_text(const CheckResult& result) {
+std::string check_text(const CheckResult& result, Detail detail) {
   const auto& view = result.view;
   const auto headline = headline_of_check(result);
   auto out = fmt::format("{}: {}\n", view.cluster,
                          coloured(headline_sentences(headline, view), headline.tone));
-  out += check_state_line(view) + check_finding_lines(view) + hidden_info_line(view);
+  const auto status =
+      openapi::read<openapi::ClusterStatus>(json::parse(api::rest::status_page(view)));
+  out += detail == Detail::kAll ? check_state_line(view) + check_finding_lines(view)
+                                : findings_text(status, view.assessment.at.wall);
   for (const auto& server : result.silent) {
     if (!may_be_waiting(server, view)) out += fmt::format("  {}\n", describe(server));
   }
   for (const auto& sentence : exceeded_limit_sentences(result))
     out += fmt::format("  {}\n", sentence);
-  out += cause_and_next_step_text(
-      openapi::read<openapi::SlowdownCause>(json::parse(api::rest::cause_json(view))),
-      openapi::read<openapi::NextStep>(next_step_json(view.next)));
-  return out + not_checked_lines(result);
+  return out + cause_and_next_step_text(status, detail) + not_checked_lines(result);
 }
 
 json check_json(const CheckResult& result) {

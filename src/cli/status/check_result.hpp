@@ -10,6 +10,7 @@
 
 #include "app/single_run.hpp"
 #include "cli/command/plugin.hpp"
+#include "cli/output/screen.hpp"
 #include "cli/status/check.hpp"
 #include "config/flags.hpp"
 
@@ -46,7 +47,7 @@ void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& resu
 /// `fail_on`: the least severe alert that fails the check.
 Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail_on);
 
-std::string check_text(const CheckResult& result);
+std::string check_text(const CheckResult& result, Detail detail);
 nlohmann::json check_json(const CheckResult& result);
 /// The cluster's name, its headline, the worst finding and the limits that were not met or not
 /// checked, on one line and without colours.

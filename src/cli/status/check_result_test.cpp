@@ -161,7 +161,7 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
      },
      "--min-available-nodes=3 is not met", 1, 1, 1},
     {"a slow fsync within seconds", [](CheckScene& s) { s.set(Metric::kWalFsyncP99, 2); },
-     "disk latency, error rates and growth over minutes"},
+     "disk, error and growth trends"},
     {"no value", [](CheckScene&) {}, "FdHigh"},
     {"unknown health",
      [](CheckScene& s) {
@@ -177,7 +177,7 @@ TEST(CheckResult, HasTheAlertsOfTheMonitorAndFailsOnlyOnRequest) {
     CheckScene scene;
     row.arrange(scene);
     const auto result = scene.run();
-    EXPECT_THAT(check_text(result), HasSubstr(row.text));
+    EXPECT_THAT(check_text(result, Detail::kAll), HasSubstr(row.text));
     EXPECT_EQ(exit_code_of(result, std::nullopt), Exit{row.exit});
     EXPECT_EQ(exit_code_of(result, Severity::kWarning), Exit{row.with_fail_on_warning});
     EXPECT_EQ(exit_code_of(result, Severity::kCritical), Exit{row.with_fail_on_critical});
@@ -293,12 +293,12 @@ TEST(DefaultDeadlineOfCheck, LeavesTimeToConfirmAStallThatIsFoundLate) {
   }
 }
 
-TEST(CheckResult, CountsTheInfoAlertsThatItHides) {
-  EXPECT_THAT(check_text(CheckScene().run()), testing::Not(HasSubstr("info alert")));
+TEST(CheckResult, ShowsInfoAlertsOnRequest) {
   CheckScene scene;
   scene.set(Metric::kDbSize, 70 * CheckScene::kMiB);
   const auto result = scene.run();
-  EXPECT_THAT(check_text(result), HasSubstr("1 info alert is not shown: add -o json"));
+  EXPECT_THAT(check_text(result, Detail::kBrief), testing::Not(HasSubstr("QuotaSteps")));
+  EXPECT_THAT(check_text(result, Detail::kAll), HasSubstr("info     QuotaSteps"));
   EXPECT_EQ(check_json(result)["info_alerts"][0]["rule"], "QuotaSteps");
 }
 

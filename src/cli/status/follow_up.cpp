@@ -27,6 +27,19 @@ int urgency_of_incident(const openapi::Incident& incident) {
   return incident.severity == "critical" ? 2 : incident.severity == "warning" ? 1 : 0;
 }
 
+// The start of its key, which stands for the newest incident with that key.
+std::string short_id(const openapi::Incident& incident, std::span<const openapi::Incident> all) {
+  constexpr std::size_t kShortest = 4;
+  const auto& key = incident.key;
+  if (key.empty()) return incident.id;
+  auto length = kShortest;
+  for (const auto& other : all) {
+    const auto common = std::ranges::mismatch(key, other.key).in1 - key.begin();
+    if (other.key != key) length = std::max(length, static_cast<std::size_t>(common) + 1);
+  }
+  return key.substr(0, length);
+}
+
 std::string command_with_settings(const alert::Invocations& invocations, const std::string& cluster,
                                   std::string_view command) {
   return alert::own_command(
@@ -57,7 +70,9 @@ bool has_answering_member(const model::ClusterView* view) {
 }  // namespace
 
 std::string follow_up_text(const FollowUp& follow_up) {
-  auto text = fmt::format("\n{}:\n", follow_up.purpose);
+  if (follow_up.command.find('\n') == std::string::npos)
+    return fmt::format("{}: {}\n", follow_up.purpose, printable_line(follow_up.command));
+  auto text = fmt::format("{}:\n", follow_up.purpose);
   std::istringstream lines(follow_up.command);
   for (std::string line; std::getline(lines, line);)
     text += fmt::format("  {}\n", printable_line(line));
@@ -94,14 +109,14 @@ FollowUp choose_follow_up(std::span<const openapi::ClusterStatus> clusters,
   };
   const auto incident = std::ranges::max_element(incidents, {}, urgency);
   if (incident != incidents.end() && urgency(*incident) > 0) {
-    return {"For the cause and the timeline",
-            fmt::format("etcd-monitor incident show {}{}", shell_word(incident->id), flags)};
+    return {"Timeline", fmt::format("etcd-monitor incident show {}{}",
+                                    shell_word(short_id(*incident, incidents)), flags)};
   }
   if (has_problem) {
-    return {"For what led to this",
+    return {"What led to this",
             fmt::format("etcd-monitor explain --cluster={}{}", shell_word(worst->cluster), flags)};
   }
-  return {"For earlier problems", "etcd-monitor incident list" + flags};
+  return {"Earlier problems", "etcd-monitor incident list" + flags};
 }
 
 FollowUp choose_follow_up(std::span<const model::ClusterView* const> views,

@@ -36,6 +36,21 @@ TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
               "etcd-monitor " + command + " --x");
 }
 
+TEST(FollowUp, HasAnIdThatIsAsShortAsItIsUnique) {
+  const std::vector clusters{openapi::read<openapi::ClusterStatus>(
+      nlohmann::json{{"cluster", "a"}, {"state", "unhealthy"}})};
+  for (const auto& [earlier, id] : {std::pair("0000aaaa", "f031"), std::pair("f031abcd", "f031"),
+                                    std::pair("f031a000", "f031ab")}) {
+    const std::vector incidents{
+        openapi::read<openapi::Incident>(
+            nlohmann::json{{"key", "f031abcd"}, {"cluster", "a"}, {"severity", "warning"}}),
+        openapi::read<openapi::Incident>(
+            nlohmann::json{{"key", earlier}, {"ended_at", "2026-03-02T03:00:00Z"}})};
+    EXPECT_EQ(follow_up_text(choose_follow_up(clusters, incidents, "")),
+              std::string("Timeline: etcd-monitor incident show ") + id + "\n");
+  }
+}
+
 TEST(FollowUp, RepeatsTheFlagsForTheMonitorWithoutSecrets) {
   const config::ParsedFlags given{.values = {{"server", "https://ann:secret@monitor/etcd"},
                                              {"token", "secret"},

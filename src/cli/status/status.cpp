@@ -16,6 +16,10 @@ namespace etcdmon::cli {
 
 namespace {
 
+struct StatusOptions : EitherQueryOptions {
+  AllFlag all{*this, "every finding and its evidence, and the number of alerts"};
+};
+
 Exit exit_code_of_status(const openapi::ClusterStatus& status) {
   const auto& state = status.state;
   return state == "healthy" ? Exit::kOk : state == "unhealthy" ? Exit::kFailed : Exit::kUnknown;
@@ -48,7 +52,7 @@ std::string failing_channels_text(const MonitorClient& monitor) {
 
 Result<Exit> print_monitor_status(const MonitorClient& monitor,
                                   const std::vector<std::string>& clusters,
-                                  const EitherQueryOptions& options) {
+                                  const StatusOptions& options) {
   auto code = Exit::kOk;
   std::vector<openapi::ClusterStatus> all;
   for (const auto& cluster : clusters) {
@@ -64,22 +68,25 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   }
   ETCDMON_TRY(const auto summaries, monitor.get<openapi::Clusters>("/api/v1/clusters"));
   const auto flags = flags_to_reach_monitor(options.given);
+  const auto detail = options.all.detail();
   for (const auto& status : all) {
-    fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall));
+    fmt::print("{}", cluster_status_text(status, SystemClock{}.now().wall, detail));
     const auto query = "?cluster=" + url_escape(status.cluster);
     ETCDMON_TRY(const auto members,
                 monitor.get<openapi::Members>("/api/v1/cluster/members" + query));
     ETCDMON_TRY(const auto metrics,
                 monitor.get<openapi::CurrentMetrics>("/api/v1/metrics/current" + query));
-    fmt::print("{}", member_load_text(members, metrics));
-    print_firing_count(summaries, status.cluster, flags);
+    fmt::print("{}", member_load_text(members, metrics, detail));
+    if (options.all) print_firing_count(summaries, status.cluster, flags);
     fmt::print("\n");
   }
-  fmt::print("Monitor: {}\n{}", monitor.shown_url(), failing_channels_text(monitor));
-  // The state is printed, so a failure here must not change the exit code.
-  const auto open = monitor.get<openapi::Incidents>("/api/v1/incidents?state=open")
-                        .value_or(openapi::Incidents());
-  fmt::print("{}", follow_up_text(choose_follow_up(all, open.incidents, flags)));
+  if (options.all) fmt::print("Monitor: {}\n", monitor.shown_url());
+  // The state is printed, so a failure here must not change the exit code. An abbreviated id is
+  // looked up in the same list.
+  const auto known = monitor.get<openapi::Incidents>("/api/v1/incidents?limit=1000")
+                         .value_or(openapi::Incidents());
+  fmt::print("{}{}", failing_channels_text(monitor),
+             follow_up_text(choose_follow_up(all, known.incidents, flags)));
   return code;
 }
 
@@ -90,8 +97,12 @@ Command direct_status_command() {
   return command;
 }
 
-Result<Exit> print_status(const EitherQueryOptions& options) {
-  return ask_either(options, print_monitor_status, direct_status_command());
+Result<Exit> print_status(const StatusOptions& options) {
+  const auto ask_monitor = [&options](const MonitorClient& monitor, const Words& clusters,
+                                      const EitherQueryOptions& /*shared*/) {
+    return print_monitor_status(monitor, clusters, options);
+  };
+  return ask_either(options, ask_monitor, direct_status_command());
 }
 
 }  // namespace
@@ -108,6 +119,7 @@ Command status_command() {
               "`check`.\n\nExit code 0: healthy; 1: unhealthy; 2: unknown, or invalid flags.",
           .examples =
               "  etcd-monitor status\n"
+              "  etcd-monitor status --all\n"
               "  etcd-monitor status --cluster=prod -o json\n"
               "  etcd-monitor status --endpoints=localhost:2379\n",
           .variant = with_endpoints<direct_status_command>,

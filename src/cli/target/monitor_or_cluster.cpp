@@ -40,7 +40,7 @@ bool names_only_members(const config::ParsedFlags& given) {
   return names_members(given) && given.last("server") == nullptr;
 }
 
-Result<Exit> ask_either(const EitherQueryOptions& options, AskMonitor ask_monitor,
+Result<Exit> ask_either(const EitherQueryOptions& options, const AskMonitor& ask_monitor,
                         const Command& direct) {
   const auto& start = options.start;
   ETCDMON_TRY(auto target,

@@ -1,6 +1,7 @@
 // cli/target/monitor_or_cluster.hpp: commands that ask a running monitor, or etcd itself.
 #pragma once
 
+#include <functional>
 #include <optional>
 
 #include "cli/target/monitor_options.hpp"
@@ -30,11 +31,11 @@ std::optional<Command> with_endpoints(const config::ParsedFlags& given) {
 }
 
 /// `clusters`: the one of --cluster, or all.
-using AskMonitor = Result<Exit> (*)(const MonitorClient& monitor, const Words& clusters,
-                                    const EitherQueryOptions& options);
+using AskMonitor = std::function<Result<Exit>(const MonitorClient& monitor, const Words& clusters,
+                                              const EitherQueryOptions& options)>;
 
 /// Runs `direct` instead if no monitor is named, and none runs on this machine.
-Result<Exit> ask_either(const EitherQueryOptions& options, AskMonitor ask_monitor,
+Result<Exit> ask_either(const EitherQueryOptions& options, const AskMonitor& ask_monitor,
                         const Command& direct);
 
 }  // namespace etcdmon::cli

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/units.hpp"
 #include "collect/judge/checks.hpp"
 #include "distribution/distribution.hpp"
 #include "etcd/client.hpp"
@@ -80,6 +81,17 @@ bool has_alarm(const CheckContext& context) {
 
 namespace {
 
+// nullopt: the size or the quota of that member is not known.
+std::optional<std::string> describe_space(const CheckContext& context, MemberId id) {
+  for (const auto& subject : context.input.subjects) {
+    const auto& facts = *subject.facts;
+    if (facts.entry.id != id || !facts.status || !facts.metrics || !facts.metrics->quota) continue;
+    return fmt::format("{} uses {} of its {} quota.", subject.label,
+                       human_bytes(facts.status->db_size), human_bytes(*facts.metrics->quota));
+  }
+  return std::nullopt;
+}
+
 std::string describe_what_works(const CheckContext& context) {
   return distribution::find(context.input.observation.distribution).is_kubernetes
              ? " Reads still work. `kubectl delete pod` and `kubectl scale` fail, because they "
@@ -102,13 +114,14 @@ void report_alarms(const CheckContext& context, VerdictCollector& verdicts) {
         subject.empty() ? "" : " on " + subject,
         has_left(context, alarm.member) ? ", which has left the cluster" : "");
     if (alarm.type == AlarmType::kNospace) {
-      verdicts.add({Check::kAlarmNospace,
-                    Severity::kCritical,
-                    alarm.member,
-                    subject,
-                    fmt::format("The database of {} is full, so etcd refuses all writes.", cluster),
-                    raised + describe_what_works(context),
-                    {}});
+      verdicts.add(
+          {Check::kAlarmNospace,
+           Severity::kCritical,
+           alarm.member,
+           subject,
+           fmt::format("The database of {} is full, so etcd refuses all writes.", cluster),
+           describe_space(context, alarm.member).value_or(raised) + describe_what_works(context),
+           {}});
     } else {
       verdicts.add(
           {Check::kAlarmCorrupt,

@@ -27,7 +27,11 @@ std::string detail_of_silence(const CheckContext& context, std::size_t i) {
       model::peer_finding_of(context.input.observation.peer_findings, member.id);
   const bool explains = finding != nullptr && !reach.is_heard && reach.cause == Cause::kTimeout &&
                         (finding->waits() || !finding->has_served);
-  return explains ? evidence_of(*finding) : last_error(reach.reason);
+  if (explains) return evidence_of(*finding);
+  const auto& endpoint = context.input.subjects[i].facts->endpoint;
+  if (reach.cause == Cause::kRefused && !endpoint.empty())
+    return endpoint + " refuses connections.";
+  return last_error(reach.reason);
 }
 
 // The next pages of its peers show whether it works.

@@ -80,7 +80,7 @@ Scene healthy() {
                                    .tone = model::Tone::kOk},
                       .facts = {.leader = "leader infra2 since 14 Dec",
                                 .version = "3.6.12",
-                                .alarms = "no alarms, no alerts",
+                                .alarms = "no alarms",
                                 .database = "38 % of quota",
                                 .backup = "backup 3 h ago",
                                 .certificates = "TLS 212 d left",
@@ -92,7 +92,7 @@ Scene healthy() {
                      .fsync = {.value = 0.0031, .window = 60}};
   cluster.members = {member("infra1", "8211f1d0f64f3269", "follower", 41,
                             {.db_size = 3.28 * kGigabyte,
-                             .db_in_use = 2.36 * kGigabyte,
+                             .db_quota = 8.59 * kGigabyte,
                              .lag = 0,
                              .read = 0.0039,
                              .fsync = 0.0026,
@@ -102,7 +102,7 @@ Scene healthy() {
                              .memory = 1.92 * kGigabyte}),
                      member("infra2", "91bc3c398fb3c146", "leader", 41,
                             {.db_size = 3.30 * kGigabyte,
-                             .db_in_use = 2.34 * kGigabyte,
+                             .db_quota = 8.59 * kGigabyte,
                              .lag = 0,
                              .read = 0.0034,
                              .fsync = 0.0029,
@@ -112,7 +112,7 @@ Scene healthy() {
                              .memory = 2.08 * kGigabyte}),
                      member("infra3", "fd422379fda50e48", "follower", 12,
                             {.db_size = 2.57 * kGigabyte,
-                             .db_in_use = 2.36 * kGigabyte,
+                             .db_quota = 8.59 * kGigabyte,
                              .lag = 1,
                              .read = 0.0042,
                              .fsync = 0.0031,
@@ -156,7 +156,7 @@ Scene member_down() {
   dead.state = "refused";
   dead.state_since = 17 * 60;
   dead.down = true;
-  dead.values = {.db_size = dead.values.db_size, .db_in_use = dead.values.db_in_use};
+  dead.values = {.db_size = dead.values.db_size, .db_quota = dead.values.db_quota};
   cluster.peers = {peers("infra1", {"·", "0.8", "down"}), peers("infra2", {"0.8", "·", "down"}),
                    peers("infra3", {"down", "down", "·"})};
   const auto went_down = at("2026-12-20T03:08:04Z");

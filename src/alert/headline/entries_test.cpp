@@ -1,0 +1,103 @@
+#include "alert/headline/entries.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "alert/headline/headline.hpp"
+#include "alert/testing/cluster_state.hpp"
+
+namespace etcdmon::alert {
+namespace {
+
+using model::Check;
+using model::Severity;
+
+void fill_database(ClusterState& c) {
+  c.finds(Check::kAlarmNospace, Severity::kCritical, "infra1")
+      .finds(Check::kAlarmNospace, Severity::kCritical, "infra2");
+  c.has_size(101)
+      .fires("AlarmNospace", Severity::kCritical, "infra1")
+      .fires("AlarmNospace", Severity::kCritical, "infra2");
+  for (const auto* const rule :
+       {"AlarmActive", "QuotaSteps", "DatabaseSize", "etcdHighNumberOfFailedGRPCRequests"})
+    c.fires(rule, Severity::kCritical, "infra1");
+  c.fires("PrefixGrowth", Severity::kWarning, "/shop/").fires("RepairProposed", Severity::kWarning);
+}
+
+TEST(StatusEntries, HaveOneLineForEachProblem) {
+  const struct {
+    const char* name;
+    void (*arrange)(ClusterState&);
+    std::vector<std::string> lines;
+  } table[] = {
+      {"healthy", [](ClusterState&) {}, {}},
+      {"only evidence for the headline",
+       [](ClusterState& c) {
+         c.tolerates(0).finds(Check::kMemberUnreachable, Severity::kWarning, "infra3");
+       },
+       {"MemberUnreachable: Evidence."}},
+      {"a full database", fill_database, {"AlarmNospace: Evidence."}},
+      {"two problems",
+       [](ClusterState& c) {
+         fill_database(c.finds(Check::kMemberUnreachable, Severity::kWarning, "infra3"));
+       },
+       {"AlarmNospace: Evidence.", "MemberUnreachable: It is wrong. Evidence."}},
+      {"lost members are part of a lost quorum",
+       [](ClusterState& c) {
+         c.finds(Check::kQuorumLost, Severity::kCritical)
+             .finds(Check::kMemberUnreachable, Severity::kWarning, "infra2")
+             .finds(Check::kMemberUnreachable, Severity::kWarning, "infra3");
+       },
+       {"QuorumLost: It is wrong."}},
+      {"a notice",
+       [](ClusterState& c) { c.finds(Check::kGatewayOff, Severity::kInfo); },
+       {"GatewayOff: It is wrong. Evidence."}},
+      {"a notice beside a problem",
+       [](ClusterState& c) { fill_database(c.finds(Check::kGatewayOff, Severity::kInfo)); },
+       {"AlarmNospace: Evidence."}},
+      {"a restart is over",
+       [](ClusterState& c) { c.finds(Check::kMemberRestarted, Severity::kInfo, "infra3"); },
+       {}}};
+  for (const auto& [name, arrange, lines] : table) {
+    ClusterState cluster(3);
+    arrange(cluster);
+    for (auto& verdict : cluster.view.assessment.verdicts) verdict.detail = "Evidence.";
+    std::vector<std::string> found;
+    for (const auto& entry : status_entries(cluster.view))
+      found.push_back(fmt::format("{}: {}", entry.rule, entry.text));
+    EXPECT_EQ(found, lines) << name;
+  }
+}
+
+TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
+  for (const auto& [rule, text] :
+       {std::pair("QuorumLost", "Quorum was lost. Applications could not write for 10 min."),
+        std::pair("MemberUnreachable", "infra3 was down for 10 min.")}) {
+    ClusterState cluster(3);
+    cluster.fires(rule, Severity::kCritical, "infra3");
+    EXPECT_EQ(headline_of(cluster.view).text, "Healthy.");
+    EXPECT_EQ(ended_problem(cluster.view).value().text, text);
+    EXPECT_THAT(status_entries(cluster.view), testing::IsEmpty());
+    EXPECT_TRUE(alert_entries(cluster.view).begin()->second.problem_ended_at);
+    fill_database(cluster);
+    EXPECT_FALSE(ended_problem(cluster.view)) << "another problem needs attention";
+  }
+}
+
+TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
+  ClusterState cluster(3);
+  fill_database(cluster);
+  cluster.fires("KnownBadVersion", Severity::kInfo).fires("PaymentQueue", Severity::kCritical);
+  const auto entries = alert_entries(cluster.view);
+  std::vector<std::string> leaders;
+  for (const auto& alert : cluster.alerts) {
+    const auto found = entries.find(alert->id);
+    if (found != entries.end() && found->second.leader.empty())
+      leaders.push_back(fmt::format("{} {}", alert->rule, found->second.related));
+  }
+  EXPECT_THAT(leaders, testing::ElementsAre("AlarmNospace 7", "KnownBadVersion 0"));
+}
+
+}  // namespace
+}  // namespace etcdmon::alert
