@@ -1,13 +1,11 @@
 #include "collect/member_certificates.hpp"
 
 #include <algorithm>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "net/endpoint.hpp"
-#include "net/stream.hpp"
 
 namespace etcdmon::collect {
 
@@ -69,23 +67,11 @@ void MemberCertificates::renew_scraper() {
   scraper_renewed_at_ = std::chrono::steady_clock::now();
 }
 
-Task<Result<void>> MemberCertificates::handshake(net::Endpoint endpoint, Deadline deadline) {
-  const auto connection = connection_.current();
-  const auto chain = std::make_shared<std::vector<net::Certificate>>();
-  net::ConnectOptions options{.endpoint = std::move(endpoint),
-                              .tls = context_.options.tls,
-                              .received_certificates = chain,
-                              .resume = false};
-  const auto stream =
-      co_await net::Stream::connect(context_.resolver, std::move(options), deadline);
-  if (connection == connection_.current() && !chain->empty()) {
-    // Without a valid certificate, the scraper could not replace its connection.
-    if (stream && may_scraper_be_outdated(chain->front())) renew_scraper();
-    renewed_ = chain->front();
-    update();
-  }
-  if (!stream) co_return stream.error();
-  co_return Result<void>();
+void MemberCertificates::on_handshake(const net::Certificate& shown, bool is_accepted) {
+  // Otherwise the scraper could not replace its connection.
+  if (is_accepted && may_scraper_be_outdated(shown)) renew_scraper();
+  renewed_ = shown;
+  update();
 }
 
 bool MemberCertificates::may_scraper_be_outdated(const net::Certificate& shown) const {

@@ -29,9 +29,9 @@ class MemberCertificates {
   /// A new connection has the present certificate. If that is another one, the scraper's connection
   /// still has the old one.
   void on_connected();
-  /// Opens and closes a connection with a full TLS handshake, and takes the server's certificate,
-  /// also an invalid one.
-  Task<Result<void>> handshake(net::Endpoint endpoint, Deadline deadline);
+  /// A further connection was shown this certificate, which may be newer than the known one.
+  /// `is_accepted`: the member has answered on that connection.
+  void on_handshake(const net::Certificate& shown, bool is_accepted);
 
  private:
   void add(std::string_view where, const net::Certificate& certificate);

@@ -42,12 +42,13 @@ Result<net::Endpoint> MemberConnection::endpoint_of(const std::string& url) cons
   return endpoint;
 }
 
-MemberConnection::Ptr MemberConnection::make(net::Endpoint endpoint) const {
+MemberConnection::Ptr MemberConnection::make(net::Endpoint endpoint, ReceivedChain chain) const {
   etcd::EndpointConnectionOptions options{.endpoint = std::move(endpoint),
                                           .tls = context_.options.tls,
                                           .dial_timeout = context_.options.dial_timeout,
                                           .tokens = context_.tokens,
-                                          .observer = observer_};
+                                          .observer = observer_,
+                                          .received_certificates = std::move(chain)};
   if (urls_.size() > 1 && facts_.connection.failures >= urls_.size()) options.first_wait = kUrlTurn;
   return std::make_shared<etcd::EndpointConnection>(context_.executor, context_.resolver,
                                                     std::move(options), context_.logger);
@@ -121,18 +122,20 @@ void MemberConnection::try_next_url() {
 }
 
 Task<Result<model::StatusSample>> MemberConnection::status_on_new_connection(std::string url,
-                                                                             Deadline deadline) {
-  const auto connection = open_another(url);
+                                                                             Deadline deadline,
+                                                                             ReceivedChain chain) {
+  const auto connection = open_another(url, std::move(chain));
   if (!connection) co_return connection.error();
   auto status = co_await (*connection)->client().status(deadline);
   co_await close_one(*connection);
   co_return status;
 }
 
-Result<MemberConnection::Ptr> MemberConnection::open_another(const std::string& url) {
+Result<MemberConnection::Ptr> MemberConnection::open_another(const std::string& url,
+                                                             ReceivedChain chain) {
   if (closed_) return Error{ErrorCode::kCancelled, "no longer monitored", Cause::kLocal};
   ETCDMON_TRY(auto endpoint, endpoint_of(url));
-  return closing_.emplace_back(make(std::move(endpoint)));
+  return closing_.emplace_back(make(std::move(endpoint), std::move(chain)));
 }
 
 bool MemberConnection::awaits_handshake(const Error& error) const {

@@ -45,17 +45,21 @@ class MemberConnection {
   /// True if the first connection has had to wait for the monitor's other TLS handshakes, so that
   /// this error says nothing about the member.
   bool awaits_handshake(const Error& error) const;
+  /// If a connection is given one of these, it makes a full TLS handshake like a new client, and
+  /// stores the server's certificates there.
+  using ReceivedChain = std::shared_ptr<std::vector<net::Certificate>>;
   /// Calls Status on a new connection to `url`, which is closed afterwards. Errors: also
   /// kInvalidArgument for an unusable URL.
-  Task<Result<model::StatusSample>> status_on_new_connection(std::string url, Deadline deadline);
+  Task<Result<model::StatusSample>> status_on_new_connection(std::string url, Deadline deadline,
+                                                             ReceivedChain chain = nullptr);
   /// A further connection, until close_one() or close(). Errors: kInvalidArgument; kCancelled: it
   /// is closed.
-  Result<Ptr> open_another(const std::string& url);
+  Result<Ptr> open_another(const std::string& url, ReceivedChain chain = nullptr);
   Task<> close_one(Ptr connection);
 
  private:
   Result<net::Endpoint> endpoint_of(const std::string& url) const;
-  Ptr make(net::Endpoint endpoint) const;
+  Ptr make(net::Endpoint endpoint, ReceivedChain chain = nullptr) const;
   void open();
   void reopen();
   /// The current URL becomes the member's endpoint.

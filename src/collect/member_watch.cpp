@@ -345,19 +345,17 @@ Task<> MemberWatch::check_new_connections() {
   checks_new_connections_ = false;
 }
 
-// The kernel completes a TCP handshake also for a process that accepts no connections. A TLS
-// handshake or an answer proves that it does.
+// Only an answer proves that a client is accepted. The kernel completes a TCP handshake without
+// etcd, and with TLS 1.3 etcd checks the client's certificate after the client's handshake.
 Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
   const auto stopwatch = context_.schedule.time_request(timeout);
-  const auto endpoint = net::parse_endpoint(facts_.endpoint);
-  TimedRequest timed;
-  if (endpoint && endpoint->tls) {
-    const auto shaken = co_await certificates_.handshake(*endpoint, stopwatch.deadline());
-    timed = stopwatch.stop(shaken);
-  } else {
-    const auto status = co_await connection_.status_on_new_connection(url(), stopwatch.deadline());
-    timed = stopwatch.stop(status);
-  }
+  const auto connection = connection_.current();
+  const auto chain = std::make_shared<std::vector<net::Certificate>>();
+  const auto status =
+      co_await connection_.status_on_new_connection(url(), stopwatch.deadline(), chain);
+  auto timed = stopwatch.stop(status);
+  if (connection == connection_.current() && !chain->empty())
+    certificates_.on_handshake(chain->front(), status || status.error().cause == Cause::kNone);
   auto& error = timed.outcome.error;
   // If the monitor was late, the attempt proves nothing, and the last result still holds.
   if (timed.is_void || (error && error->cause == Cause::kTimeout && net::are_handshakes_busy()))

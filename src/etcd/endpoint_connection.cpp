@@ -13,6 +13,7 @@ rpc::ConnectionOptions to_connection(const EndpointConnectionOptions& options) {
   connection.dial_timeout = options.dial_timeout;
   connection.backoff.base = options.first_wait;
   connection.observer = options.observer;
+  connection.received_certificates = options.received_certificates;
   return connection;
 }
 

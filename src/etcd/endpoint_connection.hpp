@@ -26,6 +26,8 @@ struct EndpointConnectionOptions {
   /// killed still accepts connections for some milliseconds: only later attempts are refused.
   std::chrono::milliseconds first_wait{10};
   std::shared_ptr<CallObserver> observer{};
+  /// See rpc::ConnectionOptions.
+  std::shared_ptr<std::vector<net::Certificate>> received_certificates{};
 };
 
 /// Threads:  the loop only.

@@ -67,7 +67,8 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"Unsupported", alert(SSL_AD_UNSUPPORTED_CERTIFICATE, &kOwn),
              "is it valid for client authentication?"},
         Case{"ExpiredByTheirClock", alert(SSL_AD_CERTIFICATE_EXPIRED, &kOwn),
-             "expired; is a clock wrong?"},
+             "it or its CA has expired there; does the server still use an old CA, or is a clock "
+             "wrong?"},
         Case{"NoSuchName", alert(SSL_AD_UNRECOGNIZED_NAME), "no certificate for etcd-1"},
         Case{"NoCommonProtocol", alert(SSL_AD_NO_APPLICATION_PROTOCOL), "does not speak h2"},
         Case{"AnyOtherAlert", alert(SSL_AD_INTERNAL_ERROR), "the alert \"internal error\""},

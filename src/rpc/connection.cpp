@@ -169,6 +169,8 @@ Task<> Connection::Core::run(std::shared_ptr<Http2Connection> connection) {
   net::ConnectOptions options;
   options.endpoint = options_.endpoint;
   options.tls = options_.tls;
+  options.received_certificates = options_.received_certificates;
+  options.resume = options_.received_certificates == nullptr;
   if (options_.endpoint.tls) {
     options.alpn.emplace_back("h2");
     options.alpn_required = true;

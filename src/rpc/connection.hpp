@@ -44,6 +44,9 @@ struct ConnectionOptions {
   std::size_t max_message = 64U << 20U;  ///< larger responses fail with kResourceExhausted
   std::string user_agent = "etcd-monitor";
   std::shared_ptr<CallObserver> observer{};
+  /// If set, TLS sessions are not resumed, and this receives the server's current certificate
+  /// chain, also a refused one.
+  std::shared_ptr<std::vector<net::Certificate>> received_certificates{};
 };
 
 /// The request of a call. `request` is a serialized message without gRPC's five-byte prefix.

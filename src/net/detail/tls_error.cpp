@@ -107,7 +107,10 @@ std::string alert_text(const TlsFailure& failure, WallTime now) {
     case SSL_AD_BAD_CERTIFICATE:
       return rejected_own(failure, "bad certificate", now);
     case SSL_AD_CERTIFICATE_EXPIRED:
-      return rejected_own(failure, "expired; is a clock wrong?", now);
+      return rejected_own(failure,
+                          "it or its CA has expired there; does the server still use an old CA, or "
+                          "is a clock wrong?",
+                          now);
     case SSL_AD_CERTIFICATE_REVOKED:
       return rejected_own(failure, "revoked", now);
     case SSL_AD_CERTIFICATE_UNKNOWN:
