@@ -108,6 +108,25 @@ TEST_F(Tls, OnlyTheAuthorityThatSignedTheCertificateIsShown) {
   EXPECT_EQ(hello(context(trusting(unused)), peer.port()).certificates.at(0).authority, nullptr);
 }
 
+TEST_F(Tls, ARenewedAuthorityCountsWhereverItStandsInTheFile) {
+  const TlsPeer peer({.identity = authority_.issue()});
+  const auto renewed = authority_.renewed_pem(1000h);
+  const auto with_another_key = Authority("the CA").renewed_pem(1000h);
+  const struct {
+    const char* name;
+    std::string pem;
+    bool is_renewed;
+  } rows[] = {{"first.pem", renewed + authority_.pem(), true},
+              {"last.pem", authority_.pem() + renewed, true},
+              {"another-key.pem", authority_.pem() + with_another_key, false}};
+  for (const auto& [name, pem, is_renewed] : rows) {
+    const auto outcome = hello(context({.ca_file = folder_.write(name, pem)}), peer.port());
+    const auto authority = outcome.certificates.at(0).authority;
+    ASSERT_NE(authority, nullptr) << name;
+    EXPECT_EQ(authority->not_after > std::chrono::system_clock::now() + 900h, is_renewed) << name;
+  }
+}
+
 TEST_F(Tls, ChecksNamesToo) {
   const TlsPeer peer({.identity = authority_.issue()});
   EXPECT_EQ(hello(context(trusting(authority_)), peer.port(), "localhost").text, "hello");

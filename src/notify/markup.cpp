@@ -96,6 +96,17 @@ std::string plain_link(std::string_view name, std::string_view url) {
   return fmt::format("{}: {}", name, url);
 }
 
+std::string_view host_of(std::string_view url) {
+  const auto scheme = url.find("://");
+  if (scheme == std::string_view::npos) return {};
+  url.remove_prefix(scheme + 3);
+  return url.substr(0, url.find_first_of(":/"));
+}
+
+bool has_dotted_host(std::string_view url) {
+  return host_of(url).find('.') != std::string_view::npos;
+}
+
 std::string markdown_link(std::string_view name, std::string_view url) {
   std::string target;
   for (const char c : url) {

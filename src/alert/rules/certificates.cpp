@@ -54,7 +54,9 @@ void expired_certificates(const RuleInput& input, std::vector<Finding>& findings
 std::string describe_certificate(std::string_view subject) {
   using model::CertificateFacts;
   if (subject == CertificateFacts::kOwn) return "This monitor's client certificate for";
-  if (subject == CertificateFacts::kAuthority) return "The CA certificate of";
+  // etcd reads its own CA file only when it starts, so the members may still use the old one.
+  if (subject == CertificateFacts::kAuthority)
+    return "This monitor's copy of the CA certificate of";
   const bool of_metrics = subject.ends_with(CertificateFacts::kMetricsUrl);
   const auto use = of_metrics ? CertificateFacts::kMetricsUrl : CertificateFacts::kClientUrl;
   return fmt::format("The TLS certificate of {}{} of", of_metrics ? "the metrics URL of " : "",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <ctime>
+#include <utility>
 
 #include <boost/asio/ip/address.hpp>
 
@@ -62,6 +63,23 @@ std::vector<std::string> names_of(X509* certificate) {
   return names;
 }
 
+// OpenSSL builds the chain with the first version of a CA that is valid now.
+Certificate longest_lasting_version(X509_STORE_CTX* verified, X509* authority) {
+  auto longest = to_certificate(authority);
+  auto* const versions = X509_STORE_CTX_get1_certs(verified, X509_get_subject_name(authority));
+  for (int index = 0; index < sk_X509_num(versions); ++index) {
+    X509* const version = sk_X509_value(versions, index);
+    const bool has_same_key =
+        ASN1_STRING_cmp(X509_get0_pubkey_bitstr(version), X509_get0_pubkey_bitstr(authority)) == 0;
+    auto renewed = to_certificate(version);
+    if (has_same_key && renewed.not_before <= longest.not_after &&
+        renewed.not_after > longest.not_after)
+      longest = std::move(renewed);
+  }
+  sk_X509_pop_free(versions, X509_free);
+  return longest;
+}
+
 }  // namespace
 
 Certificate to_certificate(X509* certificate) {
@@ -82,11 +100,15 @@ std::vector<Certificate> to_certificates(const STACK_OF(X509) * chain) {
   return certificates;
 }
 
-std::shared_ptr<const Certificate> first_expiring_authority(const STACK_OF(X509) * chain) {
-  const auto all = to_certificates(chain);
-  if (all.size() < 2) return nullptr;
-  return std::make_shared<const Certificate>(
-      *std::ranges::min_element(all.begin() + 1, all.end(), {}, &Certificate::not_after));
+std::shared_ptr<const Certificate> first_expiring_authority(X509_STORE_CTX* verified) {
+  const auto* const chain = X509_STORE_CTX_get0_chain(verified);
+  std::shared_ptr<const Certificate> first;
+  for (int index = 1; index < sk_X509_num(chain); ++index) {
+    auto authority = longest_lasting_version(verified, sk_X509_value(chain, index));
+    if (!first || authority.not_after < first->not_after)
+      first = std::make_shared<const Certificate>(std::move(authority));
+  }
+  return first;
 }
 
 Result<std::vector<X509Ptr>> parse_certificates(std::string_view pem) {

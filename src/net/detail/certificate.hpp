@@ -13,8 +13,9 @@ namespace etcdmon::net::detail {
 
 Certificate to_certificate(X509* certificate);
 std::vector<Certificate> to_certificates(const STACK_OF(X509) * chain);
-/// The CA of a chain that expires first. Null: the chain has only the peer's own certificate.
-std::shared_ptr<const Certificate> first_expiring_authority(const STACK_OF(X509) * chain);
+/// The CA of a verified chain that expires first. A CA that the trusted certificates also have in a
+/// renewed version counts as that version. Null: the chain has only the peer's own certificate.
+std::shared_ptr<const Certificate> first_expiring_authority(X509_STORE_CTX* verified);
 
 /// Every certificate of a PEM text, in its order. Errors: kInvalidArgument, without a file name, if
 /// there is none or one is invalid.

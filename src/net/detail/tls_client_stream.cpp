@@ -76,8 +76,7 @@ struct TlsClientStream::Callbacks {
     const bool has_chain = accepted == 1 ? X509_STORE_CTX_get_error_depth(store) == 0
                                          : error == X509_V_ERR_CERT_HAS_EXPIRED ||
                                                error == X509_V_ERR_CERT_NOT_YET_VALID;
-    stream->authority_ =
-        has_chain ? first_expiring_authority(X509_STORE_CTX_get0_chain(store)) : nullptr;
+    stream->authority_ = has_chain ? first_expiring_authority(store) : nullptr;
     if (accepted == 1) return 1;
     stream->set_certificates(X509_STORE_CTX_get0_untrusted(store));
     if (X509* refused = X509_STORE_CTX_get_current_cert(store); refused != nullptr) {

@@ -99,6 +99,13 @@ std::string Authority::pem() const {
   return to_pem(keys_->certificate.get());
 }
 
+std::string Authority::renewed_pem(std::chrono::seconds ends) const {
+  const X509Ptr renewed(X509_dup(keys_->certificate.get()));
+  X509_gmtime_adj(X509_getm_notAfter(renewed.get()), static_cast<long>(ends.count()));
+  X509_sign(renewed.get(), keys_->key.get(), EVP_sha256());
+  return to_pem(renewed.get());
+}
+
 Identity Authority::issue(const IdentityOptions& options) const {
   const auto key = make_key();
   X509* issuer = keys_->certificate.get();

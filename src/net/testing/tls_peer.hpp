@@ -31,6 +31,8 @@ class Authority {
   Authority& operator=(const Authority&) = delete;
 
   std::string pem() const;
+  /// The same name and key, with another end.
+  std::string renewed_pem(std::chrono::seconds ends) const;
   Identity issue(const IdentityOptions& options = {}) const;
 
  private:

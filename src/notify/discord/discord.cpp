@@ -25,18 +25,6 @@ constexpr std::size_t kMaxEmbeds = 5'900;
 constexpr std::size_t kMaxDiscordText = 4'500;   // before escaping
 constexpr int kSuppressNotifications = 1 << 12;  // a flag of messages
 
-std::string_view host_of(std::string_view url) {
-  const auto scheme = url.find("://");
-  if (scheme == std::string_view::npos) return {};
-  url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find_first_of(":/"));
-}
-
-// Discord refuses a message with a URL whose host has no dot, as in a local network.
-bool is_public_url(std::string_view url) {
-  return host_of(url).find('.') != std::string_view::npos;
-}
-
 std::string without_markdown(std::string_view text) {
   return without_formatting(text, "\\*~`|[]<>#", "\\");
 }
@@ -47,7 +35,7 @@ constexpr Markup kDiscordMarkup{
     .code = &fenced,
     .link =
         [](std::string_view name, std::string_view url) {
-          return is_public_url(url) ? markdown_link(name, url) : plain_link(name, url);
+          return has_dotted_host(url) ? markdown_link(name, url) : plain_link(name, url);
         }};
 
 // Discord shows it in the time zone of the reader.

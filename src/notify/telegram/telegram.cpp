@@ -28,6 +28,7 @@ constexpr Markup kTelegramMarkup{
     .code = [](std::string_view text) { return fmt::format("<pre>{}</pre>", html_escaped(text)); },
     .link =
         [](std::string_view name, std::string_view url) {
+          if (!has_dotted_host(url)) return plain_link(name, html_escaped(url));
           return fmt::format("<a href=\"{}\">{}</a>", html_escaped(url), name);
         }};
 

@@ -39,6 +39,16 @@ TEST(Telegram, StaysWithinItsLimitsAndWaitsAsLongAsAsked) {
             .retry_after);
 }
 
+TEST(Telegram, ALinkToAHostWithoutADotIsShownAsText) {
+  const auto text_with = [](std::string_view external_url) {
+    const auto body = json::parse(telegram_body({}, test::firing(), external_url));
+    return without_markup(body.at("text"));
+  };
+  EXPECT_THAT(text_with("http://monitor:8080"), testing::HasSubstr(": http://monitor:8080/"));
+  EXPECT_THAT(text_with("http://monitor.example.com"),
+              testing::Not(testing::HasSubstr("monitor.example.com")));
+}
+
 TEST(Telegram, AnEditThatChangesNothingIsDelivered) {
   std::string chat_id = "-52";
   const auto outcome =
