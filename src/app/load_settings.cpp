@@ -231,7 +231,7 @@ Loaded load_from(const LoadRequest& request) {
     loaded.issues.push_back({{argument, 0}, {}, "unexpected argument"});
   append(loaded.files, loader.files());
   loaded.warnings = loader.warnings();
-  append(loaded.warnings, notify::channel_warnings(loaded.settings.alerts));
+  append(loaded.warnings, loaded.settings.alerts.channel_warnings());
   append(loaded.warnings, fleet_warnings(loaded.settings));
   if (uses_example_key(loaded.settings)) {
     loaded.warnings.emplace_back(

@@ -28,7 +28,7 @@ constexpr std::chrono::seconds kMaxWithoutSaving{60};
 constexpr std::chrono::seconds kCheckChannelsEvery{5};
 
 notify::DeliveryOptions delivery_options(const AlertSettings& alerts) {
-  return {.channels = static_cast<const notify::ChannelOptions&>(alerts),
+  return {.channels = static_cast<const notify::ChannelList&>(alerts),
           .broken_after = alerts.delivery.broken_after,
           .give_up_after = alerts.delivery.give_up_after,
           .external_url = alerts.external_url};
@@ -76,7 +76,7 @@ Result<std::unique_ptr<Notifications>> Notifications::open(const Settings& setti
                                                            Dependencies dependencies) {
   ETCDMON_TRY(auto routing, settings.alerts.routes());
   const bool sends =
-      !enabled_channels(settings.alerts).empty() || settings.alerts.heartbeat.enabled;
+      !settings.alerts.enabled_channels().empty() || settings.alerts.heartbeat.enabled;
   if (sends) {
     if (auto checked = check_transport(dependencies.outbound); !checked) return checked.error();
   }
@@ -189,7 +189,7 @@ Task<> Notifications::stop(Deadline deadline) {
 }
 
 Result<void> Notifications::check_reload(const AlertSettings& alerts) {
-  if (enabled_channels(alerts).empty()) return {};
+  if (alerts.enabled_channels().empty()) return {};
   if (parts_.state.path() == kInMemory)
     return Error{ErrorCode::kFailedPrecondition,
                  "adding the first channel requires a state.db, which is created at startup: "
@@ -200,8 +200,8 @@ Result<void> Notifications::check_reload(const AlertSettings& alerts) {
 Task<> Notifications::reload(AlertSettings alerts) {
   std::set<std::string, std::less<>> sections;
   for (const auto& change : config::diff(alerts_, alerts))
-    sections.insert(change.path.substr(0, change.path.find('.')));
-  const bool channels_changed = sections.contains("delivery") ||
+    sections.insert(change.path.substr(0, change.path.find_first_of(".[")));
+  const bool channels_changed = sections.contains("delivery") || sections.contains("channels") ||
                                 std::ranges::any_of(notify::registry(), [&](const auto& row) {
                                   return sections.contains(row.name);
                                 });
@@ -231,11 +231,14 @@ void Notifications::start_heartbeat(std::function<std::vector<notify::ClusterSta
 }
 
 void Notifications::send(const notify::ClusterChange& change, store::Change with) {
-  const auto& pagerduty = alerts_.pagerduty;
-  if (pagerduty.enabled && pagerduty.changes) {
-    auto& notification =
-        with.notifications.emplace_back(notify::message_of(change, clock_.now().wall));
-    notification.channel = "pagerduty";
+  std::set<std::string> routed;
+  alert::add_channels_of_cluster(notifier_.router().options().root, change.cluster, routed);
+  for (const auto& channel : alerts_.enabled_channels()) {
+    if (channel.type->name != "pagerduty" || !channel.options->pagerduty.changes) continue;
+    // The section has always received the changes of all clusters.
+    if (!channel.is_section() && !routed.contains(channel.name)) continue;
+    with.notifications.emplace_back(notify::message_of(change, clock_.now().wall)).channel =
+        channel.name;
   }
   writer().add(std::move(with));
 }

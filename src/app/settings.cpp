@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "config/log_names.hpp"
+#include "config/names.hpp"
 #include "config/time_zones.hpp"
 #include "distribution/distribution.hpp"
 #include "net/endpoint.hpp"
@@ -56,18 +57,6 @@ ValueError endpoint_fault(const std::string& text) {
   const auto endpoint = net::parse_endpoint(text);
   if (endpoint) return std::nullopt;
   return endpoint.error().message;
-}
-
-ValueError name_fault(const std::string& name) {
-  constexpr std::string_view kAllowed =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-  constexpr std::size_t kLongest = 63;
-  const bool fine = !name.empty() && name.size() <= kLongest &&
-                    name.find_first_not_of(kAllowed) == std::string::npos;
-  if (fine) return std::nullopt;
-  return fmt::format(
-      "\"{}\" is not a valid name; use 1 to {} letters, digits, dots, dashes and underscores", name,
-      kLongest);
 }
 
 ValueError distribution_fault(const std::string& name) {
@@ -198,7 +187,7 @@ const Schema& ClusterSettings::schema() {
       {field("name", &T::name,
              "Name of the cluster in the API, in alerts and in the history: letters, digits, dots, "
              "dashes and underscores.")
-           .rule(name_fault)
+           .rule(config::name_error)
            .flag_named("cluster-name"),
        field("endpoints", &T::endpoints,
              "Initial members to connect to, as host:port or URL; the others are discovered "
@@ -337,12 +326,8 @@ const Schema& AlertSettings::schema() {
               "reload.")
             .applies_live(),
         field("console", &T::console, "Alerts on the terminal.")};
-    std::vector<config::Field> channels;
-    for (const auto& row : notify::registry()) channels.push_back(row.section());
-    for (auto& channel : config::inherited<T, notify::ChannelOptions>(std::move(channels))) {
-      channel.live = true;
+    for (auto& channel : config::inherited<T, notify::ChannelList>(channel_fields()))
       fields.push_back(std::move(channel));
-    }
     fields.push_back(field("routing", &T::routing, "Which channels are notified, and how often.")
                          .applies_live());
     fields.push_back(field("delivery", &T::delivery, "Delivery of notifications.").applies_live());
@@ -357,26 +342,26 @@ const Schema& AlertSettings::schema() {
 }
 
 Result<alert::RoutingOptions> AlertSettings::routes() const {
-  std::map<std::string, alert::ChannelFilter> channels;
-  for (const auto& row : notify::registry()) {
-    const auto& channel = row.common(*this);
-    const auto audience = row.audience;
-    channels.emplace(
-        row.name,
+  std::map<std::string, alert::ChannelFilter> filters;
+  for (const auto& each : all_channels()) {
+    const auto& channel = each.common();
+    const auto audience = each.type->audience;
+    filters.emplace(
+        each.name,
         alert::ChannelFilter{
             .min_severity = channel.min_severity.value_or(model::Severity::kWarning),
             .send_resolved = channel.send_resolved,
             .enabled = channel.enabled,
-            .takes_updates = row.takes_updates(*this),
+            .takes_updates = each.type->takes_updates(*each.options),
             .keeps_groups = audience == notify::Audience::kProgram,
             .keeps_incidents = audience == notify::Audience::kPager,
             .has_digest = !channel.min_severity && audience == notify::Audience::kPeople});
   }
-  return routing_options(routing, std::move(channels));
+  return routing_options(routing, std::move(filters));
 }
 
 std::vector<ValidationError> AlertSettings::check() const {
-  std::vector<ValidationError> complaints;
+  auto complaints = check_channels();
   check_rules(complaints, rules);
   if (const auto routed = routes(); !routed)
     complaints.push_back({"routing", routed.error().message});

@@ -24,9 +24,9 @@
 #include "insight/objectives/settings.hpp"
 #include "model/known_cluster.hpp"
 #include "net/tls.hpp"
+#include "notify/channel_list.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/queue_settings.hpp"
-#include "notify/registry.hpp"
 #include "prefixes/settings.hpp"
 #include "repair/settings.hpp"
 #include "store/settings.hpp"
@@ -112,7 +112,7 @@ struct DeliverySettings {
   static const config::Schema& schema();
 };
 
-struct AlertSettings : notify::ChannelOptions {
+struct AlertSettings : notify::ChannelList {
   std::vector<alert::RuleSettings> rules;
   std::vector<std::string> rule_files;
   std::vector<alert::UserRuleText> file_rules;  ///< the contents of the rule files; not an option

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "alert/rules/about_monitor.hpp"
 #include "app/cluster_options.hpp"
 #include "app/program_check.hpp"
 #include "async/run_on.hpp"
@@ -90,6 +92,25 @@ void check_certificates(const Node& node, const std::string& path, ErrorList& er
   }
 }
 
+// A section without a route is not reported: it may be meant for the alerts about the monitor.
+std::vector<std::string> unreachable_channel_warnings(const Settings& settings) {
+  const auto routing = settings.alerts.routes();
+  if (!routing || settings.alerts.channels.empty()) return {};
+  std::set<std::string> reached;
+  alert::add_channels_of_cluster(routing->root, std::string(alert::kThisMonitor), reached);
+  for (const auto& cluster : settings.clusters)
+    alert::add_channels_of_cluster(routing->root, cluster.name, reached);
+  std::vector<std::string> warnings;
+  for (const auto& channel : settings.alerts.enabled_channels()) {
+    if (channel.is_section() || reached.contains(channel.name)) continue;
+    warnings.push_back(
+        fmt::format("{}: no route can reach the channel {}; add it to the `channels` of a route in "
+                    "`alerts.routing`",
+                    channel.key, channel.name));
+  }
+  return warnings;
+}
+
 }  // namespace
 
 std::vector<config::Issue> environment_issues() {
@@ -120,8 +141,11 @@ std::vector<std::string> start_errors(const Settings& settings,
     if (address && address->endpoint.tls)
       errors.add("queue.redis.tls", net::TlsContext::client(settings.queue.redis.tls.to_tls()));
   }
-  if (const auto warning = notify::email_warning(settings.alerts.email); !warning.empty())
-    warnings.push_back("alerts.email.password: " + warning);
+  for (const auto& channel : settings.alerts.all_channels()) {
+    const auto warning = notify::email_warning(channel.options->email);
+    if (channel.type->name == "email" && !warning.empty())
+      warnings.push_back(fmt::format("{}.password: {}", channel.key, warning));
+  }
   for (const auto& issue : environment_issues()) errors.add(config::to_string(issue));
   errors.add("storage.directory", check_directory(settings.storage.directory, warnings));
   return errors.take();
@@ -133,9 +157,11 @@ std::vector<std::string> service_errors(const Settings& settings) {
   for (const auto* section : {"alerts", "export"})
     check_certificates(*all.find(section), section, errors);
   check_certificates(*all.find("api")->find("auth"), "api.auth", errors);
-  const auto& program = settings.alerts.exec;
-  if (program.enabled && !program.command.empty())
-    errors.add("alerts.exec.command", check_program(program.command.front()));
+  for (const auto& channel : settings.alerts.enabled_channels()) {
+    const auto& command = channel.options->exec.command;
+    if (channel.type->name == "exec" && !command.empty())
+      errors.add(channel.key + ".command", check_program(command.front()));
+  }
   return errors.take();
 }
 
@@ -146,10 +172,10 @@ bool uses_example_key(const Settings& settings) {
   return encryption.enabled && std::ranges::count(encryption.recipients, kExample) > 0;
 }
 
-std::vector<std::string> disabled_channel_warnings(const Settings& settings) {
+std::vector<std::string> unused_channel_warnings(const Settings& settings) {
   const auto given = config::dump(settings.alerts);
   const auto defaults = config::dump(AlertSettings{});
-  std::vector<std::string> warnings;
+  auto warnings = unreachable_channel_warnings(settings);
   for (const auto& row : notify::registry()) {
     const bool sends_reports =
         row.name == "email" && settings.reports.schedule != ReportSchedule::kOff;

@@ -30,7 +30,8 @@ std::vector<std::string> backup_errors(const Settings& settings);
 /// notices that, since a backup is verified before it is encrypted.
 bool uses_example_key(const Settings& settings);
 
-/// A warning for each channel that has settings, but is not enabled.
-std::vector<std::string> disabled_channel_warnings(const Settings& settings);
+/// A warning for each section of a channel that has settings but is not enabled, and for each named
+/// channel that no route can reach.
+std::vector<std::string> unused_channel_warnings(const Settings& settings);
 
 }  // namespace etcdmon::app

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "notify/registry.hpp"
 #include "os/permissions.hpp"
 #include "store/known_clusters.hpp"
 #include "store/saved_alerts.hpp"
@@ -21,8 +20,7 @@ constexpr std::string_view kFallbackDirectory = "data";
 // These features need state.db or a spool file.
 bool needs_directory(const Settings& settings) {
   return settings.storage.type == store::StorageType::kPostgres || settings.api.auth.enabled ||
-         std::ranges::any_of(notify::registry(),
-                             [&](const auto& row) { return row.common(settings.alerts).enabled; });
+         !settings.alerts.enabled_channels().empty();
 }
 
 bool is_read_only(const std::string& directory) {

@@ -46,7 +46,7 @@ std::string one_line(const Field& field, const Node& node) {
 // `defaults` come from the parent, which may give a section other defaults than its own type has.
 Node non_default(const Schema& schema, const void* options, const void* defaults) {
   Node map = Node::map();
-  for (const auto& field : schema.fields()) {
+  for (const auto& field : schema.variant_of(options).fields()) {
     if (field.nested == nullptr) {
       auto value = field.to_node(options);
       if (value == field.to_node(defaults)) continue;
@@ -74,7 +74,8 @@ class Comparison {
   /// `live`: a reload applies all changes of the parent section.
   void compare(const Schema& schema, const void* before, const void* after, const std::string& path,
                bool live = false) {
-    for (const auto& field : schema.fields()) {
+    const auto& variant = schema.variant_of(before);
+    for (const auto& field : (&variant == &schema.variant_of(after) ? variant : schema).fields()) {
       const auto here = dotted(path, field.name);
       const bool is_live = live || field.live;
       switch (field.shape) {
@@ -279,6 +280,19 @@ Node field_node(const Field& field, const void* defaults) {
   return node;
 }
 
+Node variant_nodes(const Schema& schema) {
+  const auto map_with = [](std::string_view key, Node value) {
+    return Node::map().set(std::string(key), std::move(value));
+  };
+  Node all = Node::list();
+  for (const auto& variant : schema.variants()) {
+    auto has_type = map_with(kTypeKey, map_with("const", Node::text_of(variant.title())));
+    all.add(map_with("if", map_with("properties", std::move(has_type)))
+                .set("then", schema_node(variant)));
+  }
+  return all;
+}
+
 Node schema_node(const Schema& schema) {
   const auto defaults = schema.make_default();
   Node properties = Node::map();
@@ -299,8 +313,12 @@ Node schema_node(const Schema& schema) {
   Node node = Node::map();
   // A section without content is null in YAML and has the defaults.
   node.set("type", Node::list().add(Node::text_of("object")).add(Node::text_of("null")));
-  node.set("additionalProperties", Node::boolean(false));
+  node.set("additionalProperties", Node::boolean(!schema.variants().empty()));
   node.set("properties", std::move(properties));
+  if (!schema.variants().empty()) {
+    node.set("required", Node::list().add(Node::text_of(std::string(kTypeKey))));
+    node.set("allOf", variant_nodes(schema));
+  }
   return node;
 }
 
@@ -319,7 +337,7 @@ void add_paths(const Schema& schema, const std::string& path, std::vector<std::s
 
 Node dump(const Schema& schema, const void* options, Secrets secrets) {
   Node map = Node::map();
-  for (const auto& field : schema.fields()) {
+  for (const auto& field : schema.variant_of(options).fields()) {
     switch (field.shape) {
       case Shape::kValue:
       case Shape::kValues:

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "config/list.hpp"
 #include "config/lookalikes.hpp"
@@ -116,6 +117,7 @@ void Loader::read_section(const Schema& schema, void* owner, const Node& map,
               fmt::format("must be a section with keys and values, not {}", name_of(map.kind)));
     return;
   }
+  if (!schema.variants().empty()) return read_variant(schema, owner, map, path);
   std::map<const Field*, const Node*> sources;
   for (const auto& entry : map.children) {
     const auto entry_path = join(path, entry.key);
@@ -136,6 +138,20 @@ void Loader::read_section(const Schema& schema, void* owner, const Node& map,
                             other->second->key, other->second->line));
     }
   }
+}
+
+// Without a valid type, it is unknown which other keys are allowed.
+void Loader::read_variant(const Schema& schema, void* owner, const Node& map,
+                          const std::string& path) {
+  const auto* const type = map.find(kTypeKey);
+  const auto& variant = type == nullptr ? schema : schema.variant_named(type->text);
+  if (&variant != &schema) return read_section(variant, owner, map, path);
+  std::vector<std::string> types;
+  for (const auto& each : schema.variants()) types.push_back(each.title());
+  const auto fault =
+      type == nullptr ? "is required" : fmt::format("\"{}\" is not a known type", type->text);
+  add_issue(join(path, kTypeKey), (type == nullptr ? map : *type).line,
+            fmt::format("{}; use one of {}", fault, fmt::join(types, ", ")));
 }
 
 void Loader::read_key(const Target& target, void* owner, const Node& entry,
@@ -366,7 +382,7 @@ std::string Loader::entry_path(const Field& field, const std::string& parent,
 }
 
 void Loader::check_section(const Schema& schema, void* owner, const std::string& path) {
-  for (const auto& field : schema.fields()) {
+  for (const auto& field : schema.variant_of(owner).fields()) {
     if (field.shape == Shape::kSection) {
       check_section(field.nested(), field.section(owner, 0), join(path, field.name));
     } else if (field.shape == Shape::kSections) {

@@ -64,6 +64,7 @@ class Loader {
   Loader(const Schema& schema, void* options, ReadFile read);
 
   void read_section(const Schema& schema, void* owner, const Node& map, const std::string& path);
+  void read_variant(const Schema& schema, void* owner, const Node& map, const std::string& path);
   void read_key(const Target& target, void* owner, const Node& entry, const std::string& path);
   void read_sections(const Field& field, void* owner, const Node& list, const std::string& path);
   void read_values(const Field& field, void* owner, const Node& list, const std::string& path);

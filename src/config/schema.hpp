@@ -50,6 +50,9 @@ struct ValidationError {
 template <class T>
 struct SchemaOf;
 
+/// The key that selects a variant of a Schema.
+inline constexpr std::string_view kTypeKey = "type";
+
 class Schema {
  public:
   /// `title` is the heading of the struct's flags in the help.
@@ -65,6 +68,18 @@ class Schema {
     return schema;
   }
 
+  /// For a struct whose further options depend on its option `type`. Each variant is a schema of
+  /// the same struct with all options of one type, and has that type as its title. Those options
+  /// have no flags or variables, and no table in the reference.
+  Schema with_variants(std::vector<Schema> variants) && {
+    variants_ = std::move(variants);
+    return std::move(*this);
+  }
+  const std::vector<Schema>& variants() const { return variants_; }
+  /// The variant for this type or these options; this schema if there is none.
+  const Schema& variant_named(std::string_view type) const;
+  const Schema& variant_of(const void* options) const;
+
   const std::string& title() const { return title_; }
   const std::vector<Field>& fields() const { return fields_; }
   /// A new option struct with the defaults.
@@ -76,6 +91,7 @@ class Schema {
  private:
   std::string title_;
   std::vector<Field> fields_;
+  std::vector<Schema> variants_;
   std::shared_ptr<void> (*make_)() = nullptr;
   std::vector<ValidationError> (*check_)(const void* options) = nullptr;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -108,15 +109,31 @@ void DeliveryWorker::start(std::vector<Lane> lanes, metrics::Registry& registry)
     if (lane->lane.channel->refresh_interval() > 0ms && options_.firing)
       scope_.spawn("refresh of " + lane->lane.name, refresh(*lane));
   }
+  if (!lanes_.empty()) scope_.spawn("work for the lanes", wake_lanes_with_work());
 }
 
 void DeliveryWorker::wake() {
-  for (const auto& lane : lanes_) lane->pushed.set();
+  pushed_.set();
+}
+
+// If the outbox cannot be counted, each lane looks for itself: a part of it may still work.
+Task<> DeliveryWorker::wake_lanes_with_work() {
+  while (!stopping_) {
+    co_await pushed_.wait();
+    pushed_.reset();
+    const auto counts = co_await outbox_.counts();
+    std::set<std::string> with_work;
+    for (const auto& count : counts.value_or(std::vector<store::QueueCount>())) {
+      if (count.waiting > 0) with_work.insert(count.channel);
+    }
+    for (const auto& lane : lanes_) {
+      if (!counts || with_work.contains(lane->lane.name)) lane->pushed.set();
+    }
+  }
 }
 
 Task<> DeliveryWorker::stop(Deadline deadline) {
   stopping_ = true;
-  wake();
   idle_.reset();
   if (attempts_running_ > 0) co_await idle_.wait_until(deadline);
   co_await scope_.close();

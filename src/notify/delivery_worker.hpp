@@ -41,7 +41,8 @@ struct ChannelHealth {
 /// dead letters.
 ///
 /// Each channel has a lane of its own: a channel that hangs does not delay the others. ChannelPace
-/// decides when it is tried.
+/// decides when it is tried. A new notification wakes only the lanes that have work, so its cost
+/// does not grow with the number of channels.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the outbox outlives it.
@@ -91,6 +92,7 @@ class DeliveryWorker {
   struct LaneState;
 
   Task<bool> release_leases();
+  Task<> wake_lanes_with_work();
   Task<> run(LaneState& lane);
   Task<Result<store::ClaimResult>> claim(LaneState& lane);
   Task<> refresh(LaneState& lane);
@@ -110,6 +112,7 @@ class DeliveryWorker {
   Logger logger_;
   async::TaskScope scope_;
   std::vector<std::unique_ptr<LaneState>> lanes_;
+  async::Event pushed_;
   async::Event idle_;
   std::size_t attempts_running_ = 0;
   std::map<std::string, std::string> leases_;  ///< not settled yet, with their channels

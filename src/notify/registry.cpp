@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <concepts>
-#include <string>
-
-#include <fmt/format.h>
 
 namespace etcdmon::notify {
 
@@ -26,11 +23,12 @@ ChannelDependencies with_ca_file(ChannelDependencies dependencies, const Options
 }
 
 template <Text Name, Audience For, Text Doc, auto Member, auto Make>
-constexpr ChannelRow row() {
+constexpr ChannelType row() {
   return {Name.characters,
           For,
           [] { return config::Field(config::field(Name.characters, Member, Doc.characters)); },
           [](const ChannelOptions& options) -> const CommonOptions& { return options.*Member; },
+          [](ChannelOptions& options) { (options.*Member).enabled = true; },
           [](const ChannelOptions& options) {
             auto enabled = options.*Member;
             enabled.enabled = true;
@@ -69,18 +67,8 @@ constexpr std::array kChannels = {
 
 }  // namespace
 
-std::span<const ChannelRow> registry() {
+std::span<const ChannelType> registry() {
   return kChannels;
-}
-
-std::vector<std::string> channel_warnings(const ChannelOptions& options) {
-  std::vector<std::string> warnings;
-  for (const auto& row : registry()) {
-    if (!row.common(options).enabled) continue;
-    for (const auto& warning : row.warnings(options))
-      warnings.push_back(fmt::format("alerts.{}.{}: {}", row.name, warning.key, warning.message));
-  }
-  return warnings;
 }
 
 }  // namespace etcdmon::notify

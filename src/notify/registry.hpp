@@ -1,10 +1,9 @@
-// notify/registry.hpp: the list of all channels.
+// notify/registry.hpp: the types of channel.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <span>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,7 +24,7 @@
 
 namespace etcdmon::notify {
 
-/// The options of all channels: the sections under `alerts` in the configuration.
+/// The options of each type of channel. A ChannelType reads only its own.
 struct ChannelOptions {
   EmailOptions email;
   SlackOptions slack;
@@ -48,11 +47,12 @@ enum class Audience : std::uint8_t {
   kProgram,  ///< needs the end of each Notification::dedup_key
 };
 
-struct ChannelRow {
+struct ChannelType {
   std::string_view name;  ///< also the key of its section, and the name of its folder
   Audience audience;
   config::Field (*section)();  ///< a field of ChannelOptions
   const CommonOptions& (*common)(const ChannelOptions&);
+  void (*enable)(ChannelOptions&);
   /// Errors in its options, as if it were enabled.
   std::vector<config::ValidationError> (*errors)(const ChannelOptions&);
   std::vector<config::ValidationError> (*warnings)(const ChannelOptions&);
@@ -61,9 +61,6 @@ struct ChannelRow {
   std::unique_ptr<Channel> (*make)(const ChannelOptions&, const ChannelDependencies&);
 };
 
-std::span<const ChannelRow> registry();
-
-/// Warnings about the options of all enabled channels: "alerts.slack.channel: …".
-std::vector<std::string> channel_warnings(const ChannelOptions& options);
+std::span<const ChannelType> registry();
 
 }  // namespace etcdmon::notify

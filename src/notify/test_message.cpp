@@ -8,26 +8,11 @@
 #include <fmt/ranges.h>
 
 #include "alert/engine.hpp"
-#include "config/suggest.hpp"
 #include "net/http_client.hpp"
 #include "net/mailer.hpp"
 #include "notify/text.hpp"
 
 namespace etcdmon::notify {
-
-Result<const ChannelRow*> find_channel(std::string_view name) {
-  std::vector<std::string> names;
-  for (const auto& row : registry()) {
-    if (row.name == name) return &row;
-    names.emplace_back(row.name);
-  }
-  const auto similar = config::closest(std::string(name), names);
-  return Error{ErrorCode::kNotFound,
-               fmt::format("there is no channel \"{}\"{}; available channels: {}", name,
-                           similar.empty() ? "" : fmt::format("; did you mean \"{}\"?", similar),
-                           fmt::join(names, ", ")),
-               Cause::kLocal};
-}
 
 model::Notification make_test_message(std::string_view channel, std::string_view cluster,
                                       WallTime now) {
@@ -48,27 +33,26 @@ model::Notification make_test_message(std::string_view channel, std::string_view
   return notification;
 }
 
-Task<Result<TestMessageResult>> send_test_message(const ChannelRow& row,
-                                                  const ChannelOptions& options,
+Task<Result<TestMessageResult>> send_test_message(const ConfiguredChannel& tested,
                                                   std::string external_url,
                                                   net::OutboundTransport& outbound,
                                                   model::Notification message) {
   std::vector<std::string> errors;
-  for (const auto& error : row.errors(options))
-    errors.push_back(fmt::format("alerts.{}.{}: {}", row.name, error.key, error.message));
+  for (const auto& error : tested.type->errors(*tested.options))
+    errors.push_back(fmt::format("{}.{}: {}", tested.key, error.key, error.message));
   if (!errors.empty()) {
     co_return Error{ErrorCode::kInvalidArgument, fmt::format("{}", fmt::join(errors, "; ")),
                     Cause::kLocal};
   }
-  const auto& common = row.common(options);
-  TestMessageResult result{.channel = std::string(row.name),
-                           .message_id = message_id(message),
-                           .enabled = common.enabled};
+  const auto& common = tested.common();
+  TestMessageResult result{
+      .channel = tested.name, .message_id = message_id(message), .enabled = common.enabled};
   const SystemClock clock;
   const auto executor = co_await asio::this_coro::executor;
   net::HttpClient http(outbound, &result.steps);
   net::Mailer mail(outbound, &result.steps);
-  const auto channel = row.make(options, {http, mail, executor, clock, std::move(external_url)});
+  const auto channel =
+      tested.type->make(*tested.options, {http, mail, executor, clock, std::move(external_url)});
   const auto started = clock.now().steady;
   result.outcome = co_await channel->send(std::move(message), started + common.timeout);
   result.took = std::chrono::ceil<std::chrono::milliseconds>(clock.now().steady - started);

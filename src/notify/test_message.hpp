@@ -11,8 +11,8 @@
 #include "model/notification.hpp"
 #include "net/outbound_transport.hpp"
 #include "net/transfer_trace.hpp"
+#include "notify/channel_list.hpp"
 #include "notify/outcome.hpp"
-#include "notify/registry.hpp"
 
 namespace etcdmon::notify {
 
@@ -25,9 +25,6 @@ struct TestMessageResult {
   net::TransferTrace steps{};  ///< of all requests; empty if the channel runs a program
 };
 
-/// Errors: kNotFound, with the most similar name.
-Result<const ChannelRow*> find_channel(std::string_view name);
-
 model::Notification make_test_message(std::string_view channel, std::string_view cluster,
                                       WallTime now);
 
@@ -35,8 +32,7 @@ model::Notification make_test_message(std::string_view channel, std::string_view
 /// `external_url` is the monitor's own. The references must stay valid until it has ended.
 /// Errors: kInvalidArgument: options of the channel are missing. A message that the receiver did
 /// not accept is not an error.
-Task<Result<TestMessageResult>> send_test_message(const ChannelRow& row,
-                                                  const ChannelOptions& options,
+Task<Result<TestMessageResult>> send_test_message(const ConfiguredChannel& tested,
                                                   std::string external_url,
                                                   net::OutboundTransport& outbound,
                                                   model::Notification message);

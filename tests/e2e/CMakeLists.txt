@@ -85,6 +85,9 @@ set_tests_properties(Doctor PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME RejectedClient COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rejected_client_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(RejectedClient PROPERTIES LABELS e2e TIMEOUT 300)
 
+add_test(NAME TeamChannels COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/team_channels_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(TeamChannels PROPERTIES LABELS e2e TIMEOUT 400)
+
 add_test(NAME KeyCount COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/key_count_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(KeyCount PROPERTIES LABELS e2e TIMEOUT 300)
 

@@ -56,7 +56,7 @@ const std::map<std::string_view, int> kAcceptedStatus = {
 
 // For channels whose options say by their names what they need: "url", "webhook_url" and the like
 // get the receiver's URL, secrets and other required options a secret.
-void set_by_name(const notify::ChannelRow& row, notify::ChannelOptions& options,
+void set_by_name(const notify::ChannelType& row, notify::ChannelOptions& options,
                  const std::string& url) {
   std::set<std::string> required;
   for (const auto& error : row.errors(options)) required.insert(error.key);
@@ -121,7 +121,7 @@ class ChannelTest : public kit::LoopTest {
     notify::ChannelOptions options;
     tested.point_at(options, url);
     const auto row =
-        std::ranges::find(notify::registry(), tested.channel_name(), &notify::ChannelRow::name);
+        std::ranges::find(notify::registry(), tested.channel_name(), &notify::ChannelType::name);
     ASSERT_NE(row, notify::registry().end()) << "no channel " << tested.channel_name();
     for (const auto& error : row->errors(options))
       ADD_FAILURE() << "the case of " << tested.name << " does not set " << error.key;

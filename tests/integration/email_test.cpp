@@ -141,7 +141,7 @@ TEST_F(EmailTest, AServerWithoutTlsIsUsedOnlyIfAllowed) {
   use("bare");
   expect_refused(
       Kind::kRetry, 0,
-      "does not offer STARTTLS; to send without encryption, set `alerts.email.tls: none`");
+      "does not offer STARTTLS; to send without encryption, set the channel's `tls: none`");
   options_.tls = notify::EmailTls::kNone;
   options_.username.clear();
   EXPECT_TRUE(send().delivered());
@@ -152,15 +152,15 @@ TEST_F(EmailTest, ACertificateOfAnUnknownAuthorityIsRefused) {
   const net::test::Authority other("other authority");
   options_.ca_file = folder_.write("other.pem", other.pem());
   expect_refused(Kind::kRetry, 0, "certificate");
-  expect_refused(Kind::kRetry, 0, "set `alerts.email.ca_file`");
+  expect_refused(Kind::kRetry, 0, "set the channel's `ca_file`");
 }
 
 TEST_F(EmailTest, TheWrongKindOfTlsNamesTheSetting) {
   options_.tls = notify::EmailTls::kImplicit;
-  expect_refused(Kind::kRetry, 0, "set `alerts.email.tls: starttls`");
+  expect_refused(Kind::kRetry, 0, "set the channel's `tls: starttls`");
   options_.tls = notify::EmailTls::kNone;
   options_.username.clear();
-  expect_refused(Kind::kRetry, 530, "set `alerts.email.tls: starttls`");
+  expect_refused(Kind::kRetry, 530, "set the channel's `tls: starttls`");
 }
 
 TEST_F(EmailTest, AWrongPasswordIsRetried) {

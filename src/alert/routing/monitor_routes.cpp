@@ -31,31 +31,35 @@ promql::LabelMatcher is_from_monitor() {
       .value();
 }
 
-Route default_route(const RoutingOptions& options, Severity severity,
-                    const std::set<std::string>& except) {
-  // Each alert has its own message, so there is nothing to wait for.
-  Route route{.name = fmt::format("root/(monitor, {})", name_of(severity)),
-              .group_by = {"..."},
-              .group_interval = std::chrono::seconds(1),
-              .repeat_interval = options.root.repeat_interval,
-              .built_in = true};
+// Each alert has its own message, so there is nothing to wait for.
+Route default_route(const RoutingOptions& options, Severity severity) {
+  return {.name = fmt::format("root/(monitor, {})", name_of(severity)),
+          .group_by = {"..."},
+          .group_interval = std::chrono::seconds(1),
+          .repeat_interval = options.root.repeat_interval,
+          .built_in = true};
+}
+
+std::vector<std::string> default_channels(const RoutingOptions& options, Severity severity,
+                                          const std::set<std::string>& except) {
+  std::vector<std::string> channels;
   std::vector<std::string> pagers;
   for (const auto& [channel, filter] : options.channels) {
     if (except.contains(channel) || !filter.accepts_firing(severity)) continue;
     const bool is_last_resort = filter.keeps_incidents && severity != Severity::kCritical;
-    (is_last_resort ? pagers : route.channels).push_back(channel);
+    (is_last_resort ? pagers : channels).push_back(channel);
   }
-  if (route.channels.empty()) route.channels = std::move(pagers);
-  return route;
+  return channels.empty() ? pagers : channels;
 }
 
 // Its children are the configured routes of the alert, without the channels that fail. A channel
-// that refuses only some recipients can tell the others itself.
+// that refuses only some recipients can tell the others itself. While the channel works, the route
+// only keeps the last alert until its end is sent, and that goes to whoever received the alert.
 Route route_around(const std::string& channel, const RoutingOptions& options,
-                   std::set<std::string> failing) {
-  failing.insert(channel);
+                   const std::set<std::string>& failing) {
   const auto severity = severity_if_broken(options.filter_of(channel));
-  auto around = default_route(options, severity, failing);
+  auto around = default_route(options, severity);
+  if (failing.contains(channel)) around.channels = default_channels(options, severity, failing);
   around.name = fmt::format("root/(without {})", channel);
   around.matchers = {label_is("alertname", kChannelBroken), label_is("channel", channel),
                      label_is("refused", "")};
@@ -64,7 +68,9 @@ Route route_around(const std::string& channel, const RoutingOptions& options,
                               {"cluster", std::string(kThisMonitor)},
                               {"severity", std::string(name_of(severity))},
                               {"subject", channel}};
-  const auto fails = [&failing](const std::string& name) { return failing.contains(name); };
+  const auto fails = [&](const std::string& name) {
+    return name == channel || failing.contains(name);
+  };
   const auto accepts = [&](const std::string& name) {
     return options.filter_of(name).accepts_firing(severity);
   };
@@ -98,7 +104,8 @@ RoutingOptions with_monitor_routes(RoutingOptions options, const std::set<std::s
   auto& routes = options.root.routes;
   routes.insert(routes.begin(), first.begin(), first.end());
   for (const auto severity : {Severity::kCritical, Severity::kWarning}) {
-    auto& route = routes.emplace_back(default_route(options, severity, {}));
+    auto& route = routes.emplace_back(default_route(options, severity));
+    route.channels = default_channels(options, severity, {});
     route.matchers = {label_is("severity", name_of(severity)), is_from_monitor()};
   }
   return options;

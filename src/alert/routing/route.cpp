@@ -32,6 +32,26 @@ std::vector<const Route*> routes_for(const Route& root, const promql::Labels& la
   return found;
 }
 
+void add_channels_of_cluster(const Route& root, const std::string& cluster,
+                             std::set<std::string>& channels) {
+  const promql::Labels labels{{"cluster", cluster}};
+  const auto is_on_cluster = [](const auto& matcher) { return matcher.name() == "cluster"; };
+  const auto excludes = [&](const auto& each) {
+    return is_on_cluster(each) && !each.matches(labels);
+  };
+  bool is_any_left = true;
+  for (const auto& child : root.routes) {
+    if (child.built_in || std::ranges::any_of(child.matchers, excludes)) continue;
+    add_channels_of_cluster(child, cluster, channels);
+    if (!std::ranges::all_of(child.matchers, is_on_cluster)) continue;
+    is_any_left = false;
+    if (!child.continue_matching) break;
+  }
+  if (!is_any_left) return;
+  channels.insert(root.channels.begin(), root.channels.end());
+  channels.insert(root.escalate_to.begin(), root.escalate_to.end());
+}
+
 std::vector<std::string> muting_times(const RoutingOptions& options, const Route& route,
                                       WallTime at) {
   const auto is_now = [&](const std::string& name) {

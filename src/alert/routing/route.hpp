@@ -5,6 +5,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,10 @@ struct RoutingOptions {
 
 /// The nodes that an alert with these labels belongs to, in the order of the tree. Never empty.
 std::vector<const Route*> routes_for(const Route& root, const promql::Labels& labels);
+
+/// Adds the channels to which the configured routes can send or escalate an alert of this cluster.
+void add_channels_of_cluster(const Route& root, const std::string& cluster,
+                             std::set<std::string>& channels);
 
 /// Names of the mute times of the route that apply at this time, or of all its active times if none
 /// of these applies. Empty: the route sends messages.

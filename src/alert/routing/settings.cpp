@@ -215,7 +215,9 @@ class RouteBuilder {
     if (names == std::vector<std::string>{"none"}) return {};
     for (const auto& name : names) {
       const auto channel = channels_.find(name);
-      if (channel == channels_.end() || !channel->second.enabled)
+      if (channel == channels_.end())
+        fail(fmt::format("{}: there is no channel \"{}\"", route, name));
+      else if (!channel->second.enabled)
         fail(fmt::format("{}: the channel \"{}\" is not enabled", route, name));
     }
     return names;

@@ -83,7 +83,7 @@ TEST(RoutingOptions, RefusesUnknownNames) {
   RoutingSettings channel;
   channel.routes.resize(1);
   channel.routes[0].channels = {"slakc"};
-  EXPECT_THAT(refused(channel), HasSubstr("route root/1: the channel \"slakc\" is not enabled"));
+  EXPECT_THAT(refused(channel), HasSubstr("route root/1: there is no channel \"slakc\""));
   RoutingSettings time;
   time.routes.resize(1);
   time.routes[0].mute_times = {"night"};

@@ -12,7 +12,7 @@
 #include "cli/target/monitor_options.hpp"
 #include "net/outbound_transport.hpp"
 #include "net/proxy_variable.hpp"
-#include "notify/registry.hpp"
+#include "notify/channel_list.hpp"
 #include "notify/test_message.hpp"
 #include "notify/text.hpp"
 #include "openapi/answers.hpp"
@@ -132,9 +132,10 @@ void print_trial(const notify::TestMessageResult& trial) {
                  : "the monitor would not retry, and would move it to the dead-letter queue");
 }
 
-void announce(const notify::ChannelRow& row, const notify::CommonOptions& common,
-              const model::Notification& notification) {
-  fmt::print("channel   {} (timeout {} per attempt)\n", row.name, format_duration(common.timeout));
+void announce(const notify::ConfiguredChannel& channel, const model::Notification& notification) {
+  const auto& common = channel.common();
+  fmt::print("channel   {} (timeout {} per attempt)\n", channel.name,
+             format_duration(common.timeout));
   const auto proxy = net::proxy_variable();
   fmt::print(
       "sender    this shell{}, not the service; to test the service, run `etcd-monitor doctor`\n",
@@ -142,23 +143,22 @@ void announce(const notify::ChannelRow& row, const notify::CommonOptions& common
   fmt::print("message   {}\n          id {}\n", notify::title(notification),
              message_id(notification));
   if (!common.enabled)
-    fmt::print("note      alerts.{}.enabled is false: the monitor does not use it\n", row.name);
+    fmt::print("note      {}.enabled is false: the monitor does not use it\n", channel.key);
   std::fflush(stdout);
 }
 
 Result<Exit> test_channel(const ChannelTestOptions& options) {
-  ETCDMON_TRY(const auto* const channel, notify::find_channel(options.arguments[0]));
-  const auto& row = *channel;
   const auto& settings = options.settings();
+  ETCDMON_TRY(const auto channel, settings.alerts.find_channel(options.arguments[0]));
   const bool as_json = options.output.is_json();
   Loop loop(1);
   net::OutboundTransport outbound(loop.get_executor());
-  const auto notification =
-      notify::make_test_message(row.name, settings.clusters.front().name, SystemClock{}.now().wall);
-  if (!as_json) announce(row, row.common(settings.alerts), notification);
-  ETCDMON_TRY(const auto trial, run_on(loop, notify::send_test_message(row, settings.alerts,
-                                                                       settings.alerts.external_url,
-                                                                       outbound, notification)));
+  const auto notification = notify::make_test_message(channel.name, settings.clusters.front().name,
+                                                      SystemClock{}.now().wall);
+  if (!as_json) announce(channel, notification);
+  ETCDMON_TRY(const auto trial,
+              run_on(loop, notify::send_test_message(channel, settings.alerts.external_url,
+                                                     outbound, notification)));
   if (as_json) {
     auto document = nlohmann::ordered_json::parse(api::to_json(trial));
     document["sent_by"] = "shell";

@@ -64,6 +64,7 @@ constexpr auto kDescriptiveOptions =
                                      "clusters.rules.alert.",
                                      "alerts.rules.name.",
                                      "alerts.rules.alert.",
+                                     "alerts.channels.name.",
                                      "alerts.delivery.",
                                      "alerts.routing.channels.",
                                      "alerts.routing.group_by.",

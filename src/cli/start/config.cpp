@@ -55,7 +55,7 @@ Words change_log_notes(const app::Settings& settings) {
 Result<Exit> check_settings(const ConfigOptions& options) {
   const auto& loaded = options.start.loaded;
   auto warnings = loaded.warnings;
-  std::ranges::move(disabled_channel_warnings(loaded.settings), std::back_inserter(warnings));
+  std::ranges::move(unused_channel_warnings(loaded.settings), std::back_inserter(warnings));
   const auto& teams = loaded.settings.alerts.teams;
   if (teams.enabled &&
       teams.webhook_url.reveal().find(".webhook.office.com/") != std::string::npos) {

@@ -115,7 +115,7 @@ Result<Exit> run_daemon(RunOptions& options) {
   auto& [request, loaded] = options.start;
   print_notices_as_log(loaded.settings.logging.format);
   for (auto& error : service_errors(loaded.settings)) loaded.warnings.push_back(std::move(error));
-  for (auto& warning : disabled_channel_warnings(loaded.settings))
+  for (auto& warning : unused_channel_warnings(loaded.settings))
     loaded.warnings.push_back(std::move(warning));
   const auto& logging = loaded.settings.logging;
   queue_standard_streams(logging.format);

@@ -40,17 +40,17 @@ std::string_view tls_fix(const net::Mail& mail, const net::MailReply& reply) {
     return reply.error.message.find(text) != std::string::npos;
   };
   if (says("its certificate is not accepted") || says("CA cert"))
-    return "set `alerts.email.ca_file` to the CA that signed the server's certificate, and "
+    return "set the channel's `ca_file` to the CA that signed the server's certificate, and "
            "`smtp_server` to a name in that certificate";
   if (says("does not offer STARTTLS"))
-    return "to send without encryption, set `alerts.email.tls: none`";
+    return "to send without encryption, set the channel's `tls: none`";
   if (mail.security == kImplicit && reply.error.cause == Cause::kTls)
-    return "if this port uses STARTTLS, set `alerts.email.tls: starttls`";
+    return "if this port uses STARTTLS, set the channel's `tls: starttls`";
   if (mail.security == kNone && reply.code == kMustUseTls)
-    return "if the server requires encryption, set `alerts.email.tls: starttls`";
+    return "if the server requires encryption, set the channel's `tls: starttls`";
   if (mail.security != kImplicit && mail.port == kPortWithImplicitTls && reply.code == 0)
-    return "port 465 usually needs `alerts.email.tls: implicit`";
-  return reply.error.cause == Cause::kTls ? "check `alerts.email.tls` and the port" : "";
+    return "port 465 usually needs `tls: implicit`";
+  return reply.error.cause == Cause::kTls ? "check the channel's `tls` and port" : "";
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "notify/sending/channel_delivery.hpp"
 
-#include <algorithm>
+#include <map>
 #include <utility>
 
 namespace etcdmon::notify {
@@ -12,15 +12,13 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds kReloadTimeout = 2s;
 constexpr std::chrono::milliseconds kCountEvery = 5s;
 
-}  // namespace
-
-std::vector<std::string> enabled_channels(const ChannelOptions& options) {
-  std::vector<std::string> names;
-  for (const auto& row : registry()) {
-    if (row.common(options).enabled) names.emplace_back(row.name);
-  }
+std::set<std::string> enabled_names(const ChannelList& list) {
+  std::set<std::string> names;
+  for (const auto& channel : list.enabled_channels()) names.insert(channel.name);
   return names;
 }
+
+}  // namespace
 
 ChannelDelivery::ChannelDelivery(Dependencies dependencies, DeliveryOptions options)
     : parts_(std::move(dependencies)),
@@ -46,14 +44,13 @@ void ChannelDelivery::start_worker(const std::vector<ChannelHealth>& known) {
   std::vector<DeliveryWorker::Lane> lanes;
   const ChannelDependencies dependencies{http_, mail_, parts_.executor, clock_,
                                          options_.external_url};
-  for (const auto& row : registry()) {
-    const auto& common = row.common(options_.channels);
-    if (!common.enabled) continue;
-    const auto health = std::ranges::find(known, row.name, &ChannelHealth::channel);
-    lanes.push_back({.name = std::string(row.name),
-                     .channel = row.make(options_.channels, dependencies),
-                     .timeout = common.timeout,
-                     .health = health == known.end() ? ChannelHealth{} : *health});
+  std::map<std::string, ChannelHealth> health;
+  for (const auto& each : known) health.emplace(each.channel, each);
+  for (const auto& channel : options_.channels.enabled_channels()) {
+    lanes.push_back({.name = channel.name,
+                     .channel = channel.type->make(*channel.options, dependencies),
+                     .timeout = channel.common().timeout,
+                     .health = health[channel.name]});
   }
   worker_->start(std::move(lanes), parts_.registry);
 }
@@ -71,53 +68,66 @@ Task<> ChannelDelivery::stop(Deadline deadline) {
 Task<> ChannelDelivery::reload(DeliveryOptions options) {
   co_await worker_->stop(clock_.now().steady + kReloadTimeout);
   const auto known = worker_->health();
-  const auto before = enabled_channels(options_.channels);
+  const auto before = enabled_names(options_.channels);
   options_ = std::move(options);
-  const auto enabled = enabled_channels(options_.channels);
+  const auto enabled = enabled_names(options_.channels);
   for (const auto& channel : before) {
-    if (std::ranges::find(enabled, channel) == enabled.end())
-      parts_.registry.remove("channel", channel);
+    if (!enabled.contains(channel)) parts_.registry.remove("channel", channel);
   }
   worker_ = make_worker();
   start_worker(known);
 }
 
-// Notifications for disabled channels are not counted: they wait until the channel is enabled.
 Task<> ChannelDelivery::count_waiting() {
   while (true) {
     const auto counts = co_await parts_.outbox.counts();
-    for (const auto& channel : enabled_channels(options_.channels)) {
-      if (!counts) break;
-      const auto found = std::ranges::find(*counts, channel, &store::QueueCount::channel);
-      const auto count = found == counts->end() ? store::QueueCount{} : *found;
-      const metrics::Labels labels = {{"channel", channel}};
-      parts_.registry
-          .gauge("etcdmon_outbox_waiting", "Notifications waiting to be delivered.", labels)
-          .set(static_cast<double>(count.waiting));
-      parts_.registry
-          .gauge("etcdmon_outbox_dead_letters",
-                 "Undeliverable notifications that are kept as dead letters.", labels)
-          .set(static_cast<double>(count.dead));
-    }
+    if (counts) report(*counts);
     co_await async::sleep_for(kCountEvery);
+  }
+}
+
+// Notifications for a channel that is gone have no metric: they wait until it is back.
+void ChannelDelivery::report(const std::vector<store::QueueCount>& counts) {
+  std::map<std::string, store::QueueCount> queues;
+  for (const auto& count : counts) queues.emplace(count.channel, count);
+  for (const auto& channel : enabled_names(options_.channels)) {
+    const auto count = std::exchange(queues[channel], {});
+    const metrics::Labels labels = {{"channel", channel}};
+    parts_.registry
+        .gauge("etcdmon_outbox_waiting", "Notifications waiting to be delivered.", labels)
+        .set(static_cast<double>(count.waiting));
+    parts_.registry
+        .gauge("etcdmon_outbox_dead_letters",
+               "Undeliverable notifications that are kept as dead letters.", labels)
+        .set(static_cast<double>(count.dead));
+  }
+  const auto logged = std::exchange(stranded_, {});
+  for (const auto& [channel, count] : queues) {
+    if (count.waiting == 0) continue;
+    stranded_.insert(channel);
+    if (logged.contains(channel)) continue;
+    parts_.logger.warn(
+        "notifications are waiting for a channel that was removed, renamed or disabled: they are "
+        "sent only if a channel gets this name again",
+        {{"channel", channel}, {"waiting", count.waiting}});
   }
 }
 
 Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string channel,
                                                                    std::string cluster) {
-  const auto row = find_channel(channel);
-  if (!row) co_return row.error();
+  // A reload may replace the options while the message is sent.
+  const auto options = options_;
+  const auto tested = options.channels.find_channel(channel);
+  if (!tested) co_return tested.error();
   if (testing_) co_return Error{ErrorCode::kUnavailable, "another test is running", Cause::kLocal};
   struct Testing {
     bool& flag;
     ~Testing() { flag = false; }
   } testing{testing_};
   testing_ = true;
-  // A reload may replace the options while the message is sent.
-  const auto options = options_;
   auto message = make_test_message(channel, cluster, clock_.now().wall);
-  auto result = co_await notify::send_test_message(**row, options.channels, options.external_url,
-                                                   parts_.outbound, std::move(message));
+  auto result = co_await notify::send_test_message(*tested, options.external_url, parts_.outbound,
+                                                   std::move(message));
   if (result && result->outcome.delivered()) worker_->note_delivered(channel);
   if (result && !result->outcome.delivered()) worker_->note_failed(channel, result->outcome);
   co_return result;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,17 +13,14 @@
 #include "base/metrics.hpp"
 #include "net/http_client.hpp"
 #include "net/mailer.hpp"
+#include "notify/channel_list.hpp"
 #include "notify/delivery_worker.hpp"
-#include "notify/registry.hpp"
 #include "notify/test_message.hpp"
 
 namespace etcdmon::notify {
 
-/// Names of the enabled channels.
-std::vector<std::string> enabled_channels(const ChannelOptions& options);
-
 struct DeliveryOptions {
-  ChannelOptions channels;
+  ChannelList channels;
   std::chrono::milliseconds broken_after{std::chrono::minutes(10)};
   std::chrono::milliseconds give_up_after{std::chrono::hours(24)};
   std::string external_url;
@@ -56,13 +54,14 @@ class ChannelDelivery {
   void wake() { worker_->wake(); }
   std::vector<ChannelHealth> health() const { return worker_->health(); }
   /// `cluster` is named in the message. Errors: kUnavailable: another test is running; those of
-  /// find_channel() and notify::send_test_message().
+  /// ChannelList::find_channel() and notify::send_test_message().
   Task<Result<TestMessageResult>> send_test_message(std::string channel, std::string cluster);
 
  private:
   std::unique_ptr<DeliveryWorker> make_worker();
   void start_worker(const std::vector<ChannelHealth>& known);
   Task<> count_waiting();
+  void report(const std::vector<store::QueueCount>& counts);
 
   Dependencies parts_;
   DeliveryOptions options_;
@@ -70,6 +69,7 @@ class ChannelDelivery {
   net::HttpClient http_;
   net::Mailer mail_;
   std::unique_ptr<DeliveryWorker> worker_;
+  std::set<std::string> stranded_;  ///< channels that are gone, and whose queue has been logged
   bool testing_ = false;
   async::TaskScope scope_;
 };

@@ -132,6 +132,9 @@ void MonitorAlerts::set_channels(const std::vector<ChannelHealth>& channels) {
   // Otherwise one failed attempt of a receiver would hand an old warning to a pager.
   if (!std::ranges::includes(broken_, broken))
     avoided_.insert(unreliable.begin(), unreliable.end());
+  for (const auto& name : broken) {
+    if (unreliable.contains(name)) avoided_.insert(name);
+  }
   broken_ = std::move(broken);
   notifier_.set_failing_channels(avoided_);
   set_findings(alert::kChannelBroken, std::move(findings));

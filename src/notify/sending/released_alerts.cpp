@@ -21,7 +21,7 @@ constexpr std::string_view kReleasedPrefix = "told/";
 
 bool was_critical(const model::Alert& alert) {
   if (alert.rule != alert::kChannelBroken) return alert.rule == alert::kRepairFailed;
-  return std::ranges::none_of(registry(), [&alert](const ChannelRow& row) {
+  return std::ranges::none_of(registry(), [&alert](const ChannelType& row) {
     return row.name == alert.subject && row.audience == Audience::kPeople;
   });
 }

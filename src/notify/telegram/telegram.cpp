@@ -105,7 +105,7 @@ Outcome outcome_of_telegram_reply(const net::HttpReply& reply, WallTime now, std
     chat_id = fmt::format("{}", *moved_to);
     outcome.kind = Outcome::Kind::kRetry;
     outcome.why = fmt::format(
-        "the group became a supergroup with a different ID: set alerts.telegram.chat_id to {}",
+        "the group became a supergroup with a different ID: set the channel's chat_id to {}",
         chat_id);
   }
   return outcome;

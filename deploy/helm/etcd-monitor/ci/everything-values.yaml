@@ -9,7 +9,8 @@ podLabels: {example.com/tier: monitoring}
 secrets: [{name: alert-channels, key: slack-webhook, path: slack}, {name: api-certificate, key: tls.crt, path: api.crt}, {name: api-certificate, key: tls.key, path: api.key}]
 config:
   api: {tls: {cert_file: /run/etcd-monitor/secrets/api.crt, key_file: /run/etcd-monitor/secrets/api.key}, auth: {enabled: true}}
-  alerts: {slack: {enabled: true, webhook_url_file: /run/etcd-monitor/secrets/slack}}
+  alerts: {slack: {enabled: true, webhook_url_file: /run/etcd-monitor/secrets/slack},
+           channels: [{name: shop-chat, type: slack, webhook_url_file: /run/etcd-monitor/secrets/slack}]}
   backup: {directory: /var/lib/etcd-monitor/backups}
   benchmark: {ops: 12000000}
   monitoring: {latency_probe: false}
