@@ -26,7 +26,8 @@ struct VersionName {
 /// A test that runs once for each release.
 class ReleaseTest : public testing::TestWithParam<std::string> {
  protected:
-  /// Files of the release. Reading one that does not exist throws std::runtime_error.
+  /// Files of the release. text() and json() also read NAME.gz, and throw std::runtime_error if
+  /// there is neither.
   static std::filesystem::path path(const std::string& name);
   static std::string text(const std::string& name);
   static nlohmann::json json(const std::string& name);

@@ -5,6 +5,7 @@ The lines of released_commands.txt run in order. Fields may be added, but not re
 """
 
 import contextlib
+import gzip
 import json
 import os
 import re
@@ -23,7 +24,7 @@ from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
 LINES = [line for line in (TESTS / "e2e/released_commands.txt").read_text().splitlines() if line and not line.startswith("#")]
-RECORDING = "command-results.jsonl"
+RECORDING = "command-results.jsonl.gz"
 # The keys of these objects are data.
 MAPS = {"labels", "annotations", "detail"}
 # A busy machine can make a cluster unhealthy for a moment, so these are repeated.
@@ -133,7 +134,8 @@ class Case(unittest.TestCase):
         self.assertEqual(len(LINES), len(set(LINES)), "the recordings identify a line by its text")
 
     def test_exit_codes_and_fields_are_those_of_the_releases(self):
-        releases = {path.parent.name: list(map(json.loads, path.read_text().splitlines())) for path in TESTS.glob(f"data/released/*/{RECORDING}")}
+        releases = {path.parent.name: list(map(json.loads, gzip.decompress(path.read_bytes()).splitlines()))
+                    for path in TESTS.glob(f"data/released/*/{RECORDING}")}
         self.assertTrue(releases)
         results = play({line: code for rows in releases.values() for line, code, _ in rows})
         for release, rows in releases.items():
@@ -148,7 +150,7 @@ class Case(unittest.TestCase):
 
 def record(folder):
     rows = [[line, done.returncode, shape_of(documents_in(done.stdout)) if " json" in line else None] for line, done in play({}).items()]
-    (folder / RECORDING).write_text("".join(json.dumps(row) + "\n" for row in rows))
+    (folder / RECORDING).write_bytes(gzip.compress("".join(json.dumps(row) + "\n" for row in rows).encode(), mtime=0))
 
 
 if __name__ == "__main__":

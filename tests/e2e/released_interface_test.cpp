@@ -1,5 +1,6 @@
 // The interface of every release: its commands, flags, configuration keys, API operations and
 // metrics still exist.
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <map>
@@ -66,19 +67,58 @@ std::vector<std::string> words_of(const std::string& command) {
   return words;
 }
 
+// From 0.8.0 on, a flag and its description share a line. Returns the flag alone, as it stood
+// before.
+std::string without_description(const std::string& line) {
+  static const std::regex kFlag("  (--[a-z0-9-]+)(?:, -[a-zA-Z])?( <[^ ]+>)?(?: .*)?");
+  std::smatch match;
+  return std::regex_match(line, match, kFlag) ? "  " + match.str(1) + match.str(2) : line;
+}
+
+// Adds the flags that a line such as "Shared flags: Server, --api-port." stands for.
+void add_shared_flags(std::string& help, const std::string& shared) {
+  constexpr std::string_view kStart = "\nShared flags:";
+  const auto start = help.find(kStart);
+  if (start == std::string::npos) return;
+  auto names = help.substr(start + kStart.size());
+  std::ranges::replace(names, '\n', ' ');
+  std::ranges::replace(names, '.', ',');
+  std::string group;
+  for (const auto& line : lines_of(shared)) {
+    if (line.ends_with(':')) group = line.substr(0, line.size() - 1);
+    if (!line.starts_with("  --")) continue;
+    for (const auto& name : {group, words_of(line).front()}) {
+      if (names.find(fmt::format(" {},", name)) != std::string::npos) help += line + "\n";
+    }
+  }
+}
+
 class ReleasedInterface : public ReleaseTest {
  protected:
   // What `etcd-monitor help` printed, by command; "" is the program itself.
   static std::map<std::string, std::string> help_texts() {
     std::map<std::string, std::string> texts = {{"", text("commands.txt") + text("flags.txt")}};
+    const auto help = text("help-commands.txt");
+    const bool is_reference = help.starts_with("# Commands\n");
     std::string command;
-    for (const auto& line : lines_of(text("help-commands.txt"))) {
-      if (line.starts_with("## ") || line.starts_with("== ")) {
-        command = line.substr(3);
+    for (const auto& line : lines_of(help)) {
+      if (line.starts_with("## ") || line.starts_with("### ") || line.starts_with("== ")) {
+        command = line.substr(line.find(' ') + 1);
       } else {
-        texts[command] += line + "\n";
+        texts[command] += (is_reference ? without_description(line) : line) + "\n";
       }
     }
+    if (const auto shared = texts.extract("Shared flags")) {
+      for (auto& [name, each] : texts) add_shared_flags(each, shared.mapped());
+    }
+    return texts;
+  }
+  // Without the commands of `ctl`, which have a parser and a help of their own.
+  static std::map<std::string, std::string> own_help_texts() {
+    auto texts = help_texts();
+    std::erase_if(texts, [](const auto& each) {
+      return each.first.starts_with("ctl ") || each.first == "demo ctl";
+    });
     return texts;
   }
 };
@@ -91,7 +131,7 @@ Names listed_commands(const std::string& help) {
 }
 
 TEST_P(ReleasedInterface, HasEveryCommand) {
-  for (const auto& [command, help] : help_texts()) {
+  for (const auto& [command, help] : own_help_texts()) {
     auto arguments = words_of(command.empty() ? "help" : "help " + command + " --help-all");
     const auto missing =
         without(listed_commands(help), listed_commands(output_of(std::move(arguments))));
@@ -141,7 +181,7 @@ Flags unknown_flags(const std::string& name, Flags flags) {
 }
 
 TEST_P(ReleasedInterface, AcceptsEveryFlag) {
-  for (const auto& [command, help] : help_texts()) {
+  for (const auto& [command, help] : own_help_texts()) {
     auto missing = unknown_flags(command, flags_in(help));
     // Some flags belong to one subcommand ("list: prints ..."), and some exclude each other.
     for (const auto& subcommand : found_in(help, "^([a-z]+): "))
