@@ -100,6 +100,10 @@ class ClusterMonitor {
   void report_changes_since(const model::KnownCluster& known) {
     collect::restore_known_cluster(*judged_, known);
   }
+  /// See collect::note_lost_revision().
+  void set_lost_revision(std::int64_t revision) {
+    if (judged_) collect::note_lost_revision(*judged_, revision);
+  }
   /// For the rules, from the next step on.
   void set_benchmark(std::optional<alert::BenchmarkTrend> trend) {
     reports_.benchmark = std::move(trend);

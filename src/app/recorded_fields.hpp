@@ -33,7 +33,7 @@ ETCDMON_FIELDS(Error, code, message, cause);
 ETCDMON_FIELDS(Bytes, value);
 ETCDMON_FIELDS(collect::MonitoringOptions, pulse_interval, health_check_interval, metrics_interval,
                election_timeout, hash_check_interval, latency_probe, write_probe, max_body);
-ETCDMON_FIELDS(model::KnownCluster, id, members, endpoints, distribution, revision);
+ETCDMON_FIELDS(model::KnownCluster, id, members, endpoints, distribution, revision, applied);
 ETCDMON_FIELDS(model::KnownCluster::Endpoint, url, answered);
 
 ETCDMON_FIELDS(model::Observation, cluster, at, members, membership, endpoints, rivals, alarms,

@@ -24,6 +24,7 @@ struct KnownCluster {
   std::vector<Endpoint> endpoints{};
   std::string distribution{};
   std::int64_t revision = 0;  ///< that all answering voters had
+  std::uint64_t applied = 0;  ///< their lowest applied index at that time; 0: unknown
 
   /// False if the name now stands for entirely different endpoints, and so perhaps another cluster.
   bool is_of(const std::vector<std::string>& configured) const {

@@ -23,7 +23,8 @@ model::KnownCluster parse_known_cluster(const json& saved) {
   using Urls = std::vector<std::string>;
   model::KnownCluster cluster{.id = ClusterId{id_in(saved.at("id"))},
                               .distribution = saved.at("distribution").get<std::string>(),
-                              .revision = saved.at("revision").get<std::int64_t>()};
+                              .revision = saved.at("revision").get<std::int64_t>(),
+                              .applied = saved.value("applied", std::uint64_t{0})};
   for (const auto& member : saved.at("members")) {
     cluster.members.push_back({.id = MemberId{id_in(member.at("id"))},
                                .name = member.at("name").get<std::string>(),
@@ -67,11 +68,9 @@ Change save_known_cluster(const std::string& name, const model::KnownCluster& cl
     for (const auto id : endpoint.answered) answered.push_back(to_hex(id));
     endpoints.push_back({{"url", endpoint.url}, {"answered", answered}});
   }
-  const json saved{{"id", to_hex(cluster.id)},
-                   {"members", members},
-                   {"endpoints", endpoints},
-                   {"distribution", cluster.distribution},
-                   {"revision", cluster.revision}};
+  const json saved{{"id", to_hex(cluster.id)},     {"members", members},
+                   {"endpoints", endpoints},       {"distribution", cluster.distribution},
+                   {"revision", cluster.revision}, {"applied", cluster.applied}};
   // Names of members may contain invalid UTF-8.
   return {.put = {{Kind::kMonitor, std::string(kKnownClusters) + name,
                    saved.dump(-1, ' ', false, json::error_handler_t::replace)}}};

@@ -17,6 +17,8 @@ class ClusterMemory {
   /// The change of state.db: at once for other members or addresses, else every five minutes if the
   /// revision has changed.
   std::optional<store::Change> update(const model::ClusterView& view);
+  /// When the monitor stops, so that it notices a rollback of the last minutes too.
+  std::optional<store::Change> finish(const model::ClusterView& view);
   void forget(const std::string& cluster) { saved_.erase(cluster); }
 
  private:
@@ -25,6 +27,8 @@ class ClusterMemory {
     SteadyTime at;
     std::optional<SteadyTime> health_check;  ///< the last one that was looked at
   };
+
+  std::optional<store::Change> save(const model::ClusterView& view, Duration revision_every);
 
   std::map<std::string, Saved> saved_;
 };

@@ -125,6 +125,8 @@ Task<> MonitoredClusters::stop() {
   std::vector<Task<>> stops;
   for (const auto& cluster : clusters_) stops.push_back(cluster->stop());
   co_await async::when_all(std::move(stops));
+  for (const auto& cluster : clusters_)
+    if (auto change = memory_.finish(*cluster->view())) state_.writer().add(*std::move(change));
   co_await scope_.close();
 }
 

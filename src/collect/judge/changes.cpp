@@ -171,6 +171,8 @@ void explain_higher_revision(const CheckContext& context, const Revisions& revis
   const bool was_other =
       seen && cluster.replaced &&
       (seen->revision < cluster.replaced->revision || seen->cluster != now.cluster);
+  // A second restore has brought back what the first one had left out.
+  const bool has_caught_up = cluster.replaced && now.revision >= cluster.replaced->revision;
   if (was_other && has_replaced_data(cluster, now)) {
     cluster.unreported = DataChange::kReturned;
     cluster.replaced.reset();
@@ -180,9 +182,44 @@ void explain_higher_revision(const CheckContext& context, const Revisions& revis
     report_restore(context, cluster.replaced->revision, now.revision, now.at);
   } else if (is_restored && cluster.loss) {
     end_older_data(cluster);
-  } else if (is_restored && !cluster.rolled_back) {
+  } else if (is_restored && (!cluster.rolled_back || has_caught_up)) {
+    cluster.rolled_back.reset();
     cluster.replaced = seen;
   }
+}
+
+// Whether the raft log has begun again since `before`, from a snapshot that seems to be older. The
+// snapshot's revision is known only roughly, since logins and leases take entries too.
+bool has_older_snapshot(const CheckContext& context, const DataPosition& before,
+                        const DataPosition& now) {
+  // A member does not read its revision and its index at the same instant.
+  constexpr std::int64_t kEntriesInFlight = 1000;
+  const bool has_new_log =
+      now.cluster != before.cluster ||
+      (before.applied > 0 &&
+       (now.applied < before.applied ||
+        entries_without_revision(now) < entries_without_revision(before) - kEntriesInFlight));
+  // See has_snapshot_data(). The monitor's first requests add some more.
+  const std::int64_t first_entries = 2 * context.input.voters + 12;
+  const auto snapshot = std::max<std::int64_t>(1, -entries_without_revision(now));
+  return has_new_log && now.revision > before.revision &&
+         snapshot + first_entries < before.revision;
+}
+
+// While the monitor was not running, new writes may have hidden that the revision had dropped.
+void find_unseen_rollback(const CheckContext& context, const DataPosition& now) {
+  auto& cluster = context.memory.cluster;
+  const auto& before = cluster.before_restart;
+  if (cluster.rolled_back) return;
+  const bool is_proven = cluster.lost_revision > 0;
+  if (!is_proven && !(before && has_older_snapshot(context, *before, now))) return;
+  cluster.rolled_back = ReportedChange{
+      context.input.now,
+      fmt::format("The cluster {} was restored or replaced while it was not monitored, and {} "
+                  "changes up to revision {}.",
+                  context.input.cluster(), is_proven ? "lacks" : "may lack",
+                  is_proven ? cluster.lost_revision : before->revision),
+      "New writes have reused its revisions. Clients that watch or cache keys do not notice it."};
 }
 
 void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
@@ -195,7 +232,10 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
     cluster.first_lower.reset();
     return;
   }
+  // The revision in state.db may be minutes older than the end of the change log.
+  if (!cluster.rolled_back) cluster.revision = std::max(cluster.revision, cluster.lost_revision);
   if (revisions.newest.revision >= cluster.revision) {
+    find_unseen_rollback(context, revisions.newest);
     explain_higher_revision(context, revisions);
     cluster.revision = std::max(cluster.revision, revisions.lowest);
   } else {
@@ -207,6 +247,8 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
     cluster.revision = revisions.lowest;
   }
   cluster.seen = revisions.newest;
+  cluster.before_restart.reset();
+  cluster.lost_revision = 0;
   cluster.first_lower.reset();
   cluster.is_interrupted = false;
 }
@@ -270,6 +312,10 @@ void report_changes(const CheckContext& context, VerdictCollector& verdicts) {
 
 std::optional<DataLoss> find_data_loss(const JudgeState& state) {
   return state.cluster.loss;
+}
+
+void note_lost_revision(JudgeState& state, std::int64_t revision) {
+  state.cluster.lost_revision = revision;
 }
 
 // Only the summary has the revisions, also in the alerts that earlier releases saved.

@@ -20,6 +20,10 @@ struct DataLoss {
 /// nullopt: no loss is reported.
 std::optional<DataLoss> find_data_loss(const JudgeState& state);
 
+/// The change log has found that the cluster no longer has the changes of this revision. New writes
+/// may have reached its number again, so the cluster's own revision need not show that.
+void note_lost_revision(JudgeState& state, std::int64_t revision);
+
 /// Continues the finding of an alert DataLost or DataRolledBack after a restart of the monitor.
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state);
 

@@ -70,6 +70,8 @@ TEST(OtherData, IsALossOnlyWhileTheClusterLacksItsData) {
       {"restored after more writes",
        {kEmptyData, {2, 9000, 8000, false}, kSnapshotData},
        "warning: "},
+      {"restored again, completely", {kSnapshotData, {2, 8, 5000}}, "none"},
+      {"restored again, not completely", {kSnapshotData, {2, 8, 4500}}, kOlder},
       {"restored completely", {kEmptyData, {2, 8, 5000}}, "none"},
       {"restored with a higher revision", {kEmptyData, kBumpedData}, "none"},
       {"the volume is mounted again", {kEmptyData, kOriginalAgain}, "none"},
@@ -84,6 +86,56 @@ TEST(OtherData, IsALossOnlyWhileTheClusterLacksItsData) {
     test::TestCluster cluster(3);
     switch_data(kOriginalData, cluster);
     for (const auto& step : row.steps) switch_data(step, cluster);
+    EXPECT_THAT(data_verdict(cluster), testing::StartsWith(row.verdict)) << row.name;
+  }
+}
+
+TEST(OtherData, IsFoundAfterARestartOfTheMonitorAlthoughWritesHaveHiddenIt) {
+  constexpr const char* kUnseen =
+      "warning: The cluster test was restored or replaced while it was not monitored, and ";
+  const struct {
+    const char* name;
+    DataStep now;
+    bool has_other_id;
+    std::uint64_t applied;  // saved with revision 5000
+    std::int64_t lost_revision;
+    std::string verdict;
+  } table[] = {
+      {"it has continued", {6, 7100, 6000, false}, false, 6000, 0, "none"},
+      {"an older snapshot",
+       {2, 2008, 6000, false},
+       false,
+       6000,
+       0,
+       std::string(kUnseen) + "may lack changes up to revision 5000."},
+      {"and many writes", {2, 9008, 13000, false}, false, 6000, 0, kUnseen},
+      {"another ID, and no saved index", {2, 2008, 6000, false}, true, 0, 0, kUnseen},
+      {"the same ID, and no saved index", {2, 2008, 6000, false}, false, 0, 0, "none"},
+      {"the newest snapshot", {2, 1010, 6000, false}, true, 6000, 0, "none"},
+      {"a raised revision", {2, 8, 1'000'004'000, false}, true, 6000, 0, "none"},
+      {"only the change log shows it",
+       {6, 7100, 6000, false},
+       false,
+       6000,
+       5200,
+       std::string(kUnseen) + "lacks changes up to revision 5200."},
+      {"below the end of the log",
+       {6, 6200, 5100, false},
+       false,
+       6000,
+       5200,
+       "warning: The cluster test has older data than before: its revision dropped from 5200"},
+      {"empty", {2, 8, 1, false}, false, 6000, 5200, "critical: "},
+  };
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    auto state = make_judge_state();
+    const auto id = row.has_other_id ? ClusterId{88} : *cluster.observation.membership.cluster_id;
+    restore_known_cluster(*state, {.id = id, .revision = 5000, .applied = row.applied});
+    note_lost_revision(*state, row.lost_revision);
+    switch_data(row.now, cluster);
+    cluster.restore(std::move(state));
+    cluster.run(30);
     EXPECT_THAT(data_verdict(cluster), testing::StartsWith(row.verdict)) << row.name;
   }
 }

@@ -200,8 +200,10 @@ struct ClusterMemory {
   std::optional<SteadyTime> unwatched_since;  ///< during `rolled_back`: no client watches keys
   std::optional<DataLoss> loss;               ///< `rolled_back` reports an empty cluster
   std::optional<DataPosition> seen;
-  std::optional<DataPosition> first_lower;  ///< while a lower revision waits for confirmation
-  std::optional<DataPosition> replaced;     ///< the data before a restore or a loss
+  std::optional<DataPosition> first_lower;     ///< while a lower revision waits for confirmation
+  std::optional<DataPosition> replaced;        ///< the data before a restore or a loss
+  std::optional<DataPosition> before_restart;  ///< of the monitor, until a majority has answered
+  std::int64_t lost_revision = 0;              ///< see note_lost_revision(), until it is reported
   bool is_interrupted = false;  ///< a majority has not answered at some time after `seen`
   DataChange unreported = DataChange::kNone;  ///< until events.cpp has read it
 };
