@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "async/timeout.hpp"
 #include "async/when_all.hpp"
@@ -74,6 +75,25 @@ Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subproce
   auto messages = messages_in((*texts)[1], input.cluster);
   if (status.ok()) co_return BackupOutput{std::move((*texts)[0]), std::move(messages)};
   co_return Error{ErrorCode::kUnavailable, messages.empty() ? to_string(status) : messages.back()};
+}
+
+Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
+  const auto json = nlohmann::json::parse(page, nullptr, false);
+  if (!json.is_object() || !json.contains("backups"))
+    return Error{ErrorCode::kInternal, "unexpected output from `backup list`"};
+  std::vector<backup::BackupRecord> records;
+  for (const auto& item : json["backups"]) {
+    ETCDMON_TRY(auto record, backup::parse_record(item.dump()));
+    records.push_back(std::move(record));
+  }
+  return records;
+}
+
+void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
+  const auto json = nlohmann::json::parse(text);
+  page.location = json.value("location", std::string());
+  page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
+                     .value_or(backup::ChangeLogStatus());
 }
 
 }  // namespace etcdmon::archiver

@@ -8,6 +8,7 @@
 
 #include "async/subprocess.hpp"
 #include "async/task.hpp"
+#include "backup/page.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 
@@ -34,5 +35,10 @@ struct BackupOutput {
 /// Errors: kDeadlineExceeded, after the child was ended; kUnavailable with the child's reason.
 Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subprocess> child,
                                                  BackupInput input, Deadline deadline);
+
+/// `page`: the output of `backup list`. Errors: kInternal; those of backup::parse_record().
+Result<std::vector<backup::BackupRecord>> records_in(const std::string& page);
+/// Sets the location and the change log. Requires a text that records_in() accepts.
+void read_storage_facts(const std::string& text, backup::BackupsPage& page);
 
 }  // namespace etcdmon::archiver

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "alert/rules/reported.hpp"
 #include "archiver/archive_findings.hpp"
@@ -37,30 +36,10 @@ constexpr auto kStopGrace = 1500ms;
 constexpr Duration kExtraTime = 1min;
 constexpr auto kInventoryNote = backup::BackupTracker::Note::kInventory;
 
-Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
-  const auto json = nlohmann::json::parse(page, nullptr, false);
-  if (!json.is_object() || !json.contains("backups"))
-    return Error{ErrorCode::kInternal, "unexpected output from `backup list`"};
-  std::vector<backup::BackupRecord> records;
-  for (const auto& item : json["backups"]) {
-    ETCDMON_TRY(auto record, backup::parse_record(item.dump()));
-    records.push_back(std::move(record));
-  }
-  return records;
-}
-
 // Or requested by a user. Other backups must not postpone the schedule.
 const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
   const auto found = std::ranges::find(backups, Reason::kNone, &backup::BackupRecord::reason);
   return found == backups.end() ? nullptr : &*found;
-}
-
-// Requires a page that records_in() accepts.
-void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
-  const auto json = nlohmann::json::parse(text);
-  page.location = json.value("location", std::string());
-  page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
-                     .value_or(backup::ChangeLogStatus());
 }
 
 std::string_view occasion_of(const backup::BackupRecord& made) {
@@ -113,6 +92,12 @@ Result<void> BackupLoop::add_new() {
                               .notes = tracker_,
                               .cluster = name,
                               .on_change = [&cluster] { cluster.changed.set(); },
+                              .on_trouble =
+                                  [this, &cluster] {
+                                    // Otherwise the first listing publishes it.
+                                    if (cluster.reported && host_.settings().is_configured())
+                                      publish(cluster.page.cluster, cluster);
+                                  },
                               .logger = logger_});
     cluster.scope = std::make_unique<async::TaskScope>(executor_, logger_);
     cluster.scope->spawn("backups of " + name, serve(name));
@@ -157,12 +142,10 @@ std::span<const backup::BackupRecord> BackupLoop::records(const std::string& clu
   return found->second.page.backups;
 }
 
-std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
-  const auto found = clusters_.find(cluster);
-  if (found == clusters_.end()) return {};
-  auto shown = found->second.page;
-  if (found->second.is_requested && shown.activity.empty()) shown.activity = "backup";
-  const auto& capture = *found->second.capture;
+backup::BackupsPage BackupLoop::live_page(const Cluster& cluster, WallTime now) const {
+  auto shown = cluster.page;
+  if (cluster.is_requested && shown.activity.empty()) shown.activity = "backup";
+  const auto& capture = *cluster.capture;
   auto live = capture.tracker().status(now);
   if (!capture.is_on()) {
     backup::set_off(shown.changes, host_.settings());
@@ -172,6 +155,19 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
     shown.changes.state = live.state;
     shown.changes.why = live.why;
   }
+  return shown;
+}
+
+std::optional<Duration> BackupLoop::recovery_point(const std::string& cluster, WallTime now) const {
+  const auto found = clusters_.find(cluster);
+  if (found == clusters_.end()) return std::nullopt;
+  return backup::recovery_point(live_page(found->second, now), now);
+}
+
+std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
+  const auto found = clusters_.find(cluster);
+  if (found == clusters_.end()) return {};
+  auto shown = live_page(found->second, now);
   const auto* const access = host_.access(cluster);
   if (access != nullptr && !shown.backups.empty()) {
     const auto loss = host_.loss(cluster);
@@ -586,6 +582,9 @@ void BackupLoop::publish(const std::string& name, const Cluster& cluster) {
   auto facts = summarize(cluster.page.backups, cluster.page.location);
   if (!cluster.page.last_error.empty())
     facts.trouble = "the last backup failed: " + cluster.page.last_error;
+  // A failed backup does not say that the changes since the last one are not stored either.
+  if (auto trouble = cluster.capture->tracker().trouble(); !trouble.empty())
+    facts.trouble = std::move(trouble);
   tracker_.set_made(name, std::move(facts));
   report_failures(name, failures_in_a_row(cluster.schedule, cluster.page.backups));
 }

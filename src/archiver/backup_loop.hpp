@@ -74,6 +74,8 @@ class BackupLoop : public api::BackupService {
   std::span<const backup::BackupRecord> records(const std::string& cluster) const;
   /// Empty: there is no such cluster.
   std::string page(const std::string& cluster, WallTime now) const override;
+  /// See backup::recovery_point(). nullopt also if there is no such cluster.
+  std::optional<Duration> recovery_point(const std::string& cluster, WallTime now) const;
 
  private:
   struct Cluster {
@@ -100,6 +102,8 @@ class BackupLoop : public api::BackupService {
   /// The output of a child process, or why it failed.
   using Output = Result<std::string>;
 
+  /// With what the capture knows.
+  backup::BackupsPage live_page(const Cluster& cluster, WallTime now) const;
   Duration read_interval(const std::string& name) const;
   Task<> serve(std::string name);
   /// Returns when the next backup or verification may be due.

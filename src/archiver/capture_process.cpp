@@ -205,6 +205,8 @@ void CaptureProcess::accept(backup::CaptureReport report) {
   const auto& listed = tracker_.report().listing;
   const bool has_other_backups = !listed.empty() && report.listing != listed;
   const bool needed_backup = tracker_.backup_due().has_value();
+  if (report.lost_revision != 0 && report.lost_revision != tracker_.report().lost_revision)
+    parts_.host.set_lost_revision(parts_.cluster, report.lost_revision);
   tracker_.add(std::move(report), leader_revision(), now);
   log_changes(before);
   publish();
@@ -247,8 +249,10 @@ void CaptureProcess::publish() {
       findings.push_back(*std::move(finding));
   }
   host.set_changes(parts_.cluster, facts);
-  if (std::exchange(has_finding_, !findings.empty()) || has_finding_)
+  if (std::exchange(published_.has_finding, !findings.empty()) || published_.has_finding)
     host.set_findings(parts_.cluster, alert::kChangeLogStalled, std::move(findings));
+  if (std::exchange(published_.trouble, tracker_.trouble()) != tracker_.trouble())
+    parts_.on_trouble();
 }
 
 }  // namespace etcdmon::archiver

@@ -30,6 +30,7 @@ class CaptureProcess {
     std::string cluster;
     /// The log needs a backup, or the stored backups have changed.
     std::function<void()> on_change;
+    std::function<void()> on_trouble;  ///< CaptureTracker::trouble() has changed
     Logger logger;
   };
 
@@ -75,7 +76,10 @@ class CaptureProcess {
   bool has_reported_ = false;                 ///< so it is ready for signals
   bool has_ended_ = false;
   std::string configuration_;  ///< of the process
-  bool has_finding_ = false;
+  struct Published {
+    bool has_finding = false;
+    std::string trouble{};
+  } published_;
   std::optional<bool> is_new_;  ///< nullopt: not listed yet
   SteadyTime heard_at_{};
   std::string last_message_;

@@ -77,7 +77,7 @@ void CaptureTracker::fail(const std::string& why) {
   report_.log.member.clear();
   report_.log.lag_revisions.reset();
   report_.need = backup::BackupNeed::kNone;
-  report_.lacks_cluster = false;
+  report_.lacks_cluster = report_.is_refused = false;
   is_complete_ = false;
   behind_.reset();
 }
@@ -170,6 +170,17 @@ model::ChangeLogFacts CaptureTracker::facts(WallTime now) const {
     facts.covered_until = whole.back().until;
   }
   return facts;
+}
+
+std::string CaptureTracker::trouble() const {
+  const auto& log = report_.log;
+  if (report_.is_refused)
+    return printable_line("backups have stopped, because etcd refuses their login: " + log.why);
+  if (failure_.empty() && (log.state != CaptureState::kStalled || report_.lacks_cluster)) return {};
+  return printable_line(fmt::format(
+      "the change log has stalled{}: {}",
+      log.stored_revision ? fmt::format(" after revision {}", *log.stored_revision) : "",
+      failure_.empty() ? log.why : failure_));
 }
 
 std::optional<alert::Finding> CaptureTracker::finding(const std::string& cluster, bool has_leader,

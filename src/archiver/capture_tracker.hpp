@@ -55,6 +55,9 @@ class CaptureTracker {
   std::optional<std::int64_t> logged_since() const;
   backup::ChangeLogStatus status(WallTime now) const;
   model::ChangeLogFacts facts(WallTime now) const;
+  /// A clause for BackupFacts::trouble, without the wait of an alert. Empty: changes are being
+  /// stored, or only the cluster is missing.
+  std::string trouble() const;
   /// For the rule ChangeLogStalled. A cluster without a leader has no changes to lose.
   std::optional<alert::Finding> finding(const std::string& cluster, bool has_leader,
                                         SteadyTime now) const;

@@ -67,6 +67,28 @@ TEST(CaptureTracker, TheLagCountsFromWhenEverythingWasStored) {
   EXPECT_EQ(capture.lag(), 2s);
 }
 
+TEST(CaptureTracker, AStallIsTroubleAtOnceUnlessTheClusterIsDown) {
+  const struct {
+    CaptureState state;
+    bool lacks_cluster, is_refused;
+    std::string trouble;
+  } table[] = {
+      {CaptureState::kCapturing, false, false, ""},
+      {CaptureState::kStalled, true, false, ""},
+      {CaptureState::kStalled, false, false, "the change log has stalled after revision 90: why"},
+      {CaptureState::kStalled, false, true,
+       "backups have stopped, because etcd refuses their login: why"},
+  };
+  for (const auto& row : table) {
+    TrackedCapture capture;
+    capture.report.log = {.state = row.state, .why = "why", .stored_revision = 90};
+    capture.report.lacks_cluster = row.lacks_cluster;
+    capture.report.is_refused = row.is_refused;
+    capture.send(std::nullopt);
+    EXPECT_EQ(capture.tracker.trouble(), row.trouble);
+  }
+}
+
 TEST(CaptureTracker, RetriesAFailedBackupWithinSeconds) {
   TrackedCapture capture;
   capture.report.need = backup::BackupNeed::kBase;

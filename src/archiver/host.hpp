@@ -1,6 +1,7 @@
 // archiver/host.hpp: what the backups need from the rest of the monitor.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +40,8 @@ class Host {
   virtual void set_backup_running(const std::string& cluster, bool is_running) = 0;
   virtual void set_changes(const std::string& cluster,
                            const std::optional<model::ChangeLogFacts>& facts) = 0;
+  /// See backup::CaptureReport::lost_revision.
+  virtual void set_lost_revision(const std::string& cluster, std::int64_t revision) = 0;
   virtual void set_findings(const std::string& cluster, std::string_view rule,
                             std::vector<alert::Finding> findings) = 0;
   virtual void publish(const model::Event& event) = 0;

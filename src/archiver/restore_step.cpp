@@ -62,6 +62,17 @@ std::optional<backup::CoveredTime> rolled_back_stretch(const backup::ChangeLogSt
   return found == stretches.end() ? std::nullopt : std::optional(*found);
 }
 
+// Whether the cluster had been restored shortly before the end of this stretch too. The user has
+// then probably abandoned that state, and the data that they miss may be from before either
+// restore.
+bool follows_restore(const backup::CoveredTime& stretch, const backup::ChangeLogStatus& log) {
+  const auto why = explanation_of(backup::ChainCause::kRestored);
+  return std::ranges::any_of(log.gaps, [&](const backup::ChangeGap& each) {
+    return each.why == why && each.until <= stretch.from &&
+           stretch.until - each.until < std::chrono::hours(24);
+  });
+}
+
 }  // namespace
 
 const backup::BackupRecord* backup_before(const NoticedLoss& loss,
@@ -129,11 +140,20 @@ model::Advice step_after_rollback(const alert::EtcdAccess& access,
                                   std::optional<std::int64_t> revision) {
   const auto newer = rolled_back_stretch(log, revision);
   if (!newer) return {};
+  constexpr std::string_view kRestartClients =
+      "Restart the clients that watch or cache keys, such as Kubernetes API servers.";
+  if (follows_restore(*newer, log)) {
+    return {.text = fmt::format("{} The cluster was restored more than once. This command lists "
+                                "the periods that are still stored.",
+                                kRestartClients),
+            .host = alert::own_command_host(access),
+            .command = alert::own_command(access, "backup list"),
+            .touches = "nothing in the cluster"};
+  }
   return {.text = fmt::format(
-              "Restart the clients that watch or cache keys, such as Kubernetes API servers. The "
-              "change log still has the newer data, up to revision {}. `ctl undelete PREFIX` "
-              "brings back missing keys, and this command plans the restore of all data.",
-              newer->last_revision),
+              "{} The change log still has the newer data, up to revision {}. `ctl undelete "
+              "PREFIX` brings back missing keys, and this command plans the restore of all data.",
+              kRestartClients, newer->last_revision),
           .host = alert::own_command_host(access),
           .command = restore_plan_command(access, "--at=" + to_rfc3339(newer->until)),
           .touches = "nothing in the cluster"};

@@ -43,7 +43,8 @@ model::Advice step_after_loss(const alert::EtcdAccess& access, const NoticedLoss
                               const KnownBackups& backups);
 
 /// For a cluster that has older data than before, and is now at `revision`. No text: the change log
-/// does not have the newer data.
+/// does not have the newer data. After a second restore, it does not choose among the stored
+/// states.
 model::Advice step_after_rollback(const alert::EtcdAccess& access,
                                   const backup::ChangeLogStatus& log,
                                   std::optional<std::int64_t> revision);

@@ -54,6 +54,33 @@ TEST(StepAfterLoss, NamesTheLastGoodBackupFromBeforeIt) {
   }
 }
 
+TEST(StepAfterRollback, DoesNotOfferAnAbandonedStateAsNewerData) {
+  using std::chrono::hours;
+  const std::string restored(explanation_of(backup::ChainCause::kRestored));
+  const struct {
+    hours between_restores;
+    std::string first_gap;
+    std::string text;
+  } table[] = {{hours(1), restored, "restored more than once"},
+               {hours(72), restored, "the newer data, up to revision 805"},
+               {hours(1), "etcd compacted", "the newer data, up to revision 805"}};
+  for (const auto& row : table) {
+    const auto second = kNow + hours(2) + row.between_restores;
+    const backup::ChangeLogStatus log{
+        .covered = {{kNow, kNow + hours(1), 2, 1000},
+                    {kNow + hours(2), second, 800, 805},
+                    {second + hours(1), second + hours(2), 500, 510}},
+        .gaps = {{kNow + hours(1), kNow + hours(2), 1000, row.first_gap},
+                 {second, second + hours(1), 805, restored}}};
+    // Before and after the capture has seen the second restore.
+    auto early = log;
+    early.covered.pop_back();
+    early.gaps.pop_back();
+    for (const auto& each : {early, log})
+      EXPECT_THAT(step_after_rollback({}, each, 510).text, testing::HasSubstr(row.text));
+  }
+}
+
 // The dashboard replaces exactly these placeholders.
 TEST(PointInTimeCommands, NameTheClusterAndHavePlaceholders) {
   const auto commands = point_in_time_commands({.cluster = "prod"});

@@ -109,6 +109,8 @@ Task<Result<void>> discard_backup(FileStore& files, BackupRecord record) {
   co_return co_await files.remove(std::move(names));
 }
 
+}  // namespace
+
 // Without a pipe, since a POSIX shell ignores the failure of its first command. Keeps `file`.
 std::string unpack_command(const BackupRecord& record, const std::string& file,
                            const std::string& path) {
@@ -119,8 +121,6 @@ std::string unpack_command(const BackupRecord& record, const std::string& file,
   return fmt::format("{} && gzip -df {}", decrypt_command(*record.encryption, file, compressed),
                      shell_word(compressed));
 }
-
-}  // namespace
 
 Result<Archive> Archive::open(Job& job, FileStoreOptions options) {
   if (!job.settings().is_configured()) {

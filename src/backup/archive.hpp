@@ -19,6 +19,10 @@ inline constexpr std::string_view kKeepsDeleted =
     "the bucket has versioning, so it keeps deleted backups until a lifecycle rule expires their "
     "noncurrent versions";
 
+/// A shell command that decrypts and decompresses the stored `file` to `path`; empty: it is plain.
+std::string unpack_command(const BackupRecord& record, const std::string& file,
+                           const std::string& path);
+
 /// Knows what the files of a FileStore mean. A backup is NAME.db with BackupRecord::file_suffix(),
 /// and its record NAME.db.json. Segments are in the folder `changes`, and never change. Other files
 /// are neither listed nor deleted.

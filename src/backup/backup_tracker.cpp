@@ -197,7 +197,7 @@ void BackupTracker::publish(const std::string& name, const Cluster& cluster) con
     const bool is_newer =
         made->last ? !facts.last || *made->last > *facts.last : !facts.last && !facts.none_since;
     if (is_newer) facts = *made;
-    if (facts.trouble.empty()) facts.trouble = made->trouble;
+    if (!made->trouble.empty()) facts.trouble = made->trouble;
     facts.restore_time = made->restore_time;
   }
   if (cluster.reported && (!facts.last || *cluster.reported > *facts.last)) {

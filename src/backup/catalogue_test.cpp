@@ -82,6 +82,16 @@ TEST(Catalogue, ARollbackBringsTheEarlierDataBack) {
   }
 }
 
+TEST(Catalogue, ASecondRestoreBringsTheNewerDataBack) {
+  const Wording wording{.format_time = [](WallTime) { return "TIME"; }};
+  for (const auto& [revision, lacks_data] : {std::pair(109, false), {108, true}}) {
+    const Catalogue catalogue(
+        files_of({{1, "a", 0, 5}, {2, "a", 6, 7, 90}, {3, "a", 8, 9, revision}}));
+    EXPECT_EQ(find_rolled_back_changes(catalogue, hour_of_run(9), wording).left_out.empty(),
+              !lacks_data);
+  }
+}
+
 TEST(Catalogue, TellsARestoreFromAnotherCluster) {
   const ClusterIdentity first{ClusterId{1}};
   const ClusterIdentity second{ClusterId{2}};

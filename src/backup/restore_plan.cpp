@@ -245,17 +245,25 @@ void compare_members(const BackupRecord& backup, const RestorePlanOptions& optio
   }
   facts.check_flags = check_flags(options.check, urls);
   require_access(backup, options.check, urls, facts, plan);
-  if (auto warning = members.about_left_out(); !warning.empty())
-    plan.warnings.push_back(fmt::format("{} {}", warning, distribution.keep_stopped));
+  plan.spares_old_hosts = members.leaves_out_all();
+  if (auto warning = members.about_left_out(); !warning.empty()) {
+    plan.warnings.push_back(std::move(warning));
+    plan.precaution = fmt::format(
+        "{} {}",
+        plan.spares_old_hosts ? "Only if you are replacing the old hosts, keep etcd stopped there."
+                              : "Keep etcd stopped on the hosts that are left out.",
+        distribution.keep_stopped);
+  }
   const auto endpoints = members.replace_endpoints(options.check.endpoints);
   if (!options.check.endpoints.empty() && endpoints != options.check.endpoints) {
     facts.new_endpoints = fmt::format("{}", fmt::join(endpoints, ","));
-    plan.warnings.push_back(
-        fmt::format("The restored cluster is expected at {}. Afterwards, update "
-                    "clusters[].endpoints and the cluster's clients.",
-                    facts.new_endpoints));
+    plan.warnings.push_back(fmt::format(
+        "The restored cluster is expected at {}. {}, update clusters[].endpoints and "
+        "the cluster's clients.",
+        facts.new_endpoints, plan.spares_old_hosts ? "If it replaces the old one" : "Afterwards"));
   }
   plan.notes.insert(plan.notes.end(), plan.warnings.begin(), plan.warnings.end());
+  if (!plan.precaution.empty()) plan.notes.push_back(plan.precaution);
 }
 
 }  // namespace

@@ -90,6 +90,10 @@ struct RestorePlan {
   bool is_rehearsed = false;            ///< a test runs its commands
   std::vector<std::string> notes{};     ///< to read before the first step
   std::vector<std::string> warnings{};  ///< the notes that a script repeats before the switch
+  /// How to keep etcd stopped on the hosts that it leaves out. A script shows it only before the
+  /// switch: at the end of a rehearsal, it would read as the next thing to do.
+  std::string precaution{};
+  bool spares_old_hosts = false;  ///< it uses none of them, so it may be a rehearsal
   /// Sentences about the settings that the last step needs, but was not given. Empty: there are
   /// none.
   std::string missing_access{};

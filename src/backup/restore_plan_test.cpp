@@ -169,7 +169,8 @@ TEST(RestorePlan, NamesTheHostsThatItLeavesOutAndChecksTheOthers) {
        "out infra3 (10.0.0.3). If etcd runs there with the old data, its clients", ""},
       {"infra1=https://10.0.0.1:2380", "infra2 (10.0.0.2) and infra3 (10.0.0.3)", "10.0.0.1:2379"},
       {"infra3=https://10.0.0.3:2380", "a second cluster", "https://10.0.0.3:2379"},
-      {"infra1=http://10.0.9.1:2380", "infra1 (10.0.0.1), ", "https://10.0.9.1:2379"}};
+      {"infra1=http://10.0.9.1:2380", "does not change infra1 (10.0.0.1), ",
+       "https://10.0.9.1:2379"}};
   for (const auto& [members, warning, endpoints] : table) {
     SCOPED_TRACE(members);
     const auto plan = plan_of(three_members("3.5.16"),
@@ -178,8 +179,8 @@ TEST(RestorePlan, NamesTheHostsThatItLeavesOutAndChecksTheOthers) {
                                          .endpoints = {"10.0.0.1:2379", "10.0.0.2:2379"}}});
     ASSERT_EQ(plan.warnings.empty(), warning.empty());
     if (!warning.empty()) {
-      EXPECT_THAT(plan.warnings[0],
-                  AllOf(HasSubstr(warning), HasSubstr("systemctl disable --now")));
+      EXPECT_THAT(plan.warnings[0], HasSubstr(warning));
+      EXPECT_THAT(plan.notes, testing::Contains(HasSubstr("systemctl disable --now")));
     }
     EXPECT_THAT(plan.steps[6].commands[0].lines[0],
                 HasSubstr("--keys=3" + (endpoints.empty() ? "" : " --new-endpoints=" + endpoints) +

@@ -23,7 +23,7 @@ constexpr std::string_view kScriptStart = R"sh(#!/bin/sh
 set -e
 here=$(dirname "$0")
 PATH=$PATH:{program_directory}
-confirmed='' only_prepare='' silence='' step=''
+confirmed='' only_prepare='' silence='' step='' verifying=''
 for argument; do
   case $argument in
     --yes) confirmed=yes ;;
@@ -54,7 +54,10 @@ confirm() {{
 finish() {{
   code=$?
   unsilence
-  [ $code = 0 ] || [ -z "$step" ] || say '' "Stopped at: $step" "Fix the error and run $0 again.{way_back}" >&2
+  way_back="{way_back}"
+  # A check that could not be made says nothing against the data.
+  [ "$verifying $code" != 'yes 2' ] || way_back=' It continues with this check.'
+  [ $code = 0 ] || [ -z "$step" ] || say '' "Stopped at: $step" "Fix the error and run $0 again.$way_back" >&2
   exit $code
 }}
 trap finish EXIT
@@ -148,13 +151,15 @@ class ScriptWriter {
  public:
   ScriptWriter(const RestorePlan& plan, const ScriptOptions& options)
       : options_(options),
+        silences_(options.monitor_flags && !plan.spares_old_hosts),
         connection_(options.run_with.empty() ? connection_functions(plan) : std::string()) {}
 
   std::string restore(const RestorePlan& plan) {
     const auto& steps = plan.steps;
     std::string warnings;
     for (const auto& warning : plan.warnings) warnings += " " + text_word("Warning: " + warning);
-    const auto summary = text_word(options_.summary) + warnings;
+    auto summary = text_word(options_.summary) + warnings;
+    if (!plan.precaution.empty()) summary += " " + text_word(plan.precaution);
     std::string requirements;
     for (const auto& line : plan.requirements)
       requirements += fmt::format("  {{ {}; }} || exit\n", line);
@@ -193,11 +198,10 @@ class ScriptWriter {
  private:
   std::string start(std::string_view way_back) const {
     const auto silences =
-        !options_.monitor_flags
-            ? std::string(kNoSilences)
-            : fmt::format(kSilenceFunctions,
-                          fmt::arg("matcher", shell_word("cluster=" + options_.cluster)),
-                          fmt::arg("flags", *options_.monitor_flags));
+        !silences_ ? std::string(kNoSilences)
+                   : fmt::format(kSilenceFunctions,
+                                 fmt::arg("matcher", shell_word("cluster=" + options_.cluster)),
+                                 fmt::arg("flags", *options_.monitor_flags));
     const auto& directory = options_.program_directory;
     return fmt::format(
         kScriptStart,
@@ -222,7 +226,9 @@ class ScriptWriter {
   silence=$(silence_for 15m)
   [ -n "$silence" ] || say 'Could not create a silence on any monitor, so the switch may trigger alerts.'
   switch
+  verifying=yes
   verify
+  verifying=
   : >"$here/{}"
   [ -z "$silence" ] || silence_for 30s >/dev/null
 )sh",
@@ -284,6 +290,7 @@ class ScriptWriter {
   }
 
   const ScriptOptions& options_;
+  bool silences_;  ///< a rehearsal must not silence the alerts of the real cluster
   std::string connection_;
   std::map<std::string, Script> hosts_;  ///< by member; the text has only the parts
 };

@@ -60,6 +60,23 @@ TEST(RestoreScripts, EndWithWhatWasNotRestored) {
       testing::HasSubstr("restored and verified.' 'Warning: The cluster has keys of the v2"));
 }
 
+TEST(RestoreScripts, LeaveTheRealClusterAloneInARehearsal) {
+  using testing::HasSubstr;
+  const BackupRecord backup{.members = {{.name = "m1", .peer_urls = {"http://10.0.0.1:2380"}}}};
+  const auto plan =
+      restore_plan(backup, {.snapshot = "/b/prod.db",
+                            .data_dir = "/var/lib/etcd",
+                            .members = parse_initial_cluster("t1=http://10.9.0.1:2380").value()});
+  const auto text =
+      restore_scripts(plan.value(), {.monitor_flags = " --config=/c"}).value().front().text;
+  EXPECT_THAT(text,
+              HasSubstr("Only if you are replacing the old hosts, keep etcd stopped there. On "
+                        "each host, run `systemctl disable"));
+  EXPECT_THAT(text, testing::Not(HasSubstr("etcd-monitor silence")));
+  EXPECT_THAT(text.substr(text.find("restored and verified")),
+              testing::AllOf(HasSubstr("leave etcd running"), testing::Not(HasSubstr("disable"))));
+}
+
 TEST(RestoreScripts, KeepTheNamesOfMembersOutOfPathsAndCommands) {
   const auto scripts = restore_scripts(plan_to_script("systemd", "../$(id)"), {}).value();
   std::vector<std::string> names;

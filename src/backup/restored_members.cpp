@@ -55,6 +55,12 @@ std::string RestoredMembers::about_left_out() const {
   std::vector<std::string> names;
   for (const auto& member : left_out_)
     names.push_back(printable_line(fmt::format("{} ({})", member.name, host_of(member))));
+  if (leaves_out_all()) {
+    return fmt::format(
+        "This restore creates a second cluster, and does not change {}. If this is a rehearsal, "
+        "leave etcd running there. Otherwise clients must not reach both clusters.",
+        model::join_names(names));
+  }
   return fmt::format("This restore leaves out {}. If etcd runs there with the old data, {}.",
                      model::join_names(names),
                      2 * left_out_.size() > old_.size()

@@ -17,6 +17,8 @@ class RestoredMembers {
 
   /// Names the voters that keep their old data, and the risk. Empty: there are none.
   std::string about_left_out() const;
+  /// Whether the old voters are known, and the restore changes none of their hosts.
+  bool leaves_out_all() const { return !old_.empty() && left_out_.size() == old_.size(); }
   /// One for each restored member. A new host is assumed to use the scheme and port of the old
   /// ones.
   std::vector<std::string> client_urls() const;

@@ -189,16 +189,16 @@ class Uploads(ClusterCase):
             done = self.run_backup("restore-plan", **variables)
             self.assertEqual(done.returncode, 0, done.stderr)
             plan = json.loads(done.stdout)
-            self.assertIn("set S3_KEY, S3_SECRET and, if they are temporary, S3_TOKEN", " ".join(plan["notes"]))
+            self.assertIn("set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, if they are temporary, AWS_SESSION_TOKEN", " ".join(plan["notes"]))
             commands = (command for step in plan["steps"] for block in step["run"] for command in block["commands"])
             download = next(command for command in commands if "S3_SECRET" in command).replace(f"/var/tmp/{made['name']}", str(copy))
-            for shell in ("bash", "dash", "zsh"):
+            # Earlier releases asked for these names.
+            older = dict(zip(("S3_KEY", "S3_SECRET", "S3_TOKEN"), variables.values()))
+            for shell, given in (("bash", variables), ("dash", variables), ("zsh", variables), ("dash", {"AWS_SESSION_TOKEN": "of other keys", **older})):
                 if not shutil.which(shell):
                     continue
-                with self.subTest(shell, **variables):
-                    downloaded = subprocess.run([shell, "-c", download], capture_output=True, text=True, timeout=30, env=self.environment(
-                        **{variable.replace("AWS_ACCESS_KEY_ID", "S3_KEY").replace("AWS_SECRET_ACCESS_KEY", "S3_SECRET").replace(
-                            "AWS_SESSION_TOKEN", "S3_TOKEN"): value for variable, value in variables.items()}))
+                with self.subTest(shell, **given):
+                    downloaded = subprocess.run([shell, "-c", download], capture_output=True, text=True, timeout=30, env=self.environment(**given))
                     self.assertEqual(downloaded.returncode, 0, downloaded.stderr)
                     self.assertEqual(hashlib.sha256(copy.read_bytes()).hexdigest(), made["sha256"])
                     copy.unlink()

@@ -237,7 +237,7 @@ class Commands(ChangeLogCase):
 
         plan = self.backup("restore-plan")
         self.assertRegex(plan, rf"(?s)a mass deletion: 50 of 5\d keys.*just before that deletion:\n .* --rev={intact}\n.* --rev={last}\n")
-        self.assertIn(f"For the state before it, use --rev={intact}", self.backup("restore-plan", f"--rev={last}"))
+        self.assertRegex(self.backup("restore-plan", f"--rev={last}"), rf"For the state before it, use \S+\.db --rev={intact}\.")
         self.assertNotIn("Users, roles", self.backup("extract", f"--rev={last}"), "the cluster has none")
         self.assertRegex(plan.splitlines()[0], r"leaves out \d+ newer revisions")
         self.assertRegex(self.backup("restore-plan", "--at=latest", code=1), rf"(?s) --rev={intact}\n.* --rev={last}\n")

@@ -58,6 +58,10 @@ void BackupHost::set_changes(const std::string& cluster,
   if (auto* const monitor = parts_.clusters.find(cluster)) monitor->set_changes(facts);
 }
 
+void BackupHost::set_lost_revision(const std::string& cluster, std::int64_t revision) {
+  if (auto* const monitor = parts_.clusters.find(cluster)) monitor->set_lost_revision(revision);
+}
+
 void BackupHost::set_findings(const std::string& cluster, std::string_view rule,
                               std::vector<alert::Finding> findings) {
   if (auto* const monitor = parts_.clusters.find(cluster))

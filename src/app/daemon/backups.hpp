@@ -38,6 +38,7 @@ class BackupHost : public archiver::Host {
   void set_backup_running(const std::string& cluster, bool is_running) override;
   void set_changes(const std::string& cluster,
                    const std::optional<model::ChangeLogFacts>& facts) override;
+  void set_lost_revision(const std::string& cluster, std::int64_t revision) override;
   void set_findings(const std::string& cluster, std::string_view rule,
                     std::vector<alert::Finding> findings) override;
   void publish(const model::Event& event) override;

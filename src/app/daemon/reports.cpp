@@ -105,7 +105,8 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
                               .objective = objectives_.settings_of(name),
                               .view = parts_.clusters.view(name),
                               .waits = waits_of(parts_.clusters, name),
-                              .backups = count_backups(parts_.backups.records(name), from, to)});
+                              .backups = count_backups(parts_.backups.records(name), from, to),
+                              .recovery_point = parts_.backups.recovery_point(name, facts.now)});
   }
   const auto alerts = co_await read_alerts(facts);
   if (!alerts) co_return alerts.error();

@@ -99,6 +99,10 @@ Task<> Capture::close_segments() {
     storage_work_.set();
     if (!is_asked) continue;
     co_await wait_until_stored(steady_time() + Spool::kLeaseWait + 1s);
+    stored_.is_overdue = !spool_.is_drained();
+    // The command reads the reason as soon as it has the answer.
+    reported_at_ = {};
+    report();
     directory_.answer();
   }
 }
@@ -260,6 +264,17 @@ void Capture::remember_chain() {
   directory_.write_chains(chains);
 }
 
+void Capture::notice_rollback() {
+  const auto& chain = *recorder_->chain();
+  const auto& resumed = *stored_.resumed;
+  if (chain == resumed.chain && !recorder_->is_verified()) return;
+  // Another ID ends the chain without a comparison, so that cluster may have all the data.
+  if (chain != resumed.chain && chain.cause == ChainCause::kRestored &&
+      chain.cluster == resumed.chain.cluster)
+    stored_.lost_revision = resumed.last;
+  stored_.resumed.reset();
+}
+
 void Capture::start_watch() {
   const auto& [backups, segments] = stored_.listing;
   stored_.trouble.clear();
@@ -274,7 +289,11 @@ void Capture::start_watch() {
   }
   stored_.has_adopted = !spool_.is_drained();
   if (!stored_.has_adopted) directory_.forget_waiting();
-  recorder_.emplace(spool_, last_segment(known), stored_.basis);
+  const auto last = last_segment(known);
+  recorder_.emplace(spool_, last, stored_.basis);
+  // Another monitor may have written it, for another cluster with the same ID.
+  if (last && std::ranges::count(options_.job.identity.chains, last->chain) > 0)
+    stored_.resumed = last;
   if (options_.skips_backlog) recorder_->end_chain(ChainCause::kBehind);
   watch_.emplace(ChangeWatch::Parts{.executor = executor_,
                                     .find_cluster = options_.find_cluster,
@@ -391,7 +410,8 @@ void Capture::set_state(CaptureReport& report) const {
     log.why = "the storage is slower than the cluster's writes";
   } else if (watch_ && watch_->outage() && now - watch_->outage()->since > kLongestReconnect) {
     log.why = watch_->outage()->why;
-    report.lacks_cluster = true;
+    report.is_refused = watch_->outage()->is_refused;
+    report.lacks_cluster = !report.is_refused;
   } else if (!watch_ || watch_->member().empty()) {
     log.state = CaptureState::kStarting;
   } else if (!recorder_->is_caught_up()) {
@@ -411,14 +431,26 @@ void Capture::set_state(CaptureReport& report) const {
   }
 }
 
+void Capture::write_stall(const CaptureReport& report) {
+  const bool is_stalled = report.log.state == CaptureState::kStalled;
+  if (!is_stalled && !stored_.is_overdue) return directory_.write_stall({});
+  // The storage may fail before the watch begins, which otherwise claims the directory.
+  directory_.claim();
+  directory_.write_stall(Stall{is_stalled ? report.log.why : "the storage has not answered yet",
+                               report.has_unsaved && recorder_ ? recorder_->position() : 0});
+}
+
 void Capture::report() {
   if (recorder_) remember_chain();
+  if (stored_.resumed) notice_rollback();
+  if (spool_.is_drained() && std::exchange(stored_.is_overdue, false)) reported_at_ = {};
   if (spool_.is_drained() && stored_.last && stored_.last->chain == recorder_->chain())
     stored_.basis = recorder_->backlog().basis();
   CaptureReport now{.log = stored_.status,
                     .listed_at = stored_.listed_at.value_or(WallTime()),
                     .basis = stored_.basis,
                     .has_unsaved = spool_.open_since() || !spool_.is_drained(),
+                    .lost_revision = stored_.lost_revision,
                     .listing = stored_.fingerprint};
   if (stored_.last) now.stored_until = stored_.last->until;
   if (watch_ && recorder_->chain() && !recorder_->end()) {
@@ -441,10 +473,7 @@ void Capture::report() {
     known.basis = now.basis;
   }
   if (now == known && silence < kLongestSilence) return;
-  // The storage may fail before the watch begins, which otherwise claims the directory.
-  const bool is_stalled = now.log.state == CaptureState::kStalled;
-  if (is_stalled) directory_.claim();
-  directory_.write_stall(is_stalled ? now.log.why : "");
+  write_stall(now);
   options_.on_report(now);
   reported_ = std::move(now);
   reported_at_ = steady_time();

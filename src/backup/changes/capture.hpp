@@ -71,7 +71,11 @@ class Capture {
     std::optional<std::uint64_t> capacity{};
     bool is_volume_small = false;  ///< it has less room than the settings allow
     bool fits_extra_backup = true;
-    bool is_probed = false;  ///< since the last write or wait
+    bool is_probed = false;   ///< since the last write or wait
+    bool is_overdue = false;  ///< a command has asked for segments that are still in the spool
+    /// The end of this monitor's log at the start, until the cluster has been compared with it.
+    std::optional<SegmentName> resumed{};
+    std::int64_t lost_revision = 0;  ///< see CaptureReport
   };
 
   /// What is known about other monitors that write to the same folder, for the same cluster ID.
@@ -98,6 +102,7 @@ class Capture {
   void notice_other_writer(const std::vector<StoredSegment>& listed);
   void notice_rival(WallTime now);
   void remember_chain();
+  void notice_rollback();
   Task<> probe_storage();
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_some();
@@ -106,6 +111,7 @@ class Capture {
   void plan(std::uint64_t next_bytes);
   void on_watch_changed();
   void set_state(CaptureReport& report) const;
+  void write_stall(const CaptureReport& report);
   void report();
 
   Executor executor_;

@@ -1,11 +1,14 @@
 #include "backup/changes/capture_directory.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <sstream>
 #include <thread>
 #include <tuple>
 #include <utility>
+
+#include <fmt/format.h>
 
 #include "backup/encryption.hpp"
 #include "backup/files/file_store.hpp"
@@ -113,25 +116,41 @@ void CaptureDirectory::write_chains(std::span<const Chain> chains) const {
   std::ignore = write_atomically(path_ / kChainsFile, text, path_);
 }
 
-std::string CaptureDirectory::read_stall() const {
+std::optional<Stall> CaptureDirectory::read_stall() const {
   const auto path = path_ / kStallFile;
   std::error_code missing;
   const auto written = std::filesystem::last_write_time(path, missing);
   const auto now = std::filesystem::file_time_type::clock::now();
-  if (missing || now - written > std::chrono::minutes(1)) return {};
-  auto why = read_note(path);
+  if (missing || now - written > std::chrono::minutes(1)) return std::nullopt;
+  const auto note = read_note(path);
   // A full disk takes only an empty file.
-  return why.empty() ? "the monitor's log has the reason" : why;
+  if (note.empty()) return Stall{"the monitor's log has the reason"};
+  const auto end = note.rfind('\n');
+  std::int64_t revision = 0;
+  if (end == std::string::npos ||
+      std::from_chars(note.data() + end + 1, note.data() + note.size(), revision).ec != std::errc())
+    return Stall{note};
+  return Stall{note.substr(0, end), revision};
 }
 
-void CaptureDirectory::write_stall(const std::string& why) const {
+std::optional<Stall> CaptureDirectory::read_unstored() const {
+  if (auto stall = read_stall()) return stall;
+  const auto waiting = waiting_in(path_);
+  if (waiting.empty()) return std::nullopt;
+  return Stall{
+      "the monitor was stopped while they were waiting, and has kept them in " + path_.string(),
+      waiting.back().first.last};
+}
+
+void CaptureDirectory::write_stall(const std::optional<Stall>& stall) const {
   if (!lock_) return;
   const auto path = path_ / kStallFile;
-  if (why.empty()) {
+  if (!stall) {
     std::error_code ignored;
     std::filesystem::remove(path, ignored);
   } else if (const auto file = os::File::create_private(path, os::File::IfExists::kTruncate)) {
-    std::ignore = file->write(why);
+    std::ignore =
+        file->write(fmt::format("{}\n{}", stall->why, stall->unstored_revision.value_or(0)));
   }
 }
 
@@ -159,6 +178,14 @@ bool CaptureDirectory::ask_to_store(const Job& job) {
     std::this_thread::sleep_for(20ms);
   }
   return true;
+}
+
+bool CaptureDirectory::has_stopped(const Job& job) {
+  const CaptureDirectory directory(job.options());
+  std::error_code ignored;
+  if (!std::filesystem::exists(directory.path_, ignored)) return false;
+  const auto unused = WorkDirectory::claim(directory.path_);
+  return unused && unused->has_value();
 }
 
 }  // namespace etcdmon::backup

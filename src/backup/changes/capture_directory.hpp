@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "backup/changes/spool.hpp"
+#include "backup/changes/status.hpp"
 #include "backup/job.hpp"
 #include "backup/work_directory.hpp"
 
@@ -37,16 +38,20 @@ class CaptureDirectory {
   std::vector<Chain> read_chains() const;
   void write_chains(std::span<const Chain> chains) const;
 
-  /// Why a running capture has stalled; empty: it has not, or that is unknown. Needs no claim.
-  std::string read_stall() const;
+  /// Of a running capture; nullopt: it has not stalled, or that is unknown. Needs no claim.
+  std::optional<Stall> read_stall() const;
+  /// The same, or else the segments that a capture has left here when it ended.
+  std::optional<Stall> read_unstored() const;
   /// It must be repeated within a minute, so that a killed capture does not seem to be stalled.
-  void write_stall(const std::string& why) const;
+  void write_stall(const std::optional<Stall>& stall) const;
 
   bool is_asked_to_store() const;
   void answer() const;
   /// For other processes. True: a running capture has closed its segment and tried to store it.
   /// Waits for some seconds at most.
   static bool ask_to_store(const Job& job);
+  /// For other processes. True: a capture has run on this machine, and none runs now.
+  static bool has_stopped(const Job& job);
 
  private:
   std::filesystem::path path_;

@@ -143,12 +143,14 @@ Task<> ChangeWatch::run() {
     const auto error = co_await watch_once();
     const auto now = std::chrono::steady_clock::now();
     const bool has_worked = !std::exchange(member_, {}).empty();
-    outage_ = Outage{.since = outage_ ? outage_->since : now, .why = error.message};
-    parts_.on_change();
     wait =
         has_worked && now - began > kLongestRetry ? kFirstRetry : std::min(2 * wait, kLongestRetry);
     // An expired token is refused once.
     const bool is_refused = etcd::is_not_authorised(error) && wait > 1s;
+    outage_ = Outage{.since = outage_ ? outage_->since : now,
+                     .why = error.message,
+                     .is_refused = is_refused && error.code != ErrorCode::kUnauthenticated};
+    parts_.on_change();
     co_await async::sleep_for(is_refused ? kRetryLoginAfter : wait);
     while (parts_.spool.is_full()) co_await async::sleep_for(1s);
   }

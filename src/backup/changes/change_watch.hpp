@@ -46,6 +46,7 @@ class ChangeWatch {
   struct Outage {
     SteadyTime since{};
     std::string why{};
+    bool is_refused = false;  ///< etcd does not accept the login, or the user lacks the root role
   };
 
   explicit ChangeWatch(Parts parts) : parts_(std::move(parts)), resolver_(parts_.executor) {}

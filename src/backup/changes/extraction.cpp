@@ -132,13 +132,16 @@ class Extractor {
     result.verdict = verdict.kind;
     result.doubt = verdict.text;
     if (!verdict.text.empty()) notes.push_back(verdict.text);
+    if (verdict.latest_revision > verdict.revision)
+      notes.push_back(fmt::format("For the last of these revisions, use {}.",
+                                  revision_arguments(stretch, verdict.latest_revision)));
     const bool begins_after_deletion = result.base.reason == Reason::kMassDeletion;
     if (!result.deletion && begins_after_deletion)
       result.deletion = find_deletion_before(catalogue_.coverage(), stretch, files_, result.base);
     if (result.deletion) {
-      notes.push_back(fmt::format("This state is after {}. For the state before it, use --rev={}.",
+      notes.push_back(fmt::format("This state is after {}. For the state before it, use {}.",
                                   describe(*result.deletion, to_rfc3339),
-                                  result.deletion->intact_revision));
+                                  revision_arguments(stretch, result.deletion->intact_revision)));
     } else if (begins_after_deletion) {
       notes.push_back(fmt::format("This state is after a mass deletion, for which {} was taken.",
                                   result.base.name));

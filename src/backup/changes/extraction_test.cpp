@@ -162,11 +162,12 @@ TEST_F(PointInTimeTest, LatestIsTheEndOfTheLogOrANewerBackup) {
   const auto names = make_usual_log();
   EXPECT_EQ(latest(), "r30");
   stored.segments.erase(stored.segments.begin() + 1);
-  EXPECT_THAT(latest(), AllOf(HasSubstr("11 to 20 are missing"), HasSubstr("  plan --rev=10")));
+  EXPECT_THAT(latest(),
+              AllOf(HasSubstr("11 to 20 are missing"), HasSubstr("  plan c1-r5.db --rev=10")));
   capture(11, 20);
   const auto intact = segments.at(names[2]);
   damage(names[2]);
-  EXPECT_THAT(latest(), AllOf(HasSubstr(names[2]), HasSubstr("  plan --rev=20")));
+  EXPECT_THAT(latest(), AllOf(HasSubstr(names[2]), HasSubstr("  plan c1-r5.db --rev=20")));
   segments[names[2]] = intact;
   write_until(40);
   back_up();
@@ -202,7 +203,8 @@ TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
   make_usual_log();
   store.delete_prefix("/k/");
   capture(31, 31);
-  EXPECT_THAT(latest(), AllOf(HasSubstr("  plan --rev=30\n"), HasSubstr("  plan --rev=31")));
+  EXPECT_THAT(latest(), AllOf(HasSubstr("  plan c1-r5.db --rev=30\n"),
+                              HasSubstr("  plan c1-r31.db --rev=31")));
   write_until(70);
   capture(32, 70);
   EXPECT_EQ(latest(), "r70");
@@ -227,7 +229,7 @@ TEST_F(PointInTimeTest, ASurvivorThatLagsIsToldWhatTheLogHas) {
   BackupRecord survivor{.revision = 12, .keys = 11, .members = stored.backups[0].members};
   const auto later = find_later_changes(Catalogue(stored), *this, survivor, wording);
   EXPECT_THAT(later.left_out, HasSubstr("18 newer revisions"));
-  EXPECT_THAT(later.offer, Contains("  plan --rev=30"));
+  EXPECT_THAT(later.offer, Contains("  plan c1-r5.db --rev=30"));
   survivor.members[0].id = MemberId{2};
   EXPECT_EQ(find_later_changes(Catalogue(stored), *this, survivor, wording).left_out, "");
 }
@@ -270,6 +272,7 @@ TEST_F(PointInTimeTest, LateChangesAreLeftOutWithANote) {
   const auto result = extract_at({ModelStore::time_of(35)}).value();
   EXPECT_EQ(result.revision, 30);
   EXPECT_THAT(result.notes, Contains(HasSubstr("after revision 30 were captured late")));
+  EXPECT_THAT(result.notes, Contains(HasSubstr("use c1-r5.db --rev=40")));
   EXPECT_EQ(revision_at(ModelStore::time_of(60)), 40);
 }
 
@@ -376,7 +379,8 @@ TEST_F(PointInTimeTest, OffersTheLatestState) {
   segments[names[2]] = Error{ErrorCode::kFailedPrecondition, "it is encrypted"};
   EXPECT_THAT(offer(), Contains(HasSubstr("unknown whether they include a mass deletion")));
   damage(names[2]);
-  EXPECT_THAT(offer(), ElementsAre(HasSubstr(names[2]), HasSubstr("15 more"), "  plan --rev=20"));
+  EXPECT_THAT(offer(),
+              ElementsAre(HasSubstr(names[2]), HasSubstr("15 more"), "  plan c1-r5.db --rev=20"));
   back_up();
   stored.backups.erase(stored.backups.begin());
   EXPECT_THAT(offer(), ElementsAre());
@@ -392,16 +396,37 @@ TEST_F(PointInTimeTest, NeverProposesAMassDeletionSilently) {
     store.put("later", "v");
     capture(31, store.revision());
     EXPECT_THAT(offer(), ElementsAre(HasSubstr("29 of 29 keys were deleted, beginning at TIME."),
-                                     HasSubstr("before"), "  plan --rev=30",
+                                     HasSubstr("before"), "  plan c1-r5.db --rev=30",
                                      HasSubstr("without the deleted keys"),
-                                     fmt::format("  plan --rev={}", store.revision())));
+                                     fmt::format("  plan c1-r5.db --rev={}", store.revision())));
     EXPECT_THAT(extract_at({.revision = store.revision()}).value().notes,
-                Contains(HasSubstr("For the state before it, use --rev=30")));
+                Contains(HasSubstr("For the state before it, use c1-r5.db --rev=30")));
     EXPECT_THAT(extract_at({.revision = 30}).value().notes, Not(Contains(HasSubstr("deletion"))));
     back_up().reason = Reason::kMassDeletion;
     EXPECT_THAT(extract_at({.revision = store.revision()}).value().notes,
-                Contains(HasSubstr("For the state before it, use --rev=30")))
+                Contains(HasSubstr("For the state before it, use c1-r5.db --rev=30")))
         << "from the backup that the deletion has caused";
+  }
+}
+
+TEST(StalledLog, IsNamedIfTheRestoreLeavesChangesOut) {
+  const struct {
+    std::optional<std::int64_t> unstored;
+    std::int64_t reached;
+    std::string left_out;
+    bool names_reason;
+  } table[] = {
+      {1796, 0, "The change log has stalled, so this leaves out the changes up to revision 1796.",
+       true},
+      {std::nullopt, 0, "The change log has stalled, so this may leave out newer changes.", true},
+      {0, 400, "", true},
+      {0, 378, "", false},  // the cluster is lost, and all its changes are stored
+      {370, 0, "", false},  // a backup or a survivor has them
+  };
+  for (const auto& row : table) {
+    const auto found = find_unstored_changes({"disk full", row.unstored}, 378, row.reached);
+    EXPECT_EQ(found.left_out, row.left_out);
+    EXPECT_EQ(!found.offer.empty() && found.offer[0].ends_with(": disk full."), row.names_reason);
   }
 }
 

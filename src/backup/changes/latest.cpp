@@ -91,14 +91,8 @@ std::vector<std::string> describe_choices(const Coverage& coverage, const Stretc
                                           const LaterState& later, const BackupRecord& source,
                                           const Wording& wording) {
   const bool is_stored = begins_or_continues(stretch, source.name);
-  const auto command_with = [&](const std::string& flag, bool is_ambiguous) {
-    const auto& base = is_stored ? source : stretch.backups.front();
-    return fmt::format("  {}{} {}", wording.command,
-                       is_ambiguous ? " " + shell_word(base.name) : "", flag);
-  };
   const auto command_for = [&](std::int64_t revision) {
-    const auto found = find_stretch(coverage, {.revision = revision});
-    return command_with(fmt::format("--rev={}", revision), !found || *found != &stretch);
+    return fmt::format("  {} {}", wording.command, revision_arguments(stretch, revision));
   };
   std::vector<std::string> lines;
   if (later.is_damaged()) {
@@ -126,8 +120,9 @@ std::vector<std::string> describe_choices(const Coverage& coverage, const Stretc
   }
   // `latest` would ask again, or would compare other sources than the one that was given.
   const bool needs_revision = later.deletion || later.is_damaged() || !is_stored;
+  const auto base = &stretch == coverage.newest() ? "" : " " + shell_word(source.name);
   lines.push_back(needs_revision ? command_for(later.revision)
-                                 : command_with("--at=latest", &stretch != coverage.newest()));
+                                 : fmt::format("  {}{} --at=latest", wording.command, base));
   return lines;
 }
 
@@ -158,6 +153,14 @@ std::int64_t revision_of_return(const Coverage& coverage, const Timeline& timeli
     was_replaced = true;
   }
   return 0;
+}
+
+// Whether a later restore, up to `time`, has returned to the last state of the timeline.
+bool was_restored_again(const Coverage& coverage, const Timeline& timeline, WallTime time) {
+  return std::ranges::any_of(coverage.stretches, [&](const Stretch& each) {
+    return each.chain.number > timeline.chains.back().number && each.chain.began <= time &&
+           each.chain.cause == ChainCause::kRestored && each.first == timeline.last_revision;
+  });
 }
 
 // `usual`: the choice of choose_for_restore() for `backup`.
@@ -232,7 +235,8 @@ LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
     const auto end =
         fmt::format("up to revision {} at {}", each.last_revision, wording.format_time(each.until));
     const bool has_gone_back = each.next_revision != 0 && each.next_revision < each.last_revision &&
-                               returned_at(each) < each.last_revision;
+                               returned_at(each) < each.last_revision &&
+                               !was_restored_again(catalogue.coverage(), each, time);
     if (has_gone_back && changes.left_out.empty())
       changes.left_out = fmt::format("This leaves out data that a restore rolled back, {}.", end);
     changes.offer.push_back(
@@ -247,6 +251,22 @@ LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
                                         shell_word(each.last_backup), each.last_revision));
   }
   return changes;
+}
+
+LaterChanges find_unstored_changes(const Stall& stall, std::int64_t revision,
+                                   std::int64_t reached) {
+  const auto& unstored = stall.unstored_revision;
+  if (unstored && *unstored <= revision) {
+    if (reached <= revision) return {};
+    return {.offer = {fmt::format("The change log has stalled: {}.", stall.why)}};
+  }
+  return {.left_out = unstored ? fmt::format("The change log has stalled, so this leaves out the "
+                                             "changes up to revision {}.",
+                                             *unstored)
+                               : "The change log has stalled, so this may leave out newer changes.",
+          .offer = {fmt::format("The monitor has not stored its newest changes: {}.", stall.why),
+                    "To include them, fix that, let the monitor store them, and run this command "
+                    "again."}};
 }
 
 std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,

@@ -10,6 +10,7 @@
 
 #include "backup/changes/key_balance.hpp"
 #include "backup/changes/reader.hpp"
+#include "backup/changes/status.hpp"
 
 namespace etcdmon::backup {
 
@@ -51,6 +52,10 @@ LaterChanges find_later_changes(const Catalogue& catalogue, HistoryFiles& files,
 /// gone back, so the latest state need not have the newest data.
 LaterChanges find_rolled_back_changes(const Catalogue& catalogue, WallTime time,
                                       const Wording& wording);
+
+/// For a restore of `revision`: what the log lacks because it has stalled. A log also stalls when
+/// its cluster is lost, which costs nothing. `reached`: by the cluster; 0: unknown.
+LaterChanges find_unstored_changes(const Stall& stall, std::int64_t revision, std::int64_t reached);
 
 /// The mass deletion for which `backup` was taken; nullopt: the log does not show it.
 std::optional<MassDeletion> find_deletion_before(const Coverage& coverage, const Stretch& stretch,

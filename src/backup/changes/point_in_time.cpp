@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/shell_word.hpp"
 #include "base/time_text.hpp"
 
 namespace etcdmon::backup {
@@ -73,6 +74,12 @@ Result<const Stretch*> find_stretch(const Coverage& coverage, const PointInTime&
                   point.time ? exact_time(*point.time) : fmt::format("revision {}", point.revision),
                   why.empty() ? "" : ": ", why, describe_usable(coverage)),
       Cause::kLocal};
+}
+
+std::string revision_arguments(const Stretch& stretch, std::int64_t revision) {
+  const auto* const base = stretch.base_of(revision);
+  return fmt::format("{}--rev={}", base == nullptr ? "" : etcdmon::shell_word(base->name) + " ",
+                     revision);
 }
 
 // No revision after the first segment that is complete up to `time` is older. A segment that

@@ -29,6 +29,10 @@ std::string describe_usable(const Coverage& coverage);
 /// the newest of them. Errors: kOutOfRange, with the reason and describe_usable().
 Result<const Stretch*> find_stretch(const Coverage& coverage, const PointInTime& point);
 
+/// "BACKUP --rev=N", for printed advice. A revision alone means the newest history that has it,
+/// which is another one after a restore.
+std::string revision_arguments(const Stretch& stretch, std::int64_t revision);
+
 /// The state of a cluster at a time: the last revision that had arrived by then.
 struct ResolvedTime {
   std::int64_t revision = 0;

@@ -258,6 +258,8 @@ CaptureReport report_in(const json& value) {
           .basis = parse_backlog_basis(value.at("basis").get<std::string>()).value(),
           .has_unsaved = value.at("unsaved").get<bool>(),
           .lacks_cluster = value.at("lacks_cluster").get<bool>(),
+          .is_refused = value.at("refused").get<bool>(),
+          .lost_revision = value.at("lost_revision").get<std::int64_t>(),
           .listing = value.at("listing").get<std::string>()};
 }
 
@@ -413,6 +415,8 @@ std::string to_json_text(const CaptureReport& report) {
   value["unsaved"] = report.has_unsaved;
   value["listing"] = report.listing;
   value["lacks_cluster"] = report.lacks_cluster;
+  value["refused"] = report.is_refused;
+  value["lost_revision"] = report.lost_revision;
   return one_line(value);
 }
 

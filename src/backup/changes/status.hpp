@@ -75,6 +75,13 @@ struct ChangeLogStatus {
   bool operator==(const ChangeLogStatus&) const = default;
 };
 
+/// Why the change log is not being continued, for the commands that use its end.
+struct Stall {
+  std::string why{};
+  /// The last revision that the monitor holds but has not stored. 0: none; nullopt: unknown.
+  std::optional<std::int64_t> unstored_revision{};
+};
+
 /// What the storage shows.
 ChangeLogStatus status_of(const Coverage& coverage, std::span<const BackupRecord> backups,
                           const ChangeLogSettings& settings);
@@ -106,7 +113,11 @@ struct CaptureReport {
   BacklogBasis basis{};                         ///< at about the last stored revision
   bool has_unsaved = false;
   bool lacks_cluster = false;  ///< it is stalled because no member serves the watch
-  std::string listing{};       ///< changes when a backup in the folder is added or deleted
+  bool is_refused = false;     ///< it is stalled because etcd refuses its login
+  /// The last stored revision from before this process began, if the cluster no longer has it
+  /// although it has kept its ID. Otherwise 0.
+  std::int64_t lost_revision = 0;
+  std::string listing{};  ///< changes when a backup in the folder is added or deleted
 
   bool operator==(const CaptureReport&) const = default;
 };

@@ -59,6 +59,8 @@ std::string BucketFiles::download_command(const std::string& name, const std::st
   const auto& [url, region] = client_.address();
   // Before 7.87, curl ignores UNSIGNED-PAYLOAD, and may sign neither the port nor the token.
   return fmt::format(
+      "if [ -z \"$S3_KEY\" ]; then S3_KEY=$AWS_ACCESS_KEY_ID S3_SECRET=$AWS_SECRET_ACCESS_KEY "
+      "S3_TOKEN=$AWS_SESSION_TOKEN; fi && "
       // Written as one word, -H"...", since zsh does not split an expansion.
       "curl --fail --aws-sigv4 {} --user \"$S3_KEY:$S3_SECRET\" "
       "${{S3_TOKEN:+-H\"x-amz-security-token: $S3_TOKEN\"}} "

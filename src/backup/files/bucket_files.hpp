@@ -38,8 +38,7 @@ class BucketFiles final : public FileStore {
   Task<Result<std::string>> get_file(StoredFile file, std::string directory) override;
   Task<Result<void>> put_file(StoredFile file, std::string path) override;
   Task<Result<void>> abort_upload(std::string name) override;
-  /// Expects the access key and its secret in $S3_KEY and $S3_SECRET, and the session token of
-  /// temporary credentials in $S3_TOKEN.
+  /// Expects the credentials in AWS's variables, or in $S3_KEY, $S3_SECRET and $S3_TOKEN.
   std::string download_command(const std::string& name, const std::string& path) const override;
 
  private:

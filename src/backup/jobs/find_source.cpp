@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "backup/archive_reader.hpp"
+#include "backup/changes/capture_directory.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/encryption.hpp"
 #include "backup/jobs/extract_file.hpp"
@@ -76,14 +77,17 @@ Result<RestoreSource> use_stored(Archive& archive, const std::string& name,
     source.download = archive.download_command(record, copy);
     if (!archive.is_local()) {
       source.notes.emplace_back(
-          "The download requires the bucket's credentials: set S3_KEY, S3_SECRET and, if they "
-          "are temporary, S3_TOKEN.");
+          "The download requires the bucket's credentials: set AWS_ACCESS_KEY_ID, "
+          "AWS_SECRET_ACCESS_KEY and, if they are temporary, AWS_SESSION_TOKEN.");
     }
   } else {
+    // The script decrypts the file, so it needs no access to the bucket.
+    const auto kept = record.encryption ? copy + record.file_suffix() : copy;
+    if (record.encryption) source.download = unpack_command(record, kept, copy);
     std::error_code failure;
-    fs::rename(source.file, copy, failure);
+    fs::rename(source.file, kept, failure);
     if (failure)
-      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", copy, failure.message())};
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{}: {}", kept, failure.message())};
   }
   source.file = copy;
   return source;
@@ -223,15 +227,14 @@ Result<void> require_known_state(Archive& archive, Catalogue& catalogue, const S
   ETCDMON_TRY(const auto verdict, resolve(catalogue, reader, *order.point));
   const bool is_late = verdict.latest_revision > verdict.revision;
   if (!is_late && verdict.kind != Verdict::Kind::kUnproven) return {};
-  // After a restore, a revision alone means the newer history.
-  const auto* const base = verdict.stretch->base_of(verdict.revision);
-  const auto command = verdict.is_before_restore && base != nullptr
-                           ? order.wording.command + " " + shell_word(base->name)
-                           : order.wording.command;
-  auto text = fmt::format("the state at that time is in doubt. {} {}:\n  {} --rev={}", verdict.text,
-                          is_late ? "Choose a revision" : "To restore it anyway", command,
-                          verdict.revision);
-  if (is_late) text += fmt::format("\n  {} --rev={}", command, verdict.latest_revision);
+  const auto line_for = [&](std::int64_t revision) {
+    return fmt::format("\n  {} {}", order.wording.command,
+                       revision_arguments(*verdict.stretch, revision));
+  };
+  auto text = fmt::format("the state at that time is in doubt. {} {}:{}", verdict.text,
+                          is_late ? "Choose a revision" : "To restore it anyway",
+                          line_for(verdict.revision));
+  if (is_late) text += line_for(verdict.latest_revision);
   return Error{ErrorCode::kFailedPrecondition, std::move(text)};
 }
 
@@ -337,6 +340,24 @@ void add_later_changes(Archive& archive, const SourceOrder& order, RestoreSource
   if (order.backup.empty()) add_rolled_back_changes(*catalogue, order.wording, source);
 }
 
+Result<RestoreSource> choose_source(Job& job, const SourceOrder& order) {
+  auto archive = Archive::open(job);
+  if (order.point && !order.point->is_latest)
+    return archive ? use_point(*archive, order) : archive.error();
+  auto stored = find_backup(job, archive, order);
+  // A survivor has the same deletion, and may lack what the unreadable changes have.
+  if (order.point && !stored && stored.error().code == ErrorCode::kFailedPrecondition)
+    return stored;
+  const auto trouble = order.point && !stored && stored.error().code != ErrorCode::kNotFound
+                           ? stored.error().message
+                           : std::string();
+  ETCDMON_TRY(auto source, or_survivor(job, order, std::move(stored)));
+  if (!trouble.empty())
+    source.notes.push_back("The backups and the change log were not compared: " + trouble);
+  if (archive && !order.point) add_later_changes(*archive, order, source);
+  return with_unpacked_copy(std::move(source), order.directory);
+}
+
 }  // namespace
 
 Result<RestoreSource> use_file(const Job& job, const std::string& path) {
@@ -361,21 +382,24 @@ Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
 }
 
 Result<RestoreSource> find_restore_source(Job& job, const SourceOrder& order) {
-  auto archive = Archive::open(job);
-  if (order.point && !order.point->is_latest)
-    return archive ? use_point(*archive, order) : archive.error();
-  auto stored = find_backup(job, archive, order);
-  // A survivor has the same deletion, and may lack what the unreadable changes have.
-  if (order.point && !stored && stored.error().code == ErrorCode::kFailedPrecondition)
-    return stored;
-  const auto trouble = order.point && !stored && stored.error().code != ErrorCode::kNotFound
-                           ? stored.error().message
-                           : std::string();
-  ETCDMON_TRY(auto source, or_survivor(job, order, std::move(stored)));
-  if (!trouble.empty())
-    source.notes.push_back("The backups and the change log were not compared: " + trouble);
-  if (archive && !order.point) add_later_changes(*archive, order, source);
-  return with_unpacked_copy(std::move(source), order.directory);
+  auto source = choose_source(job, order);
+  // Only now, since the capture was asked to store its changes.
+  auto stall = CaptureDirectory(job.options()).read_unstored();
+  if (!stall || (!stall->unstored_revision && order.stall)) stall = order.stall;
+  if (!stall || job.stop()) return source;
+  if (!source) {
+    // The error may offer the end of the log as the latest state.
+    for (const auto& line : find_unstored_changes(*stall, 0, 0).offer)
+      source.error().message += "\n" + line;
+    return source;
+  }
+  if (order.point && !order.point->is_latest) return source;
+  const auto unstored =
+      find_unstored_changes(*stall, source->contents.record.revision, order.current.revision);
+  source->offer.insert(source->offer.begin(), unstored.offer.begin(), unstored.offer.end());
+  if (!unstored.left_out.empty())
+    source->left_out += (source->left_out.empty() ? "" : " ") + unstored.left_out;
+  return source;
 }
 
 }  // namespace etcdmon::backup

@@ -34,6 +34,7 @@ struct SourceOrder {
   CurrentMembers current{};
   MemberAccess access{};
   Wording wording{};
+  std::optional<Stall> stall{};  ///< that the monitor reports, which may run on another machine
   /// The command that writes this extraction to `file` again.
   std::function<std::string(const Extraction&, const std::string& file)> extract_command{};
   std::vector<std::string> secrets{};  ///< the variables that this command needs

@@ -76,9 +76,9 @@ Result<BackupsPage> read_page(Archive& archive) {
     log.max_bytes = std::min(
         log.max_bytes, space_for_changes(*free_bytes + log.bytes, backups.front().bytes, settings));
   }
-  if (auto why = CaptureDirectory(archive.job().options()).read_stall(); !why.empty()) {
+  if (auto stall = CaptureDirectory(archive.job().options()).read_stall()) {
     log.state = CaptureState::kStalled;
-    log.why = std::move(why);
+    log.why = std::move(stall->why);
   }
   if (!settings.logs_changes()) set_off(log, settings);
   if (listing.segment_error) log.why = "cannot be read: " + listing.segment_error->message;

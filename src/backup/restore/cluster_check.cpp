@@ -117,6 +117,19 @@ RestoreVerdict v2_not_restored() {
   return {Outcome::kPassed, "Keys of the v2 API were NOT restored: no snapshot contains them."};
 }
 
+bool is_wrong_password(const Error& error) {
+  return error.message.find("etcdserver: authentication failed") != std::string::npos;
+}
+
+RestoreVerdict judge_wrong_password(const std::string& user) {
+  return {Outcome::kUnknown,
+          fmt::format("The cluster refuses the password of {0}, because a restore also brings back "
+                      "the users and passwords of the backup. Log in with root's password of that "
+                      "time, set the current one with `etcdctl user passwd {0}` (or add the user "
+                      "again), and repeat this check. Do the same for your applications' users.",
+                      user)};
+}
+
 bool is_worth_waiting(const Error& error) {
   return !etcd::is_not_authorised(error) && !is_about_certificate(error);
 }

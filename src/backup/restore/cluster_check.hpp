@@ -60,6 +60,11 @@ Result<RestoreVerdict> judge_quota(const Result<void>& write, bool has_disarmed)
 /// For a restored cluster that serves the v2 API, whether or not clients have written keys again.
 RestoreVerdict v2_not_restored();
 
+/// Whether etcd has rejected the user's name or password.
+bool is_wrong_password(const Error& error);
+/// Says nothing against the restore: the backup has the passwords of its time.
+RestoreVerdict judge_wrong_password(const std::string& user);
+
 /// Whether to repeat the check after this error.
 bool is_worth_waiting(const Error& error);
 /// The verdict if the last attempt has ended with this error.

@@ -169,8 +169,8 @@ Result<RestoreSource> accept_survivor(const Survivor& survivor, Result<RestoreSo
 }
 
 Delivery delivery_of(const RestoreSource& source, const std::string& directory) {
-  if (source.contents.record.encryption) return Delivery::kDownload;
-  if (!source.is_copy) return Delivery::kInPlace;
+  if (!source.is_copy)
+    return source.contents.record.encryption ? Delivery::kDownload : Delivery::kInPlace;
   return directory.empty() ? Delivery::kDownload : Delivery::kMove;
 }
 

@@ -73,7 +73,7 @@ Result<RestoreSource> accept_survivor(const Survivor& survivor, Result<RestoreSo
 enum class Delivery : std::uint8_t {
   kInPlace,
   kDownload,  ///< a command of the plan creates copy_path()
-  kMove,      ///< the fetched file is moved to copy_path()
+  kMove,      ///< the fetched file is moved to copy_path(), or beside it if it is encrypted
 };
 Delivery delivery_of(const RestoreSource& source, const std::string& directory);
 std::string copy_path(const std::string& directory, const std::string& name);

@@ -152,7 +152,7 @@ TEST(RestoreSource, SaysIfItMayLackV2Data) {
     EXPECT_EQ(!about_unknown_v2_data(row.first).empty(), row.second) << &row - table;
 }
 
-TEST(RestoreSource, IsMovedOnlyIfItIsAPlainCopy) {
+TEST(RestoreSource, IsMovedIfItWasFetchedForAScript) {
   const struct {
     bool is_copy, is_encrypted;
     Delivery without_scripts, with_scripts;
@@ -160,7 +160,7 @@ TEST(RestoreSource, IsMovedOnlyIfItIsAPlainCopy) {
       {false, false, Delivery::kInPlace, Delivery::kInPlace},
       {true, false, Delivery::kDownload, Delivery::kMove},
       {false, true, Delivery::kDownload, Delivery::kDownload},
-      {true, true, Delivery::kDownload, Delivery::kDownload},
+      {true, true, Delivery::kDownload, Delivery::kMove},
   };
   for (const auto& row : table) {
     RestoreSource source{.is_copy = row.is_copy};

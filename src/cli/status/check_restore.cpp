@@ -11,6 +11,7 @@
 #include "cli/status/check.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/v2_store.hpp"
+#include "etcd/client.hpp"
 #include "etcd/cluster_state.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
@@ -121,8 +122,8 @@ Task<Result<RestoreVerdict>> compare_with_backup(etcd::MemberConnections& connec
   co_return result;
 }
 
-Task<RestoreVerdict> wait_and_compare(etcd::ClusterConnections& connections, RestoredState expected,
-                                      Deadline deadline) {
+Task<Result<RestoreVerdict>> wait_and_compare(etcd::ClusterConnections& connections,
+                                              RestoredState expected, Deadline deadline) {
   std::string reported;
   auto result = co_await compare_with_backup(connections, expected);
   while (!result && backup::is_worth_waiting(result.error()) &&
@@ -133,8 +134,15 @@ Task<RestoreVerdict> wait_and_compare(etcd::ClusterConnections& connections, Res
     result = co_await compare_with_backup(connections, expected);
   }
   co_await connections.close();
-  if (result) co_return *std::move(result);
-  co_return backup::judge_last_error(result.error());
+  co_return result;
+}
+
+Task<bool> has_wrong_password(etcd::ClusterConnections& connections) {
+  etcd::Kv kv(connections.cluster());
+  etcd::GetOptions any{.range = etcd::KeyRange::one("health"), .count_only = true};
+  const auto read = co_await kv.get(std::move(any), connections.deadline());
+  co_await connections.close();
+  co_return !read && backup::is_wrong_password(read.error());
 }
 
 Exit exit_code_of(const RestoreVerdict& verdict) {
@@ -150,10 +158,21 @@ RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredS
   if (!options) return {Exit::kUnknown, options.error().message};
   Loop loop(1);
   net::Resolver resolver(loop.get_executor());
-  etcd::ClusterConnections connections(loop.get_executor(), resolver,
-                                       {.connection = *std::move(options)}, Logger{});
-  auto verdict = run_on(
+  etcd::ClusterConnections connections(loop.get_executor(), resolver, {.connection = *options},
+                                       Logger{});
+  const auto compared = run_on(
       loop, wait_and_compare(connections, expected, std::chrono::steady_clock::now() + timeout));
+  const auto root = root_login(cluster).user;
+  if (!compared && backup::is_wrong_password(compared.error()))
+    return {Exit::kUnknown, backup::judge_wrong_password(root).text};
+  auto verdict = compared ? *compared : backup::judge_last_error(compared.error());
+  // The health check that follows logs in as the monitor's own user.
+  if (!verdict.has_failed() && !cluster.user.empty() && cluster.user != root) {
+    options->tokens = etcd::make_token_source({cluster.user, cluster.password});
+    etcd::ClusterConnections own(loop.get_executor(), resolver, {.connection = *options}, Logger{});
+    if (run_on(loop, has_wrong_password(own)))
+      verdict.add(backup::judge_wrong_password(cluster.user));
+  }
   if (!verdict.has_failed()) {
     const auto v2 = ask_v2_store(cluster);
     if (v2 == membership::V2Store::kEmpty || v2 == membership::V2Store::kHasData)

@@ -85,7 +85,10 @@ std::vector<BackupReport> report_backups(const ReportFacts& facts) {
     report.cluster = cluster.name;
     report.counts = cluster.backups;
     if (cluster.view) report.newest = cluster.view->backup;
-    if (report.newest.last) report.loss = std::max(Duration(0), facts.now - *report.newest.last);
+    if (!report.newest.last) continue;
+    // The newest backup may be that of another program.
+    const Duration age = std::max(Duration(0), facts.now - *report.newest.last);
+    report.loss = std::min(age, cluster.recovery_point.value_or(age));
   }
   return backups;
 }

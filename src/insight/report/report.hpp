@@ -128,6 +128,7 @@ struct ReportFacts {
     /// missing.
     std::map<std::string, std::chrono::seconds> waits{};
     std::optional<BackupCounts> backups{};
+    std::optional<Duration> recovery_point{};  ///< of the monitor's own backups and change log
   };
   WallTime from;
   WallTime to;

@@ -143,6 +143,8 @@ TEST_F(ReportOfAMonth, SaysWhatARestoreWouldLose) {
   EXPECT_EQ(backups[0]["stored"], nullptr);
   EXPECT_EQ(backups[1]["rpo_seconds"], nullptr);
   EXPECT_EQ(backups[2]["restored"], 17);
+  own.recovery_point = 26s;
+  EXPECT_THAT(report_markdown(report()), HasSubstr("| restored | changes from the last 26 s |"));
 }
 
 TEST_F(ReportOfAMonth, NamesTheFullestMember) {

@@ -14,6 +14,7 @@
 #include "app/settings.hpp"
 #include "backup/archive.hpp"
 #include "backup/changes/backlog.hpp"
+#include "backup/changes/status.hpp"
 #include "backup/jobs/member_access.hpp"
 #include "backup/restore/current_members.hpp"
 #include "backup/restore_plan.hpp"
@@ -87,6 +88,13 @@ Exit backup_failed(const std::string& cluster, const Error& error);
 /// From a member that answers, else from the monitor that runs with the same configuration file.
 backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& request,
                                     const app::ClusterSettings& cluster);
+/// What only a running monitor knows about its change log.
+struct LiveLog {
+  std::optional<Duration> lag{};
+  std::optional<backup::Stall> stall{};
+};
+/// Asks the monitor that runs with the same configuration file. Both are unknown if none answers.
+LiveLog ask_about_log(const BackupRequest& request, const std::string& cluster);
 /// How other commands get the settings of this one.
 alert::Invocations invocations_like(const StartUp& start);
 /// The configuration file and the flags of this command.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "backup/changes/capture_directory.hpp"
 #include "backup/jobs/extract_file.hpp"
 #include "backup/jobs/find_source.hpp"
 #include "base/printable_text.hpp"
@@ -39,7 +40,7 @@ nlohmann::json extraction_json(const std::string& cluster, const backup::Extract
 }
 
 Result<Exit> extract_one(const BackupRequest& request, backup::Job& job,
-                         const app::ClusterSettings&, nlohmann::json& all) {
+                         const app::ClusterSettings& cluster, nlohmann::json& all) {
   const auto directory = std::filesystem::path(request.file).parent_path().string();
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
   ETCDMON_TRY(const auto catalogue, archive.read_catalogue_for(*request.point, request.backup));
@@ -59,6 +60,16 @@ Result<Exit> extract_one(const BackupRequest& request, backup::Job& job,
   if (request.point->is_latest && request.backup.empty()) {
     const auto earlier = find_rolled_back_changes(catalogue, file.extraction.time, wording);
     notes.insert(notes.end(), earlier.offer.begin(), earlier.offer.end());
+  }
+  if (request.point->is_latest) {
+    auto stall = backup::CaptureDirectory(job.options()).read_unstored();
+    if (!stall) stall = ask_about_log(request, cluster.name).stall;
+    if (stall) {
+      const auto unstored =
+          find_unstored_changes(*stall, file.extraction.revision, cluster.known.revision);
+      if (!unstored.left_out.empty()) notes.push_back(unstored.left_out);
+      notes.insert(notes.end(), unstored.offer.begin(), unstored.offer.end());
+    }
   }
   all.push_back(extraction_json(job.cluster(), file));
   if (request.json) return Exit::kOk;

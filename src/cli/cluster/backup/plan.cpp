@@ -62,6 +62,7 @@ backup::PlanOrder order_plan(const BackupRequest& request, backup::Job& job,
            .wording =
                {repeat_command(request, cluster.name, {}, omitted).text, plan_time,
                 repeat_command(request, cluster.name, {}, {"at", "scripts", "run-with"}).text},
+           .stall = ask_about_log(request, cluster.name).stall,
            .extract_command = std::bind_front(extract_command, std::cref(request), cluster.name),
            .secrets = invocations_like(start).backup.secrets},
       .plan = {.data_dir = cluster.data_dir,

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 
 #include <nlohmann/json.hpp>
@@ -53,6 +54,30 @@ alert::Invocations invocations_like(const StartUp& start) {
   std::error_code unknown;
   return app::invocations_of(start.request, start.loaded,
                              {.directory = std::filesystem::current_path(unknown).string()});
+}
+
+LiveLog ask_about_log(const BackupRequest& request, const std::string& cluster) {
+  const auto& start = *request.start_up;
+  // The monitor's own child processes read their configuration from standard input.
+  const auto file = invocations_like(start).config_file;
+  if (file.empty() || file == "/dev/stdin" || !request.settings.backup.logs_changes()) return {};
+  const auto client =
+      MonitorClient::from({.timeout = std::chrono::seconds(3)}, {.settings = start.loaded.settings},
+                          start.request.environment);
+  if (!client) return {};
+  const auto page = client->get<openapi::Backups>("/api/v1/backups?cluster=" + url_escape(cluster));
+  const auto& place = request.settings.backup;
+  // The default address may be that of a monitor with other backups.
+  if (!page || page->location.find(place.directory + place.s3.bucket) == std::string::npos)
+    return {};
+  const auto& log = page->changes;
+  LiveLog live;
+  if (log.lag_seconds)
+    live.lag = std::chrono::round<Duration>(std::chrono::duration<double>(*log.lag_seconds));
+  if (log.state != "stalled") return live;
+  const auto received = log.revision.value_or(0);
+  live.stall = {log.why, received > log.stored_revision.value_or(0) ? received : 0};
+  return live;
 }
 
 backup::CurrentMembers find_members(backup::Job& job, const BackupRequest& request,

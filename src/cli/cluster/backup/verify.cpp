@@ -111,8 +111,14 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
 Result<Exit> list_one(const BackupRequest& request, backup::Job& job, const app::ClusterSettings&,
                       json& all) {
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
-  ETCDMON_TRY(const auto page, backup::read_page(archive));
+  ETCDMON_TRY(auto page, backup::read_page(archive));
   if (job.stop()) return job.check().error();
+  const auto live = ask_about_log(request, job.cluster());
+  page.changes.lag = live.lag;
+  if (live.stall) {
+    page.changes.state = backup::CaptureState::kStalled;
+    page.changes.why = live.stall->why;
+  }
   const auto now = SystemClock{}.now().wall;
   all.push_back(json::parse(to_json_text(page, now)));
   if (request.json) return Exit::kOk;
