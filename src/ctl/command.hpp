@@ -57,6 +57,8 @@ struct Request {
   std::optional<std::size_t> separator;                  ///< the number of arguments before "--"
   std::shared_ptr<const recovery::DatabaseFile> file{};  ///< of --file or --at; null: neither
   const recovery::MonitorData* monitor = nullptr;        ///< null in a line of `txn`
+  /// A line for standard error after all other output, or before the error. Copies share it.
+  std::shared_ptr<std::string> closing_note = std::make_shared<std::string>();
 };
 /// Whether the command reads --file instead of a cluster.
 bool reads_only_file(std::string_view command, const Request& request);

@@ -119,8 +119,13 @@ std::string_view limit_to_raise(std::string_view error) {
   return {};
 }
 
+void print_closing_note(const Request& request) {
+  if (!request.closing_note->empty()) Terminal::note(*request.closing_note);
+}
+
 int exit_code(Run& run) {
   if (run.context.signal() != 0) {
+    print_closing_note(run.request);
     // A failure counts even then: `lock l -- deploy` may never have got the lock.
     const bool ended_normally = run.command.ends_by_signal && !run.failure;
     return ended_normally ? static_cast<int>(run.exit.code) : kEndedBySignal + run.context.signal();
@@ -128,6 +133,7 @@ int exit_code(Run& run) {
   if (run.failure && !async::is_cancelled(run.failure)) std::rethrow_exception(run.failure);
   const bool flushed = run.printer.flush();
   if (const int signal = signal_that_ended_output(); signal != 0) return kEndedBySignal + signal;
+  print_closing_note(run.request);
   // etcdctl exits at the first reply that it cannot print, so this error comes first.
   if (!run.printer.error().empty()) run.exit = printed(run.printer);
   if (!flushed && run.exit.code == ExitCode::kOk) run.exit = output_closed();

@@ -42,9 +42,20 @@ class OwnCluster(PastCase):
     def covered(self) -> List[Dict[str, Any]]:
         return self.monitor.api.json("/api/v1/backups")["changes"]["covered"]
 
+    def status(self) -> str:
+        return subprocess.run([MONITOR, "status", CONFIG], env=self.environment, cwd=self.folder, capture_output=True, text=True).stdout
+
+    def await_status(self, text: str) -> None:
+        self.wait(f"`status` to say: {text}", lambda: text in " ".join(self.status().split()))
+
     def restore(self, file: str, token: str) -> None:
-        """As another program does it. Returns when the change log covers the restored cluster."""
+        """Returns when the change log covers the restored cluster."""
         stretches = len({each["backup"] for each in self.covered()})
+        self.replace_data(file, token)
+        self.wait("a backup of the restored cluster", lambda: len({each["backup"] for each in self.covered()}) > stretches)
+
+    def replace_data(self, file: str, token: str) -> None:
+        """As another program restores a snapshot."""
         argv = self.cluster.programs["m1"].argv
         peer = argv[argv.index("--initial-advertise-peer-urls") + 1]
         self.cluster.kill("m1")
@@ -55,7 +66,6 @@ class OwnCluster(PastCase):
                        check=True, capture_output=True, env={"ETCDCTL_API": "3"})
         self.cluster.start("m1")
         self.cluster.await_healthy("m1")
-        self.wait("a backup of the restored cluster", lambda: len({each["backup"] for each in self.covered()}) > stretches)
 
 
 class Restored(OwnCluster):
@@ -74,11 +84,9 @@ class Restored(OwnCluster):
         self.moment()
 
         with self.subTest("status and the latest state name the newer data"):
-            def status() -> str:
-                return subprocess.run([MONITOR, "status", CONFIG], env=self.environment, cwd=self.folder, capture_output=True, text=True).stdout
-            self.wait("the next step", lambda: "newer data, up to revision" in " ".join(status().split()))
-            self.assertNotIn("lost", status())
-            at = re.findall(rf"restore-plan .*(--at={TIME})", status())[0]
+            self.await_status("newer data, up to revision")
+            self.assertNotIn("lost", self.status())
+            at = re.findall(rf"restore-plan .*(--at={TIME})", self.status())[0]
             self.assertIn(f"revision {last} ", self.run_program("backup", "extract", CONFIG, at, "--file=by-time.db"))
             for words in (["extract", "--file=latest.db"], ["restore-plan", "--scripts=restore"]):
                 text = self.run_program("backup", *words, "--at=latest", CONFIG)
@@ -94,10 +102,19 @@ class Restored(OwnCluster):
             self.assertEqual(rows[1]["revision"], rows[3]["revision"], "the revision has two meanings")
             self.assertEqual([row["created"] for row in self.bursts("/orders", CONFIG)], [20])
 
+        with self.subTest("history offers what the restore removed"):
+            removed = self.ctl("history", "/orders/", CONFIG, says="The restore removed 20 keys")
+            self.assertNotIn("revert", removed)
+            self.assertEqual(self.type_commands(self.bursts("/orders/", CONFIG)[0]["undelete_command"].join(["  ", " --dry-run"]))[0].count('"/orders/'), 20)
+            self.assertNotIn("restore removed", self.ctl("history", "/drafts/", CONFIG) + self.ctl("history", "/app/", CONFIG))
+            [command] = re.findall(r"brings it back:\n(.*)", self.run_ctl("history", "/orders/1", CONFIG).stderr)
+            self.assertIn("Restored 1 key", self.type_commands(command + " --yes")[0])
+            self.assertEqual(self.contents()["/orders/1"], "paid")
+
         with self.subTest("undelete"):
             self.ctl("deletions", CONFIG, says="To search it, add --history=")
             self.ctl("undelete", "/orders/", CONFIG, code=1, says="from before a restore")
-            self.ctl("undelete", "/orders/", CONFIG, "--yes", says="Restored 20 keys")
+            self.ctl("undelete", "/orders/", CONFIG, "--yes", says="Restored 19 keys")
             self.ctl("undelete", "/drafts/", CONFIG, "--yes", says="Source: the last values in the history before a restore")
             self.assertEqual(self.contents(), {"/app/config": "third", "/app/gone": "first", "/drafts/1": "text", **orders})
 
@@ -108,6 +125,26 @@ class Restored(OwnCluster):
             self.ctl("get", "/app/config", f"--at=r{last + 1}", history, CONFIG, code=1, says="is not stored in the history before a restore")
             self.ctl("get", "/app/config", "--at=r2", "--history=0s", CONFIG, code=1, says=history)
             self.ctl("get", "/app/config", history, CONFIG, code=128, says="needs --at")
+
+    def test_a_restore_while_the_monitor_is_down_and_a_second_one(self) -> None:
+        self.put({"/app/config": "first"})
+        self.save("older.db")
+        self.put({"/app/config": "second"})
+        self.save("newer.db")
+        self.replace_data("newer.db", "kept")
+        self.start_monitor()
+        last = self.put({f"/orders/{number}": "paid" for number in range(5)})
+        self.moment()
+        self.monitor.stop()
+        self.replace_data("newer.db", "kept")
+        self.put({f"/sessions/{number}": "new" for number in range(20)})
+        self.start_monitor()
+        self.await_status(f"the newer data, up to revision {last}.")
+        self.assertIn("DataRolledBack", json.dumps(self.monitor.api.json("/api/v1/alerts")))
+        self.wait("a backup of the restored cluster", lambda: len(self.covered()) > 1)
+        self.replace_data("older.db", "kept")
+        self.await_status("restored more than once")
+        self.assertNotIn("newer data", self.status())
 
     def test_users_come_from_the_backup_before_the_time(self) -> None:
         self.start_monitor()
@@ -120,6 +157,47 @@ class Restored(OwnCluster):
 
 
 class Gap(OwnCluster):
+    def test_a_restore_names_the_changes_that_a_stalled_log_lacks(self) -> None:
+        service = S3Service()
+        self.addCleanup(service.server.server_close)
+        self.addCleanup(service.server.shutdown)
+        stored = self.put({"/app/config": "first"})
+        self.start_monitor(s3={"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"})
+        self.wait("the first segment", self.covered)
+        service.refuse = lambda method, key: (403, "QuotaExceeded", "The bucket is full.") if method == "PUT" else None
+        last = self.put({f"/orders/{number}": "paid" for number in range(5)})
+        self.wait("the capture", lambda: self.monitor.api.json("/api/v1/backups")["changes"]["revision"] == last)
+        self.cluster.kill("m1")
+        self.wait("the status", lambda: f"has stalled after revision {stored}" in (self.monitor.api.json("/api/v1/cluster/status")["backup"]["trouble"] or ""))
+        left_out = f"leaves out the changes up to revision {last}"
+        plan = self.run_program("backup", "restore-plan", CONFIG, "--at=latest", "--scripts=restore")
+        self.assertRegex(plan, rf"Restore prod .*{left_out}(?s:.*)The bucket is full")
+        self.assertIn(left_out, (self.folder / "restore/restore.sh").read_text())
+        self.assertIn("The bucket is full", self.run_program("backup", "restore-plan", CONFIG, f"--rev={last}", code=1))
+        settings = json.loads((self.folder / "monitor.yaml").read_text())
+        (self.folder / "elsewhere.yaml").write_text(json.dumps(settings | {"storage": {"directory": str(self.folder / "of another machine")}}))
+        self.assertIn(left_out, self.run_program("backup", "extract", "--config=elsewhere.yaml", "--at=latest", "--file=elsewhere.db"))
+        self.monitor.stop()
+        self.assertIn(left_out, self.run_program("backup", "extract", CONFIG, "--at=latest", "--file=stopped.db"))
+        service.refuse = lambda method, key: None
+        self.start_monitor(**settings["backup"])
+        self.wait("the waiting changes", lambda: self.monitor.api.json("/api/v1/backups")["changes"]["stored_revision"] == last)
+        plan = self.run_program("backup", "restore-plan", CONFIG, "--at=latest")
+        self.assertIn(f"Restore prod to revision {last} ", plan)
+        self.assertNotIn("stalled", plan)
+
+    def test_revert_does_not_wait_for_a_monitor_that_has_stopped(self) -> None:
+        self.put({"/app/config": "good"})
+        self.start_monitor()
+        self.moment()
+        self.wait("an idle log in `backup list`", lambda: json.loads(self.run_program("backup", "list", CONFIG, "-o", "json"))["rpo_seconds"] == 0)
+        self.monitor.stop()
+        good = now()
+        self.put({"/app/config": "broken"})
+        done = self.run_ctl("revert", "/app/", f"--to={good}", "--yes", CONFIG)
+        self.assertNotIn("Waiting", done.stderr)
+        self.assertRegex(done.stderr, r"is the state before these changes.*\nA snapshot with all values is saved in .* 7 days\.\nError: .*\n$")
+
     def test_what_changed_in_a_gap_is_one_burst(self) -> None:
         self.put({f"/app/{number}": "first" for number in range(20)})
         self.start_monitor()

@@ -461,8 +461,66 @@ class Scripts(PlanCase):
         new.peer, self.members = new.client, [new]
         new.install(self.members, "new")
         self.finish(self.scripts(f"--initial-cluster=m4={new.peer_url()}")["restore"])
-        self.assertRegex(self.output, r"(?s)leaves out m1 .*systemctl disable.*== Stop etcd")
+        self.assertRegex(self.output, r"(?s)does not change m1 .*Only if you are replacing.*systemctl disable.*== Stop etcd")
         self.assertEqual(self.values("a"), ["old"])
+
+    def test_the_rehearsal_of_the_guide(self) -> None:
+        """On a machine that has only the bucket, the key and AWS's variables."""
+        bucket = S3Service()
+        self.addCleanup(bucket.server.shutdown)
+        key = str(self.folder / "key.txt")
+        self.execute(["age-keygen", "-o", key])
+        place = {"bucket": "backups", "endpoint": bucket.url, "region": REGION}
+        self.environment |= {"AWS_ACCESS_KEY_ID": "KEY", "AWS_SECRET_ACCESS_KEY": "secret"}
+        self.members = self.members[:1]
+        self.write_config({"directory": "", "s3": place, "encryption": {"enabled": True, "recipients": [self.execute(["age-keygen", "-y", key]).strip()]}})
+        self.start()
+        self.ctl("put", "a", "old")
+        self.backup("now", "--no-verify")
+        self.ctl("put", "a", "new")
+        test = Host(self, 4)
+        test.peer = test.client
+        test.install([test], "new")
+        self.config.unlink()
+        (self.folder / "bucket.yaml").write_text(json.dumps({"backup": {"s3": place}}))
+        commands = re.sub(r"--initial-cluster=\S+", f"--initial-cluster=m4={test.peer_url()} --run-with='env ssh'", self.documented("Rehearse a restore"))
+        output = self.execute(["bash", "-c", f"echo y | ({commands})"])
+        self.assertNotIn("disable", output.partition("== Stop etcd")[2])
+        self.members.append(test)
+        self.assertEqual(self.values("a"), ["new", "old"])
+
+    def test_a_backup_has_older_passwords(self) -> None:
+        self.members = self.members[:1]
+        self.start()
+        for words in ("user add root:old", "user grant-role root root", "user add monitor:old", "user grant-role monitor root", "put a 1", "auth enable"):
+            self.ctl(*words.split())
+        self.write_config(user="root", password="old")
+        saved = self.backup("now", "--no-verify")["name"]
+
+        def set_password(user: str, of_root: str) -> None:
+            self.execute(["bash", "-c", f"echo new | etcdctl --endpoints={self.members[0].client_url()} --user=root:{of_root} user passwd {user} --interactive=false"])
+        set_password("monitor", "old")
+        set_password("root", "old")
+        self.write_config({"changes": {}}, user="monitor", password="new", privileged={"user": "root", "password": "new"})
+        self.start_monitor()
+        wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
+        script = self.scripts(saved)["restore"]
+        for user, of_root in (("root", "old"), ("monitor", "new")):
+            self.assertEqual(self.run_script(script), 2, self.output)
+            self.assertIn(f"refuses the password of {user}, because a restore", self.output)
+            self.assertNotIn("rollback.sh", self.output)
+            if user == "root":
+                wait_for(lambda: "backups have stopped" in (self.page("cluster/status", "backup")["trouble"] or ""), 60, "the status")
+            set_password(user, of_root)
+        self.finish(script)
+
+    def test_ctl_does_not_answer_from_the_backups_of_an_ignored_file(self) -> None:
+        self.members = self.members[:1]
+        self.start_with_backup()
+        settings = json.loads(self.config.read_text())
+        self.config.write_text(json.dumps(settings | {"clusters": settings["clusters"][:1]}))
+        self.assertRegex(self.failure_of(["bash", "-c", f"cd {self.folder}; etcd-monitor ctl deletions --command-timeout=300ms"]),
+                         r"^Error: .*\nNothing is listening on .*\n  etcd-monitor ctl --config=config.yaml deletions.*\n$")
 
     def test_a_member_is_lost(self) -> None:
         self.write_config()

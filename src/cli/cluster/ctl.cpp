@@ -43,22 +43,28 @@ Result<Exit> run_ctl(const Options& options) {
   const auto& environment = call.environment;
   const std::vector<std::pair<std::string, std::string>> variables(environment.begin(),
                                                                    environment.end());
-  const auto monitor = monitor_data_for(call);
+  // The user has probably meant the configured cluster, so the error and its fix say everything.
+  bool lacks_default = false;
+  const auto monitor = monitor_data_for(call, lacks_default);
   // Saved snapshots and the shell's history are removed with the demo.
   if (!call.demo_directory.empty()) os::set_variable("XDG_STATE_HOME", call.demo_directory.c_str());
   ctl::Session session(ctl::Session::Use::kOneCommand);
   IgnoredCluster ignored;
-  const auto warn = [&environment, &ignored] {
+  const auto warn = [&environment, &ignored, &lacks_default] {
     ignored = cluster_of_configuration(environment, read_regular_file);
-    if (!ignored.flag.empty()) fmt::print(stderr, "Warning: {}\n", ignored.warning());
+    if (ignored.flag.empty()) return;
+    lacks_default = default_endpoint_refuses_connections();
+    if (!lacks_default) fmt::print(stderr, "Warning: {}\n", ignored.warning());
   };
   const int code = ctl::run_command_line(call.arguments, variables, session, *monitor, warn);
   // Without --cluster-name: if the file has several clusters, the user must choose.
-  if (code != 0 && !ignored.flag.empty() && default_endpoint_refuses_connections()) {
+  if (code != 0 && lacks_default) {
     const auto command = ctl_command_line(ignored.flag, call.arguments);
     fmt::print(stderr, "Nothing is listening on {}. To use the cluster in {}, {}\n",
                app::kDefaultEndpoint, printable_line(ignored.source),
                command.empty() ? "add " + ignored.flag : "run:\n  " + command);
+  } else if (lacks_default) {
+    fmt::print(stderr, "Warning: {}\n", ignored.warning());
   }
   if (arguments == std::vector<std::string>{"options"}) fmt::print("{}", kCtlClusterHelp);
   return Exit{code};

@@ -212,10 +212,11 @@ Result<void> read_revision_times(const BackupLookup& lookup, recovery::RevisionT
 
 class ConfiguredMonitor final : public recovery::MonitorData {
  public:
-  explicit ConfiguredMonitor(const CtlCall& call)
+  ConfiguredMonitor(const CtlCall& call, const bool& is_other_cluster)
       : lookup_{.load = {.arguments = call.completing_flags,
                          .environment = config::process_environment()}},
-        configured_flags_(call.configured_flags) {
+        configured_flags_(call.configured_flags),
+        is_other_cluster_(is_other_cluster) {
     for (const auto& [flag, value] : call.monitor_flags) {
       flags_ += fmt::format(" {}={}", flag, shell_word(value));
       if (flag == "--cluster-name") {
@@ -240,7 +241,8 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     const auto loaded = app::load_settings(lookup_.load);
     const auto& settings = loaded.settings.backup;
     // ./config.yaml may belong to another program. An invalid --config was reported before.
-    if (!loaded.issues.empty() || !settings.is_configured()) return std::nullopt;
+    if (!loaded.issues.empty() || !settings.is_configured() || is_other_cluster_)
+      return std::nullopt;
     ETCDMON_TRY(const auto clusters, lookup_.stored_clusters_in(loaded));
     if (clusters.size() != 1)
       return Error{ErrorCode::kInvalidArgument, "choose a cluster with --cluster-name"};
@@ -254,7 +256,10 @@ class ConfiguredMonitor final : public recovery::MonitorData {
       files.scratch_directory =
           scratch ? scratch->path().parent_path().string() : os::large_temporary_directory();
     }
-    if (settings.logs_changes()) files.segment_interval = settings.changes.interval;
+    // In a fleet, another monitor may have taken over.
+    const bool has_stopped =
+        !loaded.settings.fleet.enabled && backup::CaptureDirectory::has_stopped(open.job);
+    if (settings.logs_changes() && !has_stopped) files.segment_interval = settings.changes.interval;
     return files;
   }
 
@@ -278,6 +283,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
  private:
   BackupLookup lookup_;
   std::vector<std::string> configured_flags_;
+  const bool& is_other_cluster_;
   std::string flags_;
   mutable std::optional<OpenArchive> archive_;
   mutable bool has_warned_ = false;
@@ -285,8 +291,9 @@ class ConfiguredMonitor final : public recovery::MonitorData {
 
 }  // namespace
 
-std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call) {
-  return std::make_unique<ConfiguredMonitor>(call);
+std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call,
+                                                        const bool& is_other_cluster) {
+  return std::make_unique<ConfiguredMonitor>(call, is_other_cluster);
 }
 
 }  // namespace etcdmon::cli

@@ -9,7 +9,10 @@
 namespace etcdmon::cli {
 
 /// Reads the configuration only when a command needs it. Its map() also accepts the name of a
-/// backup, and the path of a compressed or encrypted one.
-std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call);
+/// backup, and the path of a compressed or encrypted one. While `is_other_cluster` is true, list()
+/// finds nothing, since the configuration is not that of the command's cluster.
+/// Lifetime: `is_other_cluster` must outlive it.
+std::unique_ptr<recovery::MonitorData> monitor_data_for(const CtlCall& call,
+                                                        const bool& is_other_cluster);
 
 }  // namespace etcdmon::cli

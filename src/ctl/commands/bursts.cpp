@@ -10,18 +10,20 @@
 #include "ctl/text/go_json_writer.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/burst_text.hpp"
+#include "recovery/undo/selection.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
 std::string burst_json(const recovery::Burst& burst, const std::vector<std::string>& commands,
-                       const backup::Timeline* timeline) {
+                       const backup::Timeline* timeline, const std::string& undelete) {
   std::string out;
   GoJsonWriter json(out);
   json.open('{').field("first_revision", burst.first).field("last_revision", burst.last);
   write_time_fields(json, burst.began);
   if (timeline != nullptr) json.field("history", recovery::history_argument(*timeline));
+  if (!undelete.empty()) json.field("undelete_command", undelete);
   if (burst.is_gap) json.field("gap", true);
   json.field("scope", burst.scope.word).field("created", burst.created);
   json.field("overwritten", burst.overwritten).field("deleted", burst.deleted);
@@ -35,22 +37,52 @@ std::string burst_json(const recovery::Burst& burst, const std::vector<std::stri
   return out;
 }
 
-// Prints the bursts of the reader's timeline, and what it leaves out.
+// Empty also if the cluster cannot be read, or the end of the timeline: its bursts say why.
+Result<std::vector<std::string>> find_removed(const Request& request,
+                                              const recovery::KeyTarget& target,
+                                              const backup::Timeline& timeline,
+                                              const recovery::HistoryReader& present) {
+  if (request.file) return std::vector<std::string>();
+  auto options = reader_options(request);
+  options.note = [](std::string_view) {};
+  recovery::HistoryReader earlier(*request.monitor, std::move(options));
+  auto read = earlier.use_timeline(timeline.until);
+  if (read) read = earlier.add_end_of_timeline();
+  if (!read && read.error().code == ErrorCode::kCancelled) return read.error();
+  if (!read) return std::vector<std::string>();
+  return recovery::find_removed_keys(earlier.history(), present.history(), target);
+}
+
+// Prints the bursts of the reader's timeline, and what it leaves out. `removed`: by the restore
+// that has ended it.
 Result<recovery::BurstSearchEnd> print_bursts(const Request& request,
                                               const HistoryQuestion& question,
-                                              recovery::HistoryReader& reader, Printer& printer) {
+                                              recovery::HistoryReader& reader, Printer& printer,
+                                              const std::vector<std::string>& removed = {}) {
   const auto& target = question.target;
   const auto& commands = reader.history().commands;
   const auto* const timeline = reader.timeline();
   bool needs_heading = timeline != nullptr;
+  const auto print_heading = [&] {
+    if (std::exchange(needs_heading, false))
+      printer.line(fmt::format("In {}:", recovery::title_of(*timeline)));
+  };
+  const bool is_json = request.flags.text("write-out") == "json";
+  if (!is_json && !removed.empty()) {
+    print_heading();
+    for (const auto& line : recovery::describe_removed(commands, target, removed))
+      printer.line(line);
+  }
+  const auto undelete =
+      removed.empty() ? std::string() : recovery::undelete_removed_command(commands, target);
   const auto print = [&](const std::vector<recovery::Burst>& bursts) {
     reader.clear_progress();
-    if (request.flags.text("write-out") == "json") {
+    if (is_json) {
       for (const auto& each : bursts)
-        printer.line(burst_json(each, recovery::undo_commands(commands, target, each), timeline));
+        printer.line(
+            burst_json(each, recovery::undo_commands(commands, target, each), timeline, undelete));
     } else {
-      if (std::exchange(needs_heading, false))
-        printer.line(fmt::format("In {}:", recovery::title_of(*timeline)));
+      print_heading();
       for (const auto& line : recovery::describe_bursts(commands, target, bursts))
         printer.line(line);
     }
@@ -104,10 +136,12 @@ Exit list_bursts(CommandContext& context, const Request& request, const HistoryQ
   bool is_before_restore = false;
   for (const auto& timeline : timelines_in(question.period, reader)) {
     if (!end || !printer.flush() || (end->has_older && bursts > 0 && !question.period.from)) break;
+    const auto removed = find_removed(request, question.target, timeline, reader);
+    if (!removed) return reading_failed(context, removed.error());
     recovery::HistoryReader earlier(*request.monitor, reader_options(request));
     const auto used = earlier.use_timeline(timeline.until);
-    end = used ? print_bursts(request, question, earlier, printer) : used.error();
-    bursts += end ? end->bursts : 0;
+    end = used ? print_bursts(request, question, earlier, printer, *removed) : used.error();
+    bursts += (end ? end->bursts : 0) + (removed->empty() ? 0 : 1);
     has_failed = has_failed || earlier.has_failed();
     is_before_restore = true;
   }

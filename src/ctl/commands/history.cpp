@@ -21,6 +21,7 @@
 #include "etcd/redact.hpp"
 #include "etcd/watch.hpp"
 #include "recovery/history/timeline_text.hpp"
+#include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
@@ -283,7 +284,8 @@ struct EarlierVersions {
   bool are_printed = false;
   bool has_longer_keys = false;  ///< the word is a prefix there
   bool has_failed = false;
-  std::string command{};  ///< prints the last value that is listed
+  std::string command{};   ///< prints the last value that is listed
+  std::string undelete{};  ///< writes it again; empty: the key was deleted before the restore
 };
 
 using PrintEarlier = std::function<Result<void>()>;
@@ -421,6 +423,11 @@ Result<EarlierVersions> print_earlier_versions(const Request& request,
     found.has_failed = found.has_failed || reader.has_failed();
     if (auto command = lines.command_for_last_value(); !command.empty())
       found.command = std::move(command);
+    if (lines.exists()) {
+      found.undelete = recovery::undelete_removed_command(
+          reader.history().commands,
+          {.word = target.word, .match = recovery::KeyTarget::Match::kKey});
+    }
   }
   return found;
 }
@@ -448,7 +455,10 @@ Task<std::optional<Exit>> list_versions(CommandContext& context, const Request& 
     co_return std::nullopt;
   for (const auto& note : target.notes) Terminal::note(note);
   if (earlier.are_printed && lines.revision() == 0)
-    Terminal::note("The present history does not have this key.");
+    Terminal::note(earlier.undelete.empty()
+                       ? "The present history does not have this key."
+                       : "The restore removed this key. This command brings it back:\n  " +
+                             earlier.undelete);
   co_return finish_history(request, reader, lines, earlier, *compacted);
 }
 

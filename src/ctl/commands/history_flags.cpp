@@ -133,7 +133,8 @@ recovery::HistoryReader::Options reader_options(const Request& request) {
                                 ? std::filesystem::path(flags.text("snapshot-dir"))
                                 : state_folder(),
       .commands = printed_commands(request),
-      .note = &Terminal::note};
+      .note = &Terminal::note,
+      .closing_note = [kept = request.closing_note](std::string_view line) { *kept = line; }};
   if (!os::is_terminal(os::kStderr)) return options;
   const auto progress = std::make_shared<TransferProgress>();
   options.note = [progress](std::string_view line) {

@@ -143,6 +143,21 @@ TEST(Bursts, EachHasTheCommandThatUndoesIt) {
   }
 }
 
+TEST(Bursts, FromBeforeARestoreAreNeverOnlyDeleted) {
+  const KeyTarget target{.word = "/a/"};
+  const PrintedCommands earlier{.ctl = "ctl", .history_flag = " --history=T"};
+  Burst burst{.first = 3, .last = 5, .scope = target, .created = 3};
+  burst.has_revertible_keys = burst.has_new_plain_keys = true;
+  EXPECT_EQ(undo_commands({}, target, burst).size(), 1U);
+  EXPECT_TRUE(undo_commands(earlier, target, burst).empty());
+  burst.overwritten = 1;
+  EXPECT_EQ(undo_commands(earlier, target, burst).size(), 1U);
+  EXPECT_EQ(describe_removed(earlier, target, {"/a/1", "/a/2", "/a/3", "/a/4"}),
+            (std::vector<std::string>{"The restore removed 4 keys",
+                                      R"(  "/a/1", "/a/2", "/a/3" and 1 more)",
+                                      "  ctl undelete --history=T /a/"}));
+}
+
 TEST(Bursts, TellAStatusReportInProtobuf) {
   const auto field = [](int number, const std::string& bytes) {
     return fmt::format("{}{}{}", static_cast<char>(number * 8 + 2), static_cast<char>(bytes.size()),

@@ -126,7 +126,7 @@ Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster,
   auto saved = co_await snapshots_->save(cluster.cluster(), pool, now->header().revision(),
                                          options_.on_progress);
   if (!saved) {
-    snapshots_->print_location();
+    options_.closing_note(snapshots_->describe_location());
     co_return saved.error();
   }
   history_.parts = std::move(saved->parts);
@@ -551,7 +551,7 @@ void HistoryReader::clear_progress() const {
 void HistoryReader::keep_snapshots(const std::set<std::string>& needed) const {
   if (!snapshots_) return;
   snapshots_->limit_size(fresh_, needed);
-  snapshots_->print_location();
+  options_.closing_note(snapshots_->describe_location());
 }
 
 std::vector<std::string> HistoryReader::describe_coverage() const {

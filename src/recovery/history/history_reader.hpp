@@ -42,6 +42,7 @@ class HistoryReader {
     std::filesystem::path snapshot_directory{};  ///< empty: the user has no home
     PrintedCommands commands{};
     Notes note{};
+    Notes closing_note{};  ///< for the end of the output; it replaces an earlier one
     /// While a snapshot is received, or segments are read; with 0 and 0 afterwards.
     std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
   };
@@ -117,7 +118,8 @@ class HistoryReader {
 
   /// Removes the line with the progress, before other output.
   void clear_progress() const;
-  /// After use_cluster(): applies the size limit to the saved snapshots, and says where they are.
+  /// After use_cluster(): applies the size limit to the saved snapshots. The closing note says
+  /// where they are.
   void keep_snapshots(const std::set<std::string>& needed) const;
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
   std::vector<std::string> describe_coverage() const;

@@ -20,7 +20,8 @@ struct StoredFiles {
   std::vector<backup::BackupRecord> backups{};  ///< the newest first
   std::vector<backup::StoredSegment> segments{};
   std::string scratch_directory{};  ///< for temporary files
-  /// After how long the monitor stores a change at the latest; nullopt: its change log is off.
+  /// After how long the monitor stores a change at the latest; nullopt: its change log is off,
+  /// or it does not run.
   std::optional<Duration> segment_interval{};
   backup::ClusterIdentity cluster{};  ///< as configured, for a backup::Catalogue
 };

@@ -264,15 +264,12 @@ void SavedSnapshots::limit_size(const KeyHistory::Part& fresh,
   }
 }
 
-void SavedSnapshots::print_location() const {
+std::string SavedSnapshots::describe_location() const {
   const auto all = paths();
-  if (all.empty()) return;
-  note_(
-      fmt::format("The history is saved in {}* ({}). Later runs of deletions, undelete, revert and "
-                  "history use it, even after a compaction. Snapshots contain all values, and are "
-                  "kept for {} days, up to {} per cluster.",
-                  (directory_ / name_prefix_).string(), human_bytes(total_size_of(all)),
-                  kSnapshotRetention.count(), human_bytes(kMaxSavedBytes)));
+  if (all.empty()) return {};
+  return fmt::format("A snapshot with all values is saved in {}* ({}) and kept for {} days.",
+                     (directory_ / name_prefix_).string(), human_bytes(total_size_of(all)),
+                     kSnapshotRetention.count());
 }
 
 }  // namespace etcdmon::recovery

@@ -34,8 +34,8 @@ class SavedSnapshots {
   /// Deletes snapshots above the size limit, except for the `needed` paths and the last file. The
   /// `fresh` one goes first, since the cluster still has its history; then the oldest ones.
   void limit_size(const KeyHistory::Part& fresh, const std::set<std::string>& needed) const;
-  /// Says where the snapshots are and for how long, if there are any.
-  void print_location() const;
+  /// A sentence that says where the snapshots are, and for how long. Empty: there are none.
+  std::string describe_location() const;
 
  private:
   /// Oldest first.

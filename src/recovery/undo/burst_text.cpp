@@ -1,6 +1,7 @@
 #include "recovery/undo/burst_text.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -40,10 +41,10 @@ std::string summary_of_burst(const Burst& burst) {
   return printable_line(text);
 }
 
-std::string keys_of_burst(const Burst& burst) {
+std::string list_of_keys(std::span<const std::string> first, std::size_t count) {
   std::vector<std::string> keys;
-  for (const auto& key : burst.first_keys) keys.push_back(go_quoted(key));
-  const auto more = burst.keys() - keys.size();
+  for (const auto& key : first) keys.push_back(go_quoted(key));
+  const auto more = count - keys.size();
   return fmt::format("{}{}", fmt::join(keys, ", "),
                      more > 0 ? fmt::format(" and {} more", more) : "");
 }
@@ -60,7 +61,8 @@ std::vector<std::string> undo_commands(const PrintedCommands& commands, const Ke
     found.push_back(fmt::format("{} undelete {}{}{} {}", commands.ctl, which, commands.history_flag,
                                 commands.source_flags, target.argument()));
   }
-  if (burst.has_revertible_keys) {
+  const bool only_deletes = burst.created == burst.keys();
+  if (burst.has_revertible_keys && !(only_deletes && !commands.history_flag.empty())) {
     // `revert` has no --file.
     const auto& flags = commands.source_flags;
     found.push_back(
@@ -88,7 +90,7 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
   std::vector<std::string> lines;
   for (const auto* const each : shown) {
     lines.push_back(summary_of_burst(*each));
-    lines.push_back("  " + keys_of_burst(*each));
+    lines.push_back("  " + list_of_keys(each->first_keys, each->keys()));
     if (each->is_gap) {
       lines.emplace_back(
           "  This is the result of a gap in the history, so these changes may be unrelated. Check "
@@ -108,7 +110,7 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
       lines.emplace_back("  The burst continues outside the period. That part is not included.");
     const auto undo = undo_commands(commands, target, *each);
     for (const auto& command : undo) lines.push_back("  " + command);
-    if (!undo.empty()) continue;
+    if (!undo.empty() || !commands.history_flag.empty()) continue;
     lines.emplace_back(each->created > 0
                            ? "  Nothing to restore. `kubectl delete` removes new objects."
                            : "  Nothing to restore, since these keys did not exist before.");
@@ -120,6 +122,20 @@ std::vector<std::string> describe_bursts(const PrintedCommands& commands, const 
         hidden));
   }
   return lines;
+}
+
+std::string undelete_removed_command(const PrintedCommands& commands, const KeyTarget& target) {
+  return fmt::format("{} undelete{}{} {}", commands.ctl, commands.history_flag,
+                     commands.source_flags, target.argument());
+}
+
+std::vector<std::string> describe_removed(const PrintedCommands& commands, const KeyTarget& target,
+                                          const std::vector<std::string>& keys) {
+  constexpr std::size_t kNamedKeys = 3;
+  return {
+      fmt::format("The restore removed {}", key_count(keys.size())),
+      "  " + list_of_keys(std::span(keys).first(std::min(keys.size(), kNamedKeys)), keys.size()),
+      "  " + undelete_removed_command(commands, target)};
 }
 
 std::string describe_cut(const Burst& burst, std::string_view flag, std::string_view remedy) {

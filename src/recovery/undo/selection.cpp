@@ -1,6 +1,7 @@
 #include "recovery/undo/selection.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -48,6 +49,20 @@ Result<Selection> select_existing(const KeyHistory& history, const KeyTarget& ta
                   "earlier --rev selects them.",
                   selection.revision, deleted));
   return selection;
+}
+
+Result<std::vector<std::string>> find_removed_keys(const KeyHistory& earlier,
+                                                   const KeyHistory& present,
+                                                   const KeyTarget& target) {
+  ETCDMON_TRY(const auto last, select_existing(earlier, target, 0));
+  std::set<std::string_view> removed;
+  for (const auto& each : last.keys)
+    if (!each.has_lease) removed.insert(each.key);
+  const auto done = present.visit(target.keys().range, [&removed](const snapshot::KeyEntry& entry) {
+    removed.erase(entry.key);
+  });
+  if (!done) return done.error();
+  return std::vector<std::string>(removed.begin(), removed.end());
 }
 
 ChosenDeletions default_deletions(const KeyHistory& history, const KeyTarget& target,

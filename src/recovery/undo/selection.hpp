@@ -25,6 +25,12 @@ struct Selection {
 Result<Selection> select_existing(const KeyHistory& history, const KeyTarget& target,
                                   std::int64_t revision);
 
+/// The keys that `earlier` had at its end, and of which `present` has no trace. Keys with a lease
+/// are left out, since `undelete` does not write them. Sorted.
+Result<std::vector<std::string>> find_removed_keys(const KeyHistory& earlier,
+                                                   const KeyHistory& present,
+                                                   const KeyTarget& target);
+
 struct ChosenDeletions {
   std::vector<const Deletion*> deletions{};  ///< oldest first
   /// Other keys that were deleted since this revision are compared or reported, but not written.
