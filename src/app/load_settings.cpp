@@ -157,11 +157,8 @@ void add_labels(const alert::UserRule& rule, alert::KnownAlerts& known) {
   }
 }
 
-// Conditions that no alert can meet: such an alert would reach no channel.
-std::vector<std::string> unmet_conditions(const Settings& settings) {
-  const auto options = settings.alerts.routes();
-  if (!options) return {};
-  const auto rules = user_rules(settings);
+alert::KnownAlerts known_alerts(const Settings& settings,
+                                std::span<const alert::UserRulePtr> rules) {
   alert::KnownAlerts known{
       .clusters = {}, .rules = {}, .severities = {"info", "warning", "critical"}};
   for (const auto& page : alert::runbooks()) known.rules.emplace_back(page.name);
@@ -177,6 +174,15 @@ std::vector<std::string> unmet_conditions(const Settings& settings) {
   }
   if (!rules.empty()) known.labels.insert(known.labels.end(), {"instance", "job", "member"});
   if (computed) known.severities.clear();
+  return known;
+}
+
+// Conditions that no alert can meet: such an alert would reach no channel.
+std::vector<std::string> unmet_conditions(const Settings& settings) {
+  const auto options = settings.alerts.routes();
+  if (!options) return {};
+  const auto rules = user_rules(settings);
+  const auto known = known_alerts(settings, rules);
   auto warnings = alert::unmet_matchers(*options, known);
   for (auto& warning : warnings) warning.insert(0, "alerts.routing: ");
   for (const auto& rule : rules)
@@ -199,7 +205,7 @@ std::vector<ConfigDigest> digests_of(const Loaded& loaded, const FileContents& c
   const auto salt = digests.front().sha256;
   for (const auto& path : loaded.files) {
     if (const auto file = contents.find(path); file != contents.end() && file != main)
-      digests.push_back({path, sha256_hex(salt + file->second)});
+      digests.push_back({path, sha256_hex(salt + file->second), true});
   }
   return digests;
 }
@@ -244,6 +250,12 @@ Loaded load_from(const LoadRequest& request) {
 }
 
 }  // namespace
+
+std::vector<std::string> unmet_routes(const Settings& settings) {
+  const auto options = settings.alerts.routes();
+  if (!options) return {};
+  return alert::unmet_matchers(*options, known_alerts(settings, user_rules(settings)));
+}
 
 std::vector<config::FlagSpec> settings_flags() {
   auto flags = config::flags_of(Settings::schema());

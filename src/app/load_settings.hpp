@@ -32,6 +32,7 @@ struct LoadRequest {
 struct ConfigDigest {
   std::string part;  ///< "alerts", or the path of a file; empty: the whole configuration file
   std::string sha256;
+  bool is_file = false;  ///< then `sha256` also changes with the configuration file
 };
 
 struct Loaded {
@@ -49,6 +50,9 @@ struct Loaded {
 /// Pure except for `read_file`. A reload repeats the request and compares the settings with
 /// config::diff().
 Loaded load_settings(const LoadRequest& request);
+
+/// A sentence for each matcher of a route or an inhibit rule that no alert can meet.
+std::vector<std::string> unmet_routes(const Settings& settings);
 
 /// All flags of load_settings(): those of the settings, --config, --version and --help.
 std::vector<config::FlagSpec> settings_flags();

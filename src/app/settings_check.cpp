@@ -165,6 +165,17 @@ std::vector<std::string> service_errors(const Settings& settings) {
   return errors.take();
 }
 
+Loaded load_and_check(const LoadRequest& request) {
+  auto loaded = load_settings(request);
+  if (!loaded.issues.empty()) return loaded;
+  const auto add = [&](std::vector<std::string> errors) {
+    for (auto& error : errors) loaded.issues.push_back({{}, {}, std::move(error)});
+  };
+  add(start_errors(loaded.settings, loaded.warnings));
+  add(service_errors(loaded.settings));
+  return loaded;
+}
+
 bool uses_example_key(const Settings& settings) {
   constexpr std::string_view kExample =
       "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";

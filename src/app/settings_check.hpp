@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "app/settings.hpp"
+#include "app/load_settings.hpp"
 #include "config/issue.hpp"
 
 namespace etcdmon::app {
@@ -21,6 +21,9 @@ std::vector<std::string> start_errors(const Settings& settings, std::vector<std:
 /// Errors that only one service notices, later: certificates of enabled channels, exporters and
 /// issuers, and programs of channels. The monitor starts with them.
 std::vector<std::string> service_errors(const Settings& settings);
+
+/// For settings that are to replace those of a working monitor: both kinds of errors are issues.
+Loaded load_and_check(const LoadRequest& request);
 
 /// Errors that keep the monitor from making or finding backups. It starts and reloads with them: a
 /// network disk may be mounted later.

@@ -7,8 +7,8 @@ namespace etcdmon::cli {
 const std::vector<CommandFamily>& command_families() {
   static const std::vector<CommandFamily> kFamilies{
       {"Get started",
-       {demo_command(), config_command(), run_command(), doctor_command(), login_command(),
-        logout_command()}},
+       {demo_command(), config_command(), run_command(), service_command(), doctor_command(),
+        login_command(), logout_command()}},
       {"Check status", {status_command(), top_command(), check_command()}},
       {"Respond to alerts",
        {incident_command(), alerts_command(), silence_command(), rules_command()}},
@@ -38,6 +38,12 @@ Result<const Command*> command_named(std::string_view name, std::string_view nex
     if (const auto* const found = find_command(family.commands, name)) return found;
     for (const auto& command : family.commands)
       if (!command.summary.empty()) listed.push_back(&command);
+  }
+  if (name == "reload" || name == "restart") {
+    return usage_error(
+        "unknown command \"{}\"; to apply a changed configuration, run `etcd-monitor service "
+        "apply`, or send SIGHUP to a monitor that is not a systemd service",
+        name);
   }
   const auto meant = suggest_command(listed, {"", std::string(name), std::string(next)});
   return usage_error("unknown command \"{}\"; {} etcd-monitor --help", name,

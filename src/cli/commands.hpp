@@ -13,6 +13,7 @@ Command demo_command();
 Command config_command();
 Command run_command();
 Command doctor_command();
+Command service_command();
 Command login_command();
 Command logout_command();
 

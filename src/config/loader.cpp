@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/service_copy.hpp"
 #include "config/list.hpp"
 #include "config/lookalikes.hpp"
 #include "config/secret_text.hpp"
@@ -50,7 +51,7 @@ Result<std::string> read_file(const std::string& path) {
   const auto fail = [&path](ErrorCode code, std::string_view why) {
     return Error{code, fmt::format("cannot read {}: {}", path, why), Cause::kLocal};
   };
-  const auto file = os::File::open(path);
+  const auto file = os::File::open(readable_path(path));
   auto text = file ? file->read_to_end(kLongest) : tl::unexpected(file.error());
   if (text) return std::move(*text);
   const auto error = text.error();

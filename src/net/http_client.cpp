@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/service_copy.hpp"
 #include "net/detail/curl_thread.hpp"
 #include "net/endpoint.hpp"
 
@@ -65,8 +66,8 @@ void prepare(const HttpRequest& request, detail::Transfer& transfer, CURL* handl
   detail::set_option(handle, CURLOPT_USERAGENT, "etcd-monitor");
   if (!request.tls.server_name.empty()) check_other_name(request, transfer, handle);
   detail::set_authorities(handle, request.tls.ca_file);
-  set_text(handle, CURLOPT_SSLCERT, request.tls.cert_file);
-  set_text(handle, CURLOPT_SSLKEY, request.tls.key_file);
+  set_text(handle, CURLOPT_SSLCERT, readable_path(request.tls.cert_file));
+  set_text(handle, CURLOPT_SSLKEY, readable_path(request.tls.key_file));
   if (request.tls.insecure_skip_verify) {
     detail::set_option(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     detail::set_option(handle, CURLOPT_SSL_VERIFYHOST, 0L);

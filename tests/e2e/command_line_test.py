@@ -103,6 +103,7 @@ TABLE: Dict[str, Row] = {
     "rules show": Row("QuorumLost"),
     "rules test": Row("rules.yml", runs=False),
     "run": Row(no_json="has --log-format"),
+    "service apply": Row(no_json="prints the unit files that it writes"),
     "silence add": Row("--for=1h --comment=work", cluster=True),
     "silence expire": Row("{silence}"),
     "silence list": Row(cluster=True),

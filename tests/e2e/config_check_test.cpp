@@ -122,7 +122,7 @@ TEST(ConfigCheckCommand, ExplainsMissingPermissions) {
   const std::string systemd = "SYSTEMD_EXEC_PID=$$ exec ";
   for (const auto& [start, config, expected] :
        {std::tuple{plain, secret, reason("") + "Allow this user to read it"},
-        {systemd, secret, reason("") + "Pass the file with LoadCredential="},
+        {systemd, secret, reason("") + "Run `etcd-monitor service apply`"},
         {plain, password, reason("")},
         {plain, authority, reason(" of " + dir.file("private"))}}) {
     // Without its capabilities, root reads only its own files.

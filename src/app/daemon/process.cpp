@@ -110,17 +110,6 @@ Task<> stop(Process& process) {
   process.loop.stop();
 }
 
-Loaded load_and_check(const LoadRequest& request) {
-  auto loaded = load_settings(request);
-  if (!loaded.issues.empty()) return loaded;
-  const auto add = [&](std::vector<std::string> errors) {
-    for (auto& error : errors) loaded.issues.push_back({{}, {}, std::move(error)});
-  };
-  add(start_errors(loaded.settings, loaded.warnings));
-  add(service_errors(loaded.settings));
-  return loaded;
-}
-
 // On its own thread, so that monitoring continues meanwhile.
 Task<Result<Loaded>> load_again(LoadRequest request) {
   async::BlockingPool files({.name = "settings", .threads = 1});

@@ -28,6 +28,7 @@ const std::vector<Synonyms>& command_synonyms() {
       {{"start", "serve", "server", "monitor", "daemon"},
        {"run", "maintenance start", "demo start"}},
       {{"setup"}, {"config init"}},
+      {{"install"}, {"service apply"}},
       {{"validate", "lint"}, {"config check"}},
       {{"diagnose"}, {"status", "explain"}},
       {{"info"}, {"status"}},

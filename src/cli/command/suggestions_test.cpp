@@ -8,6 +8,11 @@ namespace etcdmon::cli {
 
 namespace {
 
+TEST(Suggestions, SayHowToApplyAConfiguration) {
+  EXPECT_THAT(command_named("reload", "").error().message,
+              testing::ContainsRegex("service apply.*SIGHUP"));
+}
+
 TEST(Suggestions, NameTheCommandsForAWord) {
   const struct {
     const char* word;
@@ -30,6 +35,7 @@ TEST(Suggestions, NameTheCommandsForAWord) {
       // One word of each row of the synonyms, so that a renamed command is noticed.
       {"start", "", R"("run", "maintenance start" or "demo start")"},
       {"setup", "", R"("config init")"},
+      {"install", "", R"("service apply")"},
       {"validate", "", R"("config check")"},
       {"diagnose", "", R"("status" or "explain")"},
       {"info", "", R"("status")"},

@@ -1,6 +1,7 @@
 #include "net/detail/curl.hpp"
 
 #include "base/assert.hpp"
+#include "base/service_copy.hpp"
 #include "net/detail/system_trust.hpp"
 #include "os/machine.hpp"
 #include "os/platform.hpp"
@@ -43,7 +44,7 @@ const Curl& curl() {
 
 void set_authorities(CURL* handle, const std::string& ca_file) {
   if (!ca_file.empty()) {
-    curl().easy_setopt(handle, CURLOPT_CAINFO, ca_file.c_str());
+    curl().easy_setopt(handle, CURLOPT_CAINFO, readable_path(ca_file).c_str());
   } else if (os::kPlatform == os::Platform::kWindows) {
     // Without a file, this build of curl reads the one in SSL_CERT_FILE.
     const curl_ssl_ctx_callback prepare = [](CURL* /*handle*/, void* context, void* /*argument*/) {

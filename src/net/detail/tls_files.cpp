@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/service_copy.hpp"
 #include "net/detail/certificate.hpp"
 #include "net/tls_server.hpp"
 #include "os/file.hpp"
@@ -55,7 +56,7 @@ class FileText {
 
 Result<FileText> read_file(std::string_view what, const std::string& path) {
   // Non-blocking, in case the path is a pipe without a writer.
-  const auto file = os::File::open_without_waiting(path);
+  const auto file = os::File::open_without_waiting(readable_path(path));
   const auto status = file ? file->status() : tl::unexpected(file.error());
   if (!status) return file_error(what, path, os::read_failure(path, status.error()));
   if (!status->is_regular) return file_error(what, path, "it is not a file");
@@ -90,7 +91,7 @@ void add_system_authorities(X509_STORE* store) {
 }
 
 FileStamp stamp_of(const std::string& path) {
-  return os::file_status(path).value_or(FileStamp{});
+  return os::file_status(readable_path(path)).value_or(FileStamp{});
 }
 
 }  // namespace

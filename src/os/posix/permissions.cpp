@@ -52,8 +52,9 @@ std::string read_failure(const std::string& path, std::error_code error) {
   return fmt::format("{}. The owner{} is {} (mode {:04o}), and this program runs as {}. {}", text,
                      part == path ? "" : " of " + part, name_of_user(status.st_uid),
                      status.st_mode & 07777U, name_of_user(::geteuid()),
-                     is_systemd_service() ? "Pass the file with LoadCredential= in the systemd unit"
-                                          : "Allow this user to read it, for example with chown");
+                     is_systemd_service()
+                         ? "Run `etcd-monitor service apply` to pass it to the service"
+                         : "Allow this user to read it, for example with chown");
 }
 
 std::string user_name() {

@@ -40,7 +40,7 @@ Expectation service_in(std::optional<SystemdUnit> unit) {
   return {.url = "http://127.0.0.1:8080",
           .version = "0.8.0",
           .file = std::string(app::kServiceConfigFile),
-          .digests = {{"", "whole"}, {"alerts", "a"}, {"/etc/password", "p"}},
+          .digests = {{"", "whole"}, {"alerts", "a"}, {"password", "p", true}},
           .unit = std::move(unit)};
 }
 
@@ -59,8 +59,8 @@ TEST(Doctor, NamesWhyTheServiceDoesNotAnswer) {
       {failing, refused, {kFailed, "The service has failed: slak: unknown key."}},
       {SystemdUnit{.state = kFailing, .last_error = "cannot read /root/key: Permission denied"},
        refused,
-       {kFailed, "LoadCredential=NAME:FILE"}},
-      {SystemdUnit{}, refused, {kFailed, "systemctl enable --now"}},
+       {kFailed, "service apply"}},
+      {SystemdUnit{}, refused, {kFailed, "service apply"}},
       {SystemdUnit{.state = kRunning, .running_for = 1s}, refused, {kFailed, "is running", true}},
       {SystemdUnit{.state = kRunning, .running_for = 1h}, refused, {kFailed, "changed `api`"}},
       {{}, refused, {kFailed, "No monitor answers", true}},
@@ -84,8 +84,8 @@ TEST(Doctor, ComparesTheConfiguration) {
   } table[] = {
       {running, "{}", {kOk, "runs /etc/etcd-monitor/config.yaml"}},
       {SystemdUnit{}, "{}", {kOk, "runs /etc/etcd-monitor/config.yaml"}},
-      {running, R"({"different": ["whole", "a"]})", {kFailed, "differs in `alerts`"}},
-      {running, R"({"different": ["p"]})", {kFailed, "differs in `/etc/password`"}},
+      {running, R"({"different": ["whole", "a", "p"]})", {kFailed, "differs in `alerts`."}},
+      {running, R"({"different": ["p"]})", {kFailed, "differs in `password`"}},
       {running, R"({"different": ["whole"]})", {kFailed, "older configuration"}},
       {{}, R"({"different": ["whole"], "file": "/a.yaml"})", {kFailed, "process 7, with /a.yaml"}},
       // Started by hand with the service's file.

@@ -36,7 +36,7 @@ bool has_unit_in(const Expectation& expected, UnitState state) {
 }
 
 std::string restart_step(const Expectation& expected) {
-  return expected.unit ? "run `systemctl restart etcd-monitor`" : "restart the monitor";
+  return expected.unit ? "run `etcd-monitor service apply`" : "restart the monitor";
 }
 
 std::string free_the_port(const Expectation& expected) {
@@ -46,27 +46,21 @@ std::string free_the_port(const Expectation& expected) {
 }
 
 Finding judge_failed_service(std::string_view error) {
-  constexpr std::string_view kUnreadableFile =
-      "The service cannot read the private files of other users. In `systemctl edit "
-      "etcd-monitor`, add LoadCredential=NAME:FILE under [Service], and let the service use "
-      "/run/credentials/etcd-monitor.service/NAME instead (see docs/guide/deploy-host.md). Then";
-  const bool is_denied = error.find("ermission denied") != std::string_view::npos;
   return failed(fmt::format("The service has failed{}{}.", error.empty() ? "" : ": ", error),
-                fmt::format("{} run `systemctl restart etcd-monitor`. `journalctl -u "
-                            "etcd-monitor` has its log.",
-                            is_denied ? kUnreadableFile : "Correct that, and"));
+                "Run `etcd-monitor service apply`, which checks the configuration and passes its "
+                "files to the service. `journalctl -u etcd-monitor` has the log.");
 }
 
 Finding judge_closed_port(const Expectation& expected, const Error& error) {
   if (expected.unit && expected.unit->state == UnitState::kFailing)
     return judge_failed_service(expected.unit->last_error);
   if (has_unit_in(expected, UnitState::kStopped))
-    return failed("The service is not running.", "Run `systemctl enable --now etcd-monitor`.");
+    return failed("The service is not running.", "Run `etcd-monitor service apply`.");
   if (expected.unit) {
     auto finding =
         failed(fmt::format("The service is running, but does not answer at {}: {}.", expected.url,
                            error.message),
-               "If you have changed `api`, run `systemctl restart etcd-monitor`. Otherwise, see "
+               "If you have changed `api`, run `etcd-monitor service apply`. Otherwise, see "
                "`journalctl -u etcd-monitor`.");
     finding.is_pending = expected.unit->running_for < kServiceStartsWithin;
     return finding;
@@ -136,10 +130,9 @@ std::string describe_difference(const Expectation& expected, const openapi::Setu
   bool has_changed = false;
   for (const auto& digest : expected.digests) {
     if (std::ranges::count(setup.different, digest.sha256) == 0) continue;
-    const bool is_file = digest.part.find_first_of("/.") != std::string::npos;
     if (digest.part.empty())
       has_changed = true;
-    else if (!has_changed || !is_file)
+    else if (!has_changed || !digest.is_file)
       parts.push_back(fmt::format("`{}`", digest.part));
   }
   if (!parts.empty()) return model::join_names(parts);

@@ -13,12 +13,14 @@
 
 #include "async/run_on.hpp"
 #include "async/subprocess.hpp"
+#include "cli/command/exit.hpp"
 
 namespace etcdmon::cli::doctor {
 
 namespace {
 
-constexpr std::chrono::seconds kSystemdTimeout{10};
+// A restart includes the 10 s in which the unit must stop.
+constexpr std::chrono::seconds kSystemdTimeout{60};
 constexpr std::size_t kMostErrorLines = 3;
 
 // These lines accompany every failure, and do not say why.
@@ -44,12 +46,14 @@ std::int64_t number_or_zero(std::string_view text) {
   return number;
 }
 
-// Empty: the program is missing, or has failed.
-std::string output_of_program(std::vector<std::string> argv) {
+Result<std::string> output_of_program(const std::vector<std::string>& argv) {
   Loop loop(1);
   const auto deadline = std::chrono::steady_clock::now() + kSystemdTimeout;
-  const auto result = run_on(loop, async::capture({.argv = std::move(argv)}, {}, deadline));
-  return result ? result->out : std::string();
+  const auto result = run_on(loop, async::capture({.argv = argv}, {}, deadline));
+  if (result && result->status.ok()) return result->out;
+  return command_error(
+      "`{}` failed: {}", fmt::join(argv, " "),
+      result ? fmt::to_string(fmt::join(split_lines(result->err), " ")) : result.error().message);
 }
 
 }  // namespace
@@ -97,15 +101,21 @@ std::string last_error_in(std::string_view journal) {
   return fmt::to_string(fmt::join(errors, "; "));
 }
 
+Result<std::string> systemctl(std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), "systemctl");
+  return output_of_program(arguments);
+}
+
 std::optional<SystemdUnit> ask_systemd() {
   const auto properties =
-      output_of_program({"systemctl", "show", "etcd-monitor.service",
-                         "--property=LoadState,ActiveState,SubState,UnitFileState,MainPID,"
-                         "ExecMainStartTimestampMonotonic"});
-  auto unit = parse_unit(properties, std::chrono::steady_clock::now());
+      systemctl({"show", "etcd-monitor.service",
+                 "--property=LoadState,ActiveState,SubState,UnitFileState,MainPID,"
+                 "ExecMainStartTimestampMonotonic"});
+  auto unit = parse_unit(properties.value_or(""), std::chrono::steady_clock::now());
   if (unit && unit->state == SystemdUnit::State::kFailing) {
-    unit->last_error = last_error_in(output_of_program(
-        {"journalctl", "--unit=etcd-monitor.service", "--lines=40", "--output=cat", "--quiet"}));
+    const auto journal = output_of_program(
+        {"journalctl", "--unit=etcd-monitor.service", "--lines=40", "--output=cat", "--quiet"});
+    unit->last_error = last_error_in(journal.value_or(""));
   }
   return unit;
 }

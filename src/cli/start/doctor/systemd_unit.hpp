@@ -5,8 +5,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/clock.hpp"
+#include "base/result.hpp"
 
 namespace etcdmon::cli::doctor {
 
@@ -29,6 +31,9 @@ std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime no
 
 /// The errors of the last start that had any, from the output of `journalctl --output=cat`.
 std::string last_error_in(std::string_view journal);
+
+/// Returns its output. Blocks. Errors: it is missing, or has failed.
+Result<std::string> systemctl(std::vector<std::string> arguments);
 
 /// nullopt: there is no such unit, or no systemd that answers. Blocks.
 std::optional<SystemdUnit> ask_systemd();

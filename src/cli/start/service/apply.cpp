@@ -1,0 +1,192 @@
+// `service apply`: sets up the systemd service, and restarts it with the present files.
+#include <charconv>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "app/settings_check.hpp"
+#include "base/service_copy.hpp"
+#include "cli/commands.hpp"
+#include "cli/start/doctor/systemd_unit.hpp"
+#include "cli/start/service/units.hpp"
+#include "os/permissions.hpp"
+#include "os/temporary_file.hpp"
+
+namespace etcdmon::cli {
+
+namespace service {
+
+namespace {
+
+namespace fs = std::filesystem;
+using doctor::systemctl;
+
+constexpr int kOldestSystemd = 247;
+// systemd's limit for all credentials of a unit.
+constexpr std::uintmax_t kMostBytes = 1U << 20U;
+constexpr const char* kUnit = "etcd-monitor.service";
+constexpr const char* kRecipeDropIn = "/etc/systemd/system/etcd-monitor.service.d/credentials.conf";
+
+struct ApplyOptions : Options {
+  Switch force{
+      *this, "force",
+      "Restart the service even if the check fails, for example because the "
+      "configuration needs a variable or credential that you have just added to the unit."};
+  Switch if_renewed{*this, "if-renewed",
+                    "Do nothing unless a certificate has been renewed. The timer uses this."};
+};
+
+std::string text_or_empty(const std::string& path) {
+  return config::read_file(path).value_or("");
+}
+
+std::vector<HandedFile> handed_files() {
+  std::vector<HandedFile> files;
+  std::error_code unknown;
+  for (const auto& copy : fs::directory_iterator(kCredentials, unknown)) {
+    const auto path = path_of_credential(copy.path().filename().string());
+    if (path.empty()) continue;
+    // Read before the time, so that a write in between counts as recent.
+    HandedFile file{path, text_or_empty(copy.path().string()), text_or_empty(path)};
+    const auto written = fs::last_write_time(path, unknown);
+    file.age = unknown ? Duration::max() : Duration(fs::file_time_type::clock::now() - written);
+    files.push_back(std::move(file));
+  }
+  return files;
+}
+
+Result<doctor::SystemdUnit> find_unit() {
+  ETCDMON_TRY(const auto text, systemctl({"--version"}));
+  int version = 0;  // "systemd 252 (252.38-1)"
+  std::from_chars(text.data() + (text.find(' ') + 1), text.data() + text.size(), version);
+  if (version < kOldestSystemd)
+    return command_error("this host has systemd {}, but needs {} or later", version,
+                         kOldestSystemd);
+  if (auto unit = doctor::ask_systemd()) return *std::move(unit);
+  return command_error("systemd is not running, or does not have {}: install the package", kUnit);
+}
+
+app::Loaded check_as_service(const doctor::SystemdUnit& unit) {
+  // The service resolves relative paths there. It does not exist before the first start.
+  std::error_code missing;
+  fs::current_path("/var/lib/etcd-monitor", missing);
+  if (missing) fs::current_path("/", missing);
+  const auto process = fmt::format("/proc/{}/", unit.pid);
+  return app::load_and_check(
+      request_of_service(text_or_empty(process + "cmdline"), text_or_empty(process + "environ")));
+}
+
+// systemd does not start a unit with a missing credential, but a disabled channel may name one.
+Result<Words> existing_files(const Words& named) {
+  Words files;
+  std::uintmax_t total = 0;
+  for (const auto& path : named) {
+    const auto status = os::file_status(path);
+    if (!status || !status->is_regular) continue;
+    files.push_back(path);
+    total += status->size;
+  }
+  if (total <= kMostBytes) return files;
+  return usage_error("the configuration and its files have {}, but systemd takes at most {}",
+                     human_bytes(total), human_bytes(kMostBytes));
+}
+
+Result<void> write_unit_file(const UnitFile& file) {
+  if (text_or_empty(file.path) == file.text) return {};
+  std::error_code error;
+  fs::create_directories(fs::path(file.path).parent_path(), error);
+  if (!error) error = os::write_atomically(file.path, file.text);
+  // systemd warns about a private unit file.
+  if (!error) fs::permissions(file.path, fs::perms(0644), error);
+  if (error) return command_error("cannot write {}: {}", file.path, error.message());
+  fmt::print("Wrote {}:\n{}\n", file.path, file.text);
+  return {};
+}
+
+// Its variables would override later changes of the configuration.
+Result<void> remove_old_recipe() {
+  const auto drop_in = text_or_empty(kRecipeDropIn);
+  if (drop_in.empty()) return {};
+  ETCDMON_TRY(auto others, systemctl({"cat", kUnit}));
+  if (const auto at = others.find(drop_in); at != std::string::npos)
+    others.erase(at, drop_in.size());
+  others += text_or_empty(std::string(app::kServiceConfigFile));
+  std::error_code ignored;
+  const bool is_removed = is_unused_recipe(drop_in, others) && fs::remove(kRecipeDropIn, ignored);
+  fmt::print(fmt::runtime(is_removed ? "Removed {}, which is no longer needed.\n"
+                                     : "Kept {}, since your own settings depend on it.\n"),
+             kRecipeDropIn);
+  return {};
+}
+
+Result<void> install_and_restart(const app::Loaded& loaded, bool enables) {
+  ETCDMON_TRY(const auto files, existing_files(files_to_hand_over(loaded)));
+  ETCDMON_TRY(const auto units, unit_files(files));
+  for (const auto& file : units)
+    if (auto written = write_unit_file(file); !written) return written;
+  if (const auto done = systemctl({"daemon-reload"}); !done) return done.error();
+  if (enables) {
+    if (auto removed = remove_old_recipe(); !removed) return removed;
+    // This also makes systemd read the unit files again.
+    if (const auto done = systemctl({"enable", kUnit}); !done) return done.error();
+  }
+  // Earlier failures count against systemd's limit of starts. This fails if there were none.
+  static_cast<void>(systemctl({"reset-failed", kUnit}));
+  if (const auto done = systemctl({enables ? "restart" : "try-restart", kUnit}); !done)
+    return done.error();
+  return {};
+}
+
+Result<Exit> apply(const ApplyOptions& options) {
+  if (os::user_name() != "root") return command_error("run this command as root");
+  if (options.if_renewed) {
+    const auto renewal = judge_renewal(handed_files());
+    if (renewal == Renewal::kNone) return Exit::kOk;
+    if (renewal == Renewal::kBlocked) {
+      return command_error(
+          "a certificate was renewed, but {} has changes that are not applied yet: run "
+          "`etcd-monitor service apply`",
+          app::kServiceConfigFile);
+    }
+  }
+  ETCDMON_TRY(const auto unit, find_unit());
+  const auto loaded = check_as_service(unit);
+  for (const auto& warning : loaded.warnings) print_warning("{}", warning);
+  print_issues(loaded.issues);
+  if (loaded.config_file.empty())
+    return usage_error("write it with `etcd-monitor config init --config={}`",
+                       app::kServiceConfigFile);
+  if (!loaded.issues.empty() && !options.force)
+    return usage_error("nothing was changed{}",
+                       unit.pid == 0 ? "" : ", and the service keeps running");
+  if (const auto done = install_and_restart(loaded, !options.if_renewed); !done)
+    return done.error();
+  fmt::print("{} the service{}\n", unit.pid == 0 ? "Started" : "Restarted",
+             options.if_renewed ? " with the renewed certificate."
+                                : ". Check that everything works:\n    etcd-monitor doctor");
+  return Exit::kOk;
+}
+
+}  // namespace
+
+}  // namespace service
+
+Command service_command() {
+  return {
+      .name = "service",
+      .summary = "set up the systemd service, or apply a changed configuration to it",
+      .examples = "  etcd-monitor service apply\n",
+      .subcommands = {
+          {.name = "apply",
+           .summary = "check the service's configuration, and start or restart the service with it",
+           .action = service::apply,
+           .about =
+               "Checks /etc/etcd-monitor/config.yaml, has systemd pass every file that it names to "
+               "the sandboxed service, and enables and restarts the service. Also installs a timer "
+               "that does the same after a certificate is renewed. Prints each file that it "
+               "writes.\n\nRun it as root, and again after each change. It needs systemd 247 or "
+               "later.\n\nExit code 0: applied; 1: systemd or the permission is missing, or "
+               "systemctl failed; 2: the configuration is invalid, and nothing was changed."}}};
+}
+
+}  // namespace etcdmon::cli

@@ -1,0 +1,51 @@
+// cli/start/service/units.hpp: what `service apply` tells systemd, and when a renewal is due. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/load_settings.hpp"
+
+namespace etcdmon::cli::service {
+
+inline constexpr std::string_view kCredentials = "/run/credentials/etcd-monitor.service/";
+
+/// The configuration file, secrets, rule files and certificates, sorted. Relative paths and the
+/// user's own credentials are left out, since the service can read them.
+std::vector<std::string> files_to_hand_over(const app::Loaded& loaded);
+
+struct UnitFile {
+  std::string path;
+  std::string text;
+};
+
+/// The drop-in with `files`, and the timer for renewals. Errors: systemd cannot take one of the
+/// paths.
+Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files);
+
+/// How the running service loads its settings, from /proc/PID/cmdline and /proc/PID/environ: the
+/// user's drop-ins may add flags and variables. Both are empty if it is not running.
+app::LoadRequest request_of_service(std::string_view command_line, std::string_view environment);
+
+/// Whether `drop_in` has only the lines of the recipe of release 0.8.0, and `others`, the remaining
+/// unit files and the configuration, do not use its copies.
+bool is_unused_recipe(std::string_view drop_in, std::string_view others);
+
+/// A file that the running service has a copy of.
+struct HandedFile {
+  std::string path{};
+  std::string copy{};
+  std::string original{};  ///< empty: it cannot be read
+  Duration age{0};         ///< since the original was written
+};
+
+enum class Renewal : std::uint8_t {
+  kNone,  ///< or another program may still be writing the files
+  kDue,
+  kBlocked,  ///< a restart would also apply an edit of the configuration that may be unfinished
+};
+Renewal judge_renewal(const std::vector<HandedFile>& files);
+
+}  // namespace etcdmon::cli::service
