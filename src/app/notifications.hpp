@@ -61,6 +61,9 @@ class Notifications final : public api::AlertService, public api::DeadLetterServ
   StateDatabase& state() { return parts_.state; }
   notify::AlertNotifier& notifier() { return notifier_; }
   notify::MonitorAlerts& monitor_alerts() { return monitor_alerts_; }
+  /// Both are null if they are not configured.
+  notify::Heartbeat* heartbeat() { return heartbeat_.get(); }
+  notify::SharedQueue* shared_queue() { return shared_queue_.get(); }
   /// Shown by services that list changes beside incidents. `with` is saved before.
   void send(const notify::ClusterChange& change, store::Change with = {});
 

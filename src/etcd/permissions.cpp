@@ -81,8 +81,9 @@ class PermissionReport {
     }
   }
   std::string login_remedy() const {
-    return fmt::format("the login failed: etcdctl user get {0}; etcdctl user passwd {0}",
-                       login_.user);
+    return fmt::format(
+        "the login failed: etcdctl --user=root user get {0}; etcdctl --user=root user passwd {0}",
+        login_.user);
   }
 
   LoginToCheck login_;
@@ -91,10 +92,11 @@ class PermissionReport {
 
 std::string remedy_for_hash(std::string_view user) {
   return fmt::format(
-      "this requires the root role on every version: {}etcdctl user grant-role {} root, preferably "
+      "this requires the root role on every version: {}etcdctl --user=root user grant-role {} "
+      "root, preferably "
       "for a separate login (`privileged` in the configuration file); to turn the hash check off: "
       "monitoring.hash_check_interval: 0",
-      user.empty() ? "etcdctl user add etcd-monitor-root && " : "",
+      user.empty() ? "etcdctl --user=root user add etcd-monitor-root && " : "",
       user.empty() ? "etcd-monitor-root" : user);
 }
 
@@ -104,11 +106,13 @@ std::string remedy_for(std::string_view rpc, std::string_view user) {
   if (rpc == kHashKv) return remedy_for_hash(user);
   const std::string_view name = user.empty() ? "etcd-monitor" : user;
   std::string out;
-  if (user.empty()) out = fmt::format("etcdctl user add {0}, then start with --user={0}; ", name);
+  if (user.empty())
+    out = fmt::format("etcdctl --user=root user add {0}, then start with --user={0}; ", name);
   if (rpc.starts_with("KV.Range")) {
     return out += fmt::format(
-               "etcdctl role add etcd-monitor && etcdctl role grant-permission etcd-monitor read "
-               "{} && etcdctl user grant-role {} etcd-monitor",
+               "etcdctl --user=root role add etcd-monitor && etcdctl --user=root role "
+               "grant-permission etcd-monitor read "
+               "{} && etcdctl --user=root user grant-role {} etcd-monitor",
                kProbeKey, name);
   }
   const auto* requirement = std::ranges::find(kRootRequirements, rpc, &RootRequirement::rpc);
@@ -116,7 +120,7 @@ std::string remedy_for(std::string_view rpc, std::string_view user) {
   return out += fmt::format(
              "etcd {} require the root role for this; starting with {}, any user can call it: "
              "upgrade "
-             "etcd, or etcdctl user grant-role {} root",
+             "etcd, or etcdctl --user=root user grant-role {} root",
              requirement->required_by, requirement->dropped_in, name);
 }
 

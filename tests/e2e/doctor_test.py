@@ -4,8 +4,10 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -80,6 +82,38 @@ class Doctor(MonitorCase):
         self.expect(1, "answers only with TLS", flags=[f"--config={other}"])
         other.write_text(json.dumps(settings | {"api": {"port": self.webhook.port}}))
         self.expect(1, "Another program holds", flags=[f"--config={other}"])
+
+    def test_servers_that_do_not_work(self):
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        refusing = self.enterContext(socket.socket())
+        refusing.bind(("127.0.0.1", 0))
+        closed = f"127.0.0.1:{refusing.getsockname()[1]}"
+        self.answer = 404
+        self.configure(alerts={"heartbeat": {"enabled": True, "url": self.webhook.url}},
+                       storage={"type": "postgres", "directory": str(self.folder / "state"), "postgres": {"url": f"postgresql://monitor@{closed}/monitor"}},
+                       queue={"type": "redis", "redis": {"url": f"redis://{closed}"}},
+                       backup={"s3": {"bucket": "backups", "endpoint": f"http://127.0.0.1:{silent.getsockname()[1]}", "access_key": "a", "secret_key": "b"}})
+        self.start_answering_monitor()
+        self.wait("the members", lambda: self.command("status").returncode == 0)
+        began = time.monotonic()
+        self.expect(1, "FAILED +heartbeat .*HTTP 404", "FAILED +postgres .*refused", "FAILED +redis .*refused", "FAILED +bucket .*no answer within 10 s",
+                    "unknown +backups")
+        self.assertLess(time.monotonic() - began, 15)
+
+    def test_routes_silences_and_alerts_through_prometheus(self):
+        def route(cluster: str) -> None:
+            self.configure(alerts={"heartbeat": {"enabled": True, "url": self.webhook.url},
+                                   "routing": {"routes": [{"name": "quiet", "match": [f"cluster={cluster}"], "channels": ["none"]}]}})
+
+        route("prod")
+        self.start_answering_monitor()
+        self.expect(1, "FAILED +channels .*\n.*--alerts-via-prometheus")
+        self.assertEqual(self.command("silence", "add", "--cluster=prod", "--for=365d", "--comment=later").returncode, 0)
+        self.expect(0, "ok +channels", "ok +routes", "ok +heartbeat", "warning +silences +prod: All alerts are silenced", flags=["--alerts-via-prometheus"])
+        route("prdo")
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the reload", lambda: "reloaded" in self.monitor_log())
+        self.expect(1, "FAILED +routes .*did you mean prod", flags=["--alerts-via-prometheus"])
 
     def test_the_example_key_of_older_guides(self):
         encryption = {"enabled": True, "recipients": ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]}

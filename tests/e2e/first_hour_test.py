@@ -174,7 +174,7 @@ class Secured(Terminal):
 
     def test_the_commands_that_config_init_prints_turn_on_the_features(self) -> None:
         printed = self.type(f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --user=etcd-monitor --password-file=password "
-                            '--backup-directory=backups  # "EVERY BACKUP FAILS"')
+                            '--backup-directory=backups  # "EVERY BACKUP FAILS" "--privileged-user=NAME"')
         for arguments in re.findall(r"^ +etcdctl --user=root (.*)", printed, re.MULTILINE):
             self.type(f"{self.root} {arguments}" + " --interactive=false <password" * arguments.startswith("user add"))
         line = re.findall(r"^ +privileged: .*\n", printed, re.MULTILINE)[0].replace("FILE", "password")
@@ -182,6 +182,18 @@ class Secured(Terminal):
         configuration.write_text(configuration.read_text().replace("    user:", line + "    user:"))
         self.assertNotIn("stay off", self.type("etcd-monitor check permissions"))
         self.type(f'etcd-monitor backup now  # "saved {self.folder}/backups/"')
+
+    def test_one_config_init_is_enough_for_backups(self) -> None:
+        (self.folder / "root-password").write_text("planted-root\n")
+        init = f"etcd-monitor config init --endpoints=https://{self.address} {self.tls} --backup-directory=backups"
+        watcher = "--user=etcd-monitor --password-file=password"
+        self.type(f'{init} {watcher} --privileged-user=root  # exit code 2: "requires --privileged-password-file"')
+        self.type(f'{init} {watcher} --privileged-user=root --privileged-password-file=password  # exit code 1: "The password of root is wrong"')
+        self.type(f'{init} {watcher} -o json  # "every backup will fail"')
+        for login in (f"{watcher} --privileged-user=root --privileged-password-file=root-password", "--user=root --password-file=root-password"):
+            self.assertNotIn("will fail", self.type(f"{init} {login} --force"))
+            self.assertNotIn("planted-root", (self.folder / "config.yaml").read_text())
+            self.type(f'etcd-monitor backup now  # "saved {self.folder}/backups/"')
 
     def test_errors_name_the_flag(self) -> None:
         other = self.folder / "other"

@@ -480,7 +480,7 @@ std::map<std::string, Permission> ask_permissions(const EtcdCluster& cluster,
   return out;
 }
 
-// Runs what a remedy advises: "etcdctl role add x && etcdctl user grant-role y x".
+// Runs what a remedy advises: "etcdctl --user=root role add x && ...". The cluster adds the login.
 void follow(EtcdCluster& cluster, const std::string& remedy) {
   std::istringstream words(remedy);
   std::vector<std::string> command;
@@ -490,7 +490,7 @@ void follow(EtcdCluster& cluster, const std::string& remedy) {
   for (std::string word; words >> word;) {
     if (word == "&&") {
       run();
-    } else if (word != "etcdctl" || !command.empty()) {
+    } else if ((word != "etcdctl" && word != "--user=root") || !command.empty()) {
       command.push_back(word);
     }
   }
@@ -571,11 +571,11 @@ TEST_P(EtcdClient, AWrongPasswordIsNotARoleThatIsMissing) {
   const auto& read = asked.at("KV.Range (linearizable)");
   EXPECT_EQ(read.verdict, Verdict::kDenied);
   EXPECT_THAT(read.message, HasSubstr("logging in as reader"));
-  EXPECT_THAT(read.remedy, HasSubstr("etcdctl user passwd reader"));
+  EXPECT_THAT(read.remedy, HasSubstr("--user=root user passwd reader"));
   const auto& status = asked.at("Maintenance.Status");
   EXPECT_EQ(status.verdict, verdict_for("", callers_of("Maintenance.Status", GetParam())));
   if (status.verdict == Verdict::kDenied) {
-    EXPECT_THAT(status.remedy, HasSubstr("etcdctl user passwd reader"));
+    EXPECT_THAT(status.remedy, HasSubstr("--user=root user passwd reader"));
   }
 }
 

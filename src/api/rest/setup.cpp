@@ -20,19 +20,27 @@ std::string_view backup_mode(const SetupFacts& facts) {
   return facts.schedules_backups ? "scheduled" : "on_request";
 }
 
-net::Response compare_setup(const net::Request& request, const SetupFacts& facts) {
+Task<net::Response> compare_setup(const net::Request& request, SetupService& service) {
   auto body = JsonBody::read(request);
-  if (!body) return refusal(request, body.error());
+  if (!body) co_return refusal(request, body.error());
   auto digests = body->texts("digests");
   if (digests.size() > kMaxDigests)
     body->fail(fmt::format("digests: must not have more than {} entries", kMaxDigests));
-  if (const auto error = body->error()) return refusal(request, *error);
+  const bool tests_servers = body->boolean("test_servers").value_or(false);
+  if (const auto error = body->error()) co_return refusal(request, *error);
+  std::vector<ServerTest> servers;
+  if (tests_servers) servers = co_await service.test_servers();
+  const auto facts = service.facts();
   std::erase_if(digests, [&facts](const std::string& one) { return facts.digests.contains(one); });
   JsonWriter out;
   out.begin_object().member_or_null("file", facts.file).member("different", digests);
   out.member("pid", facts.pid).member("uses_proxy", facts.uses_proxy);
   out.member("backups", backup_mode(facts)).member("verifies_backups", facts.verifies_backups);
-  return json_response(200, out.end_object().take());
+  out.member("has_routes", facts.has_routes).member("unmet_routes", facts.unmet_routes);
+  out.key("servers").begin_array();
+  for (const auto& [server, error] : servers)
+    out.begin_object().member("server", server).member_or_null("error", error).end_object();
+  co_return json_response(200, out.end_array().end_object().take());
 }
 
 Task<net::Response> test_permissions(const net::Request& request, const Caller& caller,
@@ -57,7 +65,7 @@ void add_setup(HttpRouter& router, SetupService& service, const ViewSource& view
   router.add({"POST", "/api/v1/setup", Access::monitor(auth::Action::kOperate),
               "compare a configuration with the one in effect", HttpRouter::Changes::kNothingSaved},
              [&service](const net::Request& request, const PathParameters&) {
-               return answered(compare_setup(request, service.facts()));
+               return compare_setup(request, service);
              });
   router.add(
       {"POST", "/api/v1/cluster/permissions", Access::cluster(auth::Action::kOperate),

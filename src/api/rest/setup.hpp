@@ -22,6 +22,14 @@ struct SetupFacts {
   bool has_backup_location = false;
   bool schedules_backups = false;
   bool verifies_backups = false;
+  bool has_routes = false;
+  std::vector<std::string> unmet_routes{};
+};
+
+/// The result of one request to a server that the monitor is configured to use.
+struct ServerTest {
+  std::string server{};  ///< "heartbeat", "postgres", "redis" or "bucket"
+  std::string error{};   ///< empty: it works
 };
 
 /// Whether etcd allows the calls of one feature.
@@ -40,6 +48,7 @@ class SetupService {
   virtual ~SetupService() = default;
 
   virtual SetupFacts facts() const = 0;
+  virtual Task<std::vector<ServerTest>> test_servers() = 0;
   /// Asks etcd about each feature that is turned on. Errors: no connection can be attempted.
   virtual Task<Result<std::vector<FeaturePermission>>> permissions(std::string cluster) = 0;
 };

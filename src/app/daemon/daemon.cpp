@@ -343,7 +343,9 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
                                                           .config_file = invocations_->config_file,
                                                           .access = *access_,
                                                           .views = *clusters_,
-                                                          .resolver = clusters_->resolver()});
+                                                          .resolver = clusters_->resolver(),
+                                                          .notifications = *notifications_,
+                                                          .history = *history_});
   api_ = std::make_unique<api::ApiServer>(
       api::ApiServerParts{.executor = loop_.get_executor(),
                           .logger = logger_,

@@ -8,7 +8,11 @@
 #include <fmt/format.h>
 
 #include "app/daemon/cluster_access.hpp"
+#include "app/notifications.hpp"
+#include "async/timeout.hpp"
+#include "async/when_all.hpp"
 #include "async/with_cleanup.hpp"
+#include "backup/files/file_store.hpp"
 #include "base/connection_fix.hpp"
 #include "base/shell_word.hpp"
 #include "bench/spec.hpp"
@@ -16,6 +20,7 @@
 #include "etcd/permissions.hpp"
 #include "net/proxy_variable.hpp"
 #include "os/process.hpp"
+#include "store/history/history_recorder.hpp"
 
 namespace etcdmon::app {
 
@@ -24,6 +29,7 @@ namespace {
 using api::FeaturePermission;
 
 constexpr std::chrono::seconds kTestPermissionsWithin{8};
+constexpr std::chrono::seconds kTestServersWithin{10};
 // etcd rejects this revision after it has checked the permission, and before it scans anything.
 constexpr auto kUnreachedRevision = std::numeric_limits<std::int64_t>::max();
 
@@ -92,7 +98,7 @@ FeaturePermission judge_call(const Result<T>& answer, const etcd::LoginToCheck& 
   result.is_allowed = false;
   result.remedy = failed_login ? fmt::format(
                                      "Correct the name or the password of the user {} in "
-                                     "the configuration, and restart the monitor.",
+                                     "the configuration.",
                                      login.user)
                                : std::move(remedy);
   return result;
@@ -171,16 +177,66 @@ net::Endpoint endpoint_to_test(const etcd::ClusterConnectionOptions& options,
   return options.endpoints.front();
 }
 
+template <class T>
+Task<api::ServerTest> test_server(const char* name, Task<Result<T>> request) {
+  const auto deadline = std::chrono::steady_clock::now() + kTestServersWithin;
+  const auto answer = co_await async::with_deadline(std::move(request), deadline);
+  api::ServerTest test{.server = name};
+  if (!answer)
+    test.error = fmt::format("no answer within {}", human_duration(kTestServersWithin));
+  else if (!*answer)
+    test.error = answer->error().message;
+  co_return test;
+}
+
+// Reading shows that the server answers now. Only the monitor's own writes show that it takes rows.
+Task<Result<void>> read_history(store::HistoryRecorder& history, std::string cluster) {
+  const auto now = SystemClock{}.now().wall;
+  store::MetricsQuery query{
+      .cluster = std::move(cluster), .from = now - std::chrono::minutes(1), .to = now};
+  const auto read = co_await history.log().query(std::move(query));
+  if (auto why = history.failure(); !why.empty())
+    co_return Error{ErrorCode::kUnavailable, std::move(why)};
+  if (!read) co_return read.error();
+  co_return Result<void>{};
+}
+
+// A backup retries for minutes before it reports a bucket that cannot be reached.
+Task<Result<std::vector<std::string>>> list_bucket(backup::BackupSettings settings,
+                                                   std::string cluster) {
+  const auto executor = co_await async::this_executor();
+  const auto files = backup::open_file_store(executor, settings, cluster, {.attempts = 2});
+  co_return co_await files->list_folders();
+}
+
 }  // namespace
+
+Task<std::vector<api::ServerTest>> SetupCheck::test_servers() {
+  const auto& settings = parts_.settings;
+  const auto& cluster = settings.clusters.front().name;
+  std::vector<Task<api::ServerTest>> tests;
+  if (auto* const heartbeat = parts_.notifications.heartbeat())
+    tests.push_back(test_server("heartbeat", heartbeat->beat()));
+  if (settings.storage.type == store::StorageType::kPostgres && parts_.history.keeps_metrics())
+    tests.push_back(test_server("postgres", read_history(parts_.history, cluster)));
+  if (auto* const queue = parts_.notifications.shared_queue())
+    tests.push_back(test_server("redis", queue->redis().counts()));
+  if (!settings.backup.s3.bucket.empty())
+    tests.push_back(test_server("bucket", list_bucket(settings.backup, cluster)));
+  return async::when_all(std::move(tests));
+}
 
 api::SetupFacts SetupCheck::facts() const {
   const auto& backups = parts_.settings.backup;
+  const auto& routing = parts_.settings.alerts.routing;
   api::SetupFacts facts{.file = parts_.config_file,
                         .pid = os::process_id(),
                         .uses_proxy = !net::proxy_variable().empty(),
                         .has_backup_location = backups.is_configured(),
                         .schedules_backups = backups.interval.count() > 0,
-                        .verifies_backups = backups.verify.enabled};
+                        .verifies_backups = backups.verify.enabled,
+                        .has_routes = !routing.routes.empty() || !routing.inhibit_rules.empty(),
+                        .unmet_routes = unmet_routes(parts_.settings)};
   for (const auto& digest : parts_.digests) facts.digests.insert(digest.sha256);
   return facts;
 }

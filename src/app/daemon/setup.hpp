@@ -8,9 +8,14 @@
 #include "app/load_settings.hpp"
 #include "net/resolver.hpp"
 
+namespace etcdmon::store {
+class HistoryRecorder;
+}
+
 namespace etcdmon::app {
 
 class ClusterAccess;
+class Notifications;
 
 /// Threads:  the loop only.
 /// Lifetime: the references outlive it.
@@ -23,11 +28,15 @@ class SetupCheck final : public api::SetupService {
     const ClusterAccess& access;
     const api::ViewSource& views;
     net::Resolver& resolver;
+    Notifications& notifications;
+    store::HistoryRecorder& history;
   };
 
   explicit SetupCheck(Parts parts) : parts_(std::move(parts)) {}
 
   api::SetupFacts facts() const override;
+  /// All at once, within ten seconds.
+  Task<std::vector<api::ServerTest>> test_servers() override;
   /// Costs one member a login for each user, and about ten calls that neither scan nor change keys.
   Task<Result<std::vector<api::FeaturePermission>>> permissions(std::string cluster) override;
 

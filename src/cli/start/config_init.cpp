@@ -122,11 +122,25 @@ struct InitOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection"}};
   SettingsFlags monitor{*this,
                         {"backup-directory", "backup-etcd-dir", "storage-directory", "api-host"}};
+  TextFlag privileged_user{*this,
+                           {"privileged-user", "name",
+                            "An etcd user with the root role, for backups and repairs. Not needed "
+                            "if --user has that role."}};
+  TextFlag privileged_password_file{*this,
+                                    {"privileged-password-file", "file",
+                                     "File that contains the password of --privileged-user."}};
   Switch force{*this, "force", "Write the file even if it exists, or if the test fails."};
   std::list<ChannelFlag> channels;
 
   InitOptions() {
     for (const auto& channel : kSimpleChannels) channels.emplace_back(*this, channel);
+  }
+
+  void check(Issues& issues) override {
+    if (privileged_user && !privileged_password_file)
+      issues.push_back(privileged_user.issue("requires --privileged-password-file"));
+    if (privileged_password_file && !privileged_user)
+      issues.push_back(privileged_password_file.issue("requires --privileged-user"));
   }
 
   void adjust(app::LoadRequest& request) const override {
@@ -156,7 +170,8 @@ config::Node without_defaults(const config::Node& section, const config::Node& d
   return changed;
 }
 
-config::Node initial_cluster_section(const StartUp& start, app::ClusterSettings cluster) {
+config::Node initial_cluster_section(const InitOptions& options, app::ClusterSettings cluster) {
+  const auto& start = options.start;
   const auto& flags = start.loaded.flags;
   const auto file = flag_else_variable(flags, "password-file", start.request.environment,
                                        "ETCD_MONITOR_PASSWORD_FILE");
@@ -172,6 +187,12 @@ config::Node initial_cluster_section(const StartUp& start, app::ClusterSettings 
   auto section =
       without_defaults(config::dump(cluster, config::Secrets::kShown), config::dump(defaults));
   if (keeps_file) section.set("password_file", absolute_path_node(file));
+  if (options.privileged_user) {
+    auto login = config::Node::map();
+    login.set("user", config::Node::text_of(*options.privileged_user));
+    login.set("password_file", absolute_path_node(options.privileged_password_file.text()));
+    section.set("privileged", std::move(login));
+  }
   return section;
 }
 
@@ -211,13 +232,13 @@ void add_monitor_sections(const app::Settings& settings, config::Node& root) {
   if (!backup.children.empty()) root.set("backup", std::move(backup));
 }
 
-std::string initial_configuration(const StartUp& start, const app::ClusterSettings& cluster,
+std::string initial_configuration(const InitOptions& options, const app::ClusterSettings& cluster,
                                   const config::Node& channels) {
   auto clusters = config::Node::list();
-  clusters.add(initial_cluster_section(start, cluster));
+  clusters.add(initial_cluster_section(options, cluster));
   auto root = config::Node::map();
   root.set("clusters", std::move(clusters));
-  add_monitor_sections(start.loaded.settings, root);
+  add_monitor_sections(options.settings(), root);
   if (!channels.children.empty()) root.set("alerts", channels);
   return fmt::format("# `etcd-monitor config docs` describes every key.\n{}{}",
                      config::to_yaml(root), channels.children.empty() ? kChannelExample : "");
@@ -233,6 +254,7 @@ app::Loaded load_initial_configuration(const std::string& text) {
   // The user has typed flags, and has not seen the file.
   for (auto& issue : loaded.issues) {
     issue.origin = {};
+    if (issue.path.ends_with("privileged.password_file")) issue.path = "--privileged-password-file";
     for (const auto& channel : kSimpleChannels) {
       if (issue.path.starts_with(fmt::format("alerts.{}.", channel.name)))
         issue.path = fmt::format("--{}", channel.name);
@@ -342,7 +364,11 @@ void warn_about_hidden_metrics(const app::ClusterSettings& cluster,
 
 // Replaces a file only with a complete one, which only its owner can read.
 Result<void> write_private_file(const std::string& path, const std::string& text) {
-  const auto error = os::write_atomically(path, text);
+  // Only the package creates this directory.
+  std::error_code error;
+  if (path == app::kServiceConfigFile)
+    std::filesystem::create_directory(std::filesystem::path(path).parent_path(), error);
+  if (!error) error = os::write_atomically(path, text);
   if (!error) return {};
   return Error{ErrorCode::kUnavailable, fmt::format("cannot write {}: {}", path, error.message()),
                Cause::kLocal};
@@ -392,10 +418,29 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   if (!takes_backups) fmt::print("Backups are off; --backup-directory=DIR turns them on.\n");
   // A monitor that root starts by hand would hold the service's port.
   if (path == app::kServiceConfigFile)
-    fmt::print("Start the service, as in docs/guide/deploy-host.md.\n");
+    fmt::print("Start the service:\n    etcd-monitor service apply\n");
   else
     fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
   fmt::print("Then check that everything works:\n    etcd-monitor doctor{}\n", flag);
+}
+
+void warn_about_failing_backups(const std::string& path, const app::Settings& settings,
+                                bool lacks_root) {
+  const auto& directory = settings.backup.directory;
+  if (directory.empty()) return;
+  // These warnings must be the last lines, also in a pipe.
+  std::fflush(stdout);
+  if (lacks_root) {
+    print_warning(
+        "every backup will fail without a login that has the root role: run this command again "
+        "with --force, --privileged-user=NAME and --privileged-password-file=FILE");
+  }
+  if (path == app::kServiceConfigFile && !(directory + "/").starts_with("/var/lib/etcd-monitor/")) {
+    print_warning(
+        "the service cannot write to {}, unless its unit has ReadWritePaths= for it: use "
+        "--backup-directory=/var/lib/etcd-monitor/backups",
+        directory);
+  }
 }
 
 Result<Exit> write_initial_configuration(const InitOptions& options) {
@@ -409,7 +454,7 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
                   printable_line(fmt::to_string(fmt::join(others, ", "))));
     cluster.endpoints = std::move(others);
   }
-  auto text = initial_configuration(options.start, cluster, channels);
+  auto text = initial_configuration(options, cluster, channels);
   const auto loaded = load_initial_configuration(text);
   if (!loaded.issues.empty()) {
     print_issues(loaded.issues);
@@ -423,7 +468,7 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   }
   const auto tested = check_permissions(loaded.settings, kCheckTimeout, options.output.is_json());
   if (!tested) print_error(tested.error());
-  const bool works = tested && *tested == Exit::kOk;
+  const bool works = tested && tested->exit == Exit::kOk;
   if (!works && !options.force) {
     return command_error("the test failed, so {} was not written; --force writes it anyway", path);
   }
@@ -431,13 +476,14 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   if (view) warn_about_hidden_metrics(cluster, *view);
   if (works) {
     cluster.endpoints = endpoints_of_all_members(options, loaded.settings.clusters.front());
-    text = initial_configuration(options.start, cluster, channels);
+    text = initial_configuration(options, cluster, channels);
   }
   const auto written = write_private_file(
       path, text + initial_monitoring_section(options.settings(), loaded.settings, view));
   if (!written) return written.error();
   if (!options.output.is_json())
     print_steps_after_init(path, channels, loaded.settings.backup.is_configured());
+  warn_about_failing_backups(path, loaded.settings, tested && tested->lacks_root);
   return Exit::kOk;
 }
 
@@ -462,7 +508,9 @@ Command config_init_command() {
           "      --slack=https://hooks.slack.com/services/...\n"
           "  etcd-monitor config init --endpoints=https://etcd1:2379 --cacert=ca.crt "
           "--cert=client.crt --key=client.key \\\n"
-          "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key\n",
+          "      --user=etcd-monitor --password-file=password --pagerduty=@routing-key \\\n"
+          "      --backup-directory=backups --privileged-user=root "
+          "--privileged-password-file=root-password\n",
       .skips_destructors = true};
 }
 

@@ -395,7 +395,9 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
 
 Result<Exit> check_logins(const CheckOptions& options) {
   options.warn_about_unused_limits();
-  return check_permissions(options.checked_settings(), *options.timeout, options.output.is_json());
+  ETCDMON_TRY(const auto tested, check_permissions(options.checked_settings(), *options.timeout,
+                                                   options.output.is_json()));
+  return tested.exit;
 }
 
 }  // namespace

@@ -50,8 +50,13 @@ struct RestoreResult {
 RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,
                             std::chrono::nanoseconds timeout);
 
+struct TestedPermissions {
+  Exit exit = Exit::kOk;
+  bool lacks_root = false;  ///< etcd denies backups to the logins of a cluster
+};
 /// Prints the permissions of each login, for each cluster.
-Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, bool as_json);
+Result<TestedPermissions> check_permissions(const app::Settings& settings, Duration timeout,
+                                            bool as_json);
 
 Command check_upgrade_command();
 

@@ -184,11 +184,15 @@ void print_unanswered(const MemberPermissions& result) {
              fix.empty() ? "Check `--endpoints`, and that etcd is running at that address." : fix);
 }
 
+// HashKV needs the root role in every version, and the last login is the one for backups.
+bool is_root_denied(const MemberPermissions& result) {
+  return !result.logins.empty() &&
+         result.logins.back().permissions.back().verdict == Verdict::kDenied;
+}
+
 void print_features_that_stay_off(const MemberPermissions& result, bool takes_backups) {
   const auto& ordinary = result.logins.front();
-  // HashKV needs the root role in every version.
-  const bool lacks_root =
-      result.logins.size() == 1 && ordinary.permissions.back().verdict == Verdict::kDenied;
+  const bool lacks_root = result.logins.size() == 1 && is_root_denied(result);
   if (exit_code_of(result) != Exit::kOk || (!lacks_root && !ordinary.may_not_read_all)) return;
   fmt::print("\n  This user is sufficient for monitoring, but some features stay off.\n");
   if (ordinary.may_not_read_all) {
@@ -270,8 +274,9 @@ json to_json(const std::string& cluster, const MemberPermissions& result) {
 
 }  // namespace
 
-Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, bool as_json) {
-  auto code = Exit::kOk;
+Result<TestedPermissions> check_permissions(const app::Settings& settings, Duration timeout,
+                                            bool as_json) {
+  TestedPermissions tested;
   json all = json::array();
   for (const auto& cluster : settings.clusters) {
     std::vector<std::string> warnings;
@@ -285,7 +290,8 @@ Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, 
     loop.run();
     loop.restart();
     loop.poll();
-    code = std::max(code, exit_code_of(result));
+    tested.exit = std::max(tested.exit, exit_code_of(result));
+    tested.lacks_root = tested.lacks_root || is_root_denied(result);
     if (as_json) {
       all.push_back(to_json(cluster.name, result));
     } else {
@@ -293,7 +299,7 @@ Result<Exit> check_permissions(const app::Settings& settings, Duration timeout, 
     }
   }
   if (as_json) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
-  return code;
+  return tested;
 }
 
 }  // namespace etcdmon::cli

@@ -75,22 +75,25 @@ Heartbeat::Heartbeat(HeartbeatOptions options, net::OutboundTransport& outbound,
       withheld_(count(registry, "withheld")) {}
 
 Task<> Heartbeat::run(std::function<std::vector<ClusterStatus>()> clusters) {
+  clusters_ = std::move(clusters);
   co_await async::sleep_for(std::min(options_.interval, kFirstAfter));
   while (true) {
     const auto now = SystemClock{}.now();
-    co_await beat(clusters(), now);
+    (void)co_await beat();  // it has logged the error
     co_await async::sleep_until(now.steady + options_.interval);
   }
 }
 
-Task<> Heartbeat::beat(std::vector<ClusterStatus> clusters, Now now) {
+Task<Result<void>> Heartbeat::beat() {
+  const auto clusters = clusters_();
+  const auto now = SystemClock{}.now();
   const auto unwatched =
       std::ranges::find(clusters, ClusterStatus::State::kUnwatched, &ClusterStatus::state);
   if (unwatched != clusters.end()) {
     withheld_.add();
-    log_change("no heartbeat is sent: a cluster is not being monitored",
-               unwatched->cluster + ": " + unwatched->why);
-    co_return;
+    const auto why = unwatched->cluster + ": " + unwatched->why;
+    log_change("no heartbeat is sent: a cluster is not being monitored", why);
+    co_return Error{ErrorCode::kFailedPrecondition, "it was withheld because of " + why};
   }
   const bool use_blind_url = all_unknown(clusters) && !options_.blind_url.empty();
   net::HttpRequest request{.url = use_blind_url ? options_.blind_url : options_.url,
@@ -102,6 +105,8 @@ Task<> Heartbeat::beat(std::vector<ClusterStatus> clusters, Now now) {
       reply ? outcome_of_reply(*reply, now.wall, false) : outcome_of_error(reply.error());
   (outcome.delivered() ? delivered_ : failed_).add();
   log_change(outcome.delivered() ? nullptr : "heartbeats are failing", outcome.why);
+  if (!outcome.delivered()) co_return Error{ErrorCode::kUnavailable, outcome.why};
+  co_return Result<void>{};
 }
 
 void Heartbeat::log_change(const char* problem, const std::string& why) {

@@ -11,6 +11,7 @@
 #include "async/task.hpp"
 #include "base/log.hpp"
 #include "base/metrics.hpp"
+#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "config/schema.hpp"
 #include "net/http_client.hpp"
@@ -47,12 +48,14 @@ class Heartbeat {
 
   /// Until cancelled. The first one is sent after a few seconds.
   Task<> run(std::function<std::vector<ClusterStatus>()> clusters);
+  /// Sends one now. After run() has begun. Errors: it was withheld, or not accepted.
+  Task<Result<void>> beat();
 
  private:
-  Task<> beat(std::vector<ClusterStatus> clusters, Now now);
   void log_change(const char* problem, const std::string& why);
 
   HeartbeatOptions options_;
+  std::function<std::vector<ClusterStatus>()> clusters_;
   net::HttpClient http_;
   Logger logger_;
   metrics::Counter& delivered_;

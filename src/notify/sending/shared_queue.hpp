@@ -36,6 +36,7 @@ class SharedQueue {
                                                    const Logger& logger);
 
   store::Outbox& outbox() { return relay_; }
+  store::Outbox& redis() { return redis_; }
   void add_to(metrics::Registry& registry);
   using OpenIncidents = std::function<std::vector<alert::NotificationRouter::OpenIncident>()>;
   /// Reports every minute, and at report_now(), which incidents this monitor keeps open. The

@@ -64,6 +64,8 @@ class HistoryRecorder {
   void on_loss(std::function<void(const Loss&)> callback) { on_loss_ = std::move(callback); }
 
   HistoryStore& log() { return log_; }
+  /// Why the database cannot be written; empty: no error is known.
+  std::string failure() const;
   /// False: only events are kept.
   bool keeps_metrics() const { return keeps_metrics_; }
   /// The history outlives the process, so it may have values of earlier runs.
@@ -77,7 +79,6 @@ class HistoryRecorder {
   };
 
   Task<> watch_losses();
-  std::string failure() const;
 
   std::chrono::milliseconds metrics_interval_;
   bool keeps_metrics_;

@@ -16,6 +16,7 @@
 #include "cli/start/doctor/judge_work.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "net/proxy_variable.hpp"
+#include "net/tls_server.hpp"
 
 namespace etcdmon::cli {
 
@@ -31,6 +32,8 @@ constexpr seconds kShowProgressAfter{2};
 // Without systemd, nothing says whether a monitor is starting.
 constexpr seconds kWaitForUnknownStart{10};
 constexpr seconds kWaitForMembers{30};
+// Longer than the default interval of health checks, each of which makes a handshake.
+constexpr seconds kWaitForHandshake{45};
 constexpr seconds kWaitForFleet{30};
 // The monitor itself ends a request after 30 s by default.
 constexpr seconds kSlowRequestTimeout{35};
@@ -40,6 +43,8 @@ struct DoctorOptions : QueryOptions {
       *this,
       {"wait", "duration", "The longest total wait for the monitor's start and backups.", "10m"},
       positive_duration};
+  Switch alerts_via_prometheus{*this, "alerts-via-prometheus",
+                               "Pass without a channel, because Prometheus sends the alerts."};
 
   // An invalid file is a finding, and may be valid with the monitor's variables.
   void adjust(app::LoadRequest& request) const override {
@@ -204,8 +209,11 @@ class Examination {
       report("backups", {}, not_answered(clusters.error()));
       return;
     }
-    for (const auto& name : *clusters)
+    for (const auto& name : *clusters) {
       report("members", name, wait_for(kWaitForMembers, [&] { return check_members(name); }));
+      const auto certificate = wait_for(kWaitForHandshake, [&] { return check_certificate(name); });
+      if (certificate.outcome != Outcome::kOk) report("certificate", name, certificate);
+    }
     Words permitted;
     for (const auto& name : *clusters) {
       const auto answer = client().post<openapi::Permissions>(
@@ -215,6 +223,9 @@ class Examination {
       report("permissions", name, finding);
     }
     check_channels();
+    if (setup_.has_routes == true) report("routes", {}, judge_routes(setup_));
+    check_silences(*clusters);
+    if (!check_servers()) permitted.clear();
     for (const auto& name : *clusters) {
       const bool can_tell = setup_.backups == "off" || std::ranges::count(permitted, name) > 0;
       report("backups", name, can_tell ? check_backups(name) : unknown("Not checked."));
@@ -230,15 +241,53 @@ class Examination {
     return members ? judge_members(*status, *members) : not_answered(members.error());
   }
 
+  Finding check_certificate(const std::string& cluster) const {
+    const auto found = std::ranges::find(settings_.clusters, cluster, &app::ClusterSettings::name);
+    // A standby answers with the certificate of the active monitor, which has files of its own.
+    if (found == settings_.clusters.end() || found->tls.cert_file.empty() ||
+        health_.status == "standby")
+      return passed({});
+    const auto members = client().get<openapi::Members>(
+        with_parameter("/api/v1/cluster/members", "cluster", cluster));
+    if (!members) return not_answered(members.error());
+    const auto& file = found->tls.cert_file;
+    return judge_certificate(*members, file, net::read_certificate(file),
+                             expected_.unit.has_value())
+        .value_or(passed({}));
+  }
+
+  void check_silences(const Words& clusters) {
+    const auto silences = client().get<openapi::Silences>("/api/v1/silences");
+    if (!silences) return report("silences", {}, not_answered(silences.error()));
+    for (const auto& name : clusters)
+      for (auto& finding : judge_silences(*silences, name))
+        report("silences", name, std::move(finding));
+  }
+
+  // False: the bucket does not work, so it is pointless to wait for a backup.
+  bool check_servers() {
+    const auto setup = client().post<openapi::Setup>("/api/v1/setup", {{"test_servers", true}});
+    if (!setup) {
+      report("servers", {}, not_answered(setup.error()));
+      return true;
+    }
+    for (const auto& test : setup->servers) report(test.server, {}, judge_server(test));
+    return std::ranges::none_of(setup->servers, [](const openapi::ServerTest& test) {
+      return test.server == "bucket" && !test.error.empty();
+    });
+  }
+
   void check_channels() {
     const auto all = client().get<openapi::Channels>("/api/v1/alerts/channels");
     if (!all) return report("channels", {}, not_answered(all.error()));
-    if (all->channels.empty()) {
+    if (all->channels.empty() && options_.alerts_via_prometheus) {
+      report("channels", {}, passed("None is enabled. The alerts of Prometheus were not tested."));
+    } else if (all->channels.empty()) {
       report(
           "channels", {},
           failed("No channel is enabled, so alerts do not reach anyone.",
-                 "Enable one under `alerts`, such as `slack: {enabled: true, webhook_url: URL}`, "
-                 "and restart the monitor."));
+                 "Enable one under `alerts`, such as `slack: {enabled: true, webhook_url: URL}`. "
+                 "If Prometheus sends your alerts, add --alerts-via-prometheus."));
     }
     for (const auto& each : all->channels) {
       const auto trial =
@@ -296,8 +345,8 @@ class Examination {
     return unknown(fmt::format("The monitor did not answer: {}.", error.message));
   }
 
-  void report(std::string_view condition, std::string subject, Finding finding) {
-    lines_.push_back({condition, std::move(subject), std::move(finding)});
+  void report(std::string condition, std::string subject, Finding finding) {
+    lines_.push_back({std::move(condition), std::move(subject), std::move(finding)});
     if (options_.output.is_json()) return;
     fmt::print("{}", to_text(lines_.back()));
     std::fflush(stdout);
@@ -329,7 +378,9 @@ Command doctor_command() {
           .about =
               "Asks the running monitor whether it has loaded its configuration file, sees every "
               "member, has the permissions that it needs, can send to each channel, and has "
-              "verified a backup. Prints the fix for each problem.\n\n"
+              "verified a backup. Also tests the routes, the heartbeat, PostgreSQL, Redis and the "
+              "bucket if they are configured, and warns about a silence of a whole cluster. Prints "
+              "the fix for each problem.\n\n"
               "The monitor sends a real test message through every channel, and takes a backup if "
               "necessary. The file is --config, ./config.yaml or /etc/etcd-monitor/config.yaml. "
               "With authentication, the command needs the role operator.\n"

@@ -165,6 +165,44 @@ TEST(Doctor, JudgesTheMembers) {
   }
 }
 
+TEST(Doctor, NoticesACertificateThatTheMonitorHasNotLoaded) {
+  const auto members = answer_with<openapi::Members>(R"({"members": [{"certificates": [
+    {"where": "client URL", "subject": "CN=etcd"},
+    {"where": "our client certificate", "subject": "CN=a", "not_before": "1970-01-01T01:00:00Z",
+     "not_after": "1970-01-01T02:00:00Z"}]}]})");
+  const auto judge = [&members](Duration end, bool is_service) {
+    net::Certificate in_file{};
+    in_file.subject = "CN=a";
+    in_file.not_before = WallTime(1h);
+    in_file.not_after = WallTime(end);
+    return judge_certificate(members, "/a.crt", in_file, is_service);
+  };
+  EXPECT_FALSE(judge(2h, true));
+  expect_finding(judge(3h, true).value(), {kFailed, "service apply"});
+  expect_finding(judge(3h, false).value(), {kFailed, "/a.crt has another one", true});
+  const Error half{ErrorCode::kInvalidArgument, "not PEM"};
+  expect_finding(judge_certificate(members, "/a.crt", half, true).value(), {kWarning, "not PEM"});
+}
+
+TEST(Doctor, WarnsAboutASilenceOfAWholeCluster) {
+  const struct {
+    const char* state;
+    Words matchers;
+    std::size_t warnings;
+  } table[] = {{"active", {"cluster=prod"}, 1},
+               {"active", {"cluster=~pr.*", "severity=~.*"}, 1},
+               {"active", {"alertname=~.+"}, 1},
+               {"active", {"cluster=test"}, 0},
+               {"active", {"cluster=prod", "alertname=HighLatency"}, 0},
+               {"expired", {"cluster=prod"}, 0}};
+  for (const auto& [state, matchers, warnings] : table) {
+    nlohmann::json page;
+    page["silences"][0] = {{"state", state}, {"matchers", matchers}};
+    EXPECT_EQ(judge_silences(openapi::read<openapi::Silences>(page), "prod").size(), warnings)
+        << page;
+  }
+}
+
 TEST(Doctor, JudgesThePermissions) {
   const std::pair<std::string, Expected> table[] = {
       {R"("required": true, "allowed": true)", {kOk, "allows monitoring and backups."}},
@@ -227,7 +265,7 @@ TEST(Doctor, AcceptsOnlyAVerifiedBackupOfTheRunningMonitor) {
 }
 
 TEST(Doctor, PassesOnlyIfEverythingIsKnownToHold) {
-  std::vector<Line> lines{{"members", "prod", passed("")}};
+  std::vector<Line> lines{{"members", "prod", passed("")}, {"silences", "prod", warning("", "")}};
   EXPECT_EQ(exit_code(lines), Exit::kOk);
   lines.push_back({"backups", "prod", unknown("")});
   EXPECT_EQ(exit_code(lines), Exit::kUnknown);

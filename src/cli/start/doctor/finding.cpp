@@ -13,13 +13,14 @@ namespace {
 
 std::string_view outcome_name(Outcome outcome) {
   if (outcome == Outcome::kOk) return "ok";
+  if (outcome == Outcome::kWarning) return "warning";
   return outcome == Outcome::kFailed ? "failed" : "unknown";
 }
 
 Outcome worst_outcome(const std::vector<Line>& lines) {
   auto worst = Outcome::kOk;
   for (const auto& line : lines) worst = std::max(worst, line.finding.outcome);
-  return worst;
+  return worst == Outcome::kWarning ? Outcome::kOk : worst;
 }
 
 nlohmann::json null_if_empty(const std::string& text) {

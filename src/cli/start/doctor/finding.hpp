@@ -14,6 +14,7 @@ namespace etcdmon::cli::doctor {
 
 enum class Outcome : std::uint8_t {
   kOk,
+  kWarning,  ///< it may be intended, so it does not change the exit code
   kUnknown,  ///< not asked, not answered, or not decided in time
   kFailed,
 };
@@ -30,6 +31,9 @@ struct Finding {
 inline Finding passed(std::string summary) {
   return {.outcome = Outcome::kOk, .summary = std::move(summary)};
 }
+inline Finding warning(std::string summary, std::string fix) {
+  return {.outcome = Outcome::kWarning, .summary = std::move(summary), .fix = std::move(fix)};
+}
 inline Finding failed(std::string summary, std::string fix) {
   return {.outcome = Outcome::kFailed, .summary = std::move(summary), .fix = std::move(fix)};
 }
@@ -42,8 +46,8 @@ inline Finding pending(Finding so_far) {
 }
 
 struct Line {
-  std::string_view condition;  ///< "members"
-  std::string subject;         ///< the cluster or the channel; empty: the monitor
+  std::string condition;  ///< "members"
+  std::string subject;    ///< the cluster or the channel; empty: the monitor
   Finding finding;
 };
 

@@ -1,6 +1,7 @@
 #include "cli/start/doctor/judge_work.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <string>
 #include <vector>
@@ -10,11 +11,31 @@
 
 #include "backup/record.hpp"
 #include "base/connection_fix.hpp"
+#include "model/member.hpp"
 #include "model/texts.hpp"
+#include "promql/label_matcher.hpp"
 
 namespace etcdmon::cli::doctor {
 
 namespace {
+
+struct ServerTexts {
+  std::string_view server;
+  const char* success;
+  const char* failure;
+  const char* section;
+};
+
+constexpr auto kServerTexts = std::to_array<ServerTexts>({
+    {"heartbeat", "The receiver has accepted a heartbeat.", "The heartbeat was not delivered",
+     "alerts.heartbeat"},
+    {"postgres", "The monitor can use its history in PostgreSQL.",
+     "The monitor cannot use PostgreSQL", "storage.postgres"},
+    {"redis", "The monitor can read its queue in Redis.", "The monitor cannot use Redis",
+     "queue.redis"},
+    {"bucket", "The monitor can list the backups.", "The monitor cannot list the backups",
+     "backup.s3"},
+});
 
 bool mentions(const std::string& text, std::string_view part) {
   return text.find(part) != std::string::npos;
@@ -96,6 +117,33 @@ Finding judge_members(const openapi::ClusterStatus& status, const openapi::Membe
   return finding;
 }
 
+std::optional<Finding> judge_certificate(const openapi::Members& members, const std::string& file,
+                                         const Result<net::Certificate>& in_file, bool is_service) {
+  if (!in_file) {
+    return warning(
+        fmt::format("It cannot be compared with the monitor's: {}.", in_file.error().message),
+        "Correct the file, or run this command as root.");
+  }
+  const auto is_other = [&in_file](const openapi::Certificate& held) {
+    return held.where == model::CertificateFacts::kOwn &&
+           (held.subject != in_file->subject || held.not_before != in_file->not_before ||
+            held.not_after != in_file->not_after);
+  };
+  for (const auto& member : members.members) {
+    const auto held = std::ranges::find_if(member.certificates, is_other);
+    if (held == member.certificates.end()) continue;
+    const auto summary = fmt::format(
+        "The monitor holds a client certificate that expires at {}, but {} has another one, which "
+        "expires at {}.",
+        to_rfc3339(held->not_after.value_or(WallTime())), file, to_rfc3339(in_file->not_after));
+    if (is_service) return failed(summary, "Run `etcd-monitor service apply`.");
+    // Such a monitor reads the files again at its next handshake.
+    return pending(failed(
+        summary, "Make sure that the key matches, and that the monitor can read both files."));
+  }
+  return std::nullopt;
+}
+
 Finding judge_permissions(const openapi::Permissions& permissions) {
   const auto& features = permissions.features;
   const auto names_of = [&features](bool is_required, bool is_allowed) {
@@ -137,10 +185,46 @@ Finding judge_channel(const openapi::Trial& trial, const openapi::Setup& setup,
                     "etcd-monitor`), and restart it.",
                     shell_proxy));
   }
+  return failed(summary,
+                fmt::format("Check `alerts.{}`{}.", trial.channel,
+                            has_no_answer ? ", and the monitor's DNS, firewall and proxy" : ""));
+}
+
+Finding judge_server(const openapi::ServerTest& test) {
+  const auto texts = std::ranges::find(kServerTexts, test.server, &ServerTexts::server);
+  if (texts == kServerTexts.end()) return unknown("This release does not know that server.");
+  if (test.error.empty()) return passed(texts->success);
   return failed(
-      summary,
-      fmt::format("Check `alerts.{}`{}. After a change, restart the monitor.", trial.channel,
-                  has_no_answer ? ", and the monitor's DNS, firewall and proxy" : ""));
+      fmt::format("{}: {}.", texts->failure, test.error),
+      fmt::format("Check `{}`, and that the monitor can reach that server.", texts->section));
+}
+
+Finding judge_routes(const openapi::Setup& setup) {
+  if (setup.unmet_routes.empty()) return passed("Every route can match an alert.");
+  return failed(fmt::to_string(fmt::join(setup.unmet_routes, "; ")), "Correct `alerts.routing`.");
+}
+
+std::vector<Finding> judge_silences(const openapi::Silences& all, const std::string& cluster) {
+  const auto covers_cluster = [&cluster](const std::string& text) {
+    const auto matcher = promql::LabelMatcher::parse(text);
+    if (!matcher) return false;
+    if (matcher->name() == "cluster") return matcher->matches({{"cluster", cluster}});
+    // The usual ways to write "every alert".
+    return matcher->op() == promql::LabelMatcher::Op::kMatches &&
+           (matcher->value() == ".*" ||
+            (matcher->value() == ".+" && matcher->name() == "alertname"));
+  };
+  std::vector<Finding> findings;
+  for (const auto& silence : all.silences) {
+    if (silence.state != "active" || !std::ranges::all_of(silence.matchers, covers_cluster))
+      continue;
+    findings.push_back(warning(
+        fmt::format("All alerts are silenced until {}{}.",
+                    to_rfc3339(silence.ends_at.value_or(WallTime())),
+                    silence.created_by.empty() ? "" : ", by " + silence.created_by),
+        fmt::format("If that is not intended, run `etcd-monitor silence expire {}`.", silence.id)));
+  }
+  return findings;
 }
 
 Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
