@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""guest_test.py PACKAGE.deb: installs the package in a Debian guest, follows docs/guide/deploy-host.md there, and reboots.
+"""guest_test.py PACKAGE.deb: installs the package in a Debian guest, follows docs/guide/deploy-host.md there, uses the service, and reboots.
 
 This is the only test in which the unit runs with its sandbox. QEMU emulates the processor, so the test does not need KVM.
 It needs root, and the programs of `scripts/install-deps.sh --guest`.
@@ -28,6 +28,16 @@ SHELL_PORT = 2323
 OUTSIDE = "10.0.2.2"
 ETCD = "https://127.0.0.1:2379"
 CONNECTION = f"--endpoints={ETCD} --cacert=/root/ca.crt --cert=/root/client.crt --key=/root/client.key"
+ETCDCTL = f"etcdctl {CONNECTION} --dial-timeout=60s --command-timeout=60s"
+SERVICE_PID = "systemctl show --value -p MainPID etcd-monitor"
+# The service as release 0.8.0 set it up, and a drop-in of the user's.
+OLD_RECIPE = f"""cd /etc/systemd/system; mkdir etcd-monitor.service.d; cd etcd-monitor.service.d; copies=/run/credentials/etcd-monitor.service
+printf '%s\\n' [Service] LoadCredential=config.yaml:{CONFIG} ExecStart= "ExecStart=etcd-monitor --config=$copies/config.yaml" \\
+  LoadCredential={{ca_file:/root/ca.crt,cert_file:/root/client.crt,key_file:/root/client.key,password_file:/root/password}} \\
+  Environment=ETCD_MONITOR_{{CACERT=$copies/ca_file,CERT=$copies/cert_file,KEY=$copies/key_file,PASSWORD_FILE=$copies/password_file}} >credentials.conf
+printf '%s\\n' [Service] LoadCredential=root:/root/root-password LoadCredential=slack:/root/slack >override.conf
+sed -i "s|/root/root-password|$copies/root|; s|/root/slack|$copies/slack|" {CONFIG}
+systemctl daemon-reload; systemctl restart etcd-monitor"""
 
 
 class Guest:
@@ -78,25 +88,68 @@ class Recipe(unittest.TestCase):
         authority = Authority.create(self.folder)
         for name in ("server", "client"):
             authority.issue(self.folder / name)
-        files = subprocess.check_output(["tar", "-cC", self.folder, "ca.crt", "server.crt", "server.key", "client.crt", "client.key"])
+        authority.issue(self.folder / "renewed")
+        files = subprocess.check_output(["tar", "-cC", self.folder, "ca.crt", *(f"{name}.{kind}" for name in ("server", "client", "renewed") for kind in ("crt", "key"))])
         settings = (f"ETCD_LISTEN_CLIENT_URLS={ETCD} ETCD_ADVERTISE_CLIENT_URLS={ETCD} ETCD_CLIENT_CERT_AUTH=true ETCD_BCRYPT_COST=4 "
-                    "ETCD_TRUSTED_CA_FILE=/etc/etcd/ca.crt ETCD_CERT_FILE=/etc/etcd/server.crt ETCD_KEY_FILE=/etc/etcd/server.key")
-        self.type(f"""tar -xm; install -D -o etcd -t /etc/etcd ca.crt server.*; echo secret >password; chmod 600 client.key password
+                    "ETCD_TRUSTED_CA_FILE=/etc/etcd/ca.crt ETCD_CERT_FILE=/etc/etcd/server.crt ETCD_KEY_FILE=/etc/etcd/server.key "
+                    "ETCD_QUOTA_BACKEND_BYTES=4000000")
+        self.type(f"""tar -xm; install -D -o etcd -t /etc/etcd ca.crt server.*
+                      umask 077; echo secret | tee password >root-password; echo http://{OUTSIDE}:{self.slack.port}/hook >slack; chmod 600 client.key
                       printf '%s\\n' {settings} >/etc/default/etcd; systemctl restart etcd
-                      for words in 'put /kept value' 'user add root:secret' 'user grant-role root root' 'auth enable'; do
-                        etcdctl {CONNECTION} --dial-timeout=30s --command-timeout=30s $words
+                      for words in 'put /kept value' 'user add root:secret' 'user grant-role root root' 'role add watcher' 'user add watcher:secret' \\
+                          'role grant-permission watcher read health' 'user grant-role watcher watcher' 'auth enable'; do
+                        {ETCDCTL} $words
                       done""", stdin=files)
 
     def follow_recipe(self) -> None:
-        """Pastes each step twice. The second step is not needed, because Debian's etcd is in PATH."""
+        """Pastes each step twice. The download is not needed, because Debian's etcd is in PATH."""
         page = (ROOT / "docs/guide/deploy-host.md").read_text()
-        configure, _, start = re.findall(r"^```bash\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
-        flags = f"{CONNECTION} --distribution=systemd --user=root --password-file=/root/password"
-        configure = f"SLACK_WEBHOOK_URL=http://{OUTSIDE}:{self.slack.port}/hook\n" + configure.replace("config init", f"config init {flags}")
+        _, configure, start = re.findall(r"^```bash\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+        flags = f"{CONNECTION} --distribution=systemd --user=watcher --password-file=password --privileged-user=root --privileged-password-file=root-password"
+        configure = "SLACK_WEBHOOK_URL=@slack\n" + configure.replace("config init", f"config init {flags}")
         self.type(configure, prints=f"Wrote {CONFIG}")
         self.type(configure, 1, "already has these settings")
-        self.type(start * 2)
+        self.type(start, prints="(?s)LoadCredential=.*:/root/slack\n.*Started the service")
+        self.type(start, prints=r"\ARestarted the service")
         self.assertEqual(re.findall(r"^\$ (.*)", page, re.MULTILINE), ["etcd-monitor doctor"])
+
+    def wait_until(self, condition: str) -> None:
+        self.type(f"until {condition}; do sleep 3; done")
+
+    def renew_certificate(self) -> None:
+        """First with a key that is half written, then with the whole key."""
+        before = self.type(SERVICE_PID).strip()
+        self.type("cp renewed.crt client.crt; head -c 80 renewed.key >client.key; etcd-monitor doctor", 1, "FAILED +certificate .* has another one")
+        self.wait_until("systemctl is-failed --quiet etcd-monitor-renew")
+        self.type(f"journalctl -u etcd-monitor-renew -o cat; test $({SERVICE_PID}) = {before}", prints="(?s)client.key.*keeps running")
+        self.type("cp renewed.key client.key")
+        began = time.monotonic()
+        self.wait_until(f"! {SERVICE_PID} | grep -xE '0|{before}' >/dev/null")
+        self.assertLess(time.monotonic() - began, 120)
+        self.assertNotIn("certificate", self.type("etcd-monitor doctor"))
+
+    def change_threshold(self) -> None:
+        before = self.type(SERVICE_PID).strip()
+        self.type(f"echo 'monitoring: {{thresholds: {{max_latency: soon}}}}' >>{CONFIG}; etcd-monitor service apply", 2, "(?s)max_latency.*keeps running")
+        self.type(f"test $({SERVICE_PID}) = {before}; systemctl reload etcd-monitor", 3, "not applicable")
+        self.type(f"sed -i s/soon/7s/ {CONFIG}; etcd-monitor doctor", 1, r"differs in `monitoring`\.\n.*`etcd-monitor service apply`")
+        self.type("etcd-monitor service apply; etcd-monitor doctor; etcd-monitor rules list | grep HighLatency", prints=r"HighLatency.*\b7(000 ?m| ?)s")
+
+    def repair_full_database(self) -> None:
+        write = f"head -c 1000000 /dev/zero | tr '\\0' x | {ETCDCTL} --user=root:secret put /large"
+        self.type(f"while {write}; do :; done", prints="space exceeded")
+        self.wait_until("etcd-monitor status >status || true; grep -q 'alarm disarm' status")
+        commands = re.findall(r"(?m)^ *Run\b.*:\n((?: {4}.*\n)+)", self.type("cat status"))[0]
+        self.type(commands)
+        self.type(f"{write}; {ETCDCTL} --user=root:secret get /kept", prints="(?s)OK.*value")
+        self.wait_until("etcd-monitor status >/dev/null")
+
+    def update_old_recipe(self) -> None:
+        self.type("systemctl stop etcd-monitor; ! systemctl is-active etcd-monitor-renew.timer || exit; rm -r /etc/systemd/system/etcd-monitor{.service.d,-renew.*}")
+        self.type(OLD_RECIPE)
+        self.expect_working_service()
+        self.type("etcd-monitor service apply", prints="Removed .*credentials.conf")
+        self.expect_working_service()
 
     def expect_working_service(self) -> str:
         """Returns the name of the backup that the service has verified."""
@@ -124,13 +177,17 @@ class Recipe(unittest.TestCase):
         self.follow_recipe()
         first = self.expect_working_service()
         self.expect_sandbox()
+        self.renew_certificate()
+        self.change_threshold()
+        self.repair_full_database()
 
         self.type("systemd-run --quiet --on-active=1s --timer-property=AccuracySec=1s systemctl reboot")
         self.guest.wait_for_boot(previous=boot)
         self.assertNotEqual(self.expect_working_service(), first)
+        self.type("systemctl is-active etcd-monitor-renew.timer")
         self.type(f"etcd-monitor backup fetch {first} --output=first.db; etcd-monitor ctl --file=first.db get /kept", prints="(?m)^value$")
         self.type(f"sed -i '/^storage:/,+1d' {CONFIG}; etcd-monitor state check; test ! -e data", prints="/var/lib/etcd-monitor/state.db")
-        self.type("systemctl restart etcd-monitor")
+        self.update_old_recipe()
         self.expect_named_failures()
 
 

@@ -110,7 +110,7 @@ def demo(stage, reader):
 
     terminal.environment = new_terminal
     terminal.install(*stage.etcd.programs)
-    stage.start_cluster(tls=True)
+    stage.start_cluster(tls=True, bcrypt_cost=4)
     stage.put({f"/orders/{number}": "paid" for number in range(100)})
     reader.show(page, "etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 \\\n"
                       "    --cacert=ca.crt --cert=client.crt --key=client.key \\\n"
@@ -123,11 +123,22 @@ def demo(stage, reader):
     make, own_cluster = Page(ROOT / "README.md").code("bash")
     assert re.findall(r"^make (\w+)", make, re.MULTILINE) == ["demo", "test"]
     assert "\n\t$(WITH)bin/etcd-monitor demo $(ARGS)\n" in (ROOT / "Makefile").read_text()
+    create_users(stage, reader)
+    reader.type("echo secret | tee password >root-password")
     reader.type(Command(f"rm -r config.yaml backups data\n{own_cluster}", prints="is verified"))
     reader.type(Command(f"set +e\n{own_cluster}", prints="(?s)already has these settings.*is verified"))
     assert len(stage.slack.requests) == 3
     # The other pages work with this configuration.
     reader.type(Command("etcd-monitor backup list && etcd-monitor ctl du --cluster-name=prod", prints="(?s)restored.*/orders/"))
+
+
+def create_users(stage, reader):
+    """Turns on logins, and follows security.md. All passwords are "secret"."""
+    stage.require_login("secret")
+    create_user, create_root_user = Page(GUIDE / "security.md").code("bash")[:2]
+    variables = "ETCDCTL_ENDPOINTS=https://etcd1:2379 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=client.crt ETCDCTL_KEY=client.key"
+    for line in (create_user + create_root_user).splitlines():
+        reader.type(Command(f"{variables} {line}", answers=["secret"] * 3))
 
 
 def check_configurations(reader, terminal, public_key):
@@ -147,11 +158,7 @@ def check_configurations(reader, terminal, public_key):
 def setup(stage, reader):
     terminal, folder = stage.terminal, "/etc/etcd-monitor"
     stage.start_cluster(tls=True, bcrypt_cost=4)
-    stage.require_login("secret")
-    create_user, create_root_user = reader.pages["security.md"].code("bash")[:2]
-    variables = "ETCDCTL_ENDPOINTS=https://etcd1:2379 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=client.crt ETCDCTL_KEY=client.key"
-    for line in (create_user + create_root_user).splitlines():
-        reader.type(Command(f"{variables} {line}", answers=["secret"] * 3))
+    create_users(stage, reader)
     reader.type("echo secret >password; etcd-monitor config init --cluster-name=prod --endpoints=https://etcd1:2379 "
                 "--cacert=ca.crt --cert=client.crt --key=client.key --user=etcd-monitor --password-file=password")
     reader.show("security.md", "etcd-monitor check permissions")

@@ -118,14 +118,15 @@ class Hosts(Recipe, unittest.TestCase):
         self.machine.write("/usr/local/bin/curl", f"#!/bin/sh\ntar -cC {CELL.etcd.folder} --transform='s|^|etcd-release/|' {names} | gzip -1\n", 0o755)
 
     def follow_recipe(self, found, has_programs=False, flags=""):
-        configure, download, start = blocks("deploy-host.md")
+        download, configure, start = blocks("deploy-host.md")
         verify = "".join(re.findall(r"^\$ (.*\n)", blocks("deploy-host.md", "console")[0], re.MULTILINE))
         if has_programs:
             self.machine.install(*CELL.etcd.programs)
         else:
             self.offer_release()
+            flags += " --backup-etcd-dir=/usr/local/lib/etcd"
         self.start_slack("127.0.0.1")
-        output = self.follow_blocks(configure.replace("config init", f"config init{flags}"), "" if has_programs else download, start, verify)
+        output = self.follow_blocks("" if has_programs else download, configure.replace("config init", f"config init{flags}"), start, verify)
         self.assertIn(found, output)
         self.assertNotIn("cannot read the metrics", output)
         self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
@@ -199,7 +200,7 @@ class Systemd(Recipe, installations.Systemd):
         self.machine.write("/etc/systemd/system/etcd-monitor.service", "".join(kept).replace("[Service]", "[Service]\nUser=daemon"))
         self.addCleanup(lambda: print(self.type("cat /var/log/etcd-monitor.service.log || true")))
         self.type("systemctl restart etcd")
-        configure, _, start = blocks("deploy-host.md")
+        _, configure, start = blocks("deploy-host.md")
         flags = f"--endpoints={url} --distribution=systemd --cacert=/etc/pki/ca.crt --cert=/etc/pki/client.crt --key=/etc/pki/client.key"
         self.start_slack("127.0.0.1")
         output = self.follow_blocks(configure.replace("config init", f"config init {flags}"), start, "etcd-monitor doctor\n")
