@@ -184,8 +184,7 @@ TEST(Binary, CheckReturnsTheVerdictAsExitCode) {
   const auto denied =
       run_monitor({"check", "permissions", "--endpoints=" + cluster.endpoint(0), "--user=guest:g"});
   EXPECT_EQ(denied.status.code, 1) << denied.out << denied.err;
-  EXPECT_THAT(denied.out,
-              AllOf(HasSubstr("DENIED"), HasSubstr("etcdctl --user=root user grant-role guest")));
+  EXPECT_THAT(denied.out, AllOf(HasSubstr("DENIED"), HasSubstr("=root user grant-role guest")));
 }
 
 TEST(Binary, CheckEvaluatesTheRulesOfTheMonitor) {

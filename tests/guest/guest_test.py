@@ -149,6 +149,7 @@ class Recipe(unittest.TestCase):
         self.type(OLD_RECIPE)
         self.expect_working_service()
         self.type("etcd-monitor service apply", prints="Removed .*credentials.conf")
+        self.type("systemctl stop etcd-monitor; etcd-monitor service apply", prints="Started")
         self.expect_working_service()
 
     def expect_working_service(self) -> str:

@@ -13,7 +13,7 @@ cp -a "$DEPS"/systemd-host/etc/{pam.d,sudoers} root/etc/
 protect root/proc/sys
 hide etc/systemd usr/local/lib/systemd usr/lib/systemd/{system,system-generators} run/lock sys/fs/cgroup sys/fs/cgroup/systemd
 # Plain folders replace the cgroups, so systemd follows a service by its main process.
-for group in root/sys/fs/cgroup/systemd/{.,init.scope,system.slice,system.slice/{etcd,etcd-monitor,ssh}.service}; do
+for group in root/sys/fs/cgroup/systemd/{.,init.scope,system.slice,system.slice/{etcd,etcd-monitor,etcd-monitor-renew,ssh}.service}; do
   mkdir -p "$group"
   ln -s /dev/null "$group/cgroup.procs"
 done

@@ -195,6 +195,8 @@ Task<Result<void>> read_history(store::HistoryRecorder& history, std::string clu
   store::MetricsQuery query{
       .cluster = std::move(cluster), .from = now - std::chrono::minutes(1), .to = now};
   const auto read = co_await history.log().query(std::move(query));
+  // The error of a query hides the reason, which the writer finds within a second.
+  if (!read) co_await async::sleep_for(std::chrono::seconds(2));
   if (auto why = history.failure(); !why.empty())
     co_return Error{ErrorCode::kUnavailable, std::move(why)};
   if (!read) co_return read.error();

@@ -10,7 +10,7 @@ namespace {
 
 TEST(Suggestions, SayHowToApplyAConfiguration) {
   EXPECT_THAT(command_named("reload", "").error().message,
-              testing::ContainsRegex("service apply.*SIGHUP"));
+              testing::HasSubstr("`etcd-monitor service apply`, or send SIGHUP"));
 }
 
 TEST(Suggestions, NameTheCommandsForAWord) {

@@ -136,6 +136,12 @@ struct InitOptions : PrintOptions {
     for (const auto& channel : kSimpleChannels) channels.emplace_back(*this, channel);
   }
 
+  Words main_flags() const override {
+    auto names = PrintOptions::main_flags();
+    for (const auto* const rare : {"storage-directory", "backup-etcd-dir"}) std::erase(names, rare);
+    return names;
+  }
+
   void check(Issues& issues) override {
     if (privileged_user && !privileged_password_file)
       issues.push_back(privileged_user.issue("requires --privileged-password-file"));

@@ -31,7 +31,7 @@ constexpr auto kServerTexts = std::to_array<ServerTexts>({
      "alerts.heartbeat"},
     {"postgres", "The monitor can use its history in PostgreSQL.",
      "The monitor cannot use PostgreSQL", "storage.postgres"},
-    {"redis", "The monitor can read its queue in Redis.", "The monitor cannot use Redis",
+    {"redis", "The monitor can read its queue in Redis.", "The monitor cannot read its queue",
      "queue.redis"},
     {"bucket", "The monitor can list the backups.", "The monitor cannot list the backups",
      "backup.s3"},

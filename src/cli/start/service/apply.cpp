@@ -72,8 +72,13 @@ app::Loaded check_as_service(const doctor::SystemdUnit& unit) {
   fs::current_path("/var/lib/etcd-monitor", missing);
   if (missing) fs::current_path("/", missing);
   const auto process = fmt::format("/proc/{}/", unit.pid);
-  return app::load_and_check(
+  auto loaded = app::load_and_check(
       request_of_service(text_or_empty(process + "cmdline"), text_or_empty(process + "environ")));
+  // The user's own credentials exist only while the service is running.
+  std::erase_if(loaded.issues, [&unit](const config::Issue& issue) {
+    return unit.pid == 0 && issue.message.find(kCredentials) != std::string::npos;
+  });
+  return loaded;
 }
 
 // systemd does not start a unit with a missing credential, but a disabled channel may name one.
@@ -158,7 +163,8 @@ Result<Exit> apply(const ApplyOptions& options) {
                        app::kServiceConfigFile);
   if (!loaded.issues.empty() && !options.force)
     return usage_error("nothing was changed{}",
-                       unit.pid == 0 ? "" : ", and the service keeps running");
+                       unit.pid == 0 ? "; if the unit sets what is missing, add --force"
+                                     : ", and the service keeps running");
   if (const auto done = install_and_restart(loaded, !options.if_renewed); !done)
     return done.error();
   fmt::print("{} the service{}\n", unit.pid == 0 ? "Started" : "Restarted",
