@@ -226,7 +226,7 @@ TEST(Doctor, NamesAProxyThatOnlyTheShellHas) {
                  {kFailed, "This shell has a proxy in https_proxy, but the monitor has none"});
   expect_finding(judge_channel(answer_with<openapi::Trial>(unsent, R"({"status": 404})"), setup,
                                "https_proxy"),
-                 {kFailed, "Check `alerts.slack`."});
+                 {kFailed, "Check the settings of this channel."});
 }
 
 TEST(Doctor, AcceptsOnlyAVerifiedBackupOfTheRunningMonitor) {

@@ -186,7 +186,7 @@ Finding judge_channel(const openapi::Trial& trial, const openapi::Setup& setup,
                     shell_proxy));
   }
   return failed(summary,
-                fmt::format("Check `alerts.{}`{}.", trial.channel,
+                fmt::format("Check the settings of this channel{}.",
                             has_no_answer ? ", and the monitor's DNS, firewall and proxy" : ""));
 }
 

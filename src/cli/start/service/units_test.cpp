@@ -38,14 +38,16 @@ clusters:
 alerts:
   rule_files: [/rules.yml]
   slack: {enabled: true, webhook_url_file: /slack, ca_file: /slack.crt}
+  channels:
+    - {name: team, type: slack, webhook_url_file: /team, ca_file: /team.crt}
 )");
   };
   const auto loaded = app::load_settings(request);
   EXPECT_EQ(config::to_string(loaded.issues), "");
-  EXPECT_THAT(
-      files_to_hand_over(loaded),
-      ElementsAre("/a.crt", "/a.key", "/ca.crt", "/etc/etcd-monitor/config.yaml", "/flag.crt",
-                  "/root/password", "/rules.yml", "/slack", "/slack.crt", "/variable"));
+  EXPECT_THAT(files_to_hand_over(loaded),
+              ElementsAre("/a.crt", "/a.key", "/ca.crt", "/etc/etcd-monitor/config.yaml",
+                          "/flag.crt", "/root/password", "/rules.yml", "/slack", "/slack.crt",
+                          "/team", "/team.crt", "/variable"));
 }
 
 TEST(Service, WritesOnlyPathsThatSystemdReadsAsTheyAre) {
