@@ -217,7 +217,7 @@ void report_access(const CheckContext& context, VerdictCollector& verdicts) {
     const bool answers = is_prompt || reach.reach == Reach::kSuspect;
     // A read from before the end of an outage has waited for that.
     const auto& read = facts.linearizable_read;
-    if (is_prompt && read && read->rtt() - distance_to(facts) > kSlowRead &&
+    if (is_prompt && read && read->rtt() - reach.distance > kSlowRead &&
         read->sent > std::max(members[i].linearizable.sent, context.memory.quorum.unavailable_at))
       members[i].reach.requests.add_slow(read->finished);
     count_failures(read, reach, answers, now, members[i].linearizable);

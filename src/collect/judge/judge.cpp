@@ -53,7 +53,7 @@ std::vector<model::MemberAssessment> assess_members(const CheckContext& context,
     member.leader = context.leader.leader && *context.leader.leader == member.id;
     member.healthy = member_health(subject, memory, context.input.observation.at.wall, verdicts);
     member.state = judge_member(context, i, verdicts);
-    member.distance = distance_to(*subject.facts);
+    member.distance = memory.reach.distance;
     member.receives_snapshot = receives_snapshot(context.input, context.memory.members, member.id);
     member.has_lossy_link = has_lossy_link;
     member.restarts_15m = memory.starts.recent.size();
@@ -120,6 +120,7 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   remember_labels(input, state->labels);
   remember_answers(input, state->members);
   remember_pages(input, state->members);
+  judge_distances(input, state->members);
   judge_reach(input, state->members, state->monitor);
   judge_starts(input, state->members);
 

@@ -150,10 +150,25 @@ bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId
   });
 }
 
-// A handshake may be minutes old, or have waited for a lost packet.
-Duration distance_to(const model::MemberFacts& facts) {
-  if (!facts.path.round_trip || !facts.pulse) return {};
-  return std::min(*facts.path.round_trip, facts.pulse->rtt());
+// A member that is far away has always been, and a slow link of the monitor delays all members. Any
+// further delay is that of the member's own link, which its clients wait for too.
+void judge_distances(const JudgeInput& input, std::span<MemberMemory> members) {
+  std::optional<Duration> nearest;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const auto& pulse = input.subjects[i].facts->pulse;
+    if (!pulse || !pulse->ok()) continue;
+    nearest = std::min(nearest.value_or(Duration::max()), pulse->rtt());
+    members[i].reach.shortest_pulse = std::min(members[i].reach.shortest_pulse, pulse->rtt());
+  }
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const auto& facts = *input.subjects[i].facts;
+    auto& reach = members[i].reach;
+    const auto shortest = std::max(reach.shortest_pulse, nearest.value_or(Duration(0)));
+    // Only a handshake proves that the network takes this time, and not etcd.
+    reach.distance = facts.path.round_trip && facts.pulse
+                         ? std::min({*facts.path.round_trip, facts.pulse->rtt(), shortest})
+                         : Duration(0);
+  }
 }
 
 model::MemberState judge_member(const CheckContext& context, std::size_t subject,

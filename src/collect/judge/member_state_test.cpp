@@ -25,10 +25,18 @@ const StateCase kStateCases[] = {
     {"no permission", [](TestCluster& c) { c["c"].mode = Mode::kNotAllowed; }, State::kServing,
      Impact::kNone},
     {"slow", [](TestCluster& c) { c["c"].answer_time = 400ms; }, State::kSlow, Impact::kSlow},
-    {"far away",
+    {"its link has become slow",
      [](TestCluster& c) {
        c["c"].answer_time = 400ms;
        c.observation.members[2].path.round_trip = 390ms;
+     },
+     State::kSlow, Impact::kSlow},
+    {"the monitor's link has become slow",
+     [](TestCluster& c) {
+       for (auto& member : c.observation.members) {
+         c[member.entry.name].answer_time = 400ms;
+         member.path.round_trip = 390ms;
+       }
      },
      State::kServing, Impact::kNone},
     {"stopped", [](TestCluster& c) { c["c"].mode = Mode::kDead; }, State::kDown, Impact::kNone},
@@ -43,6 +51,15 @@ const StateCase kStateCases[] = {
     {"no quorum", [](TestCluster& c) { c["a"].mode = c["b"].mode = Mode::kDead; }, State::kFailing,
      Impact::kWritesFail},
 };
+
+TEST(MemberState, IsNotSlowForAMemberThatHasAlwaysBeenFarAway) {
+  TestCluster cluster(3);
+  cluster["c"].answer_time = 400ms;
+  cluster.observation.members[2].path.round_trip = 390ms;
+  cluster.run(60);
+  EXPECT_EQ(cluster.assessment.members[2].state.kind, State::kServing);
+  EXPECT_EQ(cluster.assessment.members[2].distance, 390ms);
+}
 
 TEST(MemberState, FollowsTheTable) {
   for (const auto& row : kStateCases) {

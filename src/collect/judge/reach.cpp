@@ -46,8 +46,8 @@ ReachResult unreachable(const Error& error) {
   return {Reach::kUnreachable, error.cause, error.message, is_host_silent(error.cause)};
 }
 
-bool was_slow(const model::MemberFacts& facts, const std::optional<model::ProbeOutcome>& request) {
-  return request && request->rtt() - distance_to(facts) >= model::kSlowAnswer;
+bool was_slow(const ReachMemory& memory, const std::optional<model::ProbeOutcome>& request) {
+  return request && request->rtt() - memory.distance >= model::kSlowAnswer;
 }
 
 void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
@@ -65,8 +65,8 @@ void count_misses(const model::MemberFacts& facts, ReachMemory& memory) {
 
   if (!facts.pulse || facts.pulse->sent == memory.last_pulse) return;
   memory.last_pulse = facts.pulse->sent;
-  const bool is_slow = was_slow(facts, facts.pulse);
-  const bool is_fast = facts.pulse->rtt() - distance_to(facts) < model::kSlowAnswer / 5;
+  const bool is_slow = was_slow(memory, facts.pulse);
+  const bool is_fast = facts.pulse->rtt() - memory.distance < model::kSlowAnswer / 5;
   if (facts.missed == 0 && (is_slow || is_fast))
     memory.requests.add_answer(is_slow, facts.pulse->finished);
   else if (facts.missed == 0)
@@ -374,7 +374,7 @@ bool continues_failing(const JudgeInput& input, const model::MemberFacts& facts,
   if (!memory.is_own_silence || memory.requests.answers_steadily()) return false;
   return (found == Reach::kReachable || found == Reach::kBackendBusy) &&
          (memory.requests.is_slow(input.now) ||
-          was_slow(facts, found == Reach::kReachable ? facts.pulse : facts.scrape));
+          was_slow(memory, found == Reach::kReachable ? facts.pulse : facts.scrape));
 }
 
 // etcd accepts connections, and may serve /metrics, before it has read its log and joined.

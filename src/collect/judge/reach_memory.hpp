@@ -30,6 +30,8 @@ struct ReachMemory {
   std::string reason;
   SteadyTime since;  ///< of `reach`
   std::optional<SteadyTime> first_judged;
+  Duration shortest_pulse = Duration::max();  ///< of all that were answered
+  Duration distance{0};                       ///< as in MemberAssessment
   bool has_run = false;        ///< it answered once, or another member reported that it ran
   bool runs_by_peers = false;  ///< its client URL is unknown, but other members report it as alive
   bool silent_for_leader = false;  ///< the leader no longer receives answers from it

@@ -15,6 +15,8 @@ using MemberMemories = std::span<const MemberMemory>;
 
 // Each is a pure function of the input, of the results of earlier steps and of its own memory.
 
+/// Sets ReachMemory::distance.
+void judge_distances(const JudgeInput& input, std::span<MemberMemory> members);
 void judge_reach(const JudgeInput& input, std::span<MemberMemory> members, MonitorMemory& monitor);
 void judge_starts(const JudgeInput& input, std::span<MemberMemory> members);
 void remember_pages(const JudgeInput& input, std::span<MemberMemory> members);
@@ -45,8 +47,6 @@ bool is_slow_for_all_peers(const JudgeInput& input, MemberMemories members, Memb
 bool is_lost_by_peers(const JudgeInput& input, MemberMemories members, MemberId id);
 bool is_proven_down(const JudgeInput& input, MemberMemories members, const MemberMemory& member);
 bool receives_snapshot(const JudgeInput& input, MemberMemories members, MemberId id);
-/// For MemberAssessment::distance.
-Duration distance_to(const model::MemberFacts& facts);
 
 model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMemory> members,
                                      const QuorumMemory& quorum, LeaderMemory& memory);
