@@ -30,6 +30,9 @@ struct Verdict {
   SteadyTime since;     ///< when the condition began
   /// Only the monitor's path to the member is known to be cut.
   bool monitor_only = false;
+  /// Figures that its alert saves, so that the finding can continue after a restart of the monitor.
+  std::optional<double> value{};
+  std::optional<double> threshold{};
 
   bool operator==(const Verdict&) const = default;
 };

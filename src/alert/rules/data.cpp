@@ -53,6 +53,8 @@ void older_data(const RuleInput& input, std::vector<Finding>& findings) {
                         .severity = verdict.severity,
                         .summary = verdict.summary,
                         .detail = verdict.detail,
+                        .value = verdict.value,
+                        .threshold = verdict.threshold,
                         .since = verdict.since});
   }
 }

@@ -3,6 +3,7 @@
 #include "collect/judge/changes.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -19,9 +20,6 @@ namespace {
 constexpr std::uint32_t kLowerPulses = 3;
 // So many voters survive the loss of one.
 constexpr int kSafeVoters = 3;
-
-constexpr std::string_view kHasLostData = "has lost its data";
-constexpr std::string_view kDroppedFrom = "revision dropped from ";
 
 struct Revisions {
   int voters = 0;  ///< that answer
@@ -108,11 +106,13 @@ void report_restore(const CheckContext& context, std::int64_t before, std::int64
   cluster.loss.reset();
   cluster.rolled_back = ReportedChange{
       since,
-      fmt::format("The cluster {} has older data than before: its {}{} to {}, so it lacks the "
+      fmt::format("The cluster {} has older data than before: its revision dropped from {} to {}, "
+                  "so it lacks the "
                   "changes since then.",
-                  context.input.cluster(), kDroppedFrom, before, now),
+                  context.input.cluster(), before, now),
       "It was restored from a snapshot, or its disks were rolled back. Clients that watch or cache "
-      "keys do not notice it."};
+      "keys do not notice it.",
+      static_cast<double>(now), static_cast<double>(before)};
 }
 
 void report_loss(const CheckContext& context, std::int64_t before, std::int64_t now,
@@ -125,9 +125,11 @@ void report_loss(const CheckContext& context, std::int64_t before, std::int64_t 
   if (cluster.seen) cluster.loss->intact_at = cluster.seen->at;
   cluster.rolled_back = ReportedChange{
       since,
-      fmt::format("The cluster {} {}: it started empty, and its {}{} to {}.",
-                  context.input.cluster(), kHasLostData, kDroppedFrom, before, now),
-      "Its data directories were probably deleted, or their volumes are not mounted."};
+      fmt::format("The cluster {} has lost its data: it started empty, and its revision dropped "
+                  "from {} to {}.",
+                  context.input.cluster(), before, now),
+      "Its data directories were probably deleted, or their volumes are not mounted.",
+      static_cast<double>(now), static_cast<double>(before)};
 }
 
 // A restore had raised the revision, so clients have seen revisions that will be used again.
@@ -292,7 +294,27 @@ void report_change(Check check, Severity severity, SteadyTime now,
                    std::optional<ReportedChange>& change, VerdictCollector& verdicts) {
   if (change && now - change->since >= kAcceptedAfter) change.reset();
   if (!change) return;
-  verdicts.add(check, severity, change->summary, change->detail, change->since);
+  verdicts.add({.check = check,
+                .severity = severity,
+                .summary = change->summary,
+                .detail = change->detail,
+                .since = change->since,
+                .value = change->revision,
+                .threshold = change->revision_before});
+}
+
+// Releases up to 0.8.0 saved the revisions only in the summary.
+void read_released_summary(ReportedChange& change) {
+  constexpr std::string_view kDroppedFrom = "revision dropped from ";
+  const auto at = change.summary.find(kDroppedFrom);
+  if (at == std::string::npos) return;
+  std::istringstream words(change.summary.substr(at + kDroppedFrom.size()));
+  std::int64_t before = 0;
+  std::int64_t after = 0;
+  std::string to;
+  if (!(words >> before >> to >> after)) return;
+  change.revision = static_cast<double>(after);
+  change.revision_before = static_cast<double>(before);
 }
 
 }  // namespace
@@ -318,20 +340,15 @@ void note_lost_revision(JudgeState& state, std::int64_t revision) {
   state.cluster.lost_revision = revision;
 }
 
-// Only the summary has the revisions, also in the alerts that earlier releases saved.
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state) {
   auto& cluster = state.cluster;
-  cluster.rolled_back = ReportedChange{since, alert.summary, alert.detail};
-  const auto at = alert.summary.find(kDroppedFrom);
-  if (at == std::string::npos) return;
-  std::istringstream words(alert.summary.substr(at + kDroppedFrom.size()));
-  std::int64_t before = 0;
-  std::int64_t after = 0;
-  std::string to;
-  if (!(words >> before >> to >> after)) return;
-  cluster.replaced = DataPosition{.revision = before, .at = since};
-  if (alert.summary.find(kHasLostData) != std::string::npos)
-    cluster.loss = DataLoss{.noticed_at = since, .revision = after};
+  auto& change = cluster.rolled_back.emplace(
+      ReportedChange{since, alert.summary, alert.detail, alert.value, alert.threshold});
+  if (!change.revision) read_released_summary(change);
+  if (!change.revision || !change.revision_before) return;
+  cluster.replaced = DataPosition{.revision = std::llround(*change.revision_before), .at = since};
+  if (alert.rule == "DataLost")
+    cluster.loss = DataLoss{.noticed_at = since, .revision = std::llround(*change.revision)};
 }
 
 }  // namespace etcdmon::collect

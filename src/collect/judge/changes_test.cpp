@@ -168,7 +168,13 @@ TEST(OtherData, ALossContinuesAfterARestartOfTheMonitorAndCanEnd) {
     switch_data(kEmptyData, cluster);
     model::Alert alert;
     alert.rule = "DataLost";
-    alert.summary = cluster.verdict(model::Check::kDataRolledBack).summary;
+    const auto lost = cluster.verdict(model::Check::kDataRolledBack);
+    // As release 0.8.0 saved it.
+    alert.summary = lost.summary;
+    EXPECT_TRUE(find_data_loss(*make_judge_state({alert}, cluster.assessment.at)));
+    alert.summary = "In other words.";
+    alert.value = lost.value;
+    alert.threshold = lost.threshold;
     alert.pending_since = cluster.assessment.at.wall;
     auto state = make_judge_state({alert}, cluster.assessment.at);
     ASSERT_TRUE(find_data_loss(*state));

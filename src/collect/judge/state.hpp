@@ -176,6 +176,8 @@ struct ReportedChange {
   SteadyTime since;
   std::string summary;
   std::string detail;
+  std::optional<double> revision{};  ///< if it has dropped
+  std::optional<double> revision_before{};
 };
 
 /// The state of the voter with the newest data. Zero: unknown.
