@@ -129,9 +129,6 @@ week:
 
 # A cell on real servers breaks a rule of the oracle (tests/matrix).
 matrix:
-  - violation: '^consistent: `check` has the cause large_reads, and the API has none in the first minute'
-    overlapping: ["*/large-reads"]
-    user_sees: The monitor compares members over a minute, so `check` may name the cause of slowness first.
   - violation: '^cause: the API blames disk .*has stalled'
     overlapping: ["*/link-cut", "*/large-packets"]
     user_sees: If a link works in only one direction, the diagnosis may briefly blame a stalled disk.

@@ -17,8 +17,6 @@ namespace {
 
 // The commands of some next steps contain the revision of the cluster, which grows all the time.
 constexpr std::chrono::seconds kExpires{10};
-// Packets are lost at random, so a link that loses them is not always slow.
-constexpr std::chrono::minutes kStaysSlow{2};
 
 bool has_few_old_revisions(const model::MemberView& member) {
   constexpr double kMostForEachKey = 1.5;
@@ -62,8 +60,11 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   facts.filling = filling;
   add_space(input, facts);
   facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);
-  if (input.circumstances != nullptr && !input.circumstances->retained_writes.sentence.empty())
-    facts.filling.last_writes = input.circumstances->retained_writes.sentence;
+  if (const auto* const known = input.circumstances) {
+    facts.filling.last_writes = known->retained_writes.sentence;
+    facts.filling.last_written = known->retained_writes.group;
+    facts.growing = known->growing;
+  }
   const auto& verdicts = input.assessment.verdicts;
   if (input.reported != nullptr &&
       std::ranges::count(verdicts, model::Check::kDataRolledBack, &model::Verdict::check) > 0) {
@@ -81,31 +82,18 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
     member.flaps_because.evidence.clear();
   }
   facts.stated = stated_causes(symptoms);
-  for (const auto& change : largest_changes(symptoms)) facts.changes += ' ' + change.text + '.';
+  facts.observations = observe(symptoms);
   return facts;
 }
 
 }  // namespace
-
-AdviceFacts AlertAdvice::current_facts(const RuleInput& input) {
-  auto facts = diagnosed_facts(input, filling_);
-  const auto now = input.seen.at.steady;
-  const bool is_kept = cause_.is_confident() && cause_.kind == model::CauseKind::kNetwork &&
-                       !facts.cause.is_confident() && now - cause_at_ <= kStaysSlow;
-  if (!is_kept) {
-    cause_ = facts.cause;
-    cause_at_ = now;
-  }
-  facts.cause = cause_;
-  return facts;
-}
 
 bool AlertAdvice::update(const RuleInput& input, bool is_urgent) {
   const auto now = input.seen.at.steady;
   // Most clusters always have an alert about their release, and thousands of them cost a lot.
   const bool has_expired = !changed_at_ || now - *changed_at_ >= kExpires;
   if (!is_urgent && !has_expired) return false;
-  auto facts = current_facts(input);
+  auto facts = diagnosed_facts(input, filling_);
   const bool changed = facts != facts_ || has_expired;
   if (changed) changed_at_ = now;
   facts_ = std::move(facts);
@@ -113,7 +101,8 @@ bool AlertAdvice::update(const RuleInput& input, bool is_urgent) {
   return changed;
 }
 
-model::Advice AlertAdvice::of(const model::Alert& alert) const {
+model::Advice AlertAdvice::of(const model::Alert& alert, Basis& basis) const {
+  basis = {};
   if (!needs_step(alert)) return {};
   const auto member = alert.labels->find("member_id");
   const auto id = member == alert.labels->end() ? std::nullopt : parse_hex(member->second);
@@ -122,13 +111,11 @@ model::Advice AlertAdvice::of(const model::Alert& alert) const {
                         .rule = alert.rule,
                         .subject = alert.subject,
                         .member = MemberId{id.value_or(0)},
-                        .revision = revision_});
+                        .revision = revision_,
+                        .since = alert.pending_since,
+                        .basis = &basis});
   advice.title = title_for(alert, facts_);
   return advice;
-}
-
-Basis AlertAdvice::basis_of(const model::Alert& alert, const RuleInput& input) const {
-  return alert::basis_of(alert, facts_, input.circumstances);
 }
 
 model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& input) const {
@@ -138,7 +125,8 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
                  .rule = model::name_of(verdict.check),
                  .subject = verdict.subject,
                  .member = verdict.member,
-                 .revision = common_revision(input.seen)});
+                 .revision = common_revision(input.seen),
+                 .since = input.seen.at.wall - (input.seen.at.steady - verdict.since)});
 }
 
 model::NextStep AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
@@ -152,7 +140,8 @@ model::NextStep AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& 
                   .rule = rule,
                   .subject = cause.member,
                   .member = member == nullptr ? MemberId{} : member->id,
-                  .revision = common_revision(input.seen)})};
+                  .revision = common_revision(input.seen),
+                  .since = start_of_diagnosed_problem(input.assessment)})};
 }
 
 }  // namespace etcdmon::alert

@@ -14,7 +14,6 @@
 namespace etcdmon::alert {
 
 /// A next step depends on the rule and on the state of the cluster, not on the measured value.
-/// Causes that come and go, such as a slow link, are remembered for some minutes.
 class AlertAdvice {
  public:
   /// `access`: for the commands.
@@ -29,25 +28,20 @@ class AlertAdvice {
   /// True if next steps may differ from those after the last update. Otherwise than `is_urgent`,
   /// the state of the cluster is read only every few seconds.
   bool update(const RuleInput& input, bool is_urgent);
-  /// As of the last update. Empty if the problem of the alert is over.
-  model::Advice of(const model::Alert& alert) const;
-  /// Of the next step that of() has given the alert.
-  Basis basis_of(const model::Alert& alert, const RuleInput& input) const;
+  /// As of the last update. Empty if the problem of the alert is over. Sets `basis` to what the
+  /// step rests on.
+  model::Advice of(const model::Alert& alert, Basis& basis) const;
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
   /// For a known cause whose problem no alert reports. Needs no update.
   model::NextStep of(const model::Diagnosis& cause, const RuleInput& input) const;
 
  private:
-  AdviceFacts current_facts(const RuleInput& input);
-
   EtcdAccess access_;
   Filling filling_;
   AdviceFacts facts_;
   std::int64_t revision_ = 0;             ///< see common_revision()
   std::optional<SteadyTime> changed_at_;  ///< nullopt: the next update must read the state
-  model::Diagnosis cause_;
-  SteadyTime cause_at_{};  ///< when `cause_` was last found
 };
 
 }  // namespace etcdmon::alert

@@ -63,6 +63,7 @@ struct Finding {
   bool stays_pending = false;  ///< too little evidence to fire; an alert that fires continues
   model::State member_state = model::State::kDown;  ///< as in model::Alert, but at present
   std::optional<model::Advice> next = {};           ///< replaces the next step of the rule
+  std::string culprit = {};  ///< as in model::CauseKey, if the finding itself names one
 };
 /// Findings that are made outside this module, by the name of their rule.
 using FindingsByRule = std::map<std::string, std::vector<Finding>, std::less<>>;

@@ -221,7 +221,8 @@ void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Find
                      findings.empty() ? std::string() : findings.front().summary);
   } else if (rule == alert::kPrefixGrowth) {
     std::vector<alert::ReportedKeys> growing;
-    for (const auto& finding : findings) growing.push_back({finding.subject, finding.summary});
+    for (const auto& finding : findings)
+      growing.push_back({finding.subject, finding.summary, finding.culprit});
     set_circumstance(&alert::Circumstances::growing, std::move(growing));
   }
   reports_.findings[std::string(rule)] = std::move(findings);
@@ -325,6 +326,7 @@ void ClusterMonitor::step() {
   view->metrics.windows = collect::now_windows_of(monitoring, view->members);
   view->circumstances = reports_.circumstances;
   const auto cause = alert::diagnose(alert::symptoms_of(*view));
+  set_circumstance(&alert::Circumstances::had_slow_disk, alert::is_slow_disk(cause));
   if (data_loss() || has_older_data(view->assessment)) update_recovery();
   const alert::RuleInput input{.seen = view->observation,
                                .assessment = view->assessment,

@@ -93,7 +93,7 @@ struct CauseKey {
 namespace culprits {
 /// Of kDisk: fsyncs take longer than an election timeout.
 inline constexpr std::string_view kStall = "stall";
-/// Of kNetwork.
+/// Of kNetwork. Slow links are only in stored causes.
 inline constexpr std::string_view kSlowLinks = "slow";
 inline constexpr std::string_view kCut = "cut";
 inline constexpr std::string_view kMonitorLink = "monitor";
@@ -109,14 +109,14 @@ inline constexpr std::string_view kFreePages = "free pages";
 inline constexpr std::string_view kWrites = "writes";
 }  // namespace culprits
 
-/// If the cause is not known, `text` is empty, and `evidence` has the values that changed most.
+/// If the cause is not known, `text` is empty, and an incident keeps its observations in
+/// `evidence`.
 struct Diagnosis {
   CauseKind kind = CauseKind::kUnknown;
   std::string text{};  ///< "The disk of m2 is slow." Further sentences add details.
   Certainty certainty = Certainty::kPossible;
   std::vector<CauseEvidence> evidence{};
   std::string member{};  ///< name of the one on which to take the next step; empty: any
-  std::string peer{};    ///< at the other end of a link of `member`; empty: not a single link
   bool blocks = false;   ///< `member` runs, but completes no request
   /// A second cause that the evidence does not rule out. `text` names both.
   CauseKind alternative = CauseKind::kUnknown;

@@ -54,6 +54,8 @@ enum class EventKind : std::uint8_t {
   kReadsRose,
   kReadsFell,
   kLeasesExpired,
+  kValueRose,  ///< an observation during a problem without a known cause
+  kValueFell,
   kCount
 };
 std::string_view name_of(EventKind kind);         ///< "leader_changed"
@@ -67,7 +69,7 @@ struct Event {
   std::string subject;  ///< the member's name, or the subject of the verdict
   std::string text;     ///< one line
   WallTime at;
-  /// Of kCauseFound, kCauseEnded, and the rises and falls of writes and reads; else null.
+  /// Of kCauseFound, kCauseEnded, and the rises and falls of writes, reads and values; else null.
   std::shared_ptr<const RecordedCause> cause{};
 };
 

@@ -99,6 +99,8 @@ void derive_key(Diagnosis& stored) {
 }
 
 std::string basis_with_key(std::string stored) {
+  // Up to 0.8.0, the summary of a growth. It does not say whether keys were added or rewritten.
+  if (stored.starts_with("The database of ")) return {};
   const auto key = key_in({.text = stored});
   if (!key) return stored;
   // Today's key may name members where the sentence did not.

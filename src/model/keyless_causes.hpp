@@ -12,7 +12,8 @@ namespace etcdmon::model {
 void derive_key(Diagnosis& stored);
 
 /// These releases also remembered which cause a channel was sent by its sentence. Returns the start
-/// of CauseKey::to_text() for such a sentence, and any other text as it is.
+/// of CauseKey::to_text() for such a sentence, and any other text as it is. An empty result
+/// agrees with any answer.
 std::string basis_with_key(std::string stored);
 
 }  // namespace etcdmon::model

@@ -8,16 +8,16 @@
 
 #include "base/clock.hpp"
 #include "model/diagnosis.hpp"
+#include "model/event.hpp"
 #include "model/verdict.hpp"
 
 namespace etcdmon::model {
 
-/// The load that a recorded rise is about.
-enum class RisenLoad : std::uint8_t { kWrites, kReads, kSentBytes };
+/// What an observation is about: a load of clients, or any other value.
+enum class RisenLoad : std::uint8_t { kWrites, kReads, kSentBytes, kOther };
 
-/// A sharp rise of reads, or of writes that one group of keys leads, is recorded in the same way,
-/// although it need not cause a problem. Its diagnosis has no kind, and its text describes the
-/// rise.
+/// An observation, such as a sharp rise of reads, is recorded in the same way, although it need not
+/// cause a problem. Its diagnosis has no kind, and its text states the measurement.
 struct RecordedCause {
   Diagnosis diagnosis{};
   WallTime since{};
@@ -28,8 +28,12 @@ struct RecordedCause {
   Severity severity = Severity::kInfo;  ///< the highest of these alerts
   RisenLoad load = RisenLoad::kWrites;  ///< unless it is a cause
 
-  bool is_rise_of_reads() const { return load != RisenLoad::kWrites; }
   bool is_cause() const { return diagnosis.is_known(); }
+  EventKind start_event() const {
+    if (is_cause()) return EventKind::kCauseFound;
+    if (load == RisenLoad::kOther) return EventKind::kValueRose;
+    return load == RisenLoad::kWrites ? EventKind::kWritesRose : EventKind::kReadsRose;
+  }
   bool overlaps(WallTime from, WallTime to) const {
     return since <= to && (!until || *until >= from);
   }

@@ -66,7 +66,6 @@ struct Rise {
   const IndicatorDefinition& definition() const {
     return kIndicators.at(static_cast<std::size_t>(indicator));
   }
-  bool is_client_work() const { return indicator < Indicator::kDescriptors; }
   /// Comparable between indicators.
   double size() const { return (now - usual) / definition().least; }
 };

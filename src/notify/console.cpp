@@ -76,8 +76,9 @@ alert::RoutingOptions console_routing() {
 bool is_said_by_alert(const model::Event& event, const model::ClusterView& view) {
   using enum model::EventKind;
   // The lines about the member say as much, and the end of a cause is only known a minute later.
-  if (event.kind == kCauseEnded || event.kind == kWritesFell ||
-      (event.kind == kCauseFound && event.subject == "member_down"))
+  // The next step of the alert has the observations.
+  if (event.kind == kCauseEnded || event.kind == kWritesFell || event.kind == kValueRose ||
+      event.kind == kValueFell || (event.kind == kCauseFound && event.subject == "member_down"))
     return true;
   const bool is_raised = event.kind == kVerdictRaised || event.kind == kAlarmRaised;
   if (!is_raised && event.kind != kVerdictCleared && event.kind != kAlarmCleared) return false;

@@ -46,13 +46,14 @@ bool is_same_culprit(const alert::RapidGrowth& one, const alert::RapidGrowth& ot
 }  // namespace
 
 void DatabaseSizes::add(SteadyTime at, double bytes) {
-  last_ = {at, bytes};
+  last_ = {at, bytes, keys_};
   if (!sizes_.empty() && at - sizes_.back().at < kBetweenSizes) return;
   sizes_.push_back(last_);
   while (at - sizes_.front().at > kKeptFor) sizes_.pop_front();
 }
 
-void DatabaseSizes::add_content(SteadyTime at, double file_bytes, std::optional<double> keys) {
+void DatabaseSizes::add_content(SteadyTime at, double file_bytes, std::optional<double> keys,
+                                SteadyTime counted_at) {
   constexpr double kMuchLess = 0.8;
   // The few keys of locks and leases come and go all the time.
   constexpr double kManyKeys = 50;
@@ -60,7 +61,8 @@ void DatabaseSizes::add_content(SteadyTime at, double file_bytes, std::optional<
       keys && keys_ && *keys < kMuchLess * *keys_ && *keys_ - *keys >= kManyKeys;
   if (were_deleted || file_bytes < kMuchLess * file_bytes_) undone_at_ = at;
   file_bytes_ = file_bytes;
-  if (keys) keys_ = keys;
+  keys_ = keys;
+  if (counted_at != counted_.at) counted_ = {counted_at, last_.bytes};
 }
 
 DatabaseSizes::Growth DatabaseSizes::growth() const {
@@ -84,6 +86,10 @@ DatabaseSizes::Growth DatabaseSizes::growth() const {
   }
   Growth growth{rise < kSmallPart * bytes ? 0 : std::max(0.0, bytes), last_.at - smallest.at};
   if (growth.bytes == 0) return growth;
+  if (keys_ && smallest.keys) {
+    growth.new_keys = *keys_ - *smallest.keys;
+    growth.uncounted_bytes = std::max(0.0, last_.bytes - counted_.bytes);
+  }
   // A quiet time before the growth must not dilute it.
   for (const auto& size : sizes_) {
     const auto within = last_.at - size.at;
@@ -112,6 +118,7 @@ void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
   const auto latest = written_since(minutes, now - kLatestWrites);
   const bool is_new = !found_;
   if (is_new) {
+    if (2 * growth.uncounted_bytes > growth.bytes) return;
     // The keys that were written most may have been deleted. Only writes that continue are blamed.
     if (took_over_at_ > began && latest.tally.total.bytes < kQuietPart * growth.bytes) return;
     took_over_at_ = {};
@@ -141,6 +148,9 @@ void GrowthCulprit::update(const DatabaseSizes::Growth& growth,
     const auto leader = find_growing_group(written, 0);
     if (leader && is_same_culprit(*leader, *found_)) found_->share = leader->share;
   }
+  if (growth.new_keys && 2 * growth.uncounted_bytes <= bytes && 2 * bytes > found_->bytes)
+    found_->is_rewritten =
+        2 * *growth.new_keys * found_->bytes_per_write < bytes - growth.uncounted_bytes;
   found_->bytes_per_second = growth.bytes_per_second;
   found_->quota = quota;
 }

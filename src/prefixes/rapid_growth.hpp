@@ -16,12 +16,16 @@ class DatabaseSizes {
  public:
   void add(SteadyTime at, double bytes);
   /// Call it before add(). A defragmentation or a mass deletion ends the growth before it.
-  void add_content(SteadyTime at, double file_bytes, std::optional<double> keys);
+  /// `counted_at`: when etcd reported the number of `keys`.
+  void add_content(SteadyTime at, double file_bytes, std::optional<double> keys,
+                   SteadyTime counted_at);
 
   struct Growth {
     double bytes = 0;
     Duration within{0};
-    double bytes_per_second = 0;  ///< the highest rate of any period that lasts until now
+    double bytes_per_second = 0;       ///< the highest rate of any period that lasts until now
+    std::optional<double> new_keys{};  ///< nullopt: the number of keys is not known
+    double uncounted_bytes = 0;        ///< the part of `bytes` that is newer than that number
   };
   /// The growth within the last ten minutes, beyond the largest size of the ten minutes before: old
   /// revisions make a database grow until the next compaction, which is normal. None if the
@@ -32,11 +36,13 @@ class DatabaseSizes {
   struct Size {
     SteadyTime at{};
     double bytes = 0;
+    std::optional<double> keys{};
   };
   std::deque<Size> sizes_{};
   Size last_{};
   double file_bytes_ = 0;
   std::optional<double> keys_{};
+  Size counted_{};  ///< when `keys_` was new
   SteadyTime undone_at_{};
 };
 
@@ -44,6 +50,7 @@ class DatabaseSizes {
 bool is_rapid(double bytes, double quota);
 
 /// The keys that a rapid growth is blamed on. Other keys take over when they alone grow rapidly.
+/// A growth is reported once the keys have been counted, which tells new keys from rewritten ones.
 class GrowthCulprit {
  public:
   /// `minutes`: the sampled writes, oldest first.

@@ -57,7 +57,8 @@ TEST(DatabaseSizes, DoNotGrowAfterADeletionOrARepair) {
     DatabaseSizes sizes;
     for (auto at = 0s; at <= 130s; at += 1s) {
       const bool is_over = at > 120s;
-      sizes.add_content(kStart + at, is_over ? row.file : 600, is_over ? row.keys : 1000);
+      sizes.add_content(kStart + at, is_over ? row.file : 600, is_over ? row.keys : 1000,
+                        kStart + at);
       sizes.add(kStart + at, 3 * static_cast<double>(std::min(at, 120s).count()));
     }
     EXPECT_EQ(sizes.growth().bytes > 0, row.grows) << row.name;
@@ -84,6 +85,34 @@ alert::RapidGrowth culprit_after(const test::WriteMinutes& minutes) {
     culprit.update(sizes.growth(), std::span(minutes.all).first(count), 100e6, last.end());
   }
   return culprit.found().value_or(alert::RapidGrowth{.prefix = "none"});
+}
+
+TEST(GrowthCulprit, TellsRewrittenKeysFromNewOnesOnceTheyAreCounted) {
+  // 300 writes of 100 kB within a minute.
+  const auto minutes = test::WriteMinutes(1).write(0, 1, 5, "/app/1", {}, 100'000).all;
+  const struct {
+    const char* name;
+    std::optional<double> new_keys;
+    Duration counted_after;
+    std::optional<bool> is_rewritten;  ///< nullopt: nothing is reported yet
+  } table[] = {{"ten keys", 10, 50s, true},
+               {"each write adds a key", 250, 50s, false},
+               {"the count is older than the growth", 0, 10s, std::nullopt},
+               {"no metrics", std::nullopt, 0s, false}};
+  for (const auto& row : table) {
+    DatabaseSizes sizes;
+    for (auto at = 0s; at <= 1min; at += 1s) {
+      const bool is_counted = at >= row.counted_after;
+      sizes.add_content(kStart + at, 30e6, is_counted || !row.new_keys ? row.new_keys : 0.0,
+                        is_counted ? kStart + row.counted_after : kStart);
+      sizes.add(kStart + at, 5e5 * static_cast<double>(at.count()));
+    }
+    GrowthCulprit culprit;
+    culprit.update(sizes.growth(), minutes, 100e6, test::kThree + 1min);
+    const auto& found = culprit.found();
+    EXPECT_EQ(found ? std::optional(found->is_rewritten) : std::nullopt, row.is_rewritten)
+        << row.name;
+  }
 }
 
 TEST(GrowthCulprit, IsNotBlamedForWhatRemainsAfterItsKeysWereRemoved) {

@@ -23,7 +23,8 @@ using nlohmann::json;
 
 constexpr std::string_view kOpenCausesFolder = "open_causes/";
 // In the order of RisenLoad.
-constexpr auto kRisenLoads = std::to_array<std::string_view>({"writes", "reads", "sent_bytes"});
+constexpr auto kRisenLoads =
+    std::to_array<std::string_view>({"writes", "reads", "sent_bytes", "other"});
 
 json time_or_null(const std::optional<WallTime>& at) {
   return at ? json(to_rfc3339(*at)) : json();
@@ -56,7 +57,8 @@ json cause_to_json(const RecordedCause& cause) {
            {"end_known", cause.is_end_known},
            {"alert_ids", cause.alerts},
            {"severity", name_of(cause.severity)}};
-  if (cause.is_rise_of_reads()) out["load"] = kRisenLoads.at(static_cast<std::size_t>(cause.load));
+  if (cause.load != model::RisenLoad::kWrites)
+    out["load"] = kRisenLoads.at(static_cast<std::size_t>(cause.load));
   return out;
 }
 
@@ -122,8 +124,8 @@ std::string to_event_detail(const RecordedCause& cause) {
 std::vector<std::string> cause_event_types() {
   using enum model::EventKind;
   std::vector<std::string> types;
-  for (const auto kind :
-       {kCauseFound, kCauseEnded, kWritesRose, kWritesFell, kReadsRose, kReadsFell})
+  for (const auto kind : {kCauseFound, kCauseEnded, kWritesRose, kWritesFell, kReadsRose,
+                          kReadsFell, kValueRose, kValueFell})
     types.emplace_back(name_of(kind));
   return types;
 }
@@ -138,7 +140,7 @@ std::vector<RecordedCause> causes_in(std::span<const EventLogEntry> events,
     const bool is_known = std::ranges::any_of(all, [&cause](const RecordedCause& other) {
       // Monitors that share a database find a cause at different times.
       return std::chrono::abs(other.since - cause.since) < SharedEvents::kApart &&
-             other.is_rise_of_reads() == cause.is_rise_of_reads() &&
+             other.start_event() == cause.start_event() &&
              other.diagnosis.members == cause.diagnosis.members &&
              other.diagnosis.key().agrees_with(cause.diagnosis.key());
     });

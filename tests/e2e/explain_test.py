@@ -32,7 +32,6 @@ BATCH = 4  # clusters at the same time
 CONTROL_GROUPS = Path("/sys/fs/cgroup")
 # If they fire before the fault, the machine is too busy to show what the fault changes.
 BUSY_MACHINE = ("HeartbeatFailures", "HighLatency", "MonitorStalled", "etcdGRPCRequestsSlow")
-METRICS = Path(__file__).parents[2] / "src/model/metrics.def"
 MIB = 1 << 20
 
 
@@ -146,8 +145,9 @@ class Incident:
 
     name = ""
     what = ""
-    first_causes: Tuple[str, ...] = ()  # one of them must be in the top two: kinds of deviations
+    first_causes: Tuple[str, ...] = ()  # one of them must be in the top two findings; empty: not checked
     status_cause = ""  # what the status must name most often meanwhile; empty: not checked
+    observed = ""  # for what is no cause: a pattern that `explain` must print
     flags: Tuple[str, ...] = ()
     writes = 15.0
 
@@ -204,7 +204,6 @@ class Incident:
                 time.sleep(max(0.0, self.broke + self.lasts - time.time()))
                 self.heal()
                 self.status_causes = causes.stop()
-                self.ended = time.time()
                 self.examine()
                 load.stop()
         finally:
@@ -221,30 +220,13 @@ class Incident:
     def recording(self) -> Dict[str, Any]:
         """The same that `explain` reads."""
         start = self.began // 60 * 60
-        names = re.findall(r'^METRIC\(\w+, "(\w+)"', METRICS.read_text(), re.MULTILINE)
-        quantiles = [name for name in names if re.search("_p[0-9]+_", name)]
         events = self.get(f"/api/v1/events?cluster=prod&limit=1000&from={rfc3339(start - 120)}")["events"]
         members = self.get("/api/v1/cluster/members")["members"]
         return {"incident": self.name, "what": self.what, "etcd": self.version.name, "from": rfc3339(start),
                 "fault_began": rfc3339(self.broke),
-                "series": self.history(names, 10, start) + self.history(quantiles, 60, start),
                 "certificates": [{"member": member["name"], "not_after": each["not_after"]}
                                  for member in members for each in member["certificates"]],
                 "events": list(reversed(events))}
-
-    def history(self, names: List[str], step: int, start: float) -> List[Dict[str, Any]]:
-        series = []
-        for first in range(0, len(names), 16):
-            asked = ",".join(names[first:first + 16])
-            page = self.get(f"/api/v1/metrics/history?metric={asked}&step={step}s&from={rfc3339(start)}"
-                            f"&to={rfc3339(self.ended)}")
-            for one in page["series"]:
-                values: List[Optional[float]] = [None] * (int((self.ended - start) // step) + 1)
-                for at, average, *_ in one["points"]:
-                    values[int((datetime.fromisoformat(at).timestamp() - start) // step)] = average
-                if any(value is not None for value in values):
-                    series.append({"metric": one["metric"], "member": one["member"], "step": step, "values": values})
-        return series
 
 
 class Throttled(Incident):
@@ -286,7 +268,7 @@ class SlowDisk(Throttled):
 class CpuStarvation(Throttled):
     name = "cpu-starvation"
     what = "the leader gets 2 % of a core"
-    first_causes = ("cpu", "latency")  # without a likely diagnosis, only the slow responses are known
+    first_causes = ("cpu",)
     status_cause = "cpu"
     controller = "cpu"
     limits = {"cpu.cfs_period_us": "100000", "cpu.cfs_quota_us": "2000"}
@@ -334,6 +316,9 @@ class CutLink(LinkFault):
 class SlowNetwork(LinkFault):
     name = "slow-network"
     what = "everything between m3 and the other members takes 150 ms longer each way"
+    first_causes = ()
+    status_cause = ""
+    observed = "ound trips between m3 and"
 
     def make_cluster(self) -> etcds.Cluster:
         self.cluster = super().make_cluster()
@@ -355,9 +340,8 @@ class SlowNetwork(LinkFault):
 
 class LargeRanges(Incident):
     name = "large-ranges"
-    status_cause = "large_reads"
     what = "clients read 30 MB at once, again and again"
-    first_causes = ("large_reads", "load")
+    observed = "ata sent to clients rose"
 
     def prepare(self) -> None:
         value = base64.b64encode(os.urandom(100_000)).decode()
@@ -442,13 +426,13 @@ class LeaderFlapping(Incident):
             time.sleep(8)
 
 
-class DoubledWrites(Incident):
-    name = "doubled-writes"
-    what = "a deployment doubles the writes"
-    first_causes = ("load",)
+class MoreWrites(Incident):
+    name = "more-writes"
+    what = "a deployment multiplies the writes"
+    observed = "rites rose"
 
     def fault(self) -> None:
-        self.second = Load(self.cluster, self.writes)
+        self.second = Load(self.cluster, 4 * self.writes)
 
     def heal(self) -> None:
         self.second.stop()
@@ -508,7 +492,7 @@ class Defragmentation(ManyRevisions):
                  "defrag"])
 
 
-INCIDENTS = (SlowDisk, CutLink, ExpiredCertificate, LeaderFlapping, CpuStarvation, DoubledWrites, FullQuota, LargeRanges,
+INCIDENTS = (SlowDisk, CutLink, ExpiredCertificate, LeaderFlapping, CpuStarvation, MoreWrites, FullQuota, LargeRanges,
              SlowNetwork, Compaction, Defragmentation)
 
 
@@ -523,7 +507,9 @@ def check(incident: Incident) -> str:
     if incident.status_cause and max(seen, key=lambda cause: seen[cause], default="") != incident.status_cause:
         return (f"the status must name {incident.status_cause} as the cause: {incident.status_causes} "
                 f"{incident.evidence}")
-    if any(cause in incident.first_causes for cause in found):
+    if not re.search(incident.observed, incident.printed):
+        return f"expected the observation {incident.observed!r}"
+    if not incident.first_causes or any(cause in incident.first_causes for cause in found):
         return ""
     return f"expected one of {incident.first_causes} in the top two: {found}"
 

@@ -20,10 +20,14 @@ std::string_view ReplayedMonitor::step(const app::RecordedStep& step) {
   judged_ = std::move(judgement.state);
   view_.assessment = std::move(judgement.assessment);
   model::copy_states(view_.assessment, view_.members);
-  const alert::RuleInput input{view_.observation, view_.assessment, view_.members, thresholds_};
+  view_.circumstances = std::make_shared<const alert::Circumstances>(circumstances_);
+  const auto cause = alert::diagnose(alert::symptoms_of(view_));
+  circumstances_.had_slow_disk = alert::is_slow_disk(cause);
+  alert::RuleInput input{view_.observation, view_.assessment, view_.members, thresholds_};
+  input.circumstances = view_.circumstances.get();
   if (app::is_ready_for_rules(view_, started_)) engine_->step(step.seen.at, input);
   view_.alerts = engine_->active();
-  view_.next = engine_->next_step(view_, input, alert::diagnose(alert::symptoms_of(view_)));
+  view_.next = engine_->next_step(view_, input, cause);
   return change;
 }
 

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/cause/circumstances.hpp"
 #include "alert/engine.hpp"
 #include "app/recording.hpp"
 #include "collect/judge/judge.hpp"
@@ -32,6 +33,7 @@ class ReplayedMonitor {
   SteadyTime started_;
   collect::JudgeStatePtr judged_;
   std::optional<alert::Engine> engine_;
+  alert::Circumstances circumstances_;
   model::ClusterView view_;
 };
 

@@ -182,7 +182,9 @@ Advice advise(const AdviceCase& about) {
                                .rule = about.rule,
                                .subject = about.subject,
                                .member = about.member,
-                               .revision = about.revision};
+                               .revision = about.revision,
+                               .since = about.since,
+                               .basis = about.basis};
   auto step = end_cause(with_client);
   if (!step) step = end_outage(with_client);
   if (!step) step = end_stated_cause(with_client);

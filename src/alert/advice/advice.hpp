@@ -3,15 +3,13 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "alert/advice/facts.hpp"
 #include "alert/basis.hpp"
 #include "model/advice.hpp"
-#include "model/alert.hpp"
 
 namespace etcdmon::alert {
-
-struct Circumstances;
 
 /// What a next step is for, and what it may depend on.
 struct AdviceCase {
@@ -21,15 +19,17 @@ struct AdviceCase {
   std::string_view subject;   ///< as in Verdict and Alert
   MemberId member;            ///< none(): it concerns no single member
   std::int64_t revision = 0;  ///< see common_revision()
+  WallTime since{};           ///< when the problem began
+  Basis* basis = nullptr;     ///< receives what the step rests on; nullptr: not wanted
+
+  void set_basis(Basis value) const {
+    if (basis != nullptr) *basis = std::move(value);
+  }
 };
 
 /// Empty if `rule` is neither a built-in rule nor a check.
 ///
 /// No command restarts a running member, and none works without a majority if it needs one.
 model::Advice advise(const AdviceCase& about);
-
-/// Of the next step of `alert`, which was made from `facts`. `circumstances` may be nullptr.
-Basis basis_of(const model::Alert& alert, const AdviceFacts& facts,
-               const Circumstances* circumstances);
 
 }  // namespace etcdmon::alert

@@ -1,27 +1,37 @@
+#include "alert/basis.hpp"
+
 #include <gtest/gtest.h>
 
 #include "alert/advice/testing/advised_cluster.hpp"
-#include "alert/cause/circumstances.hpp"
 
 namespace etcdmon::alert {
 namespace {
 
-Basis basis_for(AdvisedCluster& cluster, const std::string& rule,
-                const Circumstances* circumstances = nullptr) {
-  model::Alert alert;
-  alert.rule = rule;
-  alert.next = cluster.advice(rule, "s2");
-  return basis_of(alert, cluster.facts, circumstances);
+Basis basis_for(AdvisedCluster& cluster, const std::string& rule, std::string_view subject = "s2") {
+  Basis basis;
+  advise({.facts = cluster.facts,
+          .access = cluster.access,
+          .rule = rule,
+          .subject = subject,
+          .member = cluster["s2"].id,
+          .revision = 480'000,
+          .basis = &basis});
+  return basis;
+}
+
+TEST(Basis, OfAGrowthIsItsCulprit) {
+  AdvisedCluster cluster;
+  cluster.facts.growing = {{"/app/", "It grew.", "old revisions /app/"}};
+  EXPECT_EQ(basis_for(cluster, "PrefixGrowth", "/app/"), Basis{"old revisions /app/"});
 }
 
 TEST(Basis, OfAFullDatabaseIsItsRemedyAndItsCulprit) {
   AdvisedCluster cluster;
   EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"old revisions "});
-  const Circumstances known{.retained_writes = {.group = "/jobs/", .sentence = "Most are jobs."}};
-  cluster.facts.filling = {.last_writes = known.retained_writes.sentence};
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace", &known), Basis{"old revisions /jobs/"});
+  cluster.facts.filling = {.last_writes = "Most are jobs.", .last_written = "/jobs/"};
+  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"old revisions /jobs/"});
   cluster.facts.filling = {.prefix = "/reports/", .text = "/reports/ has about 30 MB."};
-  EXPECT_EQ(basis_for(cluster, "AlarmNospace", &known), Basis{"keys /reports/"});
+  EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"keys /reports/"});
   cluster.facts.filling = {.repair = {.text = "The monitor is repairing it.", .command = "list"}};
   EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{});
 }

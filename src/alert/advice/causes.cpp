@@ -26,7 +26,6 @@ constexpr std::string_view kStalledDiskCommand =
 struct Inspection {
   std::string text;
   std::string command;
-  bool needs_host = true;  // false: the command runs anywhere
 };
 
 const AdvisedMember* member_named(const AdviceFacts& facts, const std::string& name) {
@@ -71,23 +70,11 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
                           "throttling etcd.",
                           member.name),
               fmt::format(kCpuCommand, distribution::process_name(*facts.run_by))};
-    case CauseKind::kLargeReads:
-    case CauseKind::kLoad: {
-      const auto load = kind == CauseKind::kLoad ? ClientLoad::kRequests : ClientLoad::kLargeReads;
-      auto step = find_busiest_client(facts, load, &member);
-      return {std::move(step.text), std::move(step.command), !step.host.empty()};
-    }
-    case CauseKind::kNetwork: {
-      const auto* const peer = member_named(facts, facts.cause.peer);
-      const auto filter = peer == nullptr || peer->peer_urls.empty()
-                              ? std::string()
-                              : " dst " + shell_word(address_of(peer->peer_urls.front()).host);
+    case CauseKind::kNetwork:
       return {fmt::format("Look for long round trips and retransmissions on the connections of {}.",
                           member.name),
-              fmt::format("ss -tin state established{} | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
-                          "]+|retrans:[^ ]+' | head -n 40",
-                          filter)};
-    }
+              "ss -tin state established | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ ]+|retrans:[^ "
+              "]+' | head -n 40"};
     default:
       return {"Wait until it has finished.", {}};
   }
@@ -133,9 +120,35 @@ Advice test_monitors_link(const AdviceCase& about, const model::Diagnosis& cause
           .touches = "nothing"};
 }
 
+SideObservations observations_of(const AdviceCase& about) {
+  return observations_for(about.facts.observations, about.subject, about.since);
+}
+
+// If clients are busier than usual, the command finds them. Otherwise it explains the member's log.
+Advice look_for_cause(const AdviceCase& about) {
+  using model::RisenLoad;
+  const auto shown = observations_of(about);
+  const auto finding = "The cause is not known." + meanwhile(shown);
+  const auto traffic = std::ranges::find_if(
+      shown, [](const SideObservation& one) { return one.load != RisenLoad::kOther; });
+  if (traffic == shown.end()) return look_in_log(about, finding);
+  const bool is_sent = traffic->load == RisenLoad::kSentBytes;
+  auto step =
+      find_busiest_client(about.facts, is_sent ? ClientLoad::kLargeReads : ClientLoad::kRequests,
+                          member_named(about.facts, traffic->member));
+  step.text.insert(0, finding + ' ');
+  return step;
+}
+
+Basis basis_of(const model::Diagnosis& cause) {
+  // That etcd has stopped does not say why, and a member that stays down has its own alert.
+  const bool explains = !is_symptom(cause.kind) && cause.kind != CauseKind::kMemberDown;
+  return {cause.is_known() ? cause.key().to_text() : "unknown", !cause.is_confident() || !explains};
+}
+
 Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
-  if (!cause.is_known())
-    return look_in_log(about, std::string(kCauseIsUnknown) + about.facts.changes);
+  about.set_basis(basis_of(cause));
+  if (!cause.is_known()) return look_for_cause(about);
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
     return look_in_log(about, cause.text);
   const auto* member = member_named(about.facts, cause.member);
@@ -143,23 +156,18 @@ Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   if (member == nullptr) return {.text = cause.text};
   if (cause.kind == CauseKind::kNetwork && cause.culprit == model::culprits::kMonitorLink)
     return test_monitors_link(about, cause, *member);
-  auto [text, command, needs_host] = inspection_of(cause.kind, about.facts, *member);
-  if (cause.alternative != CauseKind::kUnknown) {
-    const auto other = inspection_of(cause.alternative, about.facts, *member);
-    text += ' ' + other.text;
-    if (!command.empty() && !other.command.empty()) command += '\n';
-    command += other.command;
-    needs_host |= other.needs_host;
-  }
-  const bool is_doubtful = !cause.is_confident() && cause.alternative == CauseKind::kUnknown;
-  auto step = step_on(
-      *member, fmt::format("{}{} {}", is_doubtful ? "Possible cause: " : "", cause.text, text),
+  auto [text, command] = inspection_of(cause.kind, about.facts, *member);
+  return step_on(
+      *member,
+      fmt::format("{}{} {}", cause.is_confident() ? "" : "Possible cause: ", cause.text, text),
       std::move(command));
-  if (!needs_host) step.host.clear();
-  return step;
 }
 
 }  // namespace
+
+std::string meanwhile(const AdviceCase& about) {
+  return meanwhile(observations_of(about));
+}
 
 std::optional<Advice> end_cause(const AdviceCase& about) {
   using enum Topic;
@@ -174,10 +182,9 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
   const bool is_blocked = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
                           topic == kCutOffMember || (topic == kLostMember && is_same);
   // Slowness alone does not make requests fail.
-  const bool suffices = rule->meaning.level <= model::Impact::kSlow || cause.blocks ||
-                        cause.kind == CauseKind::kNetwork || cause.kind == CauseKind::kLoad;
+  const bool suffices = rule->meaning.level <= model::Impact::kSlow || cause.blocks;
   const bool explains = (topic == kSymptom && suffices) || (cause.blocks && is_blocked) ||
-                        (topic == kDisk && is_same && cause.kind != CauseKind::kNetwork);
+                        (topic == kDisk && is_same);
   return explains ? std::optional(step_for_cause(about, cause)) : std::nullopt;
 }
 
@@ -185,13 +192,18 @@ std::optional<Advice> end_stated_cause(const AdviceCase& about) {
   const auto* const cause = stated_cause_of(about);
   const auto* const member = cause == nullptr ? nullptr : member_named(about.facts, cause->member);
   if (member == nullptr) return std::nullopt;
-  if (cause->kind == CauseKind::kQuota) return raise_quota(about, *cause);
-  if (cause->kind == CauseKind::kSnapshot)
-    return Advice{.text = cause->text +
+  std::optional<Advice> step;
+  if (cause->kind == CauseKind::kQuota)
+    step = raise_quota(about, *cause);
+  else if (cause->kind == CauseKind::kSnapshot)
+    step = Advice{.text = cause->text +
                           " Wait, and do not restart any member: the transfer would start over."};
-  return explain_log(about.facts, *member,
-                     fmt::format("{}{} Check its memory limit, and its log for large requests.",
-                                 cause->text, about.facts.changes));
+  else
+    step = explain_log(about.facts, *member,
+                       fmt::format("{}{} Check its memory limit, and its log for large requests.",
+                                   cause->text, meanwhile(about)));
+  if (step) about.set_basis(basis_of(*cause));
+  return step;
 }
 
 Advice find_why_slow(const AdviceCase& about) {

@@ -20,18 +20,8 @@ void disk_of_s2_stalls(AdvisedCluster& cluster) {
   cluster.facts.cause = likely(CauseKind::kDisk, "s2", "The disk of s2 has stalled.");
   cluster.facts.cause.blocks = true;
 }
-void s2_has_no_cpu_or_a_slow_disk(AdvisedCluster& cluster) {
-  cluster.facts.cause = {.kind = CauseKind::kCpu,
-                         .text = "Either A, or B.",
-                         .member = "s2",
-                         .alternative = CauseKind::kDisk};
-}
 void s2_has_no_cpu(AdvisedCluster& cluster) {
   cluster.facts.cause = likely(CauseKind::kCpu, "s2", "s2 is not getting enough CPU.");
-}
-void s2_loses_packets_to_s3(AdvisedCluster& cluster) {
-  cluster.facts.cause = likely(CauseKind::kNetwork, "s2", "The link between s2 and s3 is slow.");
-  cluster.facts.cause.peer = "s3";
 }
 
 struct StepForCause {
@@ -42,15 +32,9 @@ struct StepForCause {
 };
 
 const StepForCause kStepsForCauses[] = {
-    {"etcdHighFsyncDurations", "s2", s2_loses_packets_to_s3,
+    {"etcdHighFsyncDurations", "s2", disk_of_leader_is_slow,
      "Check the disk of s2: stop or move other programs that use it.\n"
      "10.0.0.2$ vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
-     "(nothing)"},
-    {"HighLatency", "s3", s2_loses_packets_to_s3,
-     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
-     "connections of s2.\n"
-     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
-     "]+|retrans:[^ ]+' | head -n 40\n"
      "(nothing)"},
     {"HighLatency", "s2", disk_of_leader_is_slow,
      "The disk of s1 is slow. Check the disk of s1: stop or move other programs that use it. It is "
@@ -63,14 +47,6 @@ const StepForCause kStepsForCauses[] = {
      "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
      "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
      "(nothing)"},
-    {"HighLatency", "s3", s2_has_no_cpu_or_a_slow_disk,
-     "Either A, or B. Check whether other programs are using the CPU on s2, or a CPU limit is "
-     "throttling etcd. "
-     "Check the disk of s2: stop or move other programs that use it.\n"
-     "10.0.0.2$ top -b -n 1 | head -n 15; grep -s throttled /sys/fs/cgroup$(sed -n 's/^0:://p' "
-     "/proc/$(pgrep -xo etcd)/cgroup)/cpu.stat\n"
-     "vmstat 1 5; ps -eo stat,pid,args | grep ^D\n"
-     "(nothing)"},
     {"LeaderDisputed", "", disk_of_s2_stalls,
      "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
      "Do not restart any other member.\n"
@@ -80,12 +56,6 @@ const StepForCause kStepsForCauses[] = {
      "The disk of s2 has stalled. Check the volume of s2: a thread in state D is waiting for it. "
      "Do not restart any other member.\n"
      "10.0.0.2$ ps -Lo stat,wchan:24,comm -C etcd | grep -v ^S; vmstat 1 3\n"
-     "(nothing)"},
-    {"PartitionSuspected", "", s2_loses_packets_to_s3,
-     "The link between s2 and s3 is slow. Look for long round trips and retransmissions on the "
-     "connections of s2.\n"
-     "10.0.0.2$ ss -tin state established dst 10.0.0.3 | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ "
-     "]+|retrans:[^ ]+' | head -n 40\n"
      "(nothing)"},
 };
 
@@ -97,17 +67,31 @@ TEST(Advice, FollowsTheDiagnosis) {
   }
 }
 
-TEST(Advice, ListsWhatChangedIfTheCauseIsNotKnown) {
+TEST(Advice, StatesTheObservationsIfTheCauseIsNotKnown) {
   AdvisedCluster cluster;
-  cluster.facts.changes = " Watchers on s1 rose from 4 to 900.";
+  cluster.facts.observations = {{"Memory usage on s1 rose.", "s1"},
+                                {"Long ago.", "s2", WallTime() - std::chrono::minutes(15)}};
   for (const auto* rule :
        {"HighLatency", "LeaderChanges", "MemberFlapping", "MemberHung", "CrashLoop"}) {
     const auto step = cluster.advice(rule, "s2");
-    EXPECT_THAT(step.text, testing::HasSubstr(cluster.facts.changes)) << rule;
+    EXPECT_THAT(step.text, testing::HasSubstr(" Meanwhile, memory usage on s1 rose.")) << rule;
+    EXPECT_THAT(step.text, testing::Not(testing::HasSubstr("ong ago"))) << rule;
     const bool exits = rule == std::string_view("CrashLoop");
     EXPECT_THAT(step.command, testing::HasSubstr(exits ? "check --hosts" : "explain-log -"))
         << rule;
   }
+}
+
+TEST(Advice, IsToCompactIfKeysAreOnlyRewritten) {
+  AdvisedCluster cluster;
+  cluster.facts.growing = {{"/app/", "", "old revisions /app/"}, {"/new/", "", "writes /new/"}};
+  for (const bool never_compacted : {true, false}) {
+    cluster.facts.never_compacted = never_compacted;
+    const auto step = cluster.advice("PrefixGrowth", "", "/app/");
+    EXPECT_THAT(step.command, testing::HasSubstr("compaction --physical"));
+    EXPECT_EQ(step.text.find("--auto-compaction") != std::string::npos, never_compacted);
+  }
+  EXPECT_THAT(cluster.advice("PrefixGrowth", "", "/new/").command, testing::HasSubstr(" du "));
 }
 
 TEST(Advice, DoesNotRestartAMemberThatIsStarting) {

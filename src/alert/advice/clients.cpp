@@ -77,8 +77,7 @@ model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
                                   const AdvisedMember* member) {
   const bool is_large = load == ClientLoad::kLargeReads;
   std::string text =
-      is_large ? "Find the client that receives the most bytes, and make it paginate its reads."
-               : "Find the busiest client, and slow it down.";
+      is_large ? "Find the client that receives the most bytes." : "Find the busiest client.";
   if (facts.run_by->is_kubernetes)
     text +=
         " If it is an API server, its metric apiserver_request_total and its audit log show where "

@@ -8,29 +8,29 @@
 namespace etcdmon::alert {
 namespace {
 
-using model::CauseKind;
+using model::RisenLoad;
 
 TEST(Advice, FindsTheBusiestClientWithWhatTheHostHas) {
   const struct {
     const char* distribution;
-    CauseKind cause;
+    RisenLoad load;
     const char* host;
     bool reads_sockets;
     bool explains_log;
     bool names_audit_log;
   } table[] = {
-      {"systemd", CauseKind::kLoad, "10.0.0.2", true, false, false},
-      {"systemd", CauseKind::kLargeReads, "10.0.0.2", true, true, false},
-      {"kubeadm", CauseKind::kLargeReads, "10.0.0.2", true, true, true},
-      {"docker", CauseKind::kLargeReads, "", false, true, false},
+      {"systemd", RisenLoad::kReads, "10.0.0.2", true, false, false},
+      {"systemd", RisenLoad::kSentBytes, "10.0.0.2", true, true, false},
+      {"kubeadm", RisenLoad::kSentBytes, "10.0.0.2", true, true, true},
+      {"docker", RisenLoad::kSentBytes, "", false, true, false},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(row.distribution);
     AdvisedCluster cluster;
     cluster.facts.run_by = &distribution::find(row.distribution);
-    cluster.facts.cause = {
-        .kind = row.cause, .text = "Busy.", .certainty = model::Certainty::kLikely, .member = "s2"};
+    cluster.facts.observations = {{.text = "Busy.", .member = "s2", .load = row.load}};
     const auto step = cluster.advice("HighLatency", "s2");
+    EXPECT_THAT(step.text, testing::StartsWith("The cause is not known. Meanwhile, busy. Find"));
     EXPECT_EQ(step.host, row.host);
     EXPECT_EQ(step.command.find("ss -") != std::string::npos, row.reads_sockets) << step.command;
     EXPECT_EQ(step.command.find("explain-log") != std::string::npos, row.explains_log);

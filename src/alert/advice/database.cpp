@@ -60,6 +60,7 @@ std::string compact_command(const AdviceCase& about) {
 }
 
 std::vector<std::string> commands_for_space(const AdviceCase& about) {
+  about.set_basis({"old revisions " + about.facts.filling.last_written});
   const auto urls = urls_to_defragment(about.facts);
   std::vector<std::string> words;
   for (const auto& url : urls) words.push_back(shell_word(url));
@@ -131,6 +132,7 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
       "{} Compacting and defragmenting would free little space: delete unneeded keys there, or "
       "raise `--quota-backend-bytes` on every member.{}",
       filling.text, then);
+  about.set_basis({"keys " + filling.prefix});
   return advice;
 }
 

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "alert/cause/circumstances.hpp"
+#include "alert/cause/observations.hpp"
 #include "distribution/distribution.hpp"
 #include "model/advice.hpp"
 #include "model/diagnosis.hpp"
@@ -75,6 +77,7 @@ struct Filling {
   std::string text{};    ///< a sentence with its size, and who writes it
   /// Instead, if old revisions fill it: a sentence on who has written most of the last ones.
   std::string last_writes{};
+  std::string last_written{};  ///< the group of keys that this sentence names
   /// What the monitor does when the database is full. A command replaces the manual steps.
   model::Advice repair{};
 
@@ -108,7 +111,8 @@ struct AdviceFacts {
   /// Why requests are slow or hang, without its evidence, which changes all the time.
   model::Diagnosis cause{};
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()
-  std::string changes{};                   ///< largest_changes() as sentences, each after a space
+  SideObservations observations{};         ///< see observe()
+  std::vector<ReportedKeys> growing{};     ///< as in Circumstances
   /// While RequestsRejected is found: the reason, and the member that rejects most.
   std::optional<std::pair<model::RejectionReason, MemberId>> rejection{};
   bool never_compacted = false;

@@ -254,7 +254,7 @@ Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
       facts, member,
       fmt::format("Find out why etcd on {} is hanging: STAT T means that it is stopped, D that it "
                   "is waiting for its disk. Do not restart any other member.{}",
-                  member.name, facts.changes));
+                  member.name, meanwhile(about)));
   step.command.insert(
       0, fmt::format("ps -o pid,stat,wchan:20,etime,cmd -C {}; df -h {}; ",
                      distribution::process_name(*facts.run_by), shell_word(about.access.data_dir)));
@@ -383,7 +383,7 @@ Advice find_crash_reason(const AdviceCase& about) {
   if (member == nullptr) return start_missing_voters(about);
   return find_cause_on_hosts(
       about, member,
-      fmt::format("Find out why etcd on {} keeps exiting.{}", member->name, about.facts.changes));
+      fmt::format("Find out why etcd on {} keeps exiting.{}", member->name, meanwhile(about)));
 }
 
 Advice correct_client_url(const AdviceCase& about) {

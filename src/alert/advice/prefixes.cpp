@@ -1,4 +1,6 @@
 // The next step for a prefix that grows out of line.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
@@ -19,6 +21,19 @@ model::Advice inspect_prefix(const AdviceCase& about) {
       .command = fmt::format("{} du --depth=1 {}", monitor_ctl(access, answering_urls(about.facts)),
                              key_argument(about.subject)),
       .touches = "nothing; reads these keys once"};
+}
+
+model::Advice end_growth(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  const auto keys = std::ranges::find(facts.growing, about.subject, &ReportedKeys::prefix);
+  if (keys == facts.growing.end()) return inspect_prefix(about);
+  auto step = keys->is_rewritten() ? compact_once(about) : inspect_prefix(about);
+  // Something else compacts this cluster, as the API server of Kubernetes does.
+  if (keys->is_rewritten() && about.revision > 0 &&
+      (!facts.never_compacted || facts.run_by->is_kubernetes))
+    step.text = "Compact now, then find out which client rewrites these keys so often.";
+  about.set_basis({keys->culprit});
+  return step;
 }
 
 }  // namespace etcdmon::alert

@@ -18,7 +18,6 @@ inline constexpr std::string_view kDiskCommand = "vmstat 1 5; ps -eo stat,pid,ar
 inline constexpr std::string_view kConnectionsCommand =
     "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' | sed 's/:[0-9]*$//' "
     "| sort | uniq -c | sort -n | tail";
-inline constexpr std::string_view kCauseIsUnknown = "The cause is not known.";
 /// Of a step that compacts and defragments.
 inline constexpr std::string_view kSpaceTouches =
     "old revisions; each member in turn is unavailable while it is defragmented";
@@ -73,11 +72,13 @@ bool is_only_cluster(const AdviceFacts& facts);
 std::string member_command_in_text(const AdviceCase& about, std::string_view arguments);
 
 // causes.cpp: what the diagnosis has found.
+/// " Meanwhile, …", with the observations that belong to the case.
+std::string meanwhile(const AdviceCase& about);
 /// The step for AdviceFacts::cause if that explains the case, whatever its rule advises.
 std::optional<model::Advice> end_cause(const AdviceCase& about);
 /// The same for AdviceFacts::stated.
 std::optional<model::Advice> end_stated_cause(const AdviceCase& about);
-/// The step for AdviceFacts::cause. Without one, it has the member's log explained.
+/// The step for AdviceFacts::cause. Without one, it states the observations.
 model::Advice find_why_slow(const AdviceCase& about);
 model::Advice find_why_member_fails(const AdviceCase& about);
 model::Advice look_at_disk(const AdviceCase& about);
@@ -102,6 +103,8 @@ model::Advice find_rejected_client(const AdviceCase& about);
 
 // prefixes.cpp: prefixes that grow out of line.
 model::Advice inspect_prefix(const AdviceCase& about);
+/// Keys that are only rewritten need a compaction instead.
+model::Advice end_growth(const AdviceCase& about);
 
 // hosts.cpp: certificates and pages of one machine.
 model::Advice renew_certificate(const AdviceCase& about);

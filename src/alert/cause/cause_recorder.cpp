@@ -8,7 +8,8 @@
 #include <fmt/format.h>
 
 #include "alert/cause/circumstances.hpp"
-#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/explains.hpp"
+#include "alert/cause/observations.hpp"
 #include "alert/rule.hpp"
 #include "base/units.hpp"
 
@@ -27,6 +28,8 @@ constexpr std::chrono::seconds kFoundAgainWithin{90};
 constexpr std::chrono::minutes kLongestUnobserved{5};
 // The detail of an event has a limited size.
 constexpr std::size_t kMostExplainedAlerts = 64;
+// A storm raises most values of all members.
+constexpr std::size_t kMostRecordedObservations = 4;
 
 std::size_t sentences_in(std::string_view text) {
   std::size_t count = 1;
@@ -60,28 +63,27 @@ model::Event event_about(const RecordedCause& record, const std::string& cluster
 
 model::Event start_event(const RecordedCause& record, const std::string& cluster) {
   const auto& cause = record.diagnosis;
-  if (record.is_rise_of_reads())
-    return event_about(record, cluster, EventKind::kReadsRose,
-                       cause.text + " `etcd-monitor explain` shows how to find the client.");
-  if (!record.is_cause()) return event_about(record, cluster, EventKind::kWritesRose, cause.text);
+  if (!record.is_cause()) {
+    const bool is_of_reads = record.start_event() == EventKind::kReadsRose;
+    return event_about(
+        record, cluster, record.start_event(),
+        cause.text + (is_of_reads ? " `etcd-monitor explain` shows how to find the client." : ""));
+  }
   auto text = (cause.is_confident() ? "" : "Possible cause: ") + cause.text;
   if (!cause.evidence.empty()) text += ' ' + cause.evidence.front().text + '.';
   return event_about(record, cluster, EventKind::kCauseFound, std::move(text));
 }
 
 model::Event end_event(const RecordedCause& record, const std::string& cluster) {
-  if (record.is_rise_of_reads()) {
-    return event_about(
-        record, cluster, EventKind::kReadsFell,
-        fmt::format("This rise is {}: {}", record.is_end_known ? "over" : "no longer followed",
-                    record.diagnosis.text));
-  }
   // The history of writes has whole minutes, so a duration would be too exact.
   if (!record.is_cause()) {
+    const auto start = record.start_event();
     return event_about(
-        record, cluster, EventKind::kWritesFell,
-        fmt::format("This rise {}: {}",
-                    record.is_end_known ? "is over" : "lasted until monitoring stopped",
+        record, cluster,
+        start == EventKind::kWritesRose  ? EventKind::kWritesFell
+        : start == EventKind::kReadsRose ? EventKind::kReadsFell
+                                         : EventKind::kValueFell,
+        fmt::format("This rise is {}: {}", record.is_end_known ? "over" : "no longer followed",
                     record.diagnosis.text));
   }
   const auto lasted = human_duration(std::max<Duration>(
@@ -99,11 +101,16 @@ void CauseRecorder::note(const model::ClusterView& view, const model::Diagnosis&
                          std::vector<model::Event>& events) {
   const auto now = view.assessment.at;
   RuleDiagnoses diagnoses(symptoms_of(view));
-  if (!is_observation(of_status)) found_cause(of_status, nullptr, view);
+  bool lacks_cause = is_mere_slowness(of_status);
+  if (!lacks_cause) found_cause(of_status, nullptr, view);
   for (const auto& alert : *view.alerts) {
-    if (is_about_present(*alert, now.wall))
-      found_cause(diagnoses.of(alert->rule, alert->subject), alert.get(), view);
+    if (!is_about_present(*alert, now.wall)) continue;
+    auto cause = diagnoses.of(alert->rule, alert->subject);
+    lacks_cause |= !cause.is_known() && alert->firing_since && has_causes(alert->rule) &&
+                   alert->severity > model::Severity::kInfo;
+    found_cause(std::move(cause), alert.get(), view);
   }
+  if (lacks_cause) found_observations(view);
   if (view.circumstances) found_writes(view.circumstances->recent_writes, now);
   if (view.circumstances) found_reads(view.circumstances->risen_reads, now);
   for (auto entry = entries_.begin(); entry != entries_.end();)
@@ -119,7 +126,7 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
     const auto& known = each.record.diagnosis;
     // A disk that has stalled is not the same cause as one that is merely slow.
     if (known.blocks && !diagnosis.blocks && diagnosis.culprit != known.culprit) return false;
-    return each.may_continue && each.record.is_rise_of_reads() == fresh.is_rise_of_reads() &&
+    return each.may_continue && each.record.start_event() == fresh.start_event() &&
            known.members == diagnosis.members && known.key().agrees_with(diagnosis.key());
   });
   auto* entry = last == entries_.rend() ? nullptr : &*last;
@@ -173,7 +180,7 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   if (writes.until && std::exchange(ended_rise_, writes.since) == writes.since) return;
   for (auto& other : entries_) {
     const auto& group = other.record.diagnosis.culprit;
-    if (!other.record.is_cause() && !group.empty() && group != writes.group)
+    if (other.record.start_event() == EventKind::kWritesRose && group != writes.group)
       other.may_continue = false;
   }
   auto& entry = found({.text = writes.sentence, .culprit = writes.group}, now);
@@ -182,8 +189,8 @@ void CauseRecorder::found_writes(const LeadingWrites& writes, Now now) {
   if (!entry.is_recorded)
     entry.record.since = std::min(std::max(writes.since, writes.began), now.wall);
   entry.last_found = std::min(writes.until.value_or(now.wall), now.wall);
-  if (writes.per_second <= entry.peak_writes && !writes.until) return;
-  entry.peak_writes = writes.per_second;
+  if (writes.per_second <= entry.peak && !writes.until) return;
+  entry.peak = writes.per_second;
   entry.record.diagnosis.text = writes.sentence;
   note_change(entry);
 }
@@ -197,6 +204,23 @@ void CauseRecorder::found_reads(const RisenReads& reads, Now now) {
   entry.record.is_end_known = !reads.has_become_usual;
   entry.record.load = reads.load;
   if (std::exchange(entry.record.diagnosis, rise) != rise) note_change(entry);
+}
+
+void CauseRecorder::found_observations(const model::ClusterView& view) {
+  const auto now = view.assessment.at;
+  std::size_t count = 0;
+  for (const auto& one : observe(symptoms_of(view))) {
+    if (one.name.empty() || ++count > kMostRecordedObservations) continue;
+    auto& entry =
+        found({.member = one.member, .members = {one.member}, .culprit = std::string(one.name)},
+              now, model::RisenLoad::kOther);
+    if (!entry.is_recorded && one.since) entry.record.since = *one.since;
+    auto& text = entry.record.diagnosis.text;
+    if (!text.empty() && one.size <= entry.peak) continue;
+    entry.peak = one.size;
+    text = one.text;
+    note_change(entry);
+  }
 }
 
 bool CauseRecorder::advance(Entry& entry, const model::ClusterView& view,

@@ -16,7 +16,8 @@ namespace etcdmon::alert {
 struct LeadingWrites;
 struct RisenReads;
 
-/// The diagnoses of one cluster: the one of its status, and those of its alerts.
+/// The diagnoses of one cluster: the one of its status, and those of its alerts. Rises of writes
+/// and reads are always recorded too, other observations only while a problem has no known cause.
 ///
 /// Threads: one owner.
 class CauseRecorder {
@@ -47,7 +48,7 @@ class CauseRecorder {
     SteadyTime first_found{};
     WallTime last_found{};
     SteadyTime ends_at{};    ///< unless it is found again
-    double peak_writes = 0;  ///< per second, of a rise of writes
+    double peak = 0;         ///< of an observation, whose record has the text of its peak
     bool is_found = false;   ///< in this step
     bool is_urgent = false;  ///< it need not hold
     bool is_recorded = false;
@@ -60,6 +61,7 @@ class CauseRecorder {
                    const model::ClusterView& view);
   void found_writes(const LeadingWrites& writes, Now now);
   void found_reads(const RisenReads& reads, Now now);
+  void found_observations(const model::ClusterView& view);
   /// False: the entry is over.
   bool advance(Entry& entry, const model::ClusterView& view, std::vector<model::Event>& events);
   void note_change(const Entry& entry);

@@ -181,8 +181,19 @@ TEST_F(CauseRecorderTest, KnowsACauseByItsKey) {
   EXPECT_THAT(run(41s, 60s, cause), ElementsAre(testing::StartsWith("41 cause_found")));
 }
 
-TEST_F(CauseRecorderTest, DoesNotRecordAnObservation) {
+TEST_F(CauseRecorderTest, DoesNotRecordMereSlowness) {
   EXPECT_THAT(run(0s, 60s, {.kind = CauseKind::kLatency, .text = "m1 is slow."}), IsEmpty());
+}
+
+TEST_F(CauseRecorderTest, RecordsObservationsOnlyWhileAProblemHasNoCause) {
+  view_.observation.members[0].metrics->at = at(0s).steady;
+  view_.members[0].trends = std::make_shared<const model::MemberTrends>(
+      model::MemberTrends{.rises = {{model::Indicator::kLogins, 0, 40, at(-5s).steady}}});
+  EXPECT_THAT(run(0s, 20s), IsEmpty());
+  EXPECT_THAT(run(21s, 40s, disk()), ElementsAre(testing::HasSubstr("cause_found")));
+  EXPECT_THAT(run(41s, 60s, {.kind = CauseKind::kLatency}),
+              ElementsAre("-5 value_rose: Logins on infra1 rose from 0 to 40 per second."));
+  EXPECT_THAT(run(61s, 200s), testing::Contains(testing::StartsWith("60 value_fell")));
 }
 
 TEST_F(CauseRecorderTest, ContinuesAfterARestart) {

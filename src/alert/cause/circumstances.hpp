@@ -9,6 +9,7 @@
 #include "alert/cause/leading_writes.hpp"
 #include "alert/cause/risen_reads.hpp"
 #include "base/clock.hpp"
+#include "model/diagnosis.hpp"
 
 namespace etcdmon::alert {
 
@@ -19,15 +20,17 @@ enum class OwnWork : std::uint8_t { kBenchmark, kBackup, kRepair };
 struct ReportedKeys {
   std::string prefix{};
   std::string sentence{};  ///< empty: nothing was found
+  std::string culprit{};   ///< of growing keys: as in Finding
 
+  bool is_rewritten() const { return culprit.starts_with(model::culprits::kOldRevisions); }
   bool operator==(const ReportedKeys&) const = default;
 };
 
 /// Each part is set through app::ClusterMonitor, and is valid until it is set again. The view of
 /// the cluster carries them, so that all outputs reach the same diagnosis.
 struct Circumstances {
-  /// Of the last minutes: set_leading_writes(). The cause `load` quotes it. While `has_risen`, it
-  /// is also recorded for `explain` and incidents, even if the cluster has no problem.
+  /// Of the last minutes: set_leading_writes(). While `has_risen`, it is an observation, which
+  /// is recorded for `explain` and incidents, even if the cluster has no problem.
   LeadingWrites recent_writes{};
   /// By bytes, since the last compaction: set_leading_writes(). The causes of a full database and
   /// their next steps quote it.
@@ -44,6 +47,8 @@ struct Circumstances {
   std::optional<SteadyTime> benchmark_since{};
   std::optional<SteadyTime> backup_since{};
   std::optional<SteadyTime> repair_since{};
+  /// The previous diagnosis was a slow disk, so work that begins now has not made it slow.
+  bool had_slow_disk = false;
 
   bool operator==(const Circumstances&) const = default;
 };

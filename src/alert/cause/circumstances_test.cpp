@@ -4,80 +4,33 @@ namespace etcdmon::alert {
 namespace {
 
 using namespace std::chrono_literals;
-using model::Indicator;
 using model::Metric;
 using model::Reach;
 
 constexpr const char* kWidgetWrites =
     "Writes rose from 40 to 900 a second. About 90 % go to widgets in the namespace shop.";
 
-// The work rose 30 s ago.
-auto busy_with(Indicator work, double puts = 900) {
-  return [=](Scene& s) {
-    add_rise(s, 1, Indicator::kCpuCores, 0.02, 0.3);
-    add_rise(s, 1, work, 0, 900);
-    s.members[1].recent.failed_heartbeats = 1;
-    s.members[1].values.set(Metric::kPutRate, puts);
-  };
-}
-std::vector<Times> slow_second() {
-  return {{}, {.read = 400, .metrics = 600}, {}};
-}
-auto running_for(std::optional<SteadyTime> Circumstances::* work, Duration time) {
-  return [=](Circumstances& known, SteadyTime now) { known.*work = now - time; };
-}
 void know_widgets(Circumstances& known, SteadyTime /*now*/) {
   known.recent_writes = {.group = "widgets", .sentence = kWidgetWrites, .has_risen = true};
   known.retained_writes = {.group = "/jobs/", .sentence = "About 98 % of the data went to /jobs/."};
 }
 
-TEST(Diagnosis, BlamesOwnWorkOnlyWhileItRunsAndItsLoadShows) {
-  const auto benchmark = running_for(&Circumstances::benchmark_since, 40s);
-  const auto backup = running_for(&Circumstances::backup_since, 40s);
-  const auto writes = busy_with(Indicator::kWrites);
-  const auto slow = slow_second();
+TEST(Diagnosis, BlamesUpkeepUnlessADiskWasSlowBefore) {
+  const auto defragments = [](Scene& s) { s.members[0].values.set(Metric::kDefragInflight, 1); };
+  const auto compacts = [](Scene& s) { s.members[0].recent.commits = recent_times(548, 90, 90); };
+  const auto slow_before = [](Circumstances& known, SteadyTime) { known.had_slow_disk = true; };
+  const std::vector<Times> slow{{}, {.sync = 480}, {}};
   expect_causes({
-      {"a benchmark", slow, writes, "benchmark likely infra2", "began 40 s ago", "", "", benchmark},
-      {"its alert", slow, writes, "benchmark likely infra2", "", "HighLatency", "infra2",
-       benchmark},
-      {"it has ended", slow, writes, "load likely infra2"},
-      {"the load is older", slow, writes, "load likely infra2", "", "", "",
-       running_for(&Circumstances::benchmark_since, 10s)},
-      {"no load shows", {{.sync = 480}, {}, {}}, {}, "disk likely infra1", "", "", "", benchmark},
-      {"nothing is slow", kWell, writes, "", "", "", "", benchmark},
-      {"a member is killed", kWell,
-       [](Scene& s) { lose_third(s, Reach::kUnreachable, Cause::kRefused); },
-       "member_down likely infra3", "", "MemberUnreachable", "infra3", benchmark},
-      {"a backup", slow, busy_with(Indicator::kDownloads), "backup likely infra2", "", "", "",
-       backup},
-      {"another program's backup", slow, busy_with(Indicator::kDownloads), "load likely infra2", "",
-       "", "", benchmark},
-      {"writes during a backup", slow, writes, "load likely infra2", "", "", "", backup},
-      {"a repair", kWell, [](Scene& s) { s.members[0].values.set(Metric::kDefragInflight, 1); },
-       "defragmentation certain infra1", "This monitor is running a repair.", "", "",
-       running_for(&Circumstances::repair_since, 5s)},
-  });
-}
-
-TEST(Diagnosis, SaysWhoseLoadItIsIfEtcdDoes) {
-  const auto slow = slow_second();
-  expect_causes({
-      {"writes", slow, busy_with(Indicator::kWrites), "load likely infra2",
-       "more writes than usual. Writes rose from 40 to 900", "", "", know_widgets},
-      {"reads", slow, busy_with(Indicator::kReads), "load likely infra2",
-       "than usual. etcd does not report which client sends these reads.\n", "", "", know_widgets},
-      {"failed transactions", slow, busy_with(Indicator::kWrites, 40), "load likely infra2",
-       "failed transactions, and etcd does not report which client sends them.\n"},
-      {"logins", slow, busy_with(Indicator::kLogins), "load likely infra2", "than usual.\n", "", "",
-       know_widgets},
-      {"one of two causes",
-       {{.sync = 480}, {}, {}},
-       busy_with(Indicator::kWrites),
-       "disk|load possible infra1",
-       "more writes than usual. Writes rose",
-       "",
-       "",
-       know_widgets},
+      {"a repair", kWell, defragments, "defragmentation certain infra1",
+       "This monitor is running a repair.", "", "",
+       [](Circumstances& known, SteadyTime now) { known.repair_since = now - 5s; }},
+      {"a compaction came first", slow, compacts, "compaction likely "},
+      {"the disk came first", slow, compacts, "disk likely infra2",
+       "Meanwhile, infra1 had 488 more commits", "", "", slow_before},
+      {"and then a defragmentation", slow, defragments, "disk likely infra2",
+       "Meanwhile, infra1 reports a defragmentation", "", "", slow_before},
+      {"the disk is fast again", kWell, defragments, "defragmentation certain infra1", "", "", "",
+       slow_before},
   });
 }
 
@@ -93,7 +46,9 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
     };
   };
   const auto growing = [](Circumstances& known, SteadyTime) {
-    known.growing = {{"/users/", "It grew by 5 MB."}, {"/registry/pods/", "It grew by 110 MB."}};
+    known.growing = {{"/users/", "It grew by 5 MB.", "writes /users/"},
+                     {"/registry/pods/", "It grew by 110 MB.", "writes pods"},
+                     {"/app/", "It grew by 9 MB.", "old revisions /app/"}};
   };
   const auto filling = [](Circumstances& known, SteadyTime) {
     known.filling = {"/cache/", "/cache/ has about 900 MB."};
@@ -109,6 +64,14 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
        "Writes to pods are filling the database.\nIt grew by 110 MB",
        "PrefixGrowth",
        "/registry/pods/",
+       growing},
+      {"rewritten keys",
+       kWell,
+       {},
+       "database likely ",
+       "[database : old revisions /app/]\nOld revisions of /app/ are filling",
+       "PrefixGrowth",
+       "/app/",
        growing},
       {"it no longer grows", kWell, {}, "", "", "PrefixGrowth", "/other/", growing},
       {"only the writes are known",

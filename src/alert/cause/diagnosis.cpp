@@ -2,143 +2,87 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <functional>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "alert/cause/candidates.hpp"
 #include "alert/cause/explains.hpp"
+#include "alert/cause/measurements.hpp"
 #include "alert/headline/cause_problem.hpp"
 #include "alert/rule.hpp"
-#include "alert/rules/reported.hpp"
 
 namespace etcdmon::alert {
 
 namespace {
 
 using model::Certainty;
-using model::Diagnosis;
-
-// A likely cause has at least this many points more than the next one.
-constexpr int kClearLead = 2;
-
-// Names keep their case.
-std::string clause_of(const Diagnosis& cause) {
-  auto text = cause.text.substr(0, cause.text.size() - 1);
-  if (cause.member.empty() || !text.starts_with(cause.member + ' '))
-    text.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(text.front())));
-  return text;
-}
-
-Diagnosis as_only_cause(Candidate candidate) {
-  for (const auto i : candidate.against)
-    candidate.cause.evidence[i].text.insert(0, "Evidence against: ");
-  candidate.cause.text += candidate.details;
-  return std::move(candidate.cause);
-}
-
-Candidates candidates_for_requests(const Patient& patient) {
-  Candidates candidates;
-  add_stalled_disks(patient, candidates);
-  // Without a majority, nothing is slow: it stands still.
-  const auto& quorum = patient.assessment().quorum;
-  if (!candidates.empty()) return candidates;
-  if (quorum.has_quorum == false && quorum.available < quorum.quorum_size) {
-    const auto is_up = [](const auto& member) { return member.state.is_up(); };
-    if (std::ranges::all_of(patient.assessment().members, is_up))
-      add_disk_pauses(patient, candidates);
-    return candidates;
-  }
-  add_slow_resources(patient, candidates);
-  add_sources_of_work(patient, candidates);
-  add_slow_network(patient, candidates);
-  const auto has_sign = [&candidates] {
-    return std::ranges::any_of(candidates, [](const auto& one) { return one.points >= kSign; });
-  };
-  if (has_sign()) return candidates;
-  add_disk_pauses(patient, candidates);
-  if (!has_sign()) add_elections(patient, candidates);
-  return candidates;
-}
 
 // The member of the subject; if that is the cluster, its only voter that does not work.
-std::optional<std::size_t> member_of(const Patient& patient, std::string_view subject) {
+std::optional<std::size_t> member_of(const Measurements& cluster, std::string_view subject) {
   std::optional<std::size_t> missing;
   int count = 0;
-  for (std::size_t i = 0; i < patient.size(); ++i) {
-    if (subject_of(patient.facts(i)) == subject) return i;
-    if (!patient.judged(i).voter || patient.judged(i).state.responds()) continue;
+  for (std::size_t i = 0; i < cluster.size(); ++i) {
+    if (subject_of(cluster.facts(i)) == subject) return i;
+    if (!cluster.judged(i).voter || cluster.judged(i).state.responds()) continue;
     missing = i;
     ++count;
   }
   return subject.empty() && count == 1 ? missing : std::nullopt;
 }
 
-// A member that is merely slow still responds, and only the one with the load is overwhelmed by it.
-bool suffices(const Diagnosis& of_requests, const Patient& patient, Topic topic,
+// A slow disk or process does not explain a member that is down.
+bool suffices(const Diagnosis& of_requests, const Measurements& cluster, Topic topic,
               std::optional<std::size_t> member) {
   if (of_requests.blocks || (topic != Topic::kLostMember && topic != Topic::kCutOffMember &&
                              topic != Topic::kFewerMembers))
     return true;
-  return member && patient.judged(*member).state.is_up() &&
-         (!of_requests.members.empty() || of_requests.member == patient.name(*member));
+  return member && cluster.judged(*member).state.is_up() && !of_requests.members.empty();
 }
 
-Candidates candidates_for_rule(const Patient& patient, const Rule& rule, std::string_view subject) {
+// What was measured about the member, link or database that a rule reports.
+Diagnosis find_cause_of_subject(const Measurements& cluster, const Rule& rule,
+                                std::string_view subject) {
   using enum Topic;
   const auto topic = rule.topic;
-  Candidates candidates;
-  if (topic != kLostMember && topic != kFewerMembers) add_cut_links(patient, candidates);
-  if (const auto member = member_of(patient, subject)) {
-    if (topic == kLostMember || topic == kFewerMembers)
-      add_lost_member(patient, *member, candidates);
-    add_clients(patient, *member, rule.relations.cause.value_or(kNoCause), candidates);
+  const bool is_lost = topic == kLostMember || topic == kFewerMembers;
+  std::vector<Diagnosis> found;
+  if (!is_lost) found.push_back(find_cut_links(cluster));
+  if (const auto member = member_of(cluster, subject)) {
+    const auto points_to = rule.relations.cause;
+    if (is_lost) found.push_back(find_why_member_is_lost(cluster, *member));
+    if (points_to == CauseKind::kWatcher) found.push_back(find_slow_watchers(cluster, *member));
+    if (points_to == CauseKind::kLoad || points_to == CauseKind::kErrors)
+      found.push_back(find_excess_connections(cluster, *member));
   }
-  if (topic == kFullDatabase || topic == kLittleSpace) add_database_content(patient, candidates);
-  if (topic == kGrowth) {
-    add_database_growth(patient, rule.name == kPrefixGrowth ? std::optional(subject) : std::nullopt,
-                        candidates);
+  if (topic == kFullDatabase || topic == kLittleSpace)
+    found.push_back(find_database_content(cluster));
+  // A rule that measures the size has no prefix as its subject.
+  if (topic == kGrowth)
+    found.push_back(
+        find_database_growth(cluster, rule.measures() ? std::nullopt : std::optional(subject)));
+  for (std::size_t i = 0; topic == kCertificate && i < cluster.size(); ++i) {
+    if (subject.starts_with(subject_of(cluster.facts(i)) + ' '))
+      found.push_back(find_expired_certificate(cluster, i));
   }
-  for (std::size_t i = 0; topic == kCertificate && i < patient.size(); ++i) {
-    if (subject.starts_with(subject_of(patient.facts(i)) + ' '))
-      add_expired_certificate(patient, i, candidates);
-  }
-  std::erase_if(candidates, [&](const Candidate& each) {
-    return !sustains(each.cause.key(), rule.name, subject);
-  });
-  return candidates;
+  std::erase_if(found,
+                [&](const Diagnosis& each) { return !sustains(each.key(), rule.name, subject); });
+  return most_certain(std::move(found));
 }
 
 }  // namespace
 
-Diagnosis choose(Candidates candidates) {
-  std::ranges::stable_sort(candidates, std::greater(), &Candidate::points);
-  if (candidates.empty() || candidates.front().points < kSign) return {};
-  auto best = std::move(candidates.front());
-  if (best.points < kLikely) best.cause.certainty = Certainty::kPossible;
-  const auto rival = std::find_if(candidates.begin() + 1, candidates.end(), [&](const auto& other) {
-    return other.cause.kind != best.cause.kind;
-  });
-  // Without enough evidence for the first, the second needs less.
-  const int least = best.points < kLikely ? best.points - kClearLead : best.points - kClearLead + 1;
-  if (rival == candidates.end() || rival->points < std::max(least, kSign))
-    return as_only_cause(std::move(best));
-  auto& cause = best.cause;
-  cause.text = fmt::format("Either {}, or {}.{}{}", clause_of(cause), clause_of(rival->cause),
-                           best.details, rival->details);
-  cause.certainty = Certainty::kPossible;
-  cause.alternative = rival->cause.kind;
-  // Without "against", which would not say against which of the two.
-  for (const auto& evidence : rival->cause.evidence) {
-    if (std::ranges::count(cause.evidence, evidence) == 0) cause.evidence.push_back(evidence);
-  }
-  return std::move(cause);
-}
-
 Diagnosis diagnose_requests(const Symptoms& symptoms) {
-  return choose(candidates_for_requests(Patient(symptoms)));
+  const Measurements cluster(symptoms);
+  if (auto stalled = find_stalled_disks(cluster); stalled.is_known()) return stalled;
+  // Without a majority, nothing is slow: it stands still.
+  const auto& quorum = cluster.assessment().quorum;
+  if (quorum.has_quorum == false && quorum.available < quorum.quorum_size) {
+    const auto is_up = [](const auto& member) { return member.state.is_up(); };
+    return std::ranges::all_of(cluster.assessment().members, is_up) ? find_disk_pauses(cluster)
+                                                                    : Diagnosis();
+  }
+  for (const auto find : {&find_slow_resource, &find_disk_pauses, &find_elections}) {
+    if (auto cause = find(cluster); cause.is_known()) return cause;
+  }
+  return {};
 }
 
 Diagnosis diagnose(const Symptoms& symptoms) {
@@ -146,11 +90,9 @@ Diagnosis diagnose(const Symptoms& symptoms) {
   auto stated = stated_causes(symptoms);
   if (!cause.blocks && !stated.empty()) return std::move(stated.front());
   if (cause.is_known()) return cause;
-  const Patient patient(symptoms);
-  Candidates rest;
-  add_slow_member(patient, rest);
-  if (rest.empty()) add_lossy_monitor_link(patient, rest);
-  return choose(std::move(rest));
+  const Measurements cluster(symptoms);
+  auto slow = find_slow_member(cluster);
+  return slow.is_known() ? slow : find_lossy_monitor_link(cluster);
 }
 
 Diagnosis cause_of_status(const model::ClusterView& view) {
@@ -158,7 +100,7 @@ Diagnosis cause_of_status(const model::ClusterView& view) {
   const auto& problem = view.next;
   const auto* const rule = problem ? find_rule(problem->rule) : nullptr;
   const bool is_growth = rule != nullptr && rule->topic == Topic::kGrowth;
-  if (!is_growth && (!found.is_known() || is_observation(found))) return {};
+  if (!is_growth && (!found.is_known() || is_mere_slowness(found))) return {};
   if (!problem || (problem->rule == rule_for_cause(found) && problem->subject == found.member))
     return found;
   return diagnose(symptoms_of(view), problem->rule, problem->subject);
@@ -172,10 +114,10 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   const auto* const known = find_rule(rule);
   // Healthy clusters have alerts too, for example about their release. These must cost nothing.
   if (known == nullptr || !has_causes(rule)) return {};
-  const Patient patient(symptoms_);
+  const Measurements cluster(symptoms_);
   const auto topic = known->topic;
-  const auto member = member_of(patient, subject);
-  const auto about = member && topic != Topic::kNoQuorum ? subject_of(patient.facts(*member))
+  const auto member = member_of(cluster, subject);
+  const auto about = member && topic != Topic::kNoQuorum ? subject_of(cluster.facts(*member))
                                                          : std::string(subject);
   const auto fits = [&](const Diagnosis& cause) { return sustains(cause.key(), rule, about); };
   if (!shared_) shared_ = Shared{diagnose_requests(symptoms_), stated_causes(symptoms_)};
@@ -183,13 +125,13 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   if (of_requests.blocks && fits(of_requests)) return of_requests;
   const auto stated = std::ranges::find_if(shared_->stated, fits);
   if (stated != shared_->stated.end()) return *stated;
-  auto cause = choose(candidates_for_rule(patient, *known, subject));
+  auto cause = find_cause_of_subject(cluster, *known, subject);
   // What was measured about a member or a link says more than slowness does, except about slowness.
   if ((!cause.is_confident() || topic == Topic::kSymptom) && fits(of_requests) &&
-      suffices(of_requests, patient, topic, member))
+      suffices(of_requests, cluster, topic, member))
     cause = of_requests;
   if (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers) return cause;
-  return with_missing_members(patient, std::move(cause), topic == Topic::kNoQuorum);
+  return with_missing_members(cluster, std::move(cause), topic == Topic::kNoQuorum);
 }
 
 Diagnosis stated_by(const model::Alert& alert) {

@@ -21,11 +21,11 @@ inline Symptoms symptoms_of(const model::ClusterView& view) {
   return {view.observation, view.assessment, view.members, view.circumstances.get()};
 }
 
-// A cause is named only with a measurement of that thing. That etcd does not respond, or responds
-// slowly, says nothing about why.
+// A cause is named only if it was measured on the culprit. That etcd does not respond, or responds
+// slowly, says nothing about why, and what merely happens at the same time is an observation: see
+// observations.hpp.
 
 /// Why requests are slow or hang. Unknown if they are not, or if the values do not explain it.
-/// Each candidate is weighed by the evidence for and against it; if two remain, both are named.
 model::Diagnosis diagnose_requests(const Symptoms& symptoms);
 
 /// What etcd's own metrics state about one member: it receives a snapshot, its memory grows before
@@ -33,11 +33,16 @@ model::Diagnosis diagnose_requests(const Symptoms& symptoms);
 std::vector<model::Diagnosis> stated_causes(const Symptoms& symptoms);
 
 /// The one of these that can give a cluster its headline. Without one, the result may be that the
-/// monitor's own link loses packets, or just the observation that a member is slow.
+/// monitor's own link loses packets, or mere slowness.
 model::Diagnosis diagnose(const Symptoms& symptoms);
-/// Whether diagnose() has only observed something. That is never shown or recorded as a cause.
-inline bool is_observation(const model::Diagnosis& found) {
+/// Whether diagnose() has only found that a member is slow. That is a problem for the headline, but
+/// never shown or recorded as a cause.
+inline bool is_mere_slowness(const model::Diagnosis& found) {
   return found.kind == model::CauseKind::kLatency;
+}
+/// For Circumstances::had_slow_disk.
+inline bool is_slow_disk(const model::Diagnosis& found) {
+  return found.kind == model::CauseKind::kDisk && found.is_confident();
 }
 
 /// The cause of the problem that the headline and the next step are about. Unknown unless
@@ -48,7 +53,7 @@ model::Diagnosis cause_of_status(const model::ClusterView& view);
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,
                           std::string_view subject);
 
-/// Gives the same results for several rules, and weighs only once what they have in common.
+/// Gives the same results for several rules, and diagnoses only once what they have in common.
 class RuleDiagnoses {
  public:
   explicit RuleDiagnoses(const Symptoms& symptoms) : symptoms_(symptoms) {}
@@ -68,8 +73,5 @@ class RuleDiagnoses {
 /// The cause that an alert states itself, such as the error of a backup. Unknown if its detail only
 /// says what was observed.
 model::Diagnosis stated_by(const model::Alert& alert);
-
-/// The few values that are furthest above their baseline.
-std::vector<model::CauseEvidence> largest_changes(const Symptoms& symptoms);
 
 }  // namespace etcdmon::alert

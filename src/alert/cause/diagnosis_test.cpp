@@ -137,11 +137,11 @@ TEST(Diagnosis, TellsDisksFromCpu) {
       {"a small delay just after a slow disk, measured",
        {{.metrics = 29}, {.metrics = 20}, {.read = 500, .metrics = 105, .handshake = 0.04}},
        [](Scene& s) { s.members[2].recent.failed_heartbeats = 1; },
-       ""},
+       "latency likely infra3"},
       {"a follower that only responds slowly",
        {{}, {}, {.read = 500, .metrics = 900, .handshake = 0.03}},
        slow_links_of_third,
-       ""},
+       "latency likely infra3"},
   });
 }
 
@@ -179,7 +179,7 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
          s.members[0].recent.syncs.reset();
          s.members[0].recent.failed_heartbeats = 1;
        },
-       ""},
+       "latency likely infra1"},
       {"its links are congested",
        {{.read = 900}, {}, {}},
        [](Scene& s) {
@@ -187,7 +187,8 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
          set_link(s, 0, 1, 600);
          set_link(s, 0, 2, 600);
        },
-       "network likely infra1"},
+       "latency likely infra1",
+       "round trips between infra1 and the other members"},
       {"it applies a snapshot", kWell,
        [](Scene& s) {
          stall_first(s);
@@ -211,28 +212,22 @@ TEST(Diagnosis, FindsASyncThatDoesNotReturn) {
   });
 }
 
-TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
+TEST(Diagnosis, BlamesTheNetworkOnlyIfALinkIsCut) {
   const std::vector<Times> third_reads_slowly{{}, {}, {.read = 200}};
+  constexpr auto kSlow = "latency likely infra3";
   expect_causes({
-      {"all links of a member", third_reads_slowly, slow_links_of_third, "network likely infra3",
-       "The network of infra3 is slow."},
+      {"all links of a member", third_reads_slowly, slow_links_of_third, kSlow,
+       "Meanwhile, round trips between infra3 and the other members take up to 0.2 s."},
       {"also the way from the monitor",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 200}},
        slow_links_of_third,
-       "network likely infra3",
-       "The network of infra3 is slow."},
+       kSlow,
+       "0.2 s. A TCP handshake with the host of infra3 takes 0.2 s."},
       {"only the way from the monitor",
-       {{.read = 200, .metrics = 600, .handshake = 200}, {}, {}},
+       {{}, {}, {.read = 200, .metrics = 600, .handshake = 200}},
        {},
-       "network likely infra1",
-       "between this monitor and infra1"},
-      {"a published port hides the way",
-       {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
-       [](Scene& s) {
-         slow_links_of_third(s);
-         s.seen.members[2].fallback = true;
-       },
-       ""},
+       kSlow,
+       "Meanwhile, a TCP handshake with the host of infra3 takes 0.2 s."},
       {"only two pages were read, as by `check`",
        {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
        [](Scene& s) {
@@ -240,52 +235,12 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
          s.members[2].scrapes = 2;
        },
        ""},
-      {"no other member is left to compare it with",
-       {{.read = 400, .metrics = 210, .handshake = 0.03}, {}, {}},
-       [](Scene& s) {
-         s.members[0].recent.failed_heartbeats = 1;
-         for (const auto i : {1U, 2U}) s.members[i].metrics_time_1m.reset();
-       },
-       ""},
-      {"it answers the monitor neither promptly nor slowly",
-       {{}, {}, {.read = 200, .metrics = 85}},
-       slow_links_of_third,
-       "network possible infra3"},
-      {"its link has just been down",
-       {{}, {}, {.read = 400, .metrics = 600, .handshake = 0.03}},
-       [](Scene& s) {
-         slow_links_of_third(s);
-         s.seen.members[2].path.silent_at = s.assessment.at.steady - 20s;
-       },
-       "network likely infra3"},
-      {"it loses packets, measured",
-       {{}, {}, {.read = 400, .metrics = 240, .handshake = 0.03}},
-       [](Scene& s) {
-         slow_links_of_third(s);
-         s.members[2].values.set(Metric::kProbeStatusP50, 0.001);
-       },
-       ""},
+      {"its link has just been down", third_reads_slowly,
+       [](Scene& s) { s.seen.members[2].path.silent_at = s.assessment.at.steady - 20s; }, kSlow,
+       "a TCP handshake with the host of infra3 has timed out."},
       {"round trips are high after an outage", kWell, slow_links_of_third, ""},
-      {"a member has just hung", third_reads_slowly,
-       [](Scene& s) {
-         slow_links_of_third(s);
-         s.assessment.members[2].since = s.assessment.at.steady - 59s;
-       },
-       ""},
-      {"its peers have just hung", third_reads_slowly,
-       [](Scene& s) {
-         slow_links_of_third(s);
-         for (const auto i : {0U, 1U}) s.assessment.members[i].since = s.assessment.at.steady - 5s;
-       },
-       ""},
-      {"one link", third_reads_slowly, [](Scene& s) { set_link(s, 2, 0, 45); },
-       "network likely infra1", "The link between infra1 and infra3"},
-      {"etcd may have measured it before one end restarted", third_reads_slowly,
-       [](Scene& s) {
-         set_link(s, 2, 0, 200);
-         s.assessment.members[0].restarts_15m = 1;
-       },
-       "network possible infra1"},
+      {"one link", third_reads_slowly, [](Scene& s) { set_link(s, 2, 0, 45); }, kSlow,
+       "round trips between infra3 and infra1 take up to 45 ms."},
       {"members far apart",
        {{.read = 60}, {.read = 60}, {.read = 60}},
        [](Scene& s) { s.assessment.peers.rtt_ms.assign(9, 60.0); },
@@ -299,88 +254,23 @@ TEST(Diagnosis, BlamesTheNetworkOnlyWithEvidence) {
   });
 }
 
-TEST(Diagnosis, NamesTheWorkBehindASlowMember) {
-  const auto reads = [](double per_second, double events = 0) {
-    return [=](Scene& s) {
-      s.members[1].recent.client_sent_bytes = 120e6;
-      s.members[1].recent.read_requests = per_second;
-      s.members[1].recent.events = events;
-      s.members[1].recent.cpu_cores = 0.5;
-    };
-  };
+TEST(Diagnosis, NamesTheUpkeepBehindASlowMember) {
   const auto commits = [](double count, double ms) {
     return [=](Scene& s) { s.members[0].recent.commits = recent_times(count, ms, ms); };
   };
-  const std::vector<Times> second_is_slow{{}, {.read = 160, .sync = 90, .metrics = 300}, {}};
   expect_causes({
-      {"large reads", second_is_slow, reads(12), "large_reads likely infra2",
-       "infra2 sends 120 MB per second to clients, and serves 12 reads per second"},
-      {"one read of the monitor was fast",
-       {{}, {.metrics = 300}, {}},
-       [&](Scene& s) {
-         reads(12)(s);
-         s.members[1].read_probe_median_1m_ms = 160;
-       },
-       "large_reads likely infra2"},
-      {"its work is not known yet",
-       {{}, {.read = 160, .metrics = 300}, {}},
-       [](Scene& s) { s.members[1].recent = {}; },
-       ""},
-      {"the monitor's own reads of a full database", second_is_slow,
-       [&](Scene& s) {
-         reads(12)(s);
-         s.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
-       },
-       ""},
-      {"a new monitor counts the keys, measured", second_is_slow,
-       [&](Scene& s) {
-         reads(5)(s);
-         s.members[1].recent.client_sent_bytes = 1.3e6;
-         s.members[1].scrapes = 2;
-       },
-       "large_reads possible infra2"},
-      {"large reads just after a restart", second_is_slow,
-       [&](Scene& s) {
-         reads(12)(s);
-         s.assessment.members[1].restarts_15m = 1;
-         s.assessment.members[1].since = s.assessment.at.steady - 10s;
-       },
-       "large_reads possible infra2"},
-      {"a watcher receives large values", second_is_slow,
-       [&](Scene& s) {
-         reads(12, 12)(s);
-         s.members[0].recent.client_received_bytes = s.members[1].recent.client_sent_bytes;
-       },
-       ""},
-      {"each of a few large values goes to 20 watchers", second_is_slow,
-       [&](Scene& s) {
-         reads(12, 120)(s);
-         s.members[0].recent.client_received_bytes = 6e6;
-         s.members[1].values.set(Metric::kPutRate, 6);
-       },
-       ""},
-      {"a client downloads a snapshot", second_is_slow,
-       [&](Scene& s) {
-         reads(1)(s);
-         add_rise(s, 1, Indicator::kDownloads, 0, 1);
-       },
-       ""},
-      {"large reads that slow nothing", kWell, reads(12), ""},
-      {"many small reads", kWell, reads(60'000), ""},
-      {"many watchers", second_is_slow, reads(12, 50'000), ""},
-      {"as many requests as always", second_is_slow,
+      {"large reads",
+       {{}, {.read = 160, .sync = 90, .metrics = 300}, {}},
        [](Scene& s) {
-         s.members[1].recent.cpu_cores = 3.8;
-         s.members[1].recent.requests = 40'000;
+         s.members[1].recent.cpu_cores = 0.5;
+         add_rise(s, 1, Indicator::kSentBytes, 1e4, 120e6);
        },
-       ""},
+       "",
+       "Meanwhile, outgoing data on infra2 rose from 10 kB to 120 MB per second."},
       {"large writes",
        {{.sync = 300}, {.sync = 480}, {.sync = 400}},
-       [](Scene& s) {
-         s.members[0].recent.client_received_bytes = 80e6;
-         add_rise(s, 0, Indicator::kReceivedBytes, 1e5, 80e6);
-       },
-       "load likely infra1"},
+       [](Scene& s) { add_rise(s, 0, Indicator::kReceivedBytes, 1e5, 80e6); },
+       "disk likely "},
       {"a defragmentation",
        {{}, {}, {.sync = 480}},
        [](Scene& s) { model::set_reach(s.assessment.members[0], Reach::kDefragmenting); },
@@ -506,24 +396,12 @@ TEST(Diagnosis, DoesNotGuessWhyAMemberIsSilent) {
   };
   expect_causes({
       {"its own alert", kWell, silence_third, "", "", "MemberHung", "infra3"},
-      {"another member waits for it", {{.read = 900, .metrics = 150}, {}, {}}, silence_third, ""},
+      {"another member waits for it",
+       {{.read = 900, .metrics = 150}, {}, {}},
+       silence_third,
+       "latency likely infra1"},
       {"beside a slow disk", {{.sync = 480}, {}, {}}, silence_third, "disk likely infra1"},
   });
-}
-
-TEST(Diagnosis, NeedsSeveralPagesToBlameLostPackets) {
-  const auto after = [](std::uint64_t pages, std::uint64_t restarts = 0) {
-    return [=](Scene& s) {
-      s.assessment.members[0].restarts_15m = restarts;
-      s.assessment.members[0].since = s.assessment.at.steady - 3s;
-      s.seen.members[0].path.silent_at = s.assessment.at.steady - 5s;
-      s.members[0].scrapes = pages;
-    };
-  };
-  const std::vector<Times> times{{.read = 900, .metrics = 2'000}, {}, {}};
-  expect_causes({{"the monitor", times, after(6), "network likely infra1"},
-                 {"a member that has just started", times, after(6, 1), "network possible infra1"},
-                 {"a check", times, after(2), "network possible infra1"}});
 }
 
 }  // namespace

@@ -86,9 +86,8 @@ constexpr auto kProducts = std::to_array<Products>({
 
 }  // namespace harm
 
-// The delays of the table. A problem that rules measure late may begin this long after the end of
-// its cause, any other one only as late as the judgement needs.
-constexpr std::chrono::seconds kMeasuredWithin{75};
+// The delays of the table. A problem that rules do not measure late begins only as long after the
+// end of its cause as the judgement needs.
 constexpr std::chrono::seconds kJudgedWithin{5};
 // A measured problem is dated by the start of its interval.
 constexpr std::chrono::seconds kScrapedWithin{15};

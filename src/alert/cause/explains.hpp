@@ -14,6 +14,9 @@
 
 namespace etcdmon::alert {
 
+/// A problem that rules measure over a minute may begin this long after the end of its cause.
+inline constexpr std::chrono::seconds kMeasuredWithin{75};
+
 /// A problem whose cause is wanted. The strings belong to the caller.
 struct Effect {
   std::string_view rule{};     ///< that reports it

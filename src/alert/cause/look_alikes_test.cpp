@@ -1,5 +1,5 @@
 // Each cause against what looks the same. Without the measurement that tells them apart, the result
-// is an observation, or nothing.
+// is mere slowness, or nothing.
 #include "alert/cause/testing/cause_cases.hpp"
 
 namespace etcdmon::alert {
@@ -32,11 +32,11 @@ auto starved_but(void (*change)(Scene&)) {
 }
 
 TEST(LookAlikes, OfAFollowerWithoutCpu) {
-  constexpr auto kObserved = "latency likely infra3";
+  constexpr auto kSlow = "latency likely infra3";
   expect_causes({
       {"all are excluded", kSlowThird, &starve_follower, "cpu likely infra3", "[cpu infra3: ]"},
       {"its network may be slow", kSlowThird,
-       starved_but([](Scene& s) { s.seen.members[2].path.round_trip.reset(); }), kObserved,
+       starved_but([](Scene& s) { s.seen.members[2].path.round_trip.reset(); }), kSlow,
        "infra3 is responding slowly."},
       {"its pages happened to be fast",
        {{}, {}, {.read = 300, .handshake = 0.05}},
@@ -44,14 +44,14 @@ TEST(LookAlikes, OfAFollowerWithoutCpu) {
          set_link(s, 0, 2, 110);
          set_link(s, 1, 2, 110);
        }),
-       kObserved},
+       kSlow},
       {"packets are lost", kSlowThird,
-       starved_but([](Scene& s) { s.seen.members[2].path.losses = 3; }), kObserved},
+       starved_but([](Scene& s) { s.seen.members[2].path.losses = 3; }), kSlow},
       {"a proxy may delay its clients", kSlowThird,
-       starved_but([](Scene& s) { s.assessment.peers.rtt_ms.assign(9, 1.0); }), kObserved},
+       starved_but([](Scene& s) { s.assessment.peers.rtt_ms.assign(9, 1.0); }), kSlow},
       {"it is busy", kSlowThird, starved_but([](Scene& s) { s.members[2].recent.cpu_cores = 2; }),
-       kObserved},
-      {"an observation explains no alert", kSlowThird,
+       kSlow},
+      {"mere slowness explains no alert", kSlowThird,
        starved_but([](Scene& s) { s.members[2].recent.cpu_cores = 2; }), "", "", "HighLatency",
        "infra3"},
   });

@@ -94,6 +94,18 @@ TEST(CauseProblem, IsNamedWithAStepBeforeAnyAlertFires) {
   }
 }
 
+TEST(GrowthThatAFullDatabaseHid, IsOverWhenTheClusterIsHealthyAgain) {
+  auto scene = scene_of({{}, {}, {}});
+  auto view = status_after(scene, 1s);
+  auto alert = std::make_shared<model::Alert>();
+  alert->rule = "PrefixGrowth";
+  alert->state = model::AlertState::kFiring;
+  alert->evidence = model::Evidence::kHidden;
+  alert->cleared_at = scene.now.wall - 10s;
+  view.alerts = std::vector<model::AlertPtr>{alert};
+  EXPECT_THAT(headline_of(view).text, testing::Not(testing::HasSubstr("is growing")));
+}
+
 TEST(CauseProblem, HasAHeadlineAndARunbookForEachKind) {
   for (int kind = 1; kind <= static_cast<int>(CauseKind::kOther); ++kind) {
     const model::Diagnosis cause{.kind = static_cast<CauseKind>(kind), .text = "It is so."};

@@ -217,9 +217,11 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const bool is_about_health =
       check == model::Check::kMonitorIsolated ||
       (check && definition_of(*check).effect == model::CheckEffect::kUnhealthy);
+  // In a healthy cluster, nothing hides a problem any more.
+  const bool is_gone = alert.evidence == Evidence::kEnding ||
+                       (alert.evidence == Evidence::kHidden && assessment.healthy == true);
   if (problem.kind == ProblemKind::kOther && !is_about_health)
-    return (alert.evidence == Evidence::kEnding && alert.cleared_at) ||
-           is_within_limit(alert, cluster);
+    return (is_gone && alert.cleared_at) || is_within_limit(alert, cluster);
   if (assessment.quorum.has_quorum != true || !assessment.healthy) return false;
   if (kind_of(alert.rule, {}) == ProblemKind::kOneMoreFailure)
     return assessment.quorum.failures_tolerated > 0;

@@ -24,12 +24,10 @@ std::string size_text(double bytes) {
   return human_bytes(static_cast<std::uint64_t>(std::max(0.0, bytes)));
 }
 
-// "pods", or "keys below /users/".
+// "pods", or "keys under /users/".
 std::string content_of(std::string_view prefix) {
-  auto resource = kubernetes_resource(prefix);
-  if (!resource.empty()) return printable_line(resource);
-  if (prefix.empty()) return std::string(kKeysWithoutPrefix);
-  return fmt::format("keys under {}", printable_line(prefix));
+  const auto title = group_title(prefix);
+  return (title == prefix ? "keys under " : "") + printable_line(title);
 }
 
 void growing_prefixes(const RuleInput& input, std::vector<Finding>& findings) {
@@ -46,19 +44,27 @@ void growing_prefixes(const RuleInput& input, std::vector<Finding>& findings) {
 
 }  // namespace
 
+std::string group_title(std::string_view prefix) {
+  if (prefix.empty()) return "keys without a slash";
+  auto resource = kubernetes_resource(prefix);
+  return resource.empty() ? std::string(prefix) : resource;
+}
+
 bool is_unusual_growth(const PrefixGrowth& growth) {
   return percent_of_quota(growth) > kPrefixGrowthLimit &&
          growth.bytes_per_day > kUnusualFactor * growth.usual_bytes_per_day.value_or(0);
 }
 
 Finding describe_growth(const PrefixGrowth& growth, std::string_view cluster) {
-  Finding finding{.subject = growth.prefix,
-                  .member = {},
-                  .severity = model::Severity::kWarning,
-                  .summary = {},
-                  .detail = {},
-                  .value = percent_of_quota(growth),
-                  .threshold = kPrefixGrowthLimit};
+  Finding finding{
+      .subject = growth.prefix,
+      .member = {},
+      .severity = model::Severity::kWarning,
+      .summary = {},
+      .detail = {},
+      .value = percent_of_quota(growth),
+      .threshold = kPrefixGrowthLimit,
+      .culprit = fmt::format("{} {}", model::culprits::kWrites, group_title(growth.prefix))};
   finding.summary = fmt::format(
       "The database of {} is filling up with {}: {} more within a day, {} of the quota.", cluster,
       content_of(growth.prefix), size_text(growth.bytes_per_day), human_percent(*finding.value));
@@ -84,10 +90,13 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
   const auto writer = growth.writer.empty()
                           ? std::string()
                           : fmt::format(", probably written by {}", printable_line(growth.writer));
+  finding.culprit = fmt::format(
+      "{} {}{}{}", growth.is_rewritten ? model::culprits::kOldRevisions : model::culprits::kWrites,
+      group_title(growth.prefix), place, writer);
   finding.summary = fmt::format(
-      "The database of {} is filling up with {}{}{}: it grew by {} within {}, {} of the quota.",
-      cluster, content_of(growth.prefix), place, writer, size_text(growth.bytes),
-      human_duration(growth.within), human_percent(percent));
+      "The database of {} is filling up with {}{}{}{}: it grew by {} within {}, {} of the quota.",
+      cluster, growth.is_rewritten ? "old revisions of " : "", content_of(growth.prefix), place,
+      writer, size_text(growth.bytes), human_duration(growth.within), human_percent(percent));
   finding.detail =
       fmt::format("They made up about {} of the written data, as estimated from samples.",
                   human_percent(100 * growth.share));
@@ -109,13 +118,13 @@ std::vector<Rule> prefix_growth_rules() {
        .tuning = after(0s, 60s),
        .find = &growing_prefixes,
        .topic = Topic::kGrowth,
-       .meaning = {.headline = "Some keys are growing very fast.",
-                   .past = {"Some keys grew fast."}},
+       .meaning = {.headline = "The database is growing very fast.",
+                   .past = {"The database grew very fast."}},
        .ended = {Condition::kWritesWork,
-                 "The database of {cluster} is no longer filling up with {subject}. They grew too "
+                 "The database of {cluster} is no longer filling up with {subject}. It grew too "
                  "fast for {duration}.",
                  &content_of},
-       .next = {&inspect_prefix},
+       .next = {&end_growth},
        .relations = {.chain = Chain::kFullDatabase, .cause = CauseKind::kDatabase}}};
 }
 

@@ -12,8 +12,8 @@
 
 namespace etcdmon::alert {
 
-/// The name of the empty prefix in a sentence.
-inline constexpr std::string_view kKeysWithoutPrefix = "keys without a slash";
+/// What sentences call the keys with this prefix: "pods", "/users/", "keys without a slash".
+std::string group_title(std::string_view prefix);
 
 /// How fast the keys with a prefix grow.
 struct PrefixGrowth {
@@ -44,6 +44,8 @@ struct RapidGrowth {
   double bytes_per_second = 0;  ///< now; 0: as during `within`
   double in_use = 0;            ///< size of the database, bytes
   double quota = 0;
+  double bytes_per_write = 0;
+  bool is_rewritten = false;  ///< old revisions make up the growth, and not new keys
 };
 
 /// The limit, in percent of the quota within ten minutes.

@@ -69,6 +69,14 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
       "5.5 % of the quota.");
 }
 
+TEST(PrefixGrowth, TellsRewrittenKeysFromNewOnes) {
+  const auto finding =
+      describe_growth(RapidGrowth{.prefix = "/app/", .is_rewritten = true}, "prod");
+  EXPECT_TRUE(finding.summary.starts_with(
+      "The database of prod is filling up with old revisions of keys under /app/: "));
+  EXPECT_EQ(finding.culprit, "old revisions /app/");
+}
+
 TEST(PrefixGrowth, HasNoForecastForAFullDatabase) {
   using namespace std::chrono_literals;
   auto scene = Scene::of(3);

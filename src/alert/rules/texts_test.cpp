@@ -165,7 +165,7 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); },
      "The database of prod is filling up with pods: 850 MB more within a day, 9.9 % of the quota.",
-     "The database of prod is no longer filling up with pods. They grew too fast for 30 min."},
+     "The database of prod is no longer filling up with pods. It grew too fast for 30 min."},
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
      "The cluster prod runs etcd 3.5.16, which has 17 known bugs, including 5 security issues. "

@@ -9,8 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/cause/diagnosis.hpp"
-#include "alert/headline/problem.hpp"
+#include "alert/cause/observations.hpp"
 #include "insight/incident/neighbours.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
@@ -45,21 +44,10 @@ model::RecordedCausesPtr causes_of(const ViewSource& views, const std::string& c
   return view ? view->causes : nullptr;
 }
 
-// A certificate expires, and a backup fails, whatever the values are.
-bool may_show_in_values(const model::IncidentEffect& effect) {
-  // The data may have differed long before a check compared it.
-  if (effect.level == model::Impact::kWrongData) return false;
-  const auto* const rule = alert::find_rule(effect.rule);
-  return effect.level >= model::Impact::kSlow || (rule != nullptr && rule->chart) ||
-         alert::kind_of(effect.rule, effect.subject) != alert::ProblemKind::kOther;
-}
-
 }  // namespace
 
 IncidentAnalyzer::IncidentAnalyzer(const IncidentSources& sources)
-    : sources_(sources),
-      past_(sources.log, sources.keeps_metrics, sources.views, sources.clock),
-      pool_({.name = "incidents", .threads = 1, .queue = 8}) {}
+    : sources_(sources), past_(sources.log, sources.keeps_metrics, sources.views, sources.clock) {}
 
 Task<> IncidentAnalyzer::run() {
   while (true) {
@@ -95,9 +83,8 @@ Task<> IncidentAnalyzer::step() {
     if (progress != progress_.end()) known.insert(progress_.extract(progress));
   }
   progress_ = std::move(known);
-  // The newest first, and together those that began at the same time in a cluster.
+  // The newest first.
   std::ranges::sort(due, std::greater());
-  beginning_.reset();
   for (const auto& [at, cluster, id] : due) {
     const auto* const incident = incidents.find(id);
     if (incident != nullptr) co_await analyze(*incident);
@@ -190,35 +177,18 @@ Task<> IncidentAnalyzer::update_cause(const Incident& incident, model::IncidentA
     analysis.cause_until = record->until;
     co_return;
   }
-  if (analysis.cause.is_known() || !is_scheduled) co_return;
+  if (analysis.cause.is_known()) co_return;
+  const auto& effect = incident.effect;
+  const auto observations =
+      alert::observations_for(records, effect.rule, effect.subject, effect.since, effect.until);
+  // Otherwise it keeps what an earlier release has found, or what the event log has dropped.
+  if (!observations.empty()) analysis.cause.evidence.clear();
+  for (const auto& one : observations)
+    analysis.cause.evidence.push_back({.text = one.text, .member = one.member, .at = one.since});
+  if (!is_scheduled) co_return;
   const auto alert = co_await first_alert(incident);
-  if (auto stated = alert ? alert::stated_by(*alert) : model::Diagnosis(); stated.is_known()) {
+  if (auto stated = alert ? alert::stated_by(*alert) : model::Diagnosis(); stated.is_known())
     analysis.cause = std::move(stated);
-  } else if (may_show_in_values(incident.effect) && !progress_[incident.id].has_final_values) {
-    // An alert that waits for ten minutes needs only one look.
-    progress_[incident.id].has_final_values =
-        sources_.clock.now().wall - incident.effect.since >= kAnalyzedAfter.back();
-    auto changes = co_await largest_changes(incident);
-    if (!changes.empty()) analysis.cause.evidence = std::move(changes);
-  }
-}
-
-Task<std::vector<model::CauseEvidence>> IncidentAnalyzer::largest_changes(
-    const Incident& incident) {
-  using Changes = std::vector<model::CauseEvidence>;
-  const auto at = began(incident);
-  if (!beginning_ || beginning_->at != at || beginning_of_ != incident.cluster) {
-    auto past = co_await past_.read(incident.cluster, at);
-    if (!past) co_return Changes();
-    beginning_ = std::make_shared<const insight::RecordedPast>(*std::move(past));
-    beginning_of_ = incident.cluster;
-  }
-  auto evaluate = [past = beginning_,
-                   since = incident.effect.since - kChangedBefore]() -> Result<Changes> {
-    return insight::largest_changes(*past, since);
-  };
-  auto changes = co_await pool_.run(std::move(evaluate));
-  co_return changes ? *std::move(changes) : Changes();
 }
 
 }  // namespace etcdmon::api

@@ -14,7 +14,6 @@
 #include "api/past/objectives.hpp"
 #include "api/past/past_reader.hpp"
 #include "api/view_source.hpp"
-#include "async/blocking_pool.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "model/incident.hpp"
@@ -34,7 +33,7 @@ struct IncidentSources {
 /// Reads the history when an incident begins, some times in its first minutes, whenever the
 /// recorded causes of its cluster change, and after its end.
 ///
-/// Threads:  the loop only; the history is evaluated on a thread of its own.
+/// Threads:  the loop only.
 /// Lifetime: outlives the loop's last run(); the references outlive it.
 class IncidentAnalyzer {
  public:
@@ -51,9 +50,8 @@ class IncidentAnalyzer {
     std::string rule;       ///< of the problem: another one has another cause
     std::size_t times = 0;  ///< since the problem began
     std::optional<WallTime> ended;
-    bool has_new_problem = false;   ///< `rule` has changed since the last analysis
-    bool is_scheduled = false;      ///< the analysis is not only due to other recorded causes
-    bool has_final_values = false;  ///< the history will show no more about the start
+    bool has_new_problem = false;  ///< `rule` has changed since the last analysis
+    bool is_scheduled = false;     ///< the analysis is not only due to other recorded causes
   };
 
   bool have_causes_changed() const;
@@ -61,7 +59,6 @@ class IncidentAnalyzer {
   Task<> analyze(model::Incident incident);
   Task<> update_cause(const model::Incident& incident, model::IncidentAnalysis& analysis,
                       bool is_scheduled);
-  Task<std::vector<model::CauseEvidence>> largest_changes(const model::Incident& incident);
   Task<std::optional<model::Alert>> first_alert(const model::Incident& incident);
 
   IncidentSources sources_;
@@ -71,10 +68,6 @@ class IncidentAnalyzer {
   WallTime next_due_ = WallTime::min();       ///< of those incidents, if they do not change
   /// Of the clusters with open incidents, at the last look at all.
   std::map<std::string, model::RecordedCausesPtr> seen_causes_;
-  /// Last read in this step(), and its cluster: many incidents can begin at once.
-  std::shared_ptr<const insight::RecordedPast> beginning_;
-  std::string beginning_of_;
-  async::BlockingPool pool_;
 };
 
 }  // namespace etcdmon::api

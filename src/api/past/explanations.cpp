@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
-#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,6 +11,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
 
@@ -25,17 +24,9 @@ constexpr std::chrono::minutes kShownAround{30};
 // After a rise of reads.
 constexpr std::chrono::minutes kReaderShownFor{2};
 
-// The address of this API that shows the values or the event.
+// The address of this API that shows the event.
 std::string link_to(const std::string& cluster, const insight::Occurrence& occurrence) {
   const auto in = "cluster=" + auth::percent_encoded(cluster);
-  if (occurrence.deviation) {
-    const auto member =
-        occurrence.member.empty() ? "" : "&member=" + auth::percent_encoded(occurrence.member);
-    return fmt::format("/api/v1/metrics/history?metric={}&{}{}&from={}&to={}",
-                       name_of(occurrence.deviation->metric), in, member,
-                       to_rfc3339(occurrence.at - kShownAround),
-                       to_rfc3339(occurrence.at + kShownAround));
-  }
   if (occurrence.event_type.empty()) return "/api/v1/cluster/members?" + in;
   return fmt::format("/api/v1/events?{}&type={}&from={}&to={}", in, occurrence.event_type,
                      to_rfc3339(occurrence.at - std::chrono::minutes(1)),
@@ -46,20 +37,14 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
                       const insight::Occurrence& occurrence) {
   json.begin_object().member("rank", occurrence.rank);
   rest::write_time(json, "at", occurrence.at);
-  json.member("cause", name_of(occurrence.cause))
-      .member("kind", occurrence.deviation ? "metric" : "event");
+  json.member("cause", name_of(occurrence.cause)).member("kind", "event");
   json.member_or_null("member", occurrence.member).member("text", occurrence.text);
-  const auto& deviation = occurrence.deviation;
-  json.member("surprise",
-              deviation ? std::optional(std::round(deviation->surprise * 10) / 10) : std::nullopt);
-  json.member_or_null("metric", deviation ? name_of(deviation->metric) : "");
-  json.member("usual", deviation ? std::optional(deviation->usual) : std::nullopt);
-  json.member("value", deviation ? std::optional(deviation->value) : std::nullopt);
+  // Released fields of the unusual values that an explanation no longer looks for.
+  for (const auto* const name : {"surprise", "metric", "usual", "value"}) json.key(name).null();
   json.member("explained_by",
               occurrence.explained_by == 0 ? std::nullopt : std::optional(occurrence.explained_by));
   json.member_or_null("certainty", occurrence.certainty ? name_of(*occurrence.certainty) : "");
-  const bool is_record = occurrence.certainty || occurrence.event_type == "writes_rose" ||
-                         occurrence.event_type == "reads_rose";
+  const bool is_record = occurrence.certainty || occurrence.event_type.ends_with("_rose");
   rest::write_time(json, "ended_at", is_record ? occurrence.until : std::nullopt);
   json.member("of_problem", occurrence.is_of_problem);
   json.member("is_to_the_minute", occurrence.event_type == "writes_rose");
@@ -82,6 +67,7 @@ void write_problems(JsonWriter& json, std::string_view name,
     } else {
       json.null();
     }
+    json.key("observations").json(rest::observations_json(problem.observations));
     json.end_object();
   }
   json.end_array();
@@ -92,7 +78,8 @@ std::optional<model::Advice> find_reader(const insight::RecordedPast& past,
                                          const model::ClusterViewPtr& view) {
   const model::RecordedCause* rise = nullptr;
   for (const auto& record : past.causes) {
-    if (record.is_rise_of_reads() && record.overlaps(past.at - kReaderShownFor, past.at))
+    if (record.start_event() == model::EventKind::kReadsRose &&
+        record.overlaps(past.at - kReaderShownFor, past.at))
       rise = &record;
   }
   if (rise == nullptr || !view) return std::nullopt;
@@ -160,11 +147,10 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   const auto at = parse_moment(request.parameter("at").value_or("0s"), now);
   if (!at) co_return refusal(request, with_context(at.error(), "at"));
   auto past = co_await past_.read(cluster, *at);
-  if (!past) co_return refusal(request, past.error());
   const auto from = *at - insight::kSearched;
-  past->problems = co_await past_.problems(cluster, from, *at + insight::kReadAfter);
-  past->failures = co_await past_.failures(cluster, past->from, *at + insight::kSearched);
-  auto evaluate = [known = *past]() -> Result<insight::Explanation> {
+  past.problems = co_await past_.problems(cluster, from, *at + insight::kReadAfter);
+  past.failures = co_await past_.failures(cluster, past.from, *at + insight::kSearched);
+  auto evaluate = [known = past]() -> Result<insight::Explanation> {
     return insight::explain(known);
   };
   auto explanation = co_await pool_.run(std::move(evaluate));
@@ -172,7 +158,7 @@ Task<net::Response> Explanations::answer(const net::Request& request, const Call
   const std::string_view missing =
       past_.keeps_metrics() ? std::string_view() : store::kNoHistoryReason;
   co_return json_response(
-      200, explanation_page(cluster, views_.view(cluster), *past, *explanation, missing));
+      200, explanation_page(cluster, views_.view(cluster), past, *explanation, missing));
 }
 
 }  // namespace etcdmon::api

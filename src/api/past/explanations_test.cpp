@@ -32,16 +32,13 @@ class ExplanationsTest : public testing::Test {
                                      .text = "The leader changed."});
   }
 
-  // The disk of "m 1" has been slow for eight minutes.
-  static std::shared_ptr<store::HistoryBackend> slow_disk() {
+  static std::shared_ptr<store::HistoryBackend> three_hours() {
     std::shared_ptr<store::HistoryBackend> backend = *store::open_sqlite_history(":memory:");
     std::vector<store::MetricsRow> rows;
     for (auto ago = Duration(3h); ago > 0s; ago -= 10s) {
       store::MetricsRow row{.cluster = "prod", .member = MemberId{1}, .member_name = "m 1"};
       row.at = kNoon - ago;
       row.values.set(model::Metric::kUp, 1);
-      row.values.set(model::Metric::kWalFsyncP99,
-                     ago > 8min ? 0.003 + 0.0001 * static_cast<double>(ago / 10s % 7) : 0.26);
       rows.push_back(std::move(row));
     }
     EXPECT_TRUE(backend->write(rows));
@@ -57,21 +54,27 @@ class ExplanationsTest : public testing::Test {
 
   test::FakeViews views_;
   test::FixedClock clock_;
-  store::HistoryStore log_{slow_disk(), {}, Logger{}};
+  store::HistoryStore log_{three_hours(), {}, Logger{}};
 };
 
-TEST_F(ExplanationsTest, LinkToTheValuesAndEvents) {
+TEST_F(ExplanationsTest, LinkToTheObservationsAndEvents) {
+  const model::RecordedCause record{.diagnosis = {.text = "Logins rose.", .member = "m 1"},
+                                    .since = kNoon - 8min,
+                                    .until = kNoon - 7min,
+                                    .load = model::RisenLoad::kOther};
+  log_.record(store::EventLogEntry{.at = kNoon - 7min,
+                                   .type = "value_fell",
+                                   .cluster = "prod",
+                                   .detail = store::to_event_detail(record)});
   const auto page = json::parse(ask("").body);
   EXPECT_THAT(test::Contract().differences(page, "Explanation"), IsEmpty());
   EXPECT_EQ(page["missing"], nullptr);
   const auto& findings = page["findings"];
   ASSERT_EQ(findings.size(), 2U) << page.dump(1);
-  EXPECT_EQ(findings[0]["cause"], "disk");
-  EXPECT_EQ(findings[0]["kind"], "metric");
+  EXPECT_EQ(page["history_since"], nullptr);
   EXPECT_EQ(findings[0]["rank"], 1);
-  EXPECT_THAT(findings[0]["link"].get<std::string>(),
-              HasSubstr("/api/v1/metrics/history?metric=wal_fsync_p99_seconds&cluster=prod"
-                        "&member=m%201&from=2025-10-09T08:15:20Z"));
+  EXPECT_EQ(findings[0]["certainty"], nullptr);
+  EXPECT_THAT(findings[0]["link"].get<std::string>(), HasSubstr("&type=value_rose&from="));
   EXPECT_EQ(findings[1]["kind"], "event");
   EXPECT_EQ(findings[1]["explained_by"], nullptr);
   EXPECT_THAT(findings[1]["link"].get<std::string>(),

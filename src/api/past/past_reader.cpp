@@ -1,9 +1,7 @@
 #include "api/past/past_reader.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <iterator>
-#include <limits>
 #include <span>
 #include <utility>
 
@@ -32,31 +30,14 @@ std::vector<insight::KnownCertificate> certificates_in(const model::ClusterView&
   return known;
 }
 
-// NaN where the history has no value.
-insight::RecordedSeries recorded_series(const store::MetricsSeries& read,
-                                        const insight::NeededMetric& needed, WallTime from,
-                                        WallTime to) {
-  const auto count = static_cast<std::size_t>((to - from) / needed.step) + 1;
-  insight::RecordedSeries series{
-      .metric = needed.metric,
-      .member = read.member_name,
-      .step = needed.step,
-      .values = std::vector<double>(count, std::numeric_limits<double>::quiet_NaN())};
-  for (const auto& point : read.points) {
-    const auto index = static_cast<std::size_t>((point.at - from) / needed.step);
-    if (point.at >= from && index < count) series.values[index] = point.average;
-  }
-  return series;
-}
-
 }  // namespace
 
-Task<std::optional<WallTime>> PastReader::first_value(std::string cluster) {
-  const auto now = clock_.now().wall;
+Task<std::optional<WallTime>> PastReader::first_value(std::string cluster, WallTime from,
+                                                      WallTime to) {
   store::MetricsQuery range{.cluster = std::move(cluster),
                             .metric = model::Metric::kUp,
-                            .from = now - kLongestHistory,
-                            .to = now,
+                            .from = from,
+                            .to = to,
                             .step = std::chrono::milliseconds(1),
                             .member = MemberId{}};
   std::optional<WallTime> first;
@@ -70,25 +51,6 @@ Task<std::optional<WallTime>> PastReader::first_value(std::string cluster) {
     range.to = *first + found->step;
   }
   co_return first;
-}
-
-Task<Result<void>> PastReader::read_values(const std::string& cluster, WallTime to,
-                                           insight::RecordedPast& past) {
-  for (const auto& needed : insight::needed_metrics()) {
-    store::MetricsQuery range{.cluster = cluster,
-                              .metric = needed.metric,
-                              .from = past.from,
-                              .to = to,
-                              .step = needed.step};
-    if (!needed.of_members) range.member = MemberId{};
-    const auto found = co_await log_.query(std::move(range));
-    if (!found) co_return found.error();
-    for (const auto& series : found->series) {
-      if (series.member.none() != needed.of_members)
-        past.series.push_back(recorded_series(series, needed, past.from, to));
-    }
-  }
-  co_return Result<void>();
 }
 
 Task<std::vector<store::EventLogEntry>> PastReader::events_with_ends(store::EventQuery query) {
@@ -155,16 +117,15 @@ Task<std::vector<insight::FailedRequests>> PastReader::failures(std::string clus
   co_return ratios&& rates ? insight::failures_in(*ratios, *rates, now) : Failures();
 }
 
-Task<Result<insight::RecordedPast>> PastReader::read(std::string cluster, WallTime at) {
+Task<insight::RecordedPast> PastReader::read(std::string cluster, WallTime at) {
   insight::RecordedPast past{.at = at};
   // Intervals of a minute begin with the minute.
   past.from = std::chrono::floor<std::chrono::minutes>(at - insight::kReadBefore);
-  const auto to = std::min(at + insight::kReadAfter, clock_.now().wall);
-  if (keeps_metrics_) {
-    const auto read = co_await read_values(cluster, to, past);
-    if (!read) co_return read.error();
-    if (!insight::first_value(past)) past.history_begins = co_await first_value(cluster);
-  }
+  const auto now = clock_.now().wall;
+  const auto to = std::min(at + insight::kReadAfter, now);
+  if (keeps_metrics_) past.first_value = co_await first_value(cluster, past.from, to);
+  if (keeps_metrics_ && !past.first_value)
+    past.history_begins = co_await first_value(cluster, now - kLongestHistory, now);
   store::EventQuery query{.clusters = {cluster},
                           .types = insight::needed_events(),
                           .from = past.from,

@@ -9,7 +9,6 @@
 #include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
-#include "base/result.hpp"
 #include "insight/explain/explain.hpp"
 #include "store/history/history_store.hpp"
 
@@ -25,8 +24,7 @@ class PastReader {
       : log_(log), keeps_metrics_(keeps_metrics), views_(views), clock_(clock) {}
 
   /// The three hours before `at`, and some minutes after it, without problems and failures.
-  /// Errors: those of the history.
-  Task<Result<insight::RecordedPast>> read(std::string cluster, WallTime at);
+  Task<insight::RecordedPast> read(std::string cluster, WallTime at);
   /// The recorded causes that overlap this period, the oldest first. Of very many, the newest.
   Task<std::vector<model::RecordedCause>> causes(std::string cluster, WallTime from, WallTime to);
   /// The problems that overlap this period, the oldest first. Of very many, the newest.
@@ -39,10 +37,8 @@ class PastReader {
  private:
   /// The events of the query's period, and later ones that may end what began in it.
   Task<std::vector<store::EventLogEntry>> events_with_ends(store::EventQuery query);
-  Task<Result<void>> read_values(const std::string& cluster, WallTime to,
-                                 insight::RecordedPast& past);
   /// nullopt: there are no values, or they cannot be read.
-  Task<std::optional<WallTime>> first_value(std::string cluster);
+  Task<std::optional<WallTime>> first_value(std::string cluster, WallTime from, WallTime to);
 
   store::HistoryStore& log_;
   bool keeps_metrics_;

@@ -1,4 +1,5 @@
 #include "alert/cause/diagnosis.hpp"
+#include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 
 namespace etcdmon::api::rest {
@@ -14,6 +15,17 @@ std::string cause_json(const model::ClusterView& view) {
   json.end_array().member("certainty", name_of(cause.certainty));
   json.end_object();
   return json.take();
+}
+
+std::string observations_json(const alert::SideObservations& observations) {
+  JsonWriter json;
+  json.begin_array();
+  for (const auto& one : observations) {
+    json.begin_object().member("text", one.text).member_or_null("member", one.member);
+    write_time(json, "since", one.since);
+    json.end_object();
+  }
+  return json.end_array().take();
 }
 
 }  // namespace etcdmon::api::rest

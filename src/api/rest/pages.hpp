@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 
+#include "alert/cause/observations.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
 #include "model/cluster_view.hpp"
@@ -20,6 +21,7 @@ std::string status_page(const model::ClusterView& view);
 void write_forecasts(JsonWriter& json, const model::ClusterView& view);
 /// The status's `cause`: why requests are slow or leaders change; "null": nothing is slow.
 std::string cause_json(const model::ClusterView& view);
+std::string observations_json(const alert::SideObservations& observations);
 std::string members_page(const model::ClusterView& view);
 std::string leader_page(const model::ClusterView& view);
 std::string peers_page(const model::ClusterView& view);

@@ -204,6 +204,7 @@ std::string status_page(const ClusterView& view) {
   write_entries(json, view);
   write_next(json, view);
   json.key("cause").json(cause_json(view));
+  json.key("observations").json(observations_json(alert::observations_of_status(view)));
   write_planned_work(json, view);
   write_forecasts(json, view);
   write_backup(json, view.backup);

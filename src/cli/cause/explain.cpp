@@ -101,7 +101,7 @@ Command explain_command() {
       .about =
           "Prints the problems at --at, worst first, each with its diagnosed cause. Then it lists "
           "what changed, and earlier problems. The data comes from the history of a running "
-          "monitor, which compares the half hour before --at with the preceding hours. Times are "
+          "monitor, and covers the half hour before --at. Times are "
           "in UTC, as in notifications.\n\nExit code 0: done, even if nothing unusual was found; "
           "1: failed; 2: invalid flags or arguments.",
       .examples =

@@ -280,6 +280,8 @@ json check_json(const CheckResult& result) {
       {"failures_tolerated", known(quorum.failures_tolerated)},
       {"leader", assessment.leader.leader ? json(to_hex(*assessment.leader.leader)) : json()},
       {"cause", json::parse(api::rest::cause_json(view))},
+      {"observations",
+       json::parse(api::rest::observations_json(alert::observations_of_status(view)))},
       {"next", next_step_json(view.next)}};
   for (const auto* const list : {"members", "addresses", "verdicts", "alerts", "silent",
                                  "exceeded_limits", "not_checked", "rules_not_checked"})

@@ -11,7 +11,6 @@
 #include "alert/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
-#include "insight/explain/signals.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -62,12 +61,11 @@ CauseKind cause_of_rule(std::string_view rule) {
   const auto* const known = alert::find_rule(rule);
   if (known == nullptr) return CauseKind::kOther;
   if (known->relations.cause) return *known->relations.cause;
-  if (const auto& chart = known->chart) {
-    const auto all = signals();
-    const auto signal = std::ranges::find(all, chart->metric, &Signal::metric);
-    if (signal != all.end()) return signal->cause;
-  }
-  return CauseKind::kOther;
+  using enum alert::Topic;
+  const auto topic = known->topic;
+  if (topic == kDisk) return CauseKind::kDisk;
+  if (topic == kLittleSpace || topic == kGrowth) return CauseKind::kDatabase;
+  return topic == kSymptom ? CauseKind::kLatency : CauseKind::kOther;
 }
 
 std::string first_sentence(std::string text) {
@@ -189,8 +187,9 @@ void add_expired_certificates(const RecordedPast& past, std::vector<Occurrence>&
 std::string as_phrase(std::string text) {
   if (text.ends_with('.')) text.pop_back();
   // Other first words may be names.
-  for (const std::string_view word : {"The ", "Reads ", "Writes ", "Written ", "Network ",
-                                      "Clients ", "A ", "Either ", "Old ", "Live ", "Data "}) {
+  for (const std::string_view word :
+       {"The ", "Reads ", "Writes ", "Written ", "Network ", "Clients ", "A ", "Either ", "Old ",
+        "Live ", "Data ", "Round ", "This "}) {
     if (text.starts_with(word)) text.front() = static_cast<char>(text.front() - 'A' + 'a');
   }
   return text;

@@ -1,19 +1,15 @@
 #include "insight/explain/explain.hpp"
 
 #include <algorithm>
-#include <cctype>
-#include <cmath>
 #include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "alert/cause/explains.hpp"
 #include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 #include "insight/explain/occurrences.hpp"
-#include "insight/explain/signals.hpp"
 
 namespace etcdmon::insight {
 
@@ -22,13 +18,11 @@ namespace {
 using model::RecordedCause;
 using std::chrono::minutes;
 
-// With less, nothing is known to be usual.
+// With less, a monitor has hardly looked at the cluster.
 constexpr minutes kLeastHistory{2};
 constexpr std::size_t kMostFindings = 50;
 // A shorter gap at the start of the history is not worth mentioning.
 constexpr minutes kLateBegin{10};
-constexpr std::size_t kMostChangesInSummary = 3;
-constexpr std::size_t kMostChangesOfIncident = 4;
 // Diagnoses and alerts read the values of a minute, so they begin and end up to this far apart.
 constexpr std::chrono::seconds kValuesLag{75};
 
@@ -54,7 +48,8 @@ std::string rough_duration(Duration duration) {
 // Without times of day: each client shows them in its own time zone.
 std::string summary_of(const ExplainedProblem& problem) {
   const auto& cause = problem.cause;
-  if (!cause.is_known()) return problem.text + " The cause is not known.";
+  if (!cause.is_known())
+    return problem.text + " The cause is not known." + alert::meanwhile(problem.observations);
   return fmt::format("{} {}: {}.", problem.text, label_of(cause.certainty), as_phrase(cause.text));
 }
 
@@ -75,12 +70,12 @@ Occurrence occurrence_of(const Listed& listed) {
   else if (record.until)
     text += " (its end was not recorded)";
   return {.at = record.since,
-          .cause = record.is_cause() ? cause.kind : model::CauseKind::kLoad,
+          .cause = record.is_cause()                         ? cause.kind
+                   : record.load == model::RisenLoad::kOther ? model::CauseKind::kOther
+                                                             : model::CauseKind::kLoad,
           .member = cause.member,
           .text = std::move(text),
-          .event_type = record.is_cause()           ? "cause_found"
-                        : record.is_rise_of_reads() ? "reads_rose"
-                                                    : "writes_rose",
+          .event_type = std::string(name_of(record.start_event())),
           .certainty = record.is_cause() ? std::optional(cause.certainty) : std::nullopt,
           .until = record.until,
           .alerts = record.alerts};
@@ -126,7 +121,7 @@ std::vector<Occurrence> list_causes(const std::vector<RecordedCause>& records,
   return occurrences;
 }
 
-// Of writes and reads, the nearest to `at` first.
+// The recorded observations, the nearest to `at` first.
 std::vector<Occurrence> list_rises(std::vector<RecordedCause> records, WallTime at) {
   std::erase_if(records, [](const RecordedCause& record) { return record.is_cause(); });
   std::ranges::stable_sort(records, {}, [at](const RecordedCause& record) {
@@ -184,100 +179,37 @@ void link_alerts(std::vector<Occurrence>& ranked) {
 }
 
 std::string summary_without_problem(const std::vector<Occurrence>& ranked, WallTime at) {
-  const std::string_view none = "No problem was recorded at this time.";
-  std::vector<std::string_view> changes;
-  for (const auto& each : ranked) {
-    if (each.until && *each.until < at) continue;
-    const bool is_rise = each.event_type == "writes_rose" || each.event_type == "reads_rose";
-    if (is_rise || each.deviation) changes.emplace_back(each.text);
-    // The sentence of a rise says more than the values that changed with it.
-    if (is_rise || changes.size() == kMostChangesInSummary) break;
-  }
-  return changes.empty() ? std::string(none)
-                         : fmt::format("{} What changed most: {}.", none, fmt::join(changes, "; "));
+  std::string text = "No problem was recorded at this time.";
+  const auto rise = std::ranges::find_if(ranked, [at](const Occurrence& each) {
+    return each.until.value_or(at) >= at && each.event_type.ends_with("_rose");
+  });
+  return rise == ranked.end() ? text : fmt::format("{} Meanwhile, {}.", text, rise->text);
 }
 
 std::string nothing_found(const RecordedPast& past, const Explanation& explanation) {
-  if (!first_value(past) || past.at - first_value(past).value() < kLeastHistory) {
+  if (!past.first_value || past.at - *past.first_value < kLeastHistory) {
     return explanation.history_begins
                ? "The history does not go back far enough to explain this time."
                : "There is no history for this time.";
   }
   const auto searched = std::chrono::round<minutes>(past.at - explanation.searched_from);
-  return fmt::format("Nothing unusual happened in the preceding {} min.", searched.count());
-}
-
-WallTime searched_from(const RecordedPast& past) {
-  const auto start = std::clamp(first_value(past).value_or(past.from), past.from, past.at);
-  return std::max<WallTime>(past.at - kSearched, past.at - (past.at - start) / 4);
-}
-
-std::string unit_name(ValueUnit unit) {
-  switch (unit) {
-    case ValueUnit::kNumber:
-      return {};
-    case ValueUnit::kSeconds:
-      return "seconds";
-    case ValueUnit::kBytes:
-      return "bytes";
-    case ValueUnit::kBytesPerSecond:
-      return "bytes_per_second";
-    case ValueUnit::kPerSecond:
-      return "per_second";
-    case ValueUnit::kShare:
-      return "ratio";
-  }
-  return {};
-}
-
-model::CauseEvidence evidence_of(const Occurrence& value, const Deviation& deviation) {
-  const auto& signal = *std::ranges::find(signals(), deviation.metric, &Signal::metric);
-  std::string name(signal.name);
-  name.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(name.front())));
-  return {.text = value.member.empty() ? name : fmt::format("{} of {}", name, value.member),
-          .metric = std::string(name_of(signal.metric)),
-          .member = value.member,
-          .before = deviation.usual,
-          .now = deviation.value,
-          .unit = unit_name(signal.unit),
-          .at = value.at};
+  return fmt::format("No problem or change was recorded in the preceding {} min.",
+                     searched.count());
 }
 
 }  // namespace
 
-std::optional<WallTime> first_value(const RecordedPast& past) {
-  std::optional<WallTime> first;
-  for (const auto& series : past.series) {
-    const auto found =
-        std::ranges::find_if(series.values, [](double value) { return !std::isnan(value); });
-    if (found == series.values.end()) continue;
-    const auto at = past.from + (found - series.values.begin()) * series.step;
-    first = first ? std::min(*first, at) : at;
-  }
-  return first;
-}
-
-std::vector<NeededMetric> needed_metrics() {
-  std::vector<NeededMetric> needed;
-  for (const auto& signal : signals())
-    needed.push_back({signal.metric, signal.step, signal.of_members});
-  return needed;
-}
-
 Explanation explain(const RecordedPast& past) {
   Explanation out;
-  const auto begins = first_value(past);
-  out.searched_from = searched_from(past);
-  if (!begins) {
-    out.history_begins = past.history_begins;
-  } else if (*begins > past.from + kLateBegin) {
-    out.history_begins = begins;
-  }
+  const auto& begins = past.first_value;
+  out.searched_from =
+      std::clamp<WallTime>(begins.value_or(past.from), past.at - kSearched, past.at);
+  if (!begins || *begins > past.from + kLateBegin)
+    out.history_begins = begins ? begins : past.history_begins;
   add_problems(past, out);
   const auto records = records_around(past);
   auto& all = out.occurrences = list_causes(records, out.problems);
-  auto changes = list_rises(records, past.at);
-  std::ranges::move(find_deviations(past, out.searched_from), std::back_inserter(changes));
+  const auto changes = list_rises(records, past.at);
   all.insert(std::ranges::find(all, false, &Occurrence::is_of_problem), changes.begin(),
              changes.end());
   auto events = find_events(past);
@@ -296,22 +228,6 @@ Explanation explain(const RecordedPast& past) {
     out.summary = summary_without_problem(all, past.at);
   std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
-}
-
-std::vector<model::CauseEvidence> largest_changes(const RecordedPast& past, WallTime since) {
-  std::vector<model::CauseEvidence> changes;
-  for (const auto& record : past.causes) {
-    if (record.is_cause() || !record.overlaps(since, past.at + kValuesLag)) continue;
-    auto text = record.diagnosis.text;
-    if (text.ends_with('.')) text.pop_back();
-    changes.push_back({.text = std::move(text), .at = record.since});
-  }
-  for (const auto& value : find_deviations(past, searched_from(past))) {
-    if (changes.size() < kMostChangesOfIncident && value.at >= since &&
-        value.at <= past.at + kValuesLag)
-      changes.push_back(evidence_of(value, *value.deviation));
-  }
-  return changes;
 }
 
 }  // namespace etcdmon::insight

@@ -1,9 +1,5 @@
 #include "insight/explain/explain.hpp"
 
-#include <cmath>
-#include <functional>
-#include <limits>
-
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,7 +11,6 @@ namespace etcdmon::insight {
 namespace {
 
 using model::CauseKind;
-using model::Metric;
 using std::chrono::minutes;
 using std::chrono::seconds;
 using testing::HasSubstr;
@@ -28,27 +23,9 @@ class QuietPast {
   QuietPast() {
     past_.at = kAsked;
     past_.from = kAsked - kReadBefore;
-    for (const auto& needed : needed_metrics()) {
-      const auto count = static_cast<std::size_t>((kReadBefore + kReadAfter) / needed.step);
-      for (const auto* member : {"m1", "m2", "m3", ""}) {
-        if (needed.of_members == std::string(member).empty()) continue;
-        past_.series.push_back({.metric = needed.metric, .member = member, .step = needed.step});
-        // Small regular changes, as every series has them.
-        for (std::size_t i = 0; i < count; ++i)
-          past_.series.back().values.push_back(0.003 + 0.0001 * static_cast<double>(i % 7));
-      }
-    }
+    past_.first_value = past_.from;
   }
 
-  QuietPast& set(Metric metric, const std::string& member, minutes before, double value) {
-    for (auto& series : past_.series) {
-      if (series.metric != metric || series.member != member) continue;
-      const auto first = static_cast<std::size_t>((kReadBefore - before) / series.step);
-      std::fill(series.values.begin() + static_cast<std::ptrdiff_t>(first), series.values.end(),
-                value);
-    }
-    return *this;
-  }
   QuietPast& add(seconds before, std::string type, std::string subject, std::string text,
                  MemberId member = MemberId{1}) {
     past_.events.push_back({.at = kAsked - before,
@@ -103,36 +80,33 @@ const Occurrence& first_ranked(const Explanation& explanation) {
   return *std::ranges::find(explanation.occurrences, std::size_t{1}, &Occurrence::rank);
 }
 
-TEST(Explain, SaysThatNothingUnusualHappened) {
+TEST(Explain, SaysThatNothingWasRecorded) {
   const auto found = explain(QuietPast().past());
   EXPECT_TRUE(found.occurrences.empty());
-  EXPECT_EQ(found.summary, "Nothing unusual happened in the preceding 30 min.");
+  EXPECT_EQ(found.summary, "No problem or change was recorded in the preceding 30 min.");
   EXPECT_FALSE(found.history_begins);
 }
 
-TEST(Explain, ListsWhatChangedMostWithoutCallingItACause) {
+TEST(Explain, StatesObservationsWithoutCallingThemACause) {
   QuietPast quiet;
-  quiet.set(Metric::kWalFsyncP99, "m1", minutes(8), 0.26)
-      .set(Metric::kProbeReadP50, "", minutes(7), 0.4)
-      .add(seconds(400), "leader_changed", "m2", "The leader changed from m1 to m2 (term 3).");
+  quiet.problem("HighLatency", "m1", "Reads are slow.", seconds(50));
+  quiet.record(CauseKind::kUnknown, "Memory usage on m2 rose.", minutes(15));
+  quiet.record(CauseKind::kUnknown, "Round trips take 0.4 s.", seconds(40)).load =
+      model::RisenLoad::kOther;
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.summary,
-            "No problem was recorded at this time. What changed most: median read latency rose "
-            "from 3.3 ms to "
-            "0.4 s; p99 fsync time of m1 rose from 3.3 ms to 0.26 s.");
-  ASSERT_EQ(found.occurrences.size(), 3U);
-  EXPECT_EQ(found.occurrences[0].member, "m1");
-  EXPECT_EQ(found.occurrences[0].at, kAsked - minutes(8));
-  for (const auto& occurrence : found.occurrences) {
-    EXPECT_EQ(occurrence.explained_by, 0U) << occurrence.text;
-    EXPECT_FALSE(occurrence.certainty);
-  }
-  const auto changes = largest_changes(quiet.past(), kAsked - minutes(8));
-  ASSERT_EQ(changes.size(), 2U);
-  EXPECT_EQ(changes[1].text, "P99 fsync time of m1");
-  EXPECT_EQ(changes[1].unit, "seconds");
-  EXPECT_EQ(changes[1].metric, "wal_fsync_p99_seconds");
-  EXPECT_TRUE(largest_changes(quiet.past(), kAsked - minutes(2)).empty());
+            "Reads are slow. The cause is not known. Meanwhile, round trips take 0.4 s.");
+  EXPECT_EQ(first_ranked(found).event_type, "value_rose");
+  EXPECT_FALSE(first_ranked(found).certainty);
+  quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(50));
+  EXPECT_TRUE(explain(quiet.past()).problems.at(0).observations.empty());
+}
+
+TEST(Explain, ShowsAStoredCauseOfAKindThatIsNoLongerDiagnosed) {
+  QuietPast quiet;
+  quiet.problem("HighLatency", "m1", "Reads are slow.", seconds(50));
+  quiet.record(CauseKind::kLargeReads, "Clients are reading large ranges from m1.", seconds(60));
+  EXPECT_EQ(explain(quiet.past()).problems.at(0).cause.kind, CauseKind::kLargeReads);
 }
 
 TEST(Explain, WithoutAProblemNamesTheNearestRise) {
@@ -141,78 +115,8 @@ TEST(Explain, WithoutAProblemNamesTheNearestRise) {
   quiet.record(CauseKind::kUnknown, "Data sent to clients rose to 75 MB.", seconds(60)).load =
       model::RisenLoad::kSentBytes;
   const auto found = explain(quiet.past());
-  EXPECT_THAT(found.summary,
-              testing::EndsWith("changed most: data sent to clients rose to 75 MB."));
+  EXPECT_THAT(found.summary, testing::EndsWith("Meanwhile, data sent to clients rose to 75 MB."));
   EXPECT_EQ(first_ranked(found).event_type, "reads_rose");
-}
-
-TEST(Explain, ListsLeaksAndRisesOfRequests) {
-  const struct {
-    Metric metric;
-    double from, to;
-    const char* text;  ///< empty: it is not listed
-  } table[] = {{Metric::kWatchers, 200, 14'000, "watchers rose"},
-               {Metric::kLeases, 0, 4'400, "leases rose"},
-               {Metric::kClientConnections, 20, 900, "client connections rose"},
-               {Metric::kReadRequestRate, 36, 300, "read requests rose"},
-               {Metric::kWatchers, 9'000, 14'000, ""},
-               {Metric::kLeases, 2, 60, ""},
-               {Metric::kLeases, 4'400, 0, ""}};
-  for (const auto& [metric, from, to, text] : table) {
-    QuietPast quiet;
-    auto& values = std::ranges::find(quiet.past().series, metric, &RecordedSeries::metric)->values;
-    for (std::size_t i = 0; i < values.size(); ++i)
-      values[i] = std::lerp(from, to, static_cast<double>(i) / static_cast<double>(values.size()));
-    const auto found = explain(quiet.past());
-    EXPECT_EQ(found.occurrences.empty(), *text == 0) << found.summary;
-    EXPECT_THAT(found.summary, HasSubstr(text));
-  }
-  QuietPast long_ago;
-  EXPECT_TRUE(
-      explain(long_ago.set(Metric::kWatchers, "", minutes(100), 9'000).past()).occurrences.empty());
-}
-
-TEST(Explain, DoesNotReportRegularPeaks) {
-  QuietPast quiet;
-  for (auto& series : quiet.past().series) {
-    if (series.metric != Metric::kWalFsyncP99) continue;
-    for (std::size_t i = 0; i < series.values.size(); i += 30) series.values[i] = 0.2;
-  }
-  EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
-}
-
-TEST(Explain, FindsTwiceAsManyWritesWithinAMinute) {
-  QuietPast quiet;
-  for (auto& series : quiet.past().series) {
-    if (series.metric != Metric::kRevision) continue;
-    const auto doubled = static_cast<std::size_t>((kReadBefore - minutes(1)) / series.step);
-    double revision = 1'000'000;
-    for (std::size_t i = 0; i < series.values.size(); ++i)
-      series.values[i] = revision += i < doubled ? 150 : 300;
-  }
-  const auto found = explain(quiet.past());
-  EXPECT_EQ(name_of(first_ranked(found).cause), "load") << found.summary;
-  EXPECT_EQ(first_ranked(found).text, "key changes rose from 15 per second to 30 per second");
-}
-
-TEST(Explain, ReportsOnlyUnusuallyLargeCompactions) {
-  QuietPast quiet;
-  for (auto& series : quiet.past().series) {
-    if (series.metric != Metric::kCompactRevision) continue;
-    // Kubernetes compacts every five minutes.
-    for (std::size_t i = 0; i < series.values.size(); ++i) {
-      const auto compactions = i / 30;
-      series.values[i] = 60'000 * static_cast<double>(compactions);
-    }
-  }
-  EXPECT_TRUE(explain(quiet.past()).occurrences.empty());
-  for (auto& series : quiet.past().series) {
-    if (series.metric != Metric::kCompactRevision) continue;
-    const auto large = static_cast<std::ptrdiff_t>((kReadBefore - minutes(3)) / series.step);
-    std::for_each(series.values.begin() + large, series.values.end(),
-                  [](double& value) { value += 900'000; });
-  }
-  EXPECT_EQ(name_of(first_ranked(explain(quiet.past())).cause), "compaction");
 }
 
 TEST(Explain, CountsRepeatedEvents) {
@@ -249,7 +153,7 @@ TEST(Explain, UsesTheFindingThatTheAlertReports) {
 
 TEST(Explain, FindsEventsWithoutValues) {
   QuietPast quiet;
-  quiet.past().series.clear();
+  quiet.past().first_value.reset();
   quiet.add(minutes(20), "compacted", "", "Revisions were removed.", {})
       .add(minutes(10), "member_restarted", "m1", "m1 restarted.")
       .add(minutes(40), "member_down", "m2", "m2 is unreachable.");
@@ -299,8 +203,7 @@ TEST(Explain, NeverCallsAnEventACause) {
 
 TEST(Explain, ShowsEachProblemWithItsOwnCause) {
   QuietPast quiet;
-  quiet.set(Metric::kWalFsyncP99, "m1", minutes(10), 9)
-      .alert(seconds(50), "alert_firing", "Reads through m1 are slow.", "HighLatencym1")
+  quiet.alert(seconds(50), "alert_firing", "Reads through m1 are slow.", "HighLatencym1")
       .add(seconds(40), "alert_firing", "OrdersLate", "Orders are late.", {});
   quiet.problem("OrdersLate", "", "Orders are late.", seconds(40));
   quiet.problem("HighLatency", "m1", "Reads through m1 are slow.", seconds(50));
@@ -411,7 +314,6 @@ TEST(Explain, ListsACauseThatComesAndGoesOnce) {
 
 TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
   QuietPast quiet;
-  quiet.set(Metric::kWriteRequestRate, "", minutes(20), 610);
   quiet.record(CauseKind::kUnknown, "Writes rose to 90 a second.", minutes(28), minutes(25));
   quiet.record(CauseKind::kUnknown, "Writes rose to 610 a second. Most go to widgets.", minutes(20),
                minutes(8));
@@ -419,12 +321,9 @@ TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
   EXPECT_THAT(found.summary, testing::Not(testing::HasSubstr("widgets"))) << "that rise has ended";
   auto during = quiet.past();
   during.at = kAsked - minutes(10);
-  EXPECT_THAT(
-      explain(during).summary,
-      testing::HasSubstr("What changed most: writes rose to 610 a second. Most go to widgets"));
+  EXPECT_THAT(explain(during).summary,
+              testing::HasSubstr("Meanwhile, writes rose to 610 a second. Most go to widgets"));
   EXPECT_FALSE(first_ranked(found).certainty);
-  EXPECT_EQ(largest_changes(quiet.past(), kAsked - minutes(9)).at(0).text,
-            "Writes rose to 610 a second. Most go to widgets");
 }
 
 TEST(Explain, FindsAnExpiredCertificate) {
@@ -450,12 +349,9 @@ TEST(Explain, SaysWhenTheHistoryBegins) {
             "The history does not go back far enough to explain this time.");
 
   QuietPast late;
-  for (auto& series : late.past().series) {
-    const auto missing = minutes(120) / series.step;
-    std::fill_n(series.values.begin(), missing, std::numeric_limits<double>::quiet_NaN());
-  }
+  late.past().first_value = kAsked - minutes(15);
   const auto found = explain(late.past());
-  EXPECT_EQ(found.history_begins, kAsked - minutes(60));
+  EXPECT_EQ(found.history_begins, kAsked - minutes(15));
   EXPECT_EQ(found.searched_from, kAsked - minutes(15));
 }
 

@@ -1,4 +1,4 @@
-// insight/explain/occurrences.hpp: the problems, unusual values and events of an explanation.
+// insight/explain/occurrences.hpp: the problems and events of an explanation.
 #pragma once
 
 #include <string>
@@ -10,8 +10,6 @@ namespace etcdmon::insight {
 
 /// Sets `problems` and `earlier`.
 void add_problems(const RecordedPast& past, Explanation& explanation);
-/// The most unusual first. Members that deviate alike become one occurrence.
-std::vector<Occurrence> find_deviations(const RecordedPast& past, WallTime searched_from);
 /// Of the last kSearched, the oldest first. Repeated events become one occurrence.
 std::vector<Occurrence> find_events(const RecordedPast& past);
 

@@ -108,6 +108,11 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
     else if (const auto* const record = record_of_problem(problem, past, at))
       same->cause = record->diagnosis;
   }
+  for (auto& one : listed) {
+    if (!one.cause.is_known())
+      one.observations =
+          alert::observations_for(past.causes, one.rule, one.subject, one.since, one.until);
+  }
   return listed;
 }
 

@@ -270,8 +270,9 @@ FactLines lines_of_causes(const model::Incident& incident,
       line.fact.text =
           (cause.is_confident() ? "" : "Possible cause: ") + opening_sentence(cause.text);
     } else {
-      line.matter.name = record.is_rise_of_reads() ? "reads_rose" : "writes_rose";
-      line.fact.is_to_the_minute = !record.is_rise_of_reads();
+      if (record.load == model::RisenLoad::kOther) continue;
+      line.matter.name = name_of(record.start_event());
+      line.fact.is_to_the_minute = record.load == model::RisenLoad::kWrites;
     }
     lines.push_back(std::move(line));
   }

@@ -119,7 +119,7 @@ std::string share_text(const NamedKeys& keys, const WritePeriod& written, WriteM
 
 // "widgets.example.com in the namespace shop, probably from widget-operator"
 std::string keys_text(const NamedKeys& keys) {
-  auto text = keys.prefix == "/" ? "keys directly under /" : group_title(keys.prefix);
+  auto text = keys.prefix == "/" ? "keys directly under /" : alert::group_title(keys.prefix);
   if (!keys.name_space.empty()) text += " in the namespace " + keys.name_space;
   if (!keys.writer.empty()) text += ", probably from " + keys.writer;
   return text;
@@ -133,7 +133,7 @@ alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, W
   if (!keys) return {};
   const bool is_bytes = measure == &WriteLoad::bytes;
   return {
-      .group = group_title(keys->prefix),
+      .group = alert::group_title(keys->prefix),
       .sentence = fmt::format("{} {} of {} went to {}.",
                               rise_text(is_bytes ? "Written data" : "Writes", rise, is_bytes, now),
                               share_text(*keys, written, measure), is_bytes ? "it" : "them",
@@ -149,7 +149,7 @@ alert::LeadingWrites describe_rise(const RateRise& rise, WriteMeasure measure, W
 alert::LeadingWrites describe_majority(const NamedKeys& keys, const WritePeriod& written,
                                        WriteMeasure measure, std::string_view of) {
   const double rate = two_digits(written.rate(&WriteLoad::writes));
-  return {.group = group_title(keys.prefix),
+  return {.group = alert::group_title(keys.prefix),
           .sentence = fmt::format("{} of the {} went to {}.", share_text(keys, written, measure),
                                   of, keys_text(keys)),
           .per_second = rate,
@@ -162,12 +162,6 @@ double size_in_database(const WriteLoad& load) {
 }
 
 }  // namespace
-
-std::string group_title(std::string_view prefix) {
-  if (prefix.empty()) return std::string(alert::kKeysWithoutPrefix);
-  auto resource = kubernetes_resource(prefix);
-  return resource.empty() ? std::string(prefix) : resource;
-}
 
 alert::LeadingWrites find_leading_writes(Periods periods, WallMinute from, WallTime now) {
   const auto writes = find_rise(periods, &WriteLoad::writes, from, kLeastWrites);
@@ -207,10 +201,12 @@ std::optional<alert::RapidGrowth> find_growing_group(const WritePeriod& written,
       size_in_database(tally.total) < kExplainingShare * growth)
     return std::nullopt;
   auto keys = name_keys(largest->first, largest->second, {}, &WriteLoad::bytes, 0);
-  return alert::RapidGrowth{.prefix = std::move(keys.prefix),
-                            .name_space = std::move(keys.name_space),
-                            .writer = std::move(keys.writer),
-                            .share = keys.load.bytes / tally.total.bytes};
+  return alert::RapidGrowth{
+      .prefix = std::move(keys.prefix),
+      .name_space = std::move(keys.name_space),
+      .writer = std::move(keys.writer),
+      .share = keys.load.bytes / tally.total.bytes,
+      .bytes_per_write = size_in_database(keys.load) / std::max(1.0, keys.load.writes)};
 }
 
 std::optional<OtherRise> find_other_rise(Periods periods, WallMinute from, WallTime now) {

@@ -16,9 +16,6 @@ namespace etcdmon::prefixes {
 // Periods are sorted by time, and of one length. A result without a group names nobody: no group
 // has over half, or the samples disagree with etcd's count of the written bytes.
 
-/// For display: "widgets.example.com", "/service/" or "keys without a slash".
-std::string group_title(std::string_view prefix);
-
 /// About the periods from `from` on. The earlier ones show what is usual. `now`: times of other
 /// days get a date.
 alert::LeadingWrites find_leading_writes(std::span<const WritePeriod> periods, WallMinute from,

@@ -49,8 +49,11 @@ void WriteEvidence::add(const model::ClusterView& view) {
   const auto& metrics = view.metrics;
   if (!metrics.db_size_in_use) return;
   const auto now = view.observation.at.steady;
+  SteadyTime counted_at;
+  for (const auto& member : view.observation.members)
+    if (member.metrics) counted_at = std::max(counted_at, member.metrics->at);
   sizes_.add_content(now, static_cast<double>(metrics.db_size.value_or(0)),
-                     metrics.totals.get(model::Metric::kKeys));
+                     metrics.totals.get(model::Metric::kKeys), counted_at);
   sizes_.add(now, static_cast<double>(*metrics.db_size_in_use));
 }
 
@@ -141,7 +144,7 @@ alert::LeadingWrites WriteEvidence::find_retained(const model::ClusterView& view
   const auto& growing = growth_.found();
   const bool is_replaced =
       2 * sum.tally.total.bytes >= size ||
-      (growing && !alert::Basis{group_title(growing->prefix)}.agrees_with(retained_.group));
+      (growing && !alert::Basis{alert::group_title(growing->prefix)}.agrees_with(retained_.group));
   return found.group.empty() && !is_replaced ? retained_ : found;
 }
 

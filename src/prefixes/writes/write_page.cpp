@@ -227,7 +227,7 @@ class WritePageRenderer {
 
   void write_group(const std::string& prefix, const WriteGroup& group) {
     const auto resource = kubernetes_resource(prefix);
-    out_.begin_object().member("name", group_title(prefix)).member("prefix", prefix);
+    out_.begin_object().member("name", alert::group_title(prefix)).member("prefix", prefix);
     out_.member_or_null("resource", resource).member_or_null("writer", group.writer()).key("rates");
     write_rates([&prefix](const WriteTally& tally) { return load_of_row(tally.groups, prefix); });
     out_.key("parts").begin_array();

@@ -8,9 +8,8 @@
 #include <gtest/gtest.h>
 
 #include "alert/cause/circumstances.hpp"
-#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/observations.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
-#include "base/testing/patterns.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 
@@ -33,7 +32,7 @@ inline void add_rise(Scene& scene, std::size_t member, model::Indicator indicato
   set_trends(scene, member, std::move(trends));
 }
 
-// "disk|network possible infra1"; empty: unknown.
+// "member_down|network possible infra1"; empty: unknown.
 inline std::string summary_of(const model::Diagnosis& cause) {
   if (!cause.is_known()) return {};
   const bool has_second = cause.alternative != CauseKind::kUnknown;
@@ -46,7 +45,7 @@ struct CauseCase {
   std::vector<Times> times;
   std::function<void(Scene&)> change;
   std::string_view expected;
-  std::string_view says = "";  ///< in its text, its evidence or its "[key]"
+  std::string_view says = "";  ///< in its text, its evidence, its "[key]" or the observations
   std::string_view rule = "";  ///< empty: why requests are slow
   std::string_view subject = "";
   std::function<void(Circumstances&, SteadyTime now)> know{};
@@ -65,11 +64,9 @@ inline void expect_causes(const std::vector<CauseCase>& cases) {
     EXPECT_EQ(cause.text.ends_with('.') && !cause.evidence.empty(), cause.is_known());
     auto all = '[' + cause.key().to_text() + "]\n" + cause.text;
     for (const auto& evidence : cause.evidence) all += '\n' + evidence.text;
-    if (!cause.is_known()) {
-      for (const auto& change : largest_changes(symptoms)) all += '\n' + change.text;
-    }
+    if (!cause.is_known() || is_mere_slowness(cause))
+      all += meanwhile(observations_for(observe(symptoms), c.subject, scene.assessment.at.wall));
     EXPECT_THAT(all, testing::HasSubstr(std::string(c.says)));
-    EXPECT_THAT(all, testing::Not(contains_pattern("\nEither.*Evidence against")));
   }
 }
 

@@ -1,4 +1,4 @@
-// alert/cause/candidates.hpp: possible causes, before they are weighed against each other.
+// alert/cause/measurements.hpp: what a diagnosis reads, and the searches for each kind of cause.
 #pragma once
 
 #include <cstddef>
@@ -12,40 +12,12 @@
 
 namespace etcdmon::alert {
 
-/// The points of the sign without which a cause is no candidate.
-inline constexpr int kSign = 3;
-/// A candidate is likely with this many points, unless another one is close.
-inline constexpr int kLikely = 5;
-
-/// The work of clients explains a slow disk or process, and so must outweigh them.
-inline constexpr int kExplainsOthers = 6;
 /// On a busy machine, healthy members took up to twice as long as the others to respond.
 inline constexpr double kAnswerStandsOut = 3;
+/// Seconds of a round trip. Within a data centre, one takes far less.
+inline constexpr double kSlowLink = 0.03;
 /// With fewer pages, a single slow answer or a short burst of requests decides a value.
 inline constexpr std::uint64_t kPagesForConfidence = 4;
-
-struct Candidate {
-  model::Diagnosis cause;  ///< with the highest certainty that it can have
-  int points = 0;
-  std::vector<std::size_t> against{};  ///< positions in the evidence of `cause`
-  /// The kind of request that a load consists of.
-  std::optional<model::Indicator> work{};
-  std::string details{};  ///< sentences that follow the text, each after a space
-  bool blames_keys = false;
-
-  /// Completes the key of the cause. `members` need not be sorted.
-  Candidate& identify(std::vector<std::string> members, std::string_view culprit = {});
-  /// Ignores an empty one.
-  void add_detail(std::string_view sentence);
-  /// A detail that blames some keys, which become part of the culprit unless it has others.
-  void blame_keys(std::string_view keys, std::string_view sentence);
-  /// Negative points speak against the cause.
-  void weigh(int weight, std::string evidence);
-};
-using Candidates = std::vector<Candidate>;
-/// `member`: its name; empty: several. Until identify() is called, it is the one in the key.
-Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
-                         std::string text);
 
 /// A value of the member that has the highest one.
 struct Highest {
@@ -56,10 +28,10 @@ struct Highest {
   bool stands_out(double times) const { return next && value >= times * *next; }
 };
 
-/// Reads the symptoms by the index of a member.
-class Patient {
+/// The symptoms of a cluster by the index of a member, and comparisons between its members.
+class Measurements {
  public:
-  explicit Patient(const Symptoms& symptoms) : symptoms_(symptoms) {}
+  explicit Measurements(const Symptoms& symptoms) : symptoms_(symptoms) {}
 
   const model::Assessment& assessment() const { return symptoms_.assessment; }
   SteadyTime now() const { return symptoms_.assessment.at.steady; }
@@ -97,8 +69,6 @@ class Patient {
   bool reads_slowly(std::size_t i) const;
   /// Seconds until it has sent its metrics, if that is slow. It needs CPU for them, but no disk.
   std::optional<double> slow_answer(std::size_t i) const;
-  /// nullopt: no member is slow to send its metrics.
-  std::optional<Highest> slowest_answer() const;
   /// The monitor itself may be slow, which only several pages of the other members can show.
   bool is_comparable(const Highest& answer) const;
   /// Seconds of a TCP handshake with its host; nullopt: unknown, or a proxy may answer instead.
@@ -118,37 +88,39 @@ class Patient {
   Symptoms symptoms_;
 };
 
-// resources.cpp: disks, CPU, and what keeps them busy.
-void add_stalled_disks(const Patient& patient, Candidates& candidates);
-void add_disk_pauses(const Patient& patient, Candidates& candidates);
-void add_slow_resources(const Patient& patient, Candidates& candidates);
-/// Only the observation, for a status in which no cause is known.
-void add_slow_member(const Patient& patient, Candidates& candidates);
-// trends.cpp
-void add_risen_load(const Patient& patient, Candidates& candidates);
-// stated.cpp
-void add_elections(const Patient& patient, Candidates& candidates);
-// network.cpp
-void add_slow_network(const Patient& patient, Candidates& candidates);
-void add_cut_links(const Patient& patient, Candidates& candidates);
-void add_lossy_monitor_link(const Patient& patient, Candidates& candidates);
-// members.cpp: a member that does not answer, or has too many connections or slow watchers.
-void add_lost_member(const Patient& patient, std::size_t member, Candidates& candidates);
-void add_expired_certificate(const Patient& patient, std::size_t member, Candidates& candidates);
-/// For a problem of the whole cluster. `found`: its cause apart from the members that are missing.
-model::Diagnosis with_missing_members(const Patient& patient, model::Diagnosis found,
-                                      bool needs_majority);
-void add_clients(const Patient& patient, std::size_t member, model::CauseKind kind,
-                 Candidates& candidates);
-// database.cpp
-void add_database_content(const Patient& patient, Candidates& candidates);
-/// `prefix`: the subject of PrefixGrowth; nullopt: the growth of the whole database.
-void add_database_growth(const Patient& patient, std::optional<std::string_view> prefix,
-                         Candidates& candidates);
-// circumstances.cpp: whose work keeps etcd busy.
-void add_sources_of_work(const Patient& patient, Candidates& candidates);
+/// Each search below returns an unknown cause if the measurements do not show its own.
+using model::Diagnosis;
 
-/// Unknown if no candidate has enough points.
-model::Diagnosis choose(Candidates candidates);
+/// Sorts the members of `key`. If there is only one, the next step is taken there.
+Diagnosis make_cause(model::CauseKey key, std::string text, std::vector<std::string> evidence,
+                     model::Certainty certainty = model::Certainty::kLikely);
+/// Of equally certain ones, the first. Unknown if all are.
+Diagnosis most_certain(std::vector<Diagnosis> causes);
+inline model::Certainty likely_if(bool is_confirmed) {
+  return is_confirmed ? model::Certainty::kLikely : model::Certainty::kPossible;
+}
+
+// resources.cpp: disks, CPU, and etcd's own upkeep of its database.
+Diagnosis find_stalled_disks(const Measurements& cluster);
+Diagnosis find_disk_pauses(const Measurements& cluster);
+Diagnosis find_slow_resource(const Measurements& cluster);
+/// See is_mere_slowness().
+Diagnosis find_slow_member(const Measurements& cluster);
+// stated.cpp
+Diagnosis find_elections(const Measurements& cluster);
+// network.cpp
+Diagnosis find_cut_links(const Measurements& cluster);
+Diagnosis find_lossy_monitor_link(const Measurements& cluster);
+// members.cpp: a member that does not answer, or has too many connections or slow watchers.
+Diagnosis find_why_member_is_lost(const Measurements& cluster, std::size_t member);
+Diagnosis find_expired_certificate(const Measurements& cluster, std::size_t member);
+Diagnosis find_slow_watchers(const Measurements& cluster, std::size_t member);
+Diagnosis find_excess_connections(const Measurements& cluster, std::size_t member);
+/// For a problem of the whole cluster. `found`: its cause apart from the members that are missing.
+Diagnosis with_missing_members(const Measurements& cluster, Diagnosis found, bool needs_majority);
+// database.cpp
+Diagnosis find_database_content(const Measurements& cluster);
+/// `prefix`: the keys whose growth is to be explained; nullopt: that of the whole database.
+Diagnosis find_database_growth(const Measurements& cluster, std::optional<std::string_view> prefix);
 
 }  // namespace etcdmon::alert

@@ -1,4 +1,4 @@
-#include "alert/cause/candidates.hpp"
+#include "alert/cause/measurements.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -26,67 +26,54 @@ constexpr int kTripsOfPage = 3;
 
 }  // namespace
 
-void Candidate::weigh(int weight, std::string evidence) {
-  points += weight;
-  if (weight < 0) against.push_back(cause.evidence.size());
-  cause.evidence.push_back({.text = std::move(evidence)});
+Diagnosis make_cause(model::CauseKey key, std::string text, std::vector<std::string> evidence,
+                     model::Certainty certainty) {
+  std::ranges::sort(key.members);
+  Diagnosis cause{.kind = key.kind,
+                  .text = std::move(text),
+                  .certainty = certainty,
+                  .member = key.members.size() == 1 ? key.members.front() : std::string(),
+                  .members = std::move(key.members),
+                  .culprit = std::move(key.culprit)};
+  for (auto& each : evidence) cause.evidence.push_back({.text = std::move(each)});
+  return cause;
 }
 
-void Candidate::add_detail(std::string_view sentence) {
-  if (!sentence.empty()) details.append(" ").append(sentence);
+Diagnosis most_certain(std::vector<Diagnosis> causes) {
+  const auto best = std::ranges::max_element(
+      causes, {}, [](const Diagnosis& one) { return std::pair(one.is_known(), one.certainty); });
+  return best == causes.end() ? Diagnosis() : std::move(*best);
 }
 
-void Candidate::blame_keys(std::string_view keys, std::string_view sentence) {
-  add_detail(sentence);
-  if (!sentence.empty() && !std::exchange(blames_keys, true))
-    cause.culprit.append(" ").append(keys);
-}
-
-Candidate& Candidate::identify(std::vector<std::string> members, std::string_view culprit) {
-  std::ranges::sort(members);
-  cause.members = std::move(members);
-  cause.culprit = culprit;
-  return *this;
-}
-
-Candidate& add_candidate(Candidates& candidates, model::CauseKind kind, std::string member,
-                         std::string text) {
-  auto& found = candidates.emplace_back(Candidate{
-      .cause = {.kind = kind, .text = std::move(text), .certainty = model::Certainty::kLikely}});
-  if (!member.empty()) found.cause.members = {member};
-  found.cause.member = std::move(member);
-  return found;
-}
-
-const Circumstances& Patient::circumstances() const {
+const Circumstances& Measurements::circumstances() const {
   static const Circumstances kNoCircumstances;
   return symptoms_.circumstances == nullptr ? kNoCircumstances : *symptoms_.circumstances;
 }
 
-std::size_t Patient::size() const {
+std::size_t Measurements::size() const {
   return std::min(
       {symptoms_.seen.members.size(), symptoms_.members.size(), assessment().members.size()});
 }
 
-const model::MemberTrends& Patient::trends(std::size_t i) const {
+const model::MemberTrends& Measurements::trends(std::size_t i) const {
   static const model::MemberTrends kNoTrends;
   const auto& page = facts(i).metrics;
   const bool is_current = view(i).trends && page && now() - page->at < kTrendsCount;
   return is_current ? *view(i).trends : kNoTrends;
 }
 
-std::string Patient::name(std::size_t i) const {
+std::string Measurements::name(std::size_t i) const {
   return printable_line(subject_of(facts(i)));
 }
 
-std::optional<std::size_t> Patient::find(MemberId id) const {
+std::optional<std::size_t> Measurements::find(MemberId id) const {
   for (std::size_t i = 0; i < size(); ++i) {
     if (judged(i).id == id) return i;
   }
   return std::nullopt;
 }
 
-std::string Patient::compare(std::string_view what, const Highest& seconds) const {
+std::string Measurements::compare(std::string_view what, const Highest& seconds) const {
   auto text =
       fmt::format("{} is {} on {}", what, human_seconds(seconds.value), name(seconds.member));
   if (seconds.next)
@@ -94,7 +81,7 @@ std::string Patient::compare(std::string_view what, const Highest& seconds) cons
   return text;
 }
 
-bool Patient::reads_slowly(std::size_t i) const {
+bool Measurements::reads_slowly(std::size_t i) const {
   const auto& read = facts(i).linearizable_read;
   if (!read || !judged(i).state.responds()) return false;
   const std::chrono::duration<double, std::milli> limit = kSlowRead + judged(i).distance;
@@ -107,23 +94,18 @@ bool Patient::reads_slowly(std::size_t i) const {
          (is_slow(read) || is_slow(facts(i).pulse) || is_slow(facts(i).scrape));
 }
 
-std::optional<double> Patient::slow_answer(std::size_t i) const {
+std::optional<double> Measurements::slow_answer(std::size_t i) const {
   const auto& time = view(i).metrics_time_1m;
   const std::chrono::duration<double> travel = kTripsOfPage * judged(i).distance;
   return time >= kSlowAnswerSeconds + travel.count() ? time : std::nullopt;
 }
 
-std::optional<Highest> Patient::slowest_answer() const {
-  auto answer = highest(0, [this](std::size_t i) { return view(i).metrics_time_1m; });
-  return answer && slow_answer(answer->member) ? answer : std::nullopt;
-}
-
-bool Patient::is_comparable(const Highest& answer) const {
+bool Measurements::is_comparable(const Highest& answer) const {
   return (answer.next || size() == 1) && !has_just_restarted(answer.member) &&
          view(answer.member).scrapes >= kPagesForConfidence;
 }
 
-std::optional<double> Patient::handshake(std::size_t i) const {
+std::optional<double> Measurements::handshake(std::size_t i) const {
   const auto& time = facts(i).path.round_trip;
   if (!time) return std::nullopt;
   const double seconds = std::chrono::duration<double>(*time).count();
@@ -132,22 +114,22 @@ std::optional<double> Patient::handshake(std::size_t i) const {
   return facts(i).fallback && seconds < kFast ? std::nullopt : std::optional(seconds);
 }
 
-std::optional<double> Patient::usual_pulse(std::size_t i) const {
+std::optional<double> Measurements::usual_pulse(std::size_t i) const {
   const auto median = last_minute(view(i), model::Timed::kProbeStatus, 0.5);
   if (!median) return std::nullopt;
   return *median - std::chrono::duration<double>(judged(i).distance).count();
 }
 
-bool Patient::was_silent(std::size_t i) const {
+bool Measurements::was_silent(std::size_t i) const {
   const auto& at = facts(i).path.silent_at;
   return at && now() - *at < kSilenceCounts;
 }
 
-bool Patient::has_just_restarted(std::size_t i) const {
+bool Measurements::has_just_restarted(std::size_t i) const {
   return judged(i).restarts_15m > 0 && now() - judged(i).since < std::chrono::minutes(1);
 }
 
-std::optional<double> Patient::round_trip(std::size_t a, std::size_t b) const {
+std::optional<double> Measurements::round_trip(std::size_t a, std::size_t b) const {
   const auto& peers = assessment().peers;
   const auto count = peers.members.size();
   const auto row_of = [&](std::size_t i) {
@@ -161,7 +143,7 @@ std::optional<double> Patient::round_trip(std::size_t a, std::size_t b) const {
   return ms ? std::optional(*ms / 1e3) : std::nullopt;
 }
 
-std::optional<double> Patient::fastest_link(std::size_t i) const {
+std::optional<double> Measurements::fastest_link(std::size_t i) const {
   std::optional<double> fastest;
   for (std::size_t other = 0; other < size(); ++other) {
     const auto time = round_trip(i, other);
