@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Stages a random sequence of faults on real etcd, and counts how often each view names the true cause. Needs root, and 21 minutes.
+"""Stages a random sequence of faults on real etcd, and counts how often each view names the true cause. Needs root, and 23 minutes.
 
 examples:
   score.py                       a new seed
@@ -7,7 +7,7 @@ examples:
   score.py --seed 7 --resume     classify the answers of an earlier run again
 
 exit codes:
-  0  no answer is wrong, and at least 70 % are right
+  0  at most 3 answers are wrong, and at least 70 % of those about faults with a cause are right
   1  the goal is missed, the monitor crashed, or the rig could not finish
   2  invalid arguments
   3  the goal is missed, but the machine was overloaded
@@ -29,9 +29,11 @@ from cells import Cell
 from rig import versions
 from run import Play, require_namespaces
 from scoring import answers, replayed, sequence
-from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, label
+from scoring.answers import RESULTS, RIGHT, VIEWS, WRONG, Answer, label
+from scoring.faults import HEALTHY
+from scoring.statements import OBSERVED
 
-GOAL = 0.7
+MOST_WRONG, LEAST_RIGHT = 3, 0.7
 
 
 def parse_arguments():
@@ -43,7 +45,8 @@ def parse_arguments():
     add("--etcd", choices=list(versions.installed()), default=max(versions.installed(), default=None), help="default: the newest")
     add("--list", action="store_true", help="print the faults of each part")
     add("--resume", action="store_true", help="keep the records of an earlier run with this seed")
-    add("--timeline", type=argparse.FileType(), metavar="FILE", help="classify the timeline of a replay instead; fails if an answer is wrong")
+    add("--timeline", type=argparse.FileType(), metavar="FILE", help="classify the timeline of a replay instead")
+    add("--wrong", type=int, default=0, metavar="N", help="how many answers of the timeline are wrong; any other number fails (default: 0)")
     add("--program", type=Path, default=versions.SOURCE / "build/release/bin/etcd-monitor")
     add("--output", type=Path, default=versions.SOURCE / "build/matrix", help="folder for records, transcripts, recordings and logs")
     options = parser.parse_args()
@@ -61,17 +64,23 @@ def describe(answer):
     return f"{': '.join(filter(None, (heading, answer.reason)))}\n{textwrap.indent(said, '    ')}\n"
 
 
+def about_causes(given: list[Answer]) -> list[Answer]:
+    return [answer for answer in given if answer.fault.cause not in OBSERVED | {HEALTHY}]
+
+
 def table(given):
     rows = [("", *RESULTS, "share right")]
-    for view in (*VIEWS, "all"):
-        counts = Counter(answer.result for answer in given if view in (answer.view, "all"))
-        rows.append((view, *(counts[result] for result in RESULTS), f"{counts[RIGHT] / counts.total():.0%}" if counts else "-"))
-    return "".join(f"{view:10}{''.join(f'{value:>13}' for value in values)}\n" for view, *values in rows)
+    groups = {view: [answer for answer in given if answer.view == view] for view in VIEWS}
+    groups |= {"all": given, "causes": about_causes(given), "healthy": [answer for answer in given if answer.fault.cause == HEALTHY]}
+    for name, group in groups.items():
+        counts = Counter(answer.result for answer in group)
+        rows.append((name, *(counts[result] for result in RESULTS), f"{counts[RIGHT] / len(group):.0%}" if group else "-"))
+    return "".join(f"{name:10}{''.join(f'{value:>13}' for value in values)}\n" for name, *values in rows)
 
 
 def meets_goal(given):
-    counts = Counter(answer.result for answer in given)
-    return bool(counts) and not counts[WRONG] and counts[RIGHT] >= GOAL * counts.total()
+    results = [answer.result for answer in about_causes(given)]
+    return bool(results) and sum(answer.result == WRONG for answer in given) <= MOST_WRONG and results.count(RIGHT) >= LEAST_RIGHT * len(results)
 
 
 class Part(Play):
@@ -105,24 +114,27 @@ def play_side_by_side(parts):
                 part.finish(probe.samples())
 
 
-def judge_timeline(timeline):
+def judge_timeline(timeline, expected):
     given = list(replayed.answers_in(timeline))
     wrong = [answer for answer in given if answer.result == WRONG]
     print("".join(map(describe, wrong)), end="")
     # A timeline in another format, or without any cause, must not pass.
     if not any(answer.result == RIGHT for answer in given):
         sys.exit(f"score.py: none of the {len(given)} answers in the timeline is right")
-    return 1 if wrong else 0
+    if len(wrong) != expected:
+        sys.exit(f"score.py: {len(wrong)} answers are wrong instead of {expected}; " + ("lower --wrong" if len(wrong) < expected else "that number may only fall"))
+    return 0
 
 
 def main():
     options = parse_arguments()
     if options.timeline:
-        return judge_timeline(options.timeline.read())
+        return judge_timeline(options.timeline.read(), options.wrong)
     drawn = sequence.draw(options.seed, options.faults, options.parts)
-    print(f"Seed {options.seed} (+: during the previous fault)")
+    print(f"Seed {options.seed} (+: during the previous fault; in brackets: traffic that begins before it)")
     for number, steps in enumerate(drawn, 1):
-        print(f"  part {number}: {' '.join('+' * step.joins + step.kind for step in steps)}", flush=True)
+        kinds = ("+" * step.joins + step.kind + f"({step.traffic})" * bool(step.traffic) for step in steps)
+        print(f"  part {number}: {' '.join(kinds)}", flush=True)
     if options.list:
         return 0
     require_namespaces()

@@ -8,7 +8,7 @@ import score
 from oracle.record import Fault, Look, Record, Request, Seen
 from scoring import answers, replayed, sequence, statements
 from scoring.answers import EXPLAIN, INCIDENT, MESSAGES, NOT_KNOWN, RIGHT, STATUS, WRONG, Said
-from scoring.faults import FAULTS
+from scoring.faults import FAULTS, HEALTHY, TRAFFIC
 
 
 def fault(text, began=1000, ended=1100):
@@ -70,7 +70,9 @@ class Statements(unittest.TestCase):
                 ("deletion", "The leader is changing frequently.", WRONG),
                 ("rolling-restart etcd1 etcd2 etcd3", "One member keeps restarting.", WRONG),
                 ("rolling-restart etcd1 etcd2 etcd3", "etcd2 was restarted.", NOT_KNOWN),
-                ("write-storm", "Clients are reading large ranges from etcd1.", WRONG)):
+                ("large-reads etcd1", "The cause is not known. Meanwhile, outgoing data on etcd1 rose from 1 kB to 6 MB per second.", RIGHT),
+                ("large-reads etcd1", "Clients are reading large ranges from etcd1.", WRONG),
+                ("write-storm", "Meanwhile, data sent to clients rose from 1 kB to 6 MB a second.", WRONG)):
             with self.subTest(truth=truth, text=text):
                 self.assertEqual(answers.classify(fault(truth), [(Said(text), [fault(truth)])])[0], expected)
 
@@ -79,8 +81,9 @@ class Statements(unittest.TestCase):
         self.assertEqual(answers.unclassified([answer]), ["Its N fans are broken."])
 
     def test_the_table_knows_exactly_the_faults_that_are_staged(self):
-        self.assertEqual(set().union(*(each.names for each in statements.STATEMENTS)), set(FAULTS))
-        self.assertLessEqual(set().union(*(each.also_true for each in statements.STATEMENTS)), set(FAULTS))
+        self.assertEqual(set().union(*(each.names for each in statements.STATEMENTS)), set(FAULTS) - {HEALTHY})
+        self.assertEqual(statements.HARMLESS, set(TRAFFIC))
+        self.assertLessEqual(set().union(*(each.also_true for each in statements.STATEMENTS)), {*FAULTS, *TRAFFIC})
 
 
 class Views(unittest.TestCase):
@@ -113,6 +116,15 @@ class Views(unittest.TestCase):
         seen = look(status="etcd1 is down.")
         self.assertEqual(self.result(STATUS, "deletion", seen, others=[fault("dead-process etcd1", 990, 1120)]), NOT_KNOWN)
         self.assertEqual(self.result(STATUS, "deletion", seen), WRONG)
+
+    def test_harmless_traffic_may_be_observed_but_not_blamed(self) -> None:
+        for text, expected in (("Reads are slow. Meanwhile, data sent to clients rose from 1 kB to 2 MB a second.", NOT_KNOWN),
+                               ("Reads are slow. Clients are reading large ranges from etcd1.", WRONG)):
+            self.assertEqual(self.result(EXPLAIN, "slow-disk etcd1", look(explain=text), others=[fault("harmless-lists", 985)]), expected)
+
+    def test_a_healthy_minute_has_no_problem(self) -> None:
+        for problems, expected in (([], RIGHT), (["Its fans are broken."], WRONG)):
+            self.assertEqual(self.result(EXPLAIN, HEALTHY, look(), look(1699, problems=problems)), expected)
 
     def test_messages(self):
         down, disk = "etcd1 of prod is down.", "The disk of etcd3 is slow."
@@ -156,12 +168,15 @@ class Run(unittest.TestCase):
             parts = sequence.draw(seed, 22, 4)
             self.assertEqual(parts, sequence.draw(seed, 22, 4))
             kinds = Counter(step.kind for steps in parts for step in steps)
-            self.assertEqual((set(kinds), kinds.total()), (set(FAULTS), 22))
+            self.assertEqual((set(kinds), kinds.total()), (set(FAULTS), 22 + 4))
+            self.assertEqual({step.traffic for steps in parts for step in steps}, {"", *TRAFFIC})
+            self.assertFalse(any(one.kind == HEALTHY and other.joins for steps in parts for one, other in zip(steps, steps[1:])))
             self.assertTrue(any(step.joins for steps in parts for step in steps), f"seed {seed} has no overlap")
 
     def test_the_goal(self):
-        for counts, expected in (((7, 3, 0), True), ((6, 4, 0), False), ((99, 0, 1), False), ((0, 0, 0), False)):
-            given = [answers.Answer(None, STATUS, False, result, "", []) for result, count in zip(answers.RESULTS, counts) for _ in range(count)]
+        for counts, expected in (((7, 3, 0), True), ((6, 4, 0), False), ((99, 0, 3), True), ((99, 0, 4), False), ((0, 0, 0), False)):
+            given = [answers.Answer(fault("slow-disk"), STATUS, False, result, "", []) for result, count in zip(answers.RESULTS, counts) for _ in range(count)]
+            given += [answers.Answer(fault("large-reads"), STATUS, False, NOT_KNOWN, "", [])] * 9
             self.assertEqual(score.meets_goal(given), expected, counts)
 
 

@@ -3,8 +3,9 @@
 import re
 from typing import NamedTuple
 
-from oracle.record import Fault, firing, headline, seconds_of
+from oracle.record import Fault, Look, Record, firing, headline, seconds_of
 from oracle.truth import SLOW
+from scoring.faults import HEALTHY, TRAFFIC
 from scoring.statements import ALL_CLEAR, ENDED, ENDED_EARLIER, MEMBER, ROLLING, UNDECIDED, found_in, sentences
 
 VIEWS = MESSAGES, STATUS, INCIDENT, EXPLAIN = "messages", "status", "incident", "explain"
@@ -102,7 +103,7 @@ def is_since(alert_time, began):
 
 def read_messages(fault, look, record):
     """Those with a firing alert that were sent until the next fault, or are about an alert that began in that time."""
-    until = min((other.began for other in record.faults if other.began > fault.ended), default=record.ended)
+    until = min((other.began for other in record.faults if other.began > fault.ended and other.cause not in TRAFFIC), default=record.ended)
     for at, message in record.messages:
         own = [alert for alert in firing(message) if fault.began <= seconds_of(alert["starts_at"]) < until]
         if not (firing(message) and fault.began <= at <= look.at and (at < until or own)):
@@ -138,8 +139,7 @@ def read_incidents(fault, during, look, record):
 
 def read_explanation(during, look, record):
     present, lead = present_at(during.at, record.faults), look.explain["summary"]
-    # Release 0.7.0 lists no problems.
-    causes = [part["text"] for problem in look.explain.get("problems", ()) for part in (problem, problem["cause"]) if part]
+    causes = [part["text"] for problem in look.explain["problems"] for part in (problem, problem["cause"]) if part]
     causes += [finding["text"] for finding in look.explain["findings"] if finding["certainty"] and seconds_of(finding["at"]) <= during.at
                and (not finding["ended_at"] or seconds_of(finding["ended_at"]) >= during.at)]
     return Said(lead, tuple(causes), is_ended=bool(ENDED_EARLIER.search(lead)) and not allows_past(during.at, present)), present
@@ -153,11 +153,21 @@ def stale_status(fault, look, record):
         yield Answer(fault, STATUS, True, WRONG, "it still presents the problem", [said])
 
 
+def judge_healthy_minute(fault: Fault, during: Look, look: Look, record: Record) -> Answer:
+    """A machine that is overloaded may really slow the cluster down."""
+    problems = look.explain["problems"]
+    result = RIGHT if not problems else NOT_KNOWN if is_harmed(during.at, record.requests) else WRONG
+    return Answer(fault, EXPLAIN, look.is_later, result, "it names a problem" if problems else "", [Said(look.explain["summary"])])
+
+
 def answers_in(record):
     for fault in sorted(record.faults, key=lambda fault: fault.began):
         looks = sorted((look for look in record.looks if look.fault == fault.began), key=lambda look: look.at)
         for look in looks:
             during = looks[0]
+            if fault.cause == HEALTHY:
+                yield judge_healthy_minute(fault, during, look, record)
+                continue
             views = {MESSAGES: list(read_messages(fault, look, record)), STATUS: [read_status(look, record)],
                      INCIDENT: list(read_incidents(fault, during, look, record)), EXPLAIN: [read_explanation(during, look, record)]}
             for view, heard in views.items():

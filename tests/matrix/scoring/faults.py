@@ -6,7 +6,7 @@ import random
 import signal
 import time
 from contextlib import ExitStack, contextmanager, suppress
-from typing import Callable, NamedTuple
+from typing import Any, Callable, Iterator, NamedTuple
 
 from rig.clients import Client, Failed, encode, prefix_range
 from rig.waiting import Repeating, require
@@ -18,6 +18,12 @@ SERVICE, SERVICE_PASSWORD = "billing", "password of billing"
 SHORT, MEDIUM, LONG = 50, 85, 120
 
 FAULTS = {}
+# No fault: a time without one, for which `explain` must name no problem.
+HEALTHY = "healthy-minute"
+# Harmless requests that begin shortly before a fault of another kind: their path, their body, and the seconds between them.
+TRAFFIC = {"harmless-lists": ("kv/range", prefix_range("/bulk/"), 1),
+           "harmless-reads": ("kv/range", {"key": encode("/config/1")}, 0.01),
+           "harmless-backups": ("maintenance/snapshot", {}, 15)}
 
 
 class Kind(NamedTuple):
@@ -151,6 +157,17 @@ def repeating(request, interval):
         with suppress(Failed):
             request()
     return Repeating(attempt, interval)
+
+
+def harmless(traffic: str, member: Any) -> Repeating:
+    (path, body, interval), client = TRAFFIC[traffic], Client(member, timeout=30)
+    return repeating(lambda: client.send(path, **body), interval)
+
+
+@fault(MEDIUM)
+def healthy_minute(_: Any) -> Iterator[None]:
+    """It is read when the values of the last minute no longer include the previous fault."""
+    yield
 
 
 @fault(MEDIUM, joins=True)

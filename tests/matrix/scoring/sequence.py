@@ -1,15 +1,18 @@
 """Draws the faults of a seed, stages them, and asks the views about each."""
 
+import itertools
 import json
 import random
 import threading
 import time
+from contextlib import ExitStack
 from datetime import UTC, datetime
 from typing import NamedTuple
 
 from oracle.record import Look
 from rig.waiting import RigError, require
-from scoring.faults import FAULTS, FLAGS
+from scoring.faults import FAULTS, FLAGS, HEALTHY, TRAFFIC, harmless
+from scoring.statements import LOAD
 from stories import Story
 
 # The monitor learns the usual values in this time.
@@ -25,6 +28,7 @@ class Step(NamedTuple):
     delay: int      # seconds after the cluster has recovered, or after the start of the fault that it joins
     joins: bool
     choice: int     # seeds the choice of members
+    traffic: str = ""  # a key of TRAFFIC: it begins with the delay, and ends with the fault
 
 
 def can_be_joined(kind):
@@ -32,20 +36,30 @@ def can_be_joined(kind):
 
 
 def draw(seed, count, parts):
-    """The steps of each part. No kind occurs twice before each has occurred once. Neighbours overlap if they can."""
+    """The steps of each part. No kind occurs twice before each has occurred once. Neighbours overlap if they can.
+
+    Harmless traffic precedes every third fault that is no load itself, and each part has a healthy minute after one of its faults.
+    """
     choice, kinds, groups = random.Random(seed), [], []
     while len(kinds) < count:
-        kinds += choice.sample(sorted(FAULTS), len(FAULTS))
+        kinds += choice.sample(sorted(set(FAULTS) - {HEALTHY}), len(FAULTS) - 1)
     del kinds[count:]
     while kinds:
         pair = sorted(kinds[:2], key=lambda kind: FAULTS[kind].joins)
         group = pair if can_be_joined(pair[0]) and FAULTS[pair[-1]].joins else kinds[:1]
         del kinds[:len(group)]
         groups.append([Step(kind, choice.randint(*(OVERLAPS if n else PAUSES)), bool(n), choice.randrange(1000)) for n, kind in enumerate(group)])
+    unloaded = [group for group in groups if not LOAD & {step.kind for step in group}]
+    for group, traffic in zip(unloaded[::3], itertools.cycle(TRAFFIC)):
+        group[0] = group[0]._replace(traffic=traffic)
     dealt = [[] for _ in range(parts)]
     for group in groups:
         min(dealt, key=seconds_of).extend(group)
-    return [steps for steps in dealt if steps]
+    dealt = [steps for steps in dealt if steps]
+    for steps in dealt:
+        place = choice.choice([n for n in range(1, len(steps) + 1) if n == len(steps) or not steps[n].joins])
+        steps.insert(place, Step(HEALTHY, PAUSES[0], False, 0))
+    return dealt
 
 
 def seconds_of(steps):
@@ -96,11 +110,12 @@ def play_step(stage, step, later_looks):
 
 def play(stage, steps):
     """Returns after the last fault, with the threads that will ask again."""
-    running, later_looks = [], []
+    running, later_looks, traffic = [], [], ExitStack()
 
     def recover():
         while running:
             running.pop().join()
+        traffic.close()
         if stage.record.error:
             raise RigError("a fault could not be staged")
         stage.deployment.wait_for_members()
@@ -109,6 +124,9 @@ def play(stage, steps):
     for step in map(Step._make, steps):
         if not step.joins:
             recover()
+        if step.traffic:
+            traffic.enter_context(stage.fault(step.traffic))
+            traffic.enter_context(harmless(step.traffic, stage.members[step.choice % len(stage.members)]))
         time.sleep(step.delay)
         running.append(threading.Thread(target=play_step, args=(stage, step, later_looks), daemon=True))
         running[-1].start()

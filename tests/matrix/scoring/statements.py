@@ -22,6 +22,9 @@ LOAD = WRITES | {"large-reads"}
 OUTAGES = {"lost-quorum", "two-slow-disks"}
 DISRUPTIONS = SILENT | CUTS | SLOW
 NO_FAULT = set()
+HARMLESS = {"harmless-lists", "harmless-reads", "harmless-backups"}
+# The monitor states these as observations. All other faults have a cause, or an alert of their own.
+OBSERVED = {"write-storm", "large-reads"}
 
 
 class Statement(NamedTuple):
@@ -66,17 +69,17 @@ STATEMENTS = (
     Statement(r"{m} (is|was) not getting enough CPU", {"starved-follower"}, {"frozen-member"}),
     Statement(r"database (of \w+ )?(is|was) full|filling the database", {"full-database"}),
     Statement(r"database (of \w+ )?(is nearly full|is [\d.]+ ?% full|has reached|will be full|is growing)", NO_FAULT, WRITES),
-    # Clients.
-    Statement(r"(writes|write requests) (rose|reached)|writing faster than|busy with more writes", {"write-storm"}, WRITES),
-    Statement(r"reading large ranges( from {m})?|data sent to clients rose|busy with more outgoing data|{m} sends [\d.]+ MB", {"large-reads"}),
-    Statement(r"reads rose|busy with more reads", NO_FAULT, {"large-reads"}),
-    Statement(r"busy with more logins", NO_FAULT, {"changed-password"}),
+    # Clients. Harmless traffic may be observed, but not blamed.
+    Statement(r"(writes|write requests)( on etcd\d)? (rose|reached)", {"write-storm"}, WRITES),
+    Statement(r"data sent to clients rose|outgoing data on etcd\d rose", {"large-reads"}, HARMLESS),
+    Statement(r"reads( on etcd\d)? rose", NO_FAULT, {"large-reads"} | HARMLESS),
+    Statement(r"writing faster than|reading large ranges|keeping etcd busy", NO_FAULT),
     Statement(r"keys\b[^.]* (were|have been) deleted|keys\b[^.]* (disappeared|fell from)|lost [\d,]+ (of its [\d,]+ )?keys", {"deletion"}),
     Statement(r"(requests|logins)\b[^.]* rejected|rejected (requests|logins)|(rejects|is rejecting) [^.]*(requests|logins)|wrong password", {"changed-password"}),
     # Faults that are never staged.
     Statement(r"is (being )?defragment|a compaction is|disk of etcd\d is full|certificate[^.]* expired|memory usage of|too many connections|"
               r"not reading its events|different data|(two|more than one) leaders?\b|smaller quota|monitor cannot log in|"
-              r"busy with more (lease|watch|new|snapshot)|that this monitor runs", NO_FAULT),
+              r"that this monitor runs", NO_FAULT),
     # What applications notice.
     Statement(r"quorum (is|was) lost|cluster \w+ (is|was) down|not accepting writes", NO_FAULT, OUTAGES),
     Statement(r"^all writes (have )?fail", NO_FAULT, OUTAGES | {"full-database"}),
@@ -89,7 +92,7 @@ STATEMENTS = (
               DISRUPTIONS | {"full-database", "changed-password"}),
 )
 
-ALL_CLEAR = re.compile(r"^(prod: )?Healthy\b|^Nothing unusual|^No problem")
+ALL_CLEAR = re.compile(r"^(prod: )?Healthy\b|^No problem")
 # Of a line that is about the present.
 ENDED = re.compile(r"^Resolved\b|\((ended|last seen) [^)]* earlier\)|\b(was|were|had|kept|did not|could not)\b|working again")
 # `explain` may describe the past in the past tense.
