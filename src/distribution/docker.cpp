@@ -52,8 +52,14 @@ std::string are_services_stopped(std::span<const Container> members) {
       compose("ps -a -q --status=running --status=restarting --status=paused", members));
 }
 
-std::string container_of(const Container& member) {
-  return fmt::format(R"sh("$({})")sh", compose("ps -a -q", std::span(&member, 1)));
+// `compose ps` also lists the containers that `compose run` has left behind.
+constexpr std::string_view kWithoutLeftovers =
+    R"sh(grep -vxF "$(docker ps -aq --no-trunc -f label=com.docker.compose.oneoff=True)")sh";
+
+// A word for the shell.
+std::string container_of(const auto& member) {
+  return fmt::format(R"sh("$(docker compose ps -a -q {} | {})")sh", service_of(member),
+                     kWithoutLeftovers);
 }
 
 std::string print_container(const Container& member) {
@@ -96,8 +102,8 @@ std::string print_container_state(const Member& member) {
       R"({{range $port, $all := .NetworkSettings.Ports}}{{range $all}}{{println "published" $port .HostPort .HostIp}}{{end}}{{end}})"
       R"({{range .NetworkSettings.Networks}}{{with .IPAddress}}{{println "container-address" .}}{{end}}{{end}})";
   return fmt::format(
-      R"(id=$({}) && if [ -z "$id" ]; then echo 'state missing'; else docker inspect --format '{}' "$id"; fi)",
-      compose("ps -a -q", member), kTemplate);
+      R"(id=$({}) && if id=$(echo "$id" | {} | grep .); then docker inspect --format '{}' "$id"; else echo 'state missing'; fi)",
+      compose("ps -a -q", member), kWithoutLeftovers, kTemplate);
 }
 
 // A volume with options is mounted only while a container uses it.
@@ -108,11 +114,11 @@ std::string print_all_volumes(const Member& member) {
       R"(volume {{.Name}} {{.CreatedAt}} key={{index .Labels "com.docker.compose.volume"}} )"
       R"({{if not .Options}}{{.Mountpoint}}{{end}})";
   return fmt::format(
-      R"sh(docker inspect --format '{}' "$({})" && )sh"
+      R"sh(docker inspect --format '{}' {} && )sh"
       R"sh(docker ps --no-trunc --format 'running {{{{.Mounts}}}}' && )sh"
       R"sh(docker volume ls --filter dangling=true --format 'unused {{{{.Name}}}}' && )sh"
       R"sh(docker volume ls -q | head -n 2000 | xargs -r docker volume inspect --format '{}')sh",
-      kOwn, compose("ps -a -q", member), kVolume);
+      kOwn, container_of(member), kVolume);
 }
 
 }  // namespace
@@ -128,16 +134,14 @@ const ContainerAccess& docker_access() {
           },
       .print_archive =
           [](const Member& member) {
-            return fmt::format(R"sh(docker cp "$({}):$1" -)sh", compose("ps -a -q", member));
+            return fmt::format(R"sh(docker cp {}:"$1" -)sh", container_of(member));
           },
       .print_changes =
-          [](const Member& member) {
-            return fmt::format(R"sh(docker diff "$({})")sh", compose("ps -a -q", member));
-          },
+          [](const Member& member) { return fmt::format("docker diff {}", container_of(member)); },
       .copy_out =
           [](const Member& member, std::string_view from, std::string_view to) {
-            return fmt::format(R"sh(mkdir -m 700 {2} && docker cp -a "$({0})":{1}/. {2})sh",
-                               compose("ps -a -q", member), shell_word(from), shell_word(to));
+            return fmt::format("mkdir -m 700 {2} && docker cp -a {0}:{1}/. {2}",
+                               container_of(member), shell_word(from), shell_word(to));
           },
       .print_volumes = &print_all_volumes,
       .find_data_in =
@@ -157,8 +161,8 @@ const ContainerAccess& docker_access() {
       .with_volumes =
           [](const Member& member, std::string_view command) {
             return fmt::format(
-                R"sh(docker run --rm --volumes-from "$({})" "${{BUSYBOX_IMAGE:-busybox}}" {})sh",
-                compose("ps -a -q", member), command);
+                R"sh(docker run --rm --volumes-from {} "${{BUSYBOX_IMAGE:-busybox}}" {})sh",
+                container_of(member), command);
           }};
   return kAccess;
 }

@@ -77,6 +77,7 @@ class Compose(Deployment):
             r"compose (start|stop|restart) (.+)": control,
             r"compose logs (?:--\S+ )*--tail (\d+) (\S+)": lambda call, lines, name: call.print_log(self.member_named(name), lines),
             r"compose ps -a -q (\S+)": lambda call, name: call.print(self.member_named(name).name),
+            r"ps -aq --no-trunc -f label=com.docker.compose.oneoff=True": lambda _: None,
             r"run -d --name (\S+) --volumes-from (\S+) busybox sleep \d+": lambda _, helper, name: helpers.start(helper, self.member_named(name)),
             r"compose create --no-recreate .+": lambda _: None,
             r"inspect --format 'state .+' (\S+)": lambda call, name: call.print_state(self.member_named(name)),
