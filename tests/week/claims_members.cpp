@@ -315,6 +315,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"If this member is not wanted, remove it with this command",
      &all<&has_unstarted_member, kHasQuorum>},
     {"Members cannot be removed without quorum", kHasNoQuorum},
+    {"Start the members that are stopped", kHasNoQuorum},
     {"Do not delete any data, and do not add or remove members", kHasNoQuorum},
     {"Wait until all members are healthy, and do not restart anything", &no<&lacks_member>},
     {"Run this command on another machine", &no_member_answers},

@@ -431,7 +431,12 @@ Advice start_missing_voters(const AdviceCase& about) {
       return start_or_remove_unstarted(one);
     }
     if (!facts.cut_links.empty()) return repair_links(about);
-    if (facts.has_quorum == false) return test_peer_ports(about);
+    if (facts.has_quorum == false) {
+      // A login needs a quorum, so the addresses of the missing members may be unknown.
+      const auto is_unasked = [](const AdvisedMember& each) { return each.voter && !each.runs; };
+      if (std::ranges::none_of(facts.members, is_unasked)) return test_peer_ports(about);
+      return find_cause_on_hosts(about, nullptr, "Start the members that are stopped.");
+    }
     if (facts.voters > 0 && facts.voters <= 2) {
       return {
           .text = "Add members when you can: a cluster of three voters survives the loss of one.",

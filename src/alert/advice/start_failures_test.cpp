@@ -88,6 +88,16 @@ TEST(StartFailures, AtAnEndpointDependOnTheMemberList) {
   }
 }
 
+TEST(StartFailures, AreSuspectedOfMembersWhoseAddressesNeedALogin) {
+  AdvisedCluster cluster;
+  cluster.facts.has_quorum = false;
+  EXPECT_THAT(cluster.about("QuorumLost"), StartsWith("Test the peer ports"));
+  for (const auto* name : {"s2", "s3"})
+    cluster.down(name)[name].state.contact = model::Contact::kUntried;
+  EXPECT_THAT(cluster.about("QuorumLost"),
+              AllOf(StartsWith("Start the members that are stopped."), HasSubstr("check --hosts")));
+}
+
 TEST(StartFailures, DoNotRemoveAMemberWhileAnotherClusterAnswers) {
   AdvisedCluster cluster;
   cluster.facts.clusters.resize(2);
