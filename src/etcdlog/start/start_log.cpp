@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <utility>
 
 #include <boost/algorithm/string/case_conv.hpp>
@@ -241,13 +242,16 @@ void read_service_failure(Start& start, string_view line) {
 
 template <Ending How>
 void end_with(Start& start, string_view line) {
-  if (start.ending >= How || !(contains(line, "etcd") || contains(line, "signal"))) return;
+  const bool is_of_etcd =
+      contains(line, "etcd") || contains(line, "Etcd") || contains(line, "signal");
+  if (start.ending >= How || !is_of_etcd) return;
   start.ending = How;
   start.ending_quote = message_of(line);
 }
 
 void become_ready(Start& start, string_view /*line*/) {
   start.was_ready = true;
+  if (!start.ready_at) start.ready_at = start.last;
   start.has_leader = true;
 }
 
@@ -359,6 +363,7 @@ std::span<const Mark> marks() {
       {"received signal; shutting down", kAnywhere, &end_with<Ending::kSignal>},
       {"signal, shutting down", kAnywhere, &end_with<Ending::kSignal>},
       {"]: Stopping etcd", kAnywhere, &end_with<Ending::kRequested>},
+      {"]: Stopping Etcd", kAnywhere, &end_with<Ending::kRequested>},
       {"start operation timed out", kAnywhere, &end_with<Ending::kTimedOut>},
       {"OOM killer", kAnywhere, &end_with<Ending::kOutOfMemory>},
       {"result 'oom-kill'", kAnywhere, &end_with<Ending::kOutOfMemory>},
@@ -400,6 +405,7 @@ std::string without_spaces_in_fields(string_view line) {
 void append(Start& start, const Start& rest) {
   start.last = std::max(start.last, rest.last);
   start.was_ready |= rest.was_ready;
+  if (!start.ready_at) start.ready_at = rest.ready_at;
   start.could_not_join |= rest.could_not_join;
   if (rest.has_leader) start.has_leader = rest.has_leader;
   if (!rest.other_cluster.none()) start.other_cluster = rest.other_cluster;
@@ -425,9 +431,15 @@ void StartLog::begin_file() {
 void StartLog::begin_start() {
   if (starts_.size() > kMostStarts) {
     const auto has_time = [](const Start& start) { return start.first.has_value(); };
-    starts_.erase(std::ranges::all_of(starts_, has_time)
-                      ? std::ranges::min_element(starts_, {}, &Start::first)
-                      : starts_.begin());
+    if (std::ranges::all_of(starts_, has_time))
+      std::ranges::stable_sort(starts_, {}, &Start::first);
+    // These two show whose data is older, however often etcd has been restarted since.
+    auto oldest = starts_.begin();
+    const auto is_last = [&](auto holds) {
+      return std::invoke(holds, *oldest) && std::ranges::none_of(oldest + 1, starts_.end(), holds);
+    };
+    while (is_last(&Start::began_empty) || is_last(&Start::was_ready)) ++oldest;
+    starts_.erase(oldest);
   }
   starts_.emplace_back();
   last_words_.clear();

@@ -58,7 +58,8 @@ struct Start {
   std::optional<std::uint64_t> whole_log{};
   std::optional<std::int64_t> revision{};  ///< of its database, when it was opened
 
-  bool was_ready = false;            ///< it has served clients
+  bool was_ready = false;  ///< it has served clients
+  std::optional<WallTime> ready_at{};
   std::optional<bool> has_leader{};  ///< at the end
   bool could_not_join = false;       ///< it has given up waiting for a quorum at least once
   bool waits_for_lock = false;
@@ -74,12 +75,14 @@ struct Start {
 
   bool has_failed() const { return !failure.empty(); }
   bool failed_with(std::string_view text) const { return failure.find(text) != std::string::npos; }
+  /// It has found no data, and has not failed before it could create new data.
+  bool began_empty() const { return had_data == false && !(has_failed() && member.none()); }
   /// It has loaded its data, and needs other members to get further.
   bool waits_for_peers() const;
 };
 
-/// Divides the log of one member into starts, and keeps the last ones. Its memory does not depend
-/// on the length of the log.
+/// Divides the log of one member into starts. It keeps the last ones, the last that began empty and
+/// the last that served. Its memory does not depend on the length of the log.
 class StartLog {
  public:
   static constexpr std::size_t kMostStarts = 8;

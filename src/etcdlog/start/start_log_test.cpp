@@ -84,6 +84,28 @@ TEST(StartLog, KeepsOnlyTheLastStarts) {
   EXPECT_LE(starts_in(lines).size(), StartLog::kMostStarts + 1);
 }
 
+TEST(StartLog, KeepsTheLastStartsThatBeganEmptyAndThatServed) {
+  const auto start = [](bool has_data) {
+    return fmt::format(R"({{"msg":"starting an etcd server","name":"m1","member-initialized":{}}})",
+                       has_data);
+  };
+  std::vector<std::string> lines{start(false), start(false), start(true),
+                                 "ready to serve client requests"};
+  lines.resize(100, start(true));
+  const auto starts = starts_in(lines);
+  EXPECT_EQ(starts.size(), StartLog::kMostStarts + 1);
+  EXPECT_TRUE(starts.at(0).began_empty());
+  EXPECT_TRUE(starts.at(1).was_ready);
+}
+
+TEST(StartLog, KnowsARequestedStopByTheNameOrTheDescriptionOfTheUnit) {
+  for (const std::string unit : {"etcd.service - etcd", "Etcd Server"}) {
+    const auto starts = starts_in({"Mar  1 10:00:00 m1 systemd[1]: Starting " + unit + "...",
+                                   "Mar  1 10:00:09 m1 systemd[1]: Stopping " + unit + "..."});
+    EXPECT_EQ(starts.at(0).ending, Ending::kRequested) << unit;
+  }
+}
+
 TEST(StartLog, KeepsOnlyPrintableSettings) {
   const auto starts = starts_in(
       {R"({"msg":"recognized and used environment variable","variable-name":"ETCD_AUTH_TOKEN","variable-value":"secret"})",
