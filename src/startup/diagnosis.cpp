@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
+#include "model/texts.hpp"
+#include "startup/combined_findings.hpp"
 #include "startup/fixes/data_fixes.hpp"
 #include "startup/fixes/inquiries.hpp"
 #include "startup/fixes/needs.hpp"
@@ -16,21 +18,6 @@
 namespace etcdmon::startup {
 
 namespace {
-
-// Members with the same mistake get one finding.
-void add_finding(std::vector<StartFinding>& findings, StartFinding added) {
-  const auto same = std::ranges::find_if(findings, [&added](const StartFinding& each) {
-    return each.cause == added.cause && each.headline == added.headline;
-  });
-  if (same == findings.end()) return findings.push_back(std::move(added));
-  const auto append = [](auto& to, const auto& items) {
-    for (const auto& item : items)
-      if (std::ranges::count(to, item) == 0) to.push_back(item);
-  };
-  append(same->members, added.members);
-  append(same->evidence, added.evidence);
-  append(same->fix.steps, added.fix.steps);
-}
 
 // The table of known messages explains the errors that have only one cause.
 MaybeFinding from_known_message(const Situation& /*situation*/, const Subject& subject) {
@@ -46,7 +33,8 @@ MaybeFinding from_known_message(const Situation& /*situation*/, const Subject& s
 
 // What the member's own facts show, whatever the others do.
 MaybeFinding find_own_cause(const Situation& situation, const Subject& subject) {
-  for (const auto rule : {&find_host_cause, &find_settings_cause, &find_data_cause})
+  for (const auto rule :
+       {&find_only_copy, &find_host_cause, &find_settings_cause, &find_data_cause})
     if (auto finding = rule(situation, subject)) return finding;
   return {};
 }
@@ -121,14 +109,22 @@ StartFinding unexplained(const Situation& situation, const Subject& subject) {
   return finding;
 }
 
-// Each fix was made for the member list as it is now.
-void defer_later_changes(std::vector<StartFinding>& findings) {
-  bool is_first = true;
-  for (auto& finding : findings) {
-    if (!changes_membership(finding.fix) || std::exchange(is_first, false)) continue;
-    finding.fix.steps = {{.text = "Finish the steps above first, and run this check again: the "
-                                  "steps for this member depend on the new member list."}};
-    finding.fix.outcome.clear();
+// The logs do not show whether the cluster that serves is the one that the member was part of.
+void copy_before_start(const Situation& situation, Fix& fix) {
+  for (const auto& subject : situation.subjects()) {
+    const auto* const keeper = situation.quorum_for(subject);
+    const auto start = std::ranges::find_if(fix.steps, [&subject](const FixStep& step) {
+      return step.site == &subject.site() &&
+             (step.action == Action::kStart || step.action == Action::kRestart);
+    });
+    if (start == fix.steps.end() || keeper == nullptr || subject.is_serving() ||
+        !either(subject.has_data(), situation.had_data(subject)).is_yes() ||
+        situation.is_older_than_quorum(subject, *keeper).is_known())
+      continue;
+    Steps copy;
+    add_copy(copy, situation, subject);
+    copy.back().text += " Other members have started empty, and may lack its keys.";
+    fix.steps.insert(start, copy.begin(), copy.end());
   }
 }
 
@@ -179,6 +175,18 @@ void summarize(const Situation& situation, StartDiagnosis& diagnosis) {
     diagnosis.questions.push_back(*std::move(question));
 }
 
+// With a finding, such an address is most likely that of the member which the finding is about.
+void ask_about_addresses(StartDiagnosis& diagnosis) {
+  std::vector<std::string> silent;
+  for (const auto& each : diagnosis.addresses)
+    if (!each.answers) silent.push_back(each.address);
+  if (silent.empty() || !diagnosis.findings.empty()) return;
+  diagnosis.questions.push_back(
+      {fmt::format("No etcd answers at {}, so a member may be missing.", model::join_names(silent)),
+       {{.text = "If etcd should run there, name its host, Compose service or pod with --host, and "
+                 "run this check again. Otherwise correct or remove the address."}}});
+}
+
 // Whoever only waits for a quorum is explained by the members that it lacks. A member of which
 // nothing is known has no finding: not asked is not down.
 void add_unexplained(const Situation& situation, const Subjects& open,
@@ -189,7 +197,7 @@ void add_unexplained(const Situation& situation, const Subjects& open,
       });
   for (const auto* const subject : open)
     if (subject->was_asked() && (subject->progress() != Progress::kWaiting || !lacks_others))
-      add_finding(findings, unexplained(situation, *subject));
+      findings.push_back(unexplained(situation, *subject));
 }
 
 }  // namespace
@@ -217,7 +225,7 @@ StartDiagnosis diagnose_start(const StartFacts& facts) {
     std::erase_if(open, [&](const Subject* subject) {
       auto finding = rule(situation, *subject);
       if (!finding) return false;
-      add_finding(findings, *std::move(finding));
+      findings.push_back(*std::move(finding));
       explained.push_back(subject);
       return true;
     });
@@ -237,7 +245,7 @@ StartDiagnosis diagnose_start(const StartFacts& facts) {
     };
     if (!subject.is_serving() || std::ranges::any_of(findings, names_it)) continue;
     if (auto finding = find_serving_cause(situation, subject))
-      add_finding(findings, *std::move(finding));
+      findings.push_back(*std::move(finding));
   }
   explain_each(&from_known_message);
   explain_each(&find_idle_cause);
@@ -248,9 +256,11 @@ StartDiagnosis diagnose_start(const StartFacts& facts) {
   for (auto& finding : findings) {
     auto& fix = finding.fix;
     fix = choose_fix(situation, {std::move(fix)});
+    copy_before_start(situation, fix);
     if (fix.outcome.empty()) fix.outcome = expected_outcome(situation, fix);
   }
-  defer_later_changes(findings);
+  findings = combine_findings(situation, std::move(findings));
+  ask_about_addresses(diagnosis);
   return diagnosis;
 }
 

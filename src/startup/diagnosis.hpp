@@ -52,6 +52,7 @@ struct FixStep {
   std::vector<SettingChange> settings{};
   Action action = Action::kNone;
   const Site* site = nullptr;  ///< which the action concerns; valid as long as the facts are
+  std::string undo{};          ///< a sentence: how to undo the step, or that it cannot be undone
 
   bool operator==(const FixStep&) const = default;
 };
@@ -62,11 +63,13 @@ struct Fix {
   /// A sentence with its conditions, which stands for the steps if their needs are not met.
   std::string mention{};
   std::string outcome{};  ///< what the user should see afterwards; empty: unknown
+  std::string undo{};     ///< from its steps; empty: it changes nothing
 };
 
 inline constexpr std::string_view kUnknownCause = "unknown";
 
-/// One cause. Members that only wait for the ones named here have no finding of their own.
+/// One cause, of one or several members. Those that only wait for them have no finding of their
+/// own.
 struct StartFinding {
   std::string_view cause = kUnknownCause;  ///< see docs/reference/start-causes.md
   std::vector<std::string> members{};
@@ -99,6 +102,7 @@ struct OtherAddress {
   std::string address;
   std::string note;
   bool is_other_cluster = false;
+  bool answers = true;  ///< false: a member that is meant to be there may be missing
 };
 
 /// Something that matters, but was not found out. It is neither a finding nor "no trouble".

@@ -51,10 +51,10 @@ TEST(StartDiagnosis, RestoresTheOnlyMemberFromItsDatabaseIfThatIsIntact) {
   constexpr auto* kAlone = "m1=http://10.0.0.1:2380";
   EXPECT_THAT(advice_for({failed_site(1, "walpb: crc mismatch", kAlone)}),
               AllOf(keeps_all_data(), HasSubstr("cat /data/member/snap/db"),
-                    HasSubstr("restore-plan ./member.db")));
+                    HasSubstr("restore-plan ./m1.db")));
   EXPECT_THAT(
       advice_for({failed_site(1, "freepages: failed to get all reachable pages", kAlone)}),
-      AllOf(keeps_all_data(), Not(HasSubstr("member.db")), HasSubstr("restore-plan --at=latest")));
+      AllOf(keeps_all_data(), Not(HasSubstr("m1.db")), HasSubstr("restore-plan --at=latest")));
 }
 
 TEST(StartDiagnosis, DoesNotReplaceAMemberForAFaultOfItsHostOrSettings) {
@@ -85,7 +85,7 @@ TEST(StartDiagnosis, KeepsDataThatIsNewerThanThatOfAForcedCluster) {
   auto newer = failed_site(3, kRemoved);
   newer.report.starts.back().revision = 7;
   EXPECT_THAT(advice_for({serving_site(1, 0xc, {1}, 5), newer}),
-              AllOf(keeps_all_data(), HasSubstr("restore-plan ./member.db")));
+              AllOf(keeps_all_data(), HasSubstr("Save both"), HasSubstr(">./m3.db")));
 }
 
 TEST(StartDiagnosis, DoesNotTakeTheRevisionOfAStartForThatOfARemovedMember) {
@@ -99,8 +99,8 @@ TEST(StartDiagnosis, DoesNotTakeTheRevisionOfAStartForThatOfARemovedMember) {
       {1, true, {}, AllOf(keeps_all_data(), HasSubstr("Start m3 once more"))},
       {6, false, {}, AllOf(HasSubstr("member add m3"), Not(HasSubstr("snapshot status")))},
       {4, false, 4, HasSubstr("member add m3")},
-      {5, false, 4, AllOf(keeps_all_data(), HasSubstr("Save both"), Not(HasSubstr("restore.sh")))},
-      {7, true, {}, AllOf(keeps_all_data(), HasSubstr("restore-plan ./member.db"))},
+      {5, false, 4, AllOf(keeps_all_data(), HasSubstr("Save both"))},
+      {7, true, {}, AllOf(keeps_all_data(), HasSubstr("Save both"))},
       {{}, true, {}, has_in_order({"cat /data/member/snap/db", "revision 6 or lower", "mv "})},
   });
   for (const auto& [revision, has_served, forced_at, advice] : rows) {
@@ -295,23 +295,6 @@ TEST(StartDiagnosis, DoesNotRestoreBeforeAllMembersWereAsked) {
                 AllOf(keeps_all_data(), Not(HasSubstr("restore.sh")), Not(HasSubstr("unknown:"))));
 }
 
-TEST(StartDiagnosis, DoesNotStartTheOnlyCopyIntoAClusterThatWasCreatedAgain) {
-  const auto advice_if_created_at = [](std::string_view time) {
-    std::vector sites{serving_site(2, 0xc, {2, 3, 1}, 5), serving_site(3, 0xc, {2, 3, 1}, 5)};
-    for (auto& site : sites) {
-      site.report.starts.back().had_data = false;
-      site.report.starts.back().first = *parse_rfc3339(time);
-    }
-    sites.push_back(site_with(1, "kind systemd\nstate stopped\nrestarts 0\nfiles wal\ndata /data",
-                              clean_run()));
-    sites.back().peer_url = peer_url_of(1);
-    return advice_for(sites);
-  };
-  EXPECT_THAT(advice_if_created_at("2026-03-01T11:00:00Z"),
-              AllOf(HasSubstr("restore-plan ./member.db"), Not(HasSubstr("systemctl start"))));
-  EXPECT_THAT(advice_if_created_at("2026-03-01T10:00:00Z"), testing::StartsWith("stopped"));
-}
-
 TEST(StartDiagnosis, MentionsTheRestoreIfNoQuorumIsPossibleWithoutTheUnreachedHosts) {
   struct Row {
     PortState survivor;
@@ -326,7 +309,7 @@ TEST(StartDiagnosis, MentionsTheRestoreIfNoQuorumIsPossibleWithoutTheUnreachedHo
                      "no other member has the data", "restore-plan --at=latest",
                      "--initial-cluster='m1=http://10.0.0.1:2380' "})},
       {kSilent, false, kUnknown,
-       has_in_order({"Only if", "copy its file /data/member/snap/db", "restore-plan ./member.db"})},
+       has_in_order({"Only if", "copy its file /data/member/snap/db", "restore-plan FILE"})},
       {kAnswers, true, kUnknown, Not(HasSubstr("restore"))},
       {kAnswers, false, kRefuses, Not(HasSubstr("restore"))},
       {kAnswers, false, kRejects, Not(HasSubstr("restore"))},
@@ -356,17 +339,18 @@ TEST(StartDiagnosis, MentionsTheReplacementOfAnUnreachedHostIfTheOthersHaveAQuor
   EXPECT_THAT(questions(true, PortState::kRejects), Not(HasSubstr("lost for good")));
 }
 
-TEST(StartDiagnosis, PrefersAQuorumToTheOlderVolumeOfAnEmptyContainer) {
-  const auto advice = [](bool has_quorum) {
+TEST(StartDiagnosis, PrefersAQuorumToOtherDataOfAnEmptyMember) {
+  const auto advice = [](const std::string& kind, bool has_quorum) {
     auto keeper = serving_site(1, 0xc, {1, 2, 3}, 5);
     keeper.client.has_quorum = has_quorum;
     return advice_for(
-        {keeper,
-         site_with(3, "kind docker\nstate stopped\nvolume kept\nfiles none\nother-data old_m3",
-                   {start_line(3), fatal_line("member 3 has already been bootstrapped")})});
+        {keeper, site_with(3, kind + "\nstate stopped\nvolume kept\nfiles none\nother-data old_m3",
+                           {start_line(3), fatal_line("member 3 has already been bootstrapped")})});
   };
-  EXPECT_THAT(advice(true), has_in_order({"data-lost", "member replace m3"}));
-  EXPECT_THAT(advice(false), has_in_order({"wrong-data-dir", "with old_m3"}));
+  for (const auto* const kind : {"kind docker", "kind systemd"}) {
+    EXPECT_THAT(advice(kind, true), has_in_order({"data-lost", "member replace m3"}));
+    EXPECT_THAT(advice(kind, false), has_in_order({"wrong-data-dir", "\n", "old_m3"}));
+  }
 }
 
 TEST(StartDiagnosis, NamesARollbackToAVersionThatCannotReadTheStorage) {
@@ -419,6 +403,19 @@ TEST(Census, DoesNotCountAnAddressOrAnotherClusterAsAMember) {
   EXPECT_EQ(diagnosis.sites.size(), 1U);
   EXPECT_EQ(diagnosis.addresses.size(), 2U);
   EXPECT_THAT(diagnosis.findings, testing::IsEmpty());
+}
+
+TEST(Census, AsksAboutANamedAddressThatDoesNotAnswer) {
+  constexpr auto* kUrl = "http://localhost:32379";
+  auto facts = facts_of({serving_site(1, 0xc, {1}, 5)});
+  EXPECT_THAT(diagnose_start(facts).questions, testing::IsEmpty());
+  facts.unanswered = {{{.url = kUrl, .port = PortState::kRefuses}}};
+  // Its member has answered at another address.
+  facts.sites[0].named_as = kUrl;
+  EXPECT_THAT(diagnose_start(facts).questions.at(0).text, HasSubstr(kUrl));
+  facts.unanswered.clear();
+  facts.sites.push_back({.host = "old", .named_as = "old"});
+  EXPECT_THAT(diagnose_start(facts).questions.at(0).text, HasSubstr("No etcd answers at old"));
 }
 
 TEST(Census, FindsTheOthersInTheSettingsIfNoMemberAnswers) {

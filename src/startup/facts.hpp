@@ -105,6 +105,9 @@ struct StartFacts {
   std::optional<WallTime> now{};
   std::optional<EarlierState> backup{};  ///< the newest one from before the members were asked
   std::optional<ReportedLoss> loss{};
+  /// The user's endpoints at which no etcd has answered, even if their members have done so at
+  /// another address.
+  std::vector<ClientAnswer> unanswered{};
 };
 
 }  // namespace etcdmon::startup

@@ -43,7 +43,8 @@ std::string to_json(std::span<const StartFinding> findings) {
              {"evidence", json::array()},
              {"next", known_text(finding.fix.summary)},
              {"steps", json::array()},
-             {"outcome", known_text(finding.fix.outcome)}};
+             {"outcome", known_text(finding.fix.outcome)},
+             {"undo", known_text(finding.fix.undo)}};
     for (const auto& member : finding.members) out["members"].push_back(known_text(member));
     for (const auto& [text, logged_by] : finding.evidence)
       out["evidence"].push_back({{"text", known_text(text)}, {"logged_by", known_text(logged_by)}});

@@ -186,6 +186,7 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
     {"default-place",
      [](HostReport& report, string_view text) { report.default_place = place_from(text); }},
     {"place", &read_place},
+    {"manifest-copy", &add_text<&HostReport::manifest_copies>},
     {"data", &set_text<&HostReport::data>},
     {"wal-dir", &set_text<&HostReport::wal_dir>},
     {"volume", [](HostReport& report,

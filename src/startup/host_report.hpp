@@ -81,6 +81,7 @@ struct HostReport {
   Settings settings{};                ///< `setting NAME VALUE`: for the next start
   std::optional<SettingPlace> default_place{};                ///< `default-place FORM FILE`
   std::map<std::string, SettingPlace, std::less<>> places{};  ///< `place NAME FORM FILE`
+  std::vector<std::string> manifest_copies{};  ///< `manifest-copy`: beside a static pod's own
 
   std::string data{};             ///< its data directory; on a host, as the host sees it
   std::string wal_dir{};          ///< `wal-dir`; empty: inside `data`
@@ -99,7 +100,7 @@ struct HostReport {
   Fact has_db_members{};                      ///< `db-members none|JSON`
   std::vector<model::MemberEntry> db_members{};
   std::vector<model::MemberEntry> db_hints{};  ///< `db-hints JSON`: present or former members
-  Fact owns_data{};                            ///< `owned yes|no`: by `user`, with all files
+  Fact owns_data{};                            ///< `owned yes|no`: by `user`, with `member`
   std::vector<std::string> closed{};           ///< `closed`: directories that `user` may not enter
   std::map<std::string, FileOwner, std::less<>> owners{};  ///< `owner USER MODE PATH`
   std::vector<HostProcess> locks{};                        ///< `lock PID NAME SERVICE`, of its db

@@ -149,6 +149,11 @@ class FullDiagnosis {
         return fmt::format("the cause {}", finding.cause);
       for (const auto& step : finding.fix.steps)
         if (!is_allowed(step, fewer)) return "the step " + step.text;
+      const auto changes = [](const FixStep& step) {
+        return step.action != Action::kNone || !step.settings.empty();
+      };
+      if (finding.fix.undo.empty() && std::ranges::any_of(finding.fix.steps, changes))
+        return "a change without its undo";
     }
     return {};
   }

@@ -57,17 +57,43 @@ bool may_be_twin(const Subject& subject, const Subject* main) {
          !subject.site().is_only_address && !are_meant_together(subject, *main);
 }
 
-std::string describe_port(const Site& site) {
-  switch (site.client.port) {
+std::string describe_port(const ClientAnswer& client) {
+  switch (client.port) {
     case PortState::kRefuses:
       return "refuses connections";
     case PortState::kSilent:
       return "accepts connections, but does not answer";
-    case PortState::kAnswers:
-      return "answers";
     default:
-      return site.client.error.empty() ? "no etcd was found there" : site.client.error;
+      return client.error.empty() ? "no etcd was found there" : client.error;
   }
+}
+
+// Member ids are hashes of the same settings as the cluster id, which a log may lack. A member is
+// told that it was removed only by peers that have accepted its cluster id.
+bool shows_membership(const Subject& subject, const Subject& other) {
+  const auto is_listed = [&other](const model::MemberEntry& entry) {
+    return std::ranges::count(other.answered_members(), entry.id, &model::MemberEntry::id) > 0;
+  };
+  const auto* const entry = entry_of(subject, other.answered_members());
+  return (entry != nullptr && !entry->client_urls.empty()) ||
+         std::ranges::any_of(subject.report().db_members, is_listed) ||
+         subject.start().failed_with("permanently removed");
+}
+
+// The starts with the data that it has now.
+std::span<const Start> since_last_empty(const Subject& subject) {
+  const auto& starts = subject.report().starts;
+  const auto empty = std::ranges::find_if(starts.rbegin(), starts.rend(), &Start::began_empty);
+  return {empty == starts.rend() ? starts.begin() : empty.base() - 1, starts.end()};
+}
+
+// A restore gives the cluster another id, which makes the starts before it irrelevant.
+bool creates_cluster(const Subject& subject, const Start& start) {
+  const auto logged = start.settings.find("initial-cluster-state");
+  const auto state =
+      logged == start.settings.end() ? subject.setting("initial-cluster-state") : logged->second;
+  return start.began_empty() && state != "existing" &&
+         (start.cluster.none() || start.cluster == subject.cluster());
 }
 
 }  // namespace
@@ -98,10 +124,22 @@ Situation::Situation(const StartFacts& facts) : facts_(&facts) {
            is_unrelated
                ? fmt::format("{} of another cluster, {}", subject.name(), to_hex(subject.cluster()))
            : shows_etcd(site) ? fmt::format("another address of {}", subject.name())
-                              : describe_port(site),
-           is_unrelated});
+                              : describe_port(site.client),
+           is_unrelated, shows_etcd(site)});
     }
   }
+  for (const auto& endpoint : facts.unanswered) add_unanswered(endpoint);
+}
+
+void Situation::add_unanswered(const ClientAnswer& endpoint) {
+  const auto is_its_own = [&endpoint](const Subject& each) {
+    return each.is_serving() ? each.site().client.url == endpoint.url
+                             : each.site().named_as == endpoint.url;
+  };
+  if (std::ranges::any_of(subjects_, is_its_own)) return;
+  std::erase_if(addresses_, [&](const OtherAddress& each) { return each.address == endpoint.url; });
+  addresses_.push_back(
+      {.address = endpoint.url, .note = describe_port(endpoint), .answers = false});
 }
 
 const Subject* Situation::at_peer_url(std::string_view url) const {
@@ -131,11 +169,9 @@ const Subject* Situation::quorum_for(const Subject& subject) const {
     const bool is_same = other.cluster() == cluster;
     if (must_be_same ? !is_same : !is_same && !are_meant_together(subject, other)) continue;
     if (must_be_same || is_empty) return &other;
-    // It has data, but failed before it logged its ids. Its data is a copy if that quorum has keys
+    // It has data, but has not logged its ids. Its data is a copy if that quorum has keys
     // and has had it as a member. Bitnami's scripts remove members, and hide the ids.
-    const auto* const entry = entry_of(subject, other.site().client.members);
-    if (!other.has_keys().is_no() &&
-        (subject.is_bitnami() || (entry != nullptr && !entry->client_urls.empty())))
+    if (!other.has_keys().is_no() && (subject.is_bitnami() || shows_membership(subject, other)))
       return &other;
   }
   return nullptr;
@@ -261,6 +297,45 @@ Fact Situation::has_unshared_writes(const Subject& subject, const Subject& keepe
     return Fact::no(Source::kAnswer);
   if (subject.revision() > shared_revision(subject, keeper)) return Fact::yes(Source::kLog);
   return subject.is_revision_exact() ? Fact::no(Source::kLog) : Fact();
+}
+
+Fact Situation::is_older_than_quorum(const Subject& subject, const Subject& keeper) const {
+  if (subject.has_data().is_no() || subject.has_keys().is_no()) return Fact::no(Source::kFile);
+  std::optional<WallTime> first_served;
+  std::optional<WallTime> last_served;
+  for (const auto& start : since_last_empty(subject)) {
+    if (!first_served) first_served = start.ready_at;
+    if (start.was_ready) last_served = start.last;
+  }
+  std::optional<WallTime> created;
+  bool has_peer_kept_data = false;
+  for (const auto& each : subjects_) {
+    if (!each.is_serving() || each.cluster() != keeper.cluster()) continue;
+    for (const auto& start : each.report().starts)
+      if (creates_cluster(each, start)) created = std::max(created, start.first);
+    const auto kept = since_last_empty(each);
+    has_peer_kept_data |= !kept.empty() && kept.front().first && kept.front().first <= first_served;
+  }
+  if (created <= first_served) return Fact::no(Source::kLog);
+  // Members of a new cluster often start some time after the first ones have begun to serve.
+  if (has_peer_kept_data) return created > last_served ? Fact() : Fact::no(Source::kLog);
+  // A journal has whole seconds.
+  return last_served && created >= last_served ? Fact::yes(Source::kLog) : Fact();
+}
+
+// A member that runs may have answered later than the keeper, so its revision proves nothing.
+bool Situation::has_more_than(const Subject& subject, const Subject& keeper) const {
+  const bool is_ahead = !subject.is_running() && !subject.has_data().is_no() &&
+                        subject.revision() > keeper.revision();
+  return is_ahead || has_unshared_writes(subject, keeper).is_yes() ||
+         is_older_than_quorum(subject, keeper).is_yes();
+}
+
+Subjects Situation::with_database() const {
+  Subjects found;
+  for (const auto& subject : subjects_)
+    if (!subject.has_keys().is_no()) found.push_back(&subject);
+  return found;
 }
 
 // With --endpoints, the backups in the configuration may be those of another cluster.

@@ -29,7 +29,7 @@ class Situation {
   const StartFacts& facts() const { return *facts_; }
   /// The members, and the installations that are meant to be members.
   const std::vector<Subject>& subjects() const { return subjects_; }
-  /// The places that the user has named, and at which there is none of the subjects.
+  /// The places that the user has named, and at which none of the subjects was found.
   const std::vector<OtherAddress>& addresses() const { return addresses_; }
   bool was_asked() const { return facts_->was_asked; }
   const std::string& run_with() const { return facts_->commands.run_with; }
@@ -57,6 +57,15 @@ class Situation {
   /// --force-new-cluster on a member that lagged.
   Fact has_unshared_writes(const Subject& subject, const Subject& keeper) const;
 
+  /// Whether the members that serve have created their cluster again since `subject` last served.
+  /// With the same settings, the new cluster has the ids of the old one, and its leader would
+  /// overwrite the data of `subject`. No: their logs do not show such a start.
+  Fact is_older_than_quorum(const Subject& subject, const Subject& keeper) const;
+  /// Whether it is known to have data that the cluster of `keeper` lacks, for any of these reasons.
+  bool has_more_than(const Subject& subject, const Subject& keeper) const;
+  /// The subjects whose database may have keys, even if they cannot start with it.
+  Subjects with_database() const;
+
   /// What the newest backup and the monitor know of the cluster in which `subject` serves.
   std::vector<EarlierState> past_of(const Subject& subject) const;
 
@@ -69,6 +78,7 @@ class Situation {
   }
 
  private:
+  void add_unanswered(const ClientAnswer& endpoint);
   Census census_of_empty_hosts() const;
 
   const StartFacts* facts_;

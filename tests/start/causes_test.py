@@ -14,6 +14,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from operator_steps import RESTORE_A_COPY
 from staging import DATA, KEYS, YAML, Stage, peer_list
 
 from harness.certificates import DAY, Authority
@@ -297,7 +298,7 @@ def forced_from_a_member_that_lagged(stage):
         restart_with(member, "true")
     stage.follow(stage.wait_for_cause("forced-new-cluster"))
     require(lambda: first.etcdctl("endpoint", "health"), 60, "the restart")
-    stage.expect("removed", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
+    stage.expect("removed", ["m2", "m3"], {RESTORE_A_COPY: stage.restore_newest_copy})
 
 
 @case
@@ -319,7 +320,7 @@ def forced_while_the_others_served(stage):
     stage.follow(findings)
     for member in (first, second):
         member.wait_until_down()
-    stage.expect("removed", ["m1", "m2"], {"Finish the steps above first": lambda _: None})
+    stage.expect("removed", ["m1", "m2"], {RESTORE_A_COPY: stage.restore_newest_copy})
 
 
 @case
@@ -348,8 +349,45 @@ def disk_was_replaced(stage):
 
 @case
 def wrong_data_directory(stage):
+    """The other directory may be an old copy, and the quorum has the data."""
     restart_with(stage.serve()[2], f"echo ETCD_DATA_DIR={DATA}/default >>/etc/default/etcd")
-    stage.expect("wrong-data-dir", ["m3"])
+    stage.expect("data-lost", ["m3"])
+
+
+@case
+def others_were_rebuilt_empty(stage):
+    first, *others = stage.serve()
+    for member in stage.members:
+        member.stop()
+    for member in others:
+        member.host.run(f"rm -r {DATA}/member")
+    for _ in range(2):
+        for member in others:
+            member.stop()
+            member.start()
+        for number in range(3):
+            require(lambda number=number: others[0].etcdctl("put", f"/stray/{number}", "write"), 60, "the empty cluster")
+    stage.has_recording = False  # only the logs show this
+    stage.expect("two-clusters", ["m1"], {RESTORE_A_COPY: stage.restore_newest_copy})
+    stage.type("ls present-keys-*.db")
+    first.stop()
+    require(lambda: others[0].etcdctl("endpoint", "health"), 60, "a leader")
+    stage.expect("stopped", ["m1"])
+
+
+@case
+def intact_member_lags_behind_two_damaged_ones(stage):
+    first, *others = stage.serve()
+    first.stop()
+    others[0].put({"/newer": "write"})
+    require(lambda: others[1].keys() == stage.keys, 60, "the write on m3")
+    for member in others:
+        member.stop()
+    for member in others:
+        overwrite(member, "member/wal/*.wal", 10_000, b"U" * 40)
+        restart_with(member, "true")
+    first.start()
+    stage.expect("wal-damaged", ["m2", "m3"], {RESTORE_A_COPY: stage.restore_newest_copy})
 
 
 @case
@@ -414,8 +452,11 @@ def serves_with_a_full_disk(stage):
 
 @case
 def data_was_copied_as_root(stage):
-    restart_with(stage.serve(1)[0], f"chown -R root: {DATA}/member")
+    """Another program has its files in the same directory."""
+    only, = stage.serve(1)
+    restart_with(only, f"chown -R root: {DATA}; install -d -o nobody {DATA}/other")
     stage.expect("data-not-writable", ["m1"])
+    assert only.host.run(f"stat -c %U {DATA}/other").strip() == "nobody"
 
 
 @case
@@ -481,9 +522,13 @@ def out_of_memory(stage):
 def ended_during_a_long_start(stage):
     only, = stage.serve(1)
     only.stop()
+    interrupt_start(only, signal.SIGKILL)
+    finding, = stage.diagnose()["findings"]
+    assert finding["cause"] == "unknown" and "status=9/KILL" in finding["evidence"][0]["text"], finding
+    only.host.write("/run/timeout", "")
     for _ in range(3):
         interrupt_start(only, signal.SIGTERM)
-    stage.expect("ended-while-starting", ["m1"], {"pause any watchdog": lambda _: None})
+    stage.expect("ended-while-starting", ["m1"], {"TimeoutStartSec": lambda _: only.host.run("rm /run/timeout")})
 
 
 @case
@@ -570,7 +615,7 @@ def two_of_three_disks_were_replaced(stage):
     for member in stage.serve()[1:]:
         restart_with(member, f"rm -r {DATA}/member")
     require(lambda: "lost leader" in stage.members[0].log() or "stepped down" in stage.members[0].log(), 60, "the loss of the quorum")
-    stage.expect("data-lost", ["m2", "m3"], {"Finish the steps above first": lambda _: None})
+    stage.expect("data-lost", ["m2", "m3"])
 
 
 def lose_host(stage, member):
@@ -680,7 +725,15 @@ def all_addresses_have_changed(stage):
         member.configure_as_one_of(stage.members)
     stage.update_ssh()
     stage.start_all()
-    stage.expect("peer-url-outdated", ALL)
+    stage.expect("peer-url-outdated", ALL, {RESTORE_A_COPY: stage.restore_newest_copy})
+
+
+@case
+def named_address_does_not_answer(stage):
+    only, = stage.serve(1)
+    for endpoints in (f"{only.url(2379)},{only.url(2479)}", only.url(2479)):
+        text = stage.type(f"etcd-monitor check --hosts --endpoints={endpoints} && exit 1; [ $? = 2 ]")
+        assert f"No etcd answers at {only.url(2479)}" in text and "No member has trouble" not in text, text
 
 
 # The same census in other commands

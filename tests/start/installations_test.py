@@ -195,6 +195,8 @@ class Compose(Installation):
         self.start(1, has_volumes=False)
         self.flags += " --distribution=docker --host=etcd1"
         self.type("docker compose stop")
+        # It leaves a second container of the same service.
+        self.type("docker compose run -T etcd1 /usr/local/bin/etcd --version")
         self.expect("stopped")
 
 
@@ -270,6 +272,7 @@ class KubeadmNode(OnKubernetes):
 
         self.stop()
         self.change_settings({"file": f"{MANIFESTS}/etcd.yaml", "settings": [{"name": "no-such-flag", "value": "1", "line": "--no-such-flag=1"}]})
+        self.type(f"cp {MANIFESTS}/etcd.yaml {MANIFESTS}/etcd.yaml.bak")
         self.start_and_fail("flag provided but not defined")
         self.expect("unknown-flag")
 

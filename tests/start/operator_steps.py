@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 RECORDINGS = Path(__file__).resolve().parents[1] / "data/start-facts"
+RESTORE_A_COPY = "pass it as FILE to `([^`]+)`"
 
 
 class Operator:
@@ -66,6 +67,13 @@ class Operator:
                 unused.discard(pattern)
         assert not unused, f"no step says {unused}"
 
+    def restore_newest_copy(self, step: dict, plan: str) -> None:
+        """For the pattern RESTORE_A_COPY: the operator compares the copies that earlier steps have made."""
+        def revision(file: str) -> int:
+            return json.loads(self.type(f"etcd-monitor ctl snapshot status -w json {file}"))["revision"]
+        newest = max(self.type("ls ./m[0-9]-*.db").split(), key=revision)
+        print(self.type(plan.replace("FILE", newest)), self.type("restore/restore.sh --yes 2>&1"), sep="\n", flush=True)
+
     def restore_without_lost_hosts(self, lost, copy_database=None):
         """The check can only mention this restore, so the operator confirms its condition."""
         print(self.type(f"etcd-monitor check --hosts {self.flags} || true"), flush=True)
@@ -74,8 +82,8 @@ class Operator:
         assert lost in ask["text"] and mention["text"].startswith(f"Only if {lost} are lost for good") and not mention["command"], report
         assert not any("restore" in (step["command"] or "") for finding in report["findings"] for step in finding["steps"]), report
         if copy_database:
-            copy_database(re.search(r"copy its file (\S+) to ./member.db", mention["text"])[1])
-        plan = re.search(r"`([^`]*restore-plan[^`]*)`", mention["text"])[1]
+            copy_database(re.search(r"copy its file (\S+) to a new FILE", mention["text"])[1])
+        plan = re.search(r"`([^`]*restore-plan[^`]*)`", mention["text"])[1].replace("FILE", "./member.db")
         print(self.type(plan), output := self.type("restore/restore.sh --yes 2>&1"), sep="\n", flush=True)
         assert "restoring snapshot" not in output, "etcdutl's log is shown"
 

@@ -43,6 +43,8 @@ std::string start_finding_text(const startup::StartFinding& finding) {
   for (const auto& step : finding.fix.steps) text += fix_step_text(step, ++number);
   if (!finding.fix.outcome.empty())
     text += fmt::format("  Expect: {}\n", printable_line(finding.fix.outcome));
+  if (!finding.fix.undo.empty())
+    text += fmt::format("  Undo: {}\n", printable_line(finding.fix.undo));
   return text;
 }
 

@@ -236,10 +236,11 @@ std::optional<startup::ReportedLoss> read_reported_loss(const app::Settings& set
   return {};
 }
 
-Result<startup::StartFacts> collect_start_facts(const app::Settings& settings,
+Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, const StartUp& start,
                                                 const app::ClusterSettings& cluster,
                                                 const HostsRequest& request) {
   ETCDMON_TRY(auto options, survey_options(cluster, request));
+  options.are_endpoints_named = !start.loaded.has_default_endpoint;
   // A backup that is taken during the survey could have a higher revision than the answers.
   auto newest_backup = read_newest_backup(settings, cluster);
   auto facts = startup::survey_cluster(std::move(options));
@@ -266,7 +267,7 @@ Result<Exit> check_hosts(const app::Settings& settings, const StartUp& start,
   for (const auto& cluster : settings.clusters) {
     if (os::is_terminal(os::kStderr))
       fmt::print(stderr, "Asking the members of {} and reading their hosts...\n", cluster.name);
-    ETCDMON_TRY(auto facts, collect_start_facts(settings, cluster, request));
+    ETCDMON_TRY(auto facts, collect_start_facts(settings, start, cluster, request));
     facts.commands = commands_like(start, cluster, request);
     const auto diagnosis = startup::diagnose_start(facts);
     exit = std::max(exit, exit_of_diagnosis(diagnosis));

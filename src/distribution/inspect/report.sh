@@ -18,7 +18,7 @@ each() { sed -n "s/^./$1 &/p" | cut -c -500 | head -n "${2:-50}"; }
 yaml_value() { say "${config_facts-}" | sed -n "s/^$1 //p"; }
 
 # A member that waits for its peers repeats a few warnings many times a second. This keeps the first 100 and the last 200 lines of each start,
-# and those between them that tell how far it got.
+# and those between them that tell how far it got. Before the last 3000 of these, it keeps only what tells the age of the data.
 thin_log() {
   cut -c -8000 | awk '
     function flush(  i) { for (i = (n > 200 ? n - 199 : 1); i <= n; i++) if (i % 200 in recent) print recent[i % 200]; n = 0; split("", recent) }
@@ -27,7 +27,10 @@ thin_log() {
     { n++ }
     n > 200 && recent[n % 200] ~ /ready to serve|ting (local )?member|elected leader|became active/ { print recent[n % 200] }
     { recent[n % 200] = $0 }
-    END { flush() }' | tail -n 3000
+    END { flush() }' | awk '
+    NR > 3000 && last[NR % 3000] ~ /starting an etcd server|etcd Version: |ready to serve|ting (local )?member/ { print last[NR % 3000] }
+    { last[NR % 3000] = $0 }
+    END { for (i = (NR > 3000 ? NR - 2999 : 1); i <= NR; i++) print last[i % 3000] }'
 }
 has_start() { say "$log" | grep -qE 'starting an etcd server|etcd Version: '; }
 report_log() { say "$log" | sed -n 's/^./log &/p'; }

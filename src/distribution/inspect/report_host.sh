@@ -93,6 +93,10 @@ report_static_pod() {
     [ -n "${manifest_facts+set}" ] || ask_to_parse manifest "$manifest"
     settings=$manifest_facts
     say "${manifest_error-}" | each 'waiting BadManifest'
+    # The kubelet reads every file of the folder that is not hidden.
+    grep -lE '^  name: etcd *$' "${manifest%/*}"/* | grep -vxF "$manifest" | while IFS= read -r copy; do
+      ! grep -qE '^ +component: etcd *$' "$copy" || say "manifest-copy $copy"
+    done
     read_config_file
   elif [ -n "$is_root" ]; then
     say "waiting NoManifest $manifest"
@@ -128,7 +132,7 @@ report_closed() {
   while [ -n "$account" ] && [ "$account" != root ] && [ "${directory#/?}" != "$directory" ]; do
     directory=$(dirname "$directory")
     stat -L -c '%U %g %A' "$directory" | awk -v user="$account" -v groups=" $(id -G "$account") " '
-      { bit = substr($3, $1 == user ? 4 : index(groups, " " $2 " ") ? 7 : 10, 1); if (bit !~ /[xst]/) print "closed" }' | grep -q . && say "closed $directory"
+      { bit = substr($3, $1 == user ? 4 : index(groups, " " $2 " ") ? 7 : 10, 1); if (bit !~ /[xst]/) print "closed" }' | grep -q . && say "closed $directory" && report_owner "$directory"
   done
 }
 
@@ -187,8 +191,9 @@ report_files() {
   if ls "${wal:-$data/member/wal}"/*.wal >/dev/null; then say 'files wal'; elif [ -e "$data/member" ]; then say 'files no-wal'; else say 'files none'; fi
   stat -L -c 'db-bytes %s' "$data/member/snap/db"
   report_owner "$data/member"
+  report_owner "$wal"
   report_closed "$data"
-  [ -z "$account" ] || { [ -d "$data" ] && [ -z "$(find -H "$data" ${wal:+"$wal"} -maxdepth 3 ! -name lost+found ! -user "$account" | head -n 1)" ] && say 'owned yes'; } || say 'owned no'
+  [ -z "$account" ] || { [ -d "$data" ] && [ -z "$({ find -H "$data" -maxdepth 0 ! -user "$account"; find -H "$data/member" ${wal:+"$wal"} -maxdepth 2 ! -name lost+found ! -user "$account"; } | head -n 1)" ] && say 'owned yes'; } || say 'owned no'
   [ -n "$is_serving" ] || { report_members; report_v2_keys; }
   # Another file system may have the same inode, so the holder must have this very file open.
   database=$(stat -L -c %d:%i "$data/member/snap/db")

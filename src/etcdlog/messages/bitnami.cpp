@@ -36,8 +36,8 @@ std::vector<KnownMessage> bitnami_messages() {
        .headline = "The container does not have permission to write to its volume.",
        .meaning = "Bitnami's image runs as user 1001, and the volume belongs to another user. This "
                   "is common with host directories and NFS, where `fsGroup` may have no effect.",
-       .next = "Set `volumePermissions.enabled=true` in the chart, or run `chown -R 1001 "
-               "DIRECTORY` on the directory that is mounted at `/bitnami/etcd`.",
+       .next = "Set `volumePermissions.enabled=true` in the chart, or let the user 1001 write to "
+               "the directory that is mounted at `/bitnami/etcd`, and give it `data` there.",
        .sample = "cannot access data directory: mkdir /bitnami/etcd/data: permission denied",
        .written_by = kImage},
       {.texts = {{"Headless service domain does not have an IP per initial member"}},

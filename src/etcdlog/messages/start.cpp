@@ -79,7 +79,8 @@ std::vector<KnownMessage> start_messages() {
        .headline = "etcd does not have permission to write to its data directory.",
        .meaning =
            "etcd does not start. The directory belongs to another user, or SELinux denies access.",
-       .next = "Make etcd's user the owner of the directory: `chown -R etcd: DIRECTORY`.",
+       .next = "Let etcd's user write to the directory, and give it the folder `member`: `chown -R "
+               "etcd: DIRECTORY/member`.",
        .lookup = Lookup::kLog,
        .runbook = "CrashLoop",
        .sample = "cannot access data directory: open /var/lib/etcd/.touch: permission denied"},

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "base/shell_word.hpp"
-#include "distribution/container_access.hpp"
 #include "startup/fixes/inquiries.hpp"
 #include "startup/fixes/needs.hpp"
 #include "startup/fixes/steps.hpp"
@@ -13,6 +12,10 @@
 namespace etcdmon::startup {
 
 namespace {
+
+constexpr const char* kRemovalIsFinal =
+    "The removal of the old member ID cannot be undone, and the old data cannot rejoin after it.";
+constexpr const char* kRollBack = "restore/rollback.sh brings the old data back.";
 
 // A member publishes its client URLs when it first joins a quorum. From then on, the leader expects
 // it to have what it has acknowledged, so its id cannot be used with an empty directory.
@@ -62,14 +65,15 @@ class JoinPlan {
         must_remove && can_be_stopped(subject) && old == subject.name() && !adds_itself;
     if (must_remove && !is_replaced)
       add_own(subject, fmt::format("Remove the old {} from the member list.", old),
-              "member remove " + shell_word(old));
+              "member remove " + shell_word(old), kRemovalIsFinal);
     prepare(subject);
     if (is_replaced)
       add_own(subject, fmt::format("Replace {} in the member list.", old),
-              member_command("replace", subject, " --no-wait"));
+              member_command("replace", subject, " --no-wait"), kRemovalIsFinal);
     else if (!is_expected && !adds_itself)
       add_own(subject, fmt::format("Add {} to the member list.", subject.name()),
-              member_command("add", subject, " --no-wait"));
+              member_command("add", subject, " --no-wait"),
+              "Remove the new member with `etcd-monitor member remove`.");
     add_empty_start(steps_, subject);
     if ((is_expected && !entry->learner) || adds_itself) return;
     // It has to reach the new member, and only the user's endpoints have a container's published
@@ -109,10 +113,12 @@ class JoinPlan {
                        shell_word(subject.peer_url()), flag);
   }
 
-  void add_own(const Subject& subject, std::string text, const std::string& command) {
-    steps_.push_back(
-        declare(Action::kChangeMembers, subject,
-                {.text = std::move(text), .command = situation_.own_command(command, &keeper_)}));
+  void add_own(const Subject& subject, std::string text, const std::string& command,
+               std::string undo) {
+    steps_.push_back(declare(Action::kChangeMembers, subject,
+                             {.text = std::move(text),
+                              .command = situation_.own_command(command, &keeper_),
+                              .undo = std::move(undo)}));
   }
 
   const Situation& situation_;
@@ -137,19 +143,8 @@ void add_restore(Steps& steps, const Subject& subject, std::string text, std::st
   steps.push_back(declare(
       Action::kRestore, subject,
       {.text = "Restore. The script asks before it changes anything, and keeps the old data.",
-       .command = "restore/restore.sh"}));
-}
-
-// The copy has all secrets of the cluster.
-std::string copy_database(const Situation& situation, const Subject& subject, std::string_view to) {
-  const auto read = "cat " + shell_word(subject.data_dir() + "/member/snap/db");
-  auto command = read;
-  if (const auto* const access = distribution::container_access(subject.run_by())) {
-    command = access->with_volumes(subject.installation().member, read);
-  } else if (subject.run_by().has_shell) {
-    command = as_root_on_host(situation, subject, read);
-  }
-  return fmt::format("(umask 077; {{ {}; }} >{})", command, to);
+       .command = "restore/restore.sh",
+       .undo = kRollBack}));
 }
 
 // Empty if the list is unknown, or if only the member itself knows its name.
@@ -163,61 +158,30 @@ PeerList listed_peers(const Situation& situation, const Subject& subject) {
   return list;
 }
 
-Fix keep_newer_data(const Situation& situation, const Subject& subject, const Subject& keeper) {
-  return restore_from(
-      situation, subject, subject.initial_cluster(),
-      fmt::format("Do not move the data of {0}: it has revision {1}, but the cluster of {2} only "
-                  "{3}, so it has writes that the cluster lacks. Restore all members from it, "
-                  "which discards what {2} has got since. If several members are newer, use the "
-                  "one with the highest revision. To give those writes up instead, follow "
-                  "\"Replacing a member\" in the runbooks.",
-                  subject.name(), subject.revision().value_or(0), keeper.name(),
-                  keeper.site().client.revision));
+void add_copies(Steps& steps, const Situation& situation, const Subjects& members) {
+  for (const auto* const member : members) add_copy(steps, situation, *member);
+  for (const auto* const member : members) {
+    steps.push_back(
+        {.text = fmt::format("Show the revision and the keys of the copy of {}.", member->name()),
+         .command = "etcd-monitor ctl snapshot status -w table " + copy_name(situation, *member)});
+  }
 }
 
-void add_copy(Steps& steps, const Situation& situation, const Subject& subject,
-              const std::string& to) {
-  add_stop(steps, subject);
-  if (subject.data_dir().empty())
-    steps.push_back({.text = fmt::format("Copy its file member/snap/db to {}.", to)});
-  else
-    steps.push_back({.text = "Copy its database to this machine.",
-                     .command = copy_database(situation, subject, to)});
-}
-
-std::string copy_name(const Subject& subject) {
-  return shell_word(fmt::format("./former-{}.db", subject.name()));
-}
-
-// The cluster has gone on since it was forced, so its higher revision proves nothing.
-Fix save_both(const Situation& situation, const Subject& subject, const Subject& keeper) {
-  Fix fix{
-      fmt::format("Do not move the data of {0}: it has revision {1}, but the cluster of {2} "
-                  "was forced at revision {3} and has had other writes since. Save both, and "
-                  "decide which writes you need.",
-                  subject.name(), subject.revision().value_or(0), keeper.name(),
-                  situation.shared_revision(subject, keeper))};
-  add_copy(fix.steps, situation, subject, copy_name(subject));
-  fix.steps.push_back({.text = "Save the keys that the cluster has now.",
-                       .command = situation.own_command("ctl snapshot save present-keys.db",
-                                                        std::vector{keeper.site().client.url})});
-  fix.steps.push_back(
-      {.text = fmt::format("To keep the cluster's keys, follow \"Replacing a member\" in the "
-                           "runbooks. To go back to those of {}, restore its copy with "
-                           "`etcd-monitor backup restore-plan FILE`.",
-                           subject.name())});
-  return fix;
+// The user fills in the file, so this is a part of a sentence.
+std::string how_to_restore(const Situation& situation, const Subject& subject,
+                           const PeerList& members) {
+  return fmt::format("pass it as FILE to `{}`, and run restore/restore.sh",
+                     restore_command(situation, subject, "FILE", members));
 }
 
 Steps compare_first(const Situation& situation, const Subject& subject, const Subject& keeper) {
   Steps steps;
-  add_copy(steps, situation, subject, copy_name(subject));
-  steps.push_back(
-      {.text = fmt::format("Continue only if this shows revision {} or lower. Otherwise {} has "
-                           "writes that the cluster lacks: to keep them, restore this copy with "
-                           "`etcd-monitor backup restore-plan FILE` instead.",
-                           situation.shared_revision(subject, keeper), subject.name()),
-       .command = "etcd-monitor ctl snapshot status -w table " + copy_name(subject)});
+  add_copies(steps, situation, {&subject});
+  steps.back().text = fmt::format(
+      "Continue only if this shows revision {} or lower. Otherwise {} has writes that the cluster "
+      "lacks: to keep them, restore this copy with `etcd-monitor backup restore-plan FILE` "
+      "instead.",
+      situation.shared_revision(subject, keeper), subject.name());
   return steps;
 }
 
@@ -303,23 +267,16 @@ std::string how_to_copy(const Subjects& left) {
     return {};
   if (sources.size() > 1)
     return fmt::format(
-        "Stop {}, copy member/snap/db of each, and name the copy with the highest revision "
-        "./member.db (`etcd-monitor ctl snapshot status FILE` shows it). ",
+        "Stop {}, and copy member/snap/db of each to a new file. FILE is the copy with the highest "
+        "revision, which `etcd-monitor ctl snapshot status FILE` shows. ",
         names_of(sources));
   const auto data = sources.front()->data_dir();
-  return fmt::format("Stop {}, and copy its file {}member/snap/db to ./member.db on this machine. ",
+  return fmt::format("Stop {}, and copy its file {}member/snap/db to a new FILE on this machine. ",
                      names_of(sources), data.empty() ? "" : data + "/");
 }
 
 Fix restore_for(const Situation& situation, const Subject& subject, Remains remains) {
   const bool is_alone = situation.subjects().size() == 1;
-  const auto* const survivor = newest_member(situation);
-  if (survivor != nullptr && survivor != &subject) {
-    return restore_from(situation, *survivor, listed_peers(situation, subject),
-                        fmt::format("Too many members have lost their data for a quorum. Restore "
-                                    "all members from the data of {}.",
-                                    survivor->name()));
-  }
   if (is_alone && remains == Remains::kDatabase && !subject.data_dir().empty()) {
     auto fix = restore_from(
         situation, subject, {},
@@ -333,38 +290,31 @@ Fix restore_for(const Situation& situation, const Subject& subject, Remains rema
         subject.name(), subject.data_dir());
     return fix;
   }
-  if (std::ranges::all_of(
-          situation.subjects(),
-          [&](const Subject& each) { return &each == &subject || each.has_keys().is_no(); }) &&
-      (is_alone || remains == Remains::kNothing)) {
+  const auto holders = situation.with_database();
+  if (is_alone || holders.empty() ||
+      (holders == Subjects{&subject} && remains == Remains::kNothing)) {
     return restore_backup(situation, subject,
                           fmt::format("{}, so the data has to come from a backup.",
                                       is_alone ? subject.name() + " is the only member"
                                                : std::string("No other member has keys")));
   }
-  return {"Too many members have lost their data for a quorum, so the cluster has to be restored.",
-          {{.text = "Copy member/snap/db of each member that has one. `etcd-monitor ctl snapshot "
-                    "status FILE` shows its revision."},
-           {.text = "Restore the newest intact copy, or a newer backup, with `etcd-monitor backup "
-                    "restore-plan FILE`."}}};
+  return restore_newest(situation, subject, listed_peers(situation, subject),
+                        "Too many members have lost their data for a quorum.");
 }
 
 }  // namespace
 
 Fix get_data_back(const Situation& situation, const Subject& subject, Remains remains) {
   if (const auto* const keeper = situation.quorum_for(subject)) {
+    if (situation.has_more_than(subject, *keeper)) return save_both(situation, subject, *keeper);
     auto join = join_cluster(situation, {&subject}, *keeper);
     if (subject.cluster().none() && !subject.has_data().is_no())
       join.summary +=
           " Its log does not show its cluster ID, so first make sure that those are your keys.";
-    if (!subject.has_data().is_no() && subject.revision() > keeper->revision())
-      return choose_fix(situation, {std::move(join), keep_newer_data(situation, subject, *keeper)});
-    const auto unshared = situation.has_unshared_writes(subject, *keeper);
-    if (unshared.is_yes()) return save_both(situation, subject, *keeper);
-    if (!unshared.is_known()) {
+    if (!situation.has_unshared_writes(subject, *keeper).is_known()) {
       const auto steps = compare_first(situation, subject, *keeper);
       join.steps.insert(join.steps.begin(), steps.begin(), steps.end());
-      join.summary += " First make sure that it has no newer writes, which its log does not show.";
+      join.summary += " It may have newer writes, so the steps begin with a comparison.";
     }
     return join;
   }
@@ -395,25 +345,59 @@ Fix restore_from(const Situation& situation, const Subject& source, const PeerLi
                 restore_command(situation, source, {}, members));
     return fix;
   }
-  constexpr const char* kCopy = "./member.db";
-  add_copy(fix.steps, situation, source, kCopy);
+  add_copy(fix.steps, situation, source);
   add_restore(fix.steps, source,
               "Plan the restore. This checks the copy, and says if a backup has newer data.",
-              restore_command(situation, source, kCopy, members));
+              restore_command(situation, source, copy_name(situation, source), members));
   return fix;
 }
 
-const Subject* newest_member(const Situation& situation) {
-  Subjects intact;
-  for (const auto& each : situation.subjects())
-    if (!each.has_keys().is_no() && !cannot_return(each) &&
-        !each.start().failed_with("out of range"))
-      intact.push_back(&each);
-  if (intact.empty() ||
-      (intact.size() > 1 && !std::ranges::all_of(intact, &Subject::is_revision_exact)) ||
-      !intact.front()->has_data().is_yes())
-    return nullptr;
-  return *std::ranges::max_element(intact, {}, &Subject::revision);
+Fix restore_newest(const Situation& situation, const Subject& subject, const PeerList& members,
+                   std::string summary) {
+  const auto holders = situation.with_database();
+  if (holders.size() == 1 && holders.front()->has_data().is_yes() &&
+      !cannot_return(*holders.front())) {
+    return restore_from(situation, *holders.front(), members,
+                        fmt::format("{} Restore all members from the data of {}.", summary,
+                                    holders.front()->name()));
+  }
+  Fix fix{.summary = std::move(summary) + " Restore all members from the newest intact database.",
+          .mention =
+              "Only if the cluster cannot get a quorum again, copy member/snap/db of each member, "
+              "and restore the newest copy with `etcd-monitor backup restore-plan FILE`."};
+  if (!members.empty()) fix.outcome = describe_outcome(members.size(), {});
+  add_copies(fix.steps, situation, holders);
+  fix.steps.push_back(declare(
+      Action::kRestore, subject,
+      {.text = fmt::format("Take the intact copy with the highest revision, or a newer backup, {}.",
+                           how_to_restore(situation, subject, members)),
+       .undo = kRollBack}));
+  return fix;
+}
+
+// All members that have more get the same steps, so that they become one finding.
+Fix save_both(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  Subjects holders;
+  for (const auto& each : situation.subjects()) {
+    if (&each == &subject || (!each.is_serving() && situation.quorum_for(each) == &keeper &&
+                              situation.has_more_than(each, keeper)))
+      holders.push_back(&each);
+  }
+  Fix fix{
+      fmt::format("Do not start {0}, and do not move any data: the cluster of {1} may lack writes "
+                  "that only {0} "
+                  "{2}. Save both, and decide which keys you need.",
+                  names_of(holders), keeper.name(), holders.size() == 1 ? "has" : "have")};
+  fix.steps.push_back(
+      save_keys(situation, keeper, "Save the keys that the cluster has now.", "present-keys"));
+  add_copies(fix.steps, situation, holders);
+  fix.steps.push_back(
+      {.text = fmt::format(
+           "To keep the cluster's keys, follow \"Replacing a member\" in the runbooks. To replace "
+           "them with those of a copy, {}.",
+           how_to_restore(situation, *holders.front(), holders.front()->initial_cluster())),
+       .undo = kRollBack});
+  return fix;
 }
 
 std::string mention_of_backup(const Situation& situation, const Subject& subject) {
@@ -449,16 +433,22 @@ std::optional<FixStep> mention_of_lost_hosts(const Situation& situation) {
                           "restore, and changes nothing: `{}`",
                           condition, names_of(left), copy,
                           restore_command(situation, *left.front(),
-                                          copy.empty() ? "--at=latest" : "./member.db", members))};
+                                          copy.empty() ? "--at=latest" : "FILE", members))};
 }
 
 FixStep update_peer_url(const Situation& situation, const Subject& subject, MemberId id,
                         const std::string& url) {
   const auto command =
       fmt::format("ctl member update {} --peer-urls={}", to_hex(id), shell_word(url));
-  return declare(Action::kChangeMembers, subject,
-                 {.text = fmt::format("Write {} into the member list.", url),
-                  .command = situation.own_command(command, situation.quorum_for(subject))});
+  const auto members = situation.census_for(subject).members;
+  const auto old = std::ranges::find(members, id, &model::MemberEntry::id);
+  const bool is_known = old != members.end() && !old->peer_urls.empty();
+  return declare(
+      Action::kChangeMembers, subject,
+      {.text = fmt::format("Write {} into the member list.", url),
+       .command = situation.own_command(command, situation.quorum_for(subject)),
+       .undo = fmt::format("While the cluster has a quorum, run `member update` with {}.",
+                           is_known ? old->peer_urls.front() : "the old URL")});
 }
 
 std::string describe_outcome(std::size_t members, std::optional<std::int64_t> revision) {

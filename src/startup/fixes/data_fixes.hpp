@@ -15,16 +15,18 @@ enum class Remains : std::uint8_t {
 };
 
 /// The fixes for a member that cannot start with its data, in the order of one question: where else
-/// is that data? choose_fix() takes the first whose needs hold.
+/// is that data?
 ///
 /// | the data is                                     | fix                           |
 /// |-------------------------------------------------|-------------------------------|
 /// | in a quorum that has just answered              | set it aside, and join again  |
+/// | only partly in that quorum                      | save both                     |
 /// | in members that can form a quorum again         | start those first             |
-/// | in a minority, or in the member's own database  | restore that                  |
+/// | in the database of one member                   | restore that                  |
+/// | in the databases of several                     | copy each, restore the newest |
 /// | nowhere                                         | restore a backup              |
 ///
-/// No fix deletes anything.
+/// No fix deletes anything, or chooses between two copies.
 Fix get_data_back(const Situation& situation, const Subject& subject, Remains remains);
 
 /// Lets `joining` join the cluster of `keeper` with empty data directories, one at a time.
@@ -36,9 +38,13 @@ Fix create_cluster(const Subjects& members, const PeerList& list, const std::str
 /// Restores a cluster of `members` from the data of `source`. For an empty list, the members stay.
 Fix restore_from(const Situation& situation, const Subject& source, const PeerList& members,
                  std::string summary);
-/// The one with the highest revision among those that have intact data. nullptr: there is none, or
-/// it is unknown which.
-const Subject* newest_member(const Situation& situation);
+/// The same for whichever member has the newest database, which only copies of all of them can
+/// show.
+Fix restore_newest(const Situation& situation, const Subject& subject, const PeerList& members,
+                   std::string summary);
+/// For a member that has data which the cluster of `keeper` lacks. Only the user can tell which of
+/// them is needed.
+Fix save_both(const Situation& situation, const Subject& subject, const Subject& keeper);
 /// A sentence on how to restore a backup if the data is nowhere else.
 std::string mention_of_backup(const Situation& situation, const Subject& subject);
 /// The way out if the hosts that were not reached never return. Only the user can know that, so the

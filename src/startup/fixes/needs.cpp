@@ -37,8 +37,7 @@ Fact is_data_in_place(const Situation& situation, const Subject& subject) {
 Fact may_change_owner(const Situation& situation, const Subject& subject) {
   if (is_container(subject)) return subject.is_mounted();
   const bool will_rejoin = situation.quorum_for(subject) != nullptr && subject.has_data().is_no();
-  return will_rejoin ? both(subject.is_mounted(), subject.has_other_data().negated())
-                     : is_data_in_place(situation, subject);
+  return will_rejoin ? subject.is_mounted() : is_data_in_place(situation, subject);
 }
 
 Fact is_not_restarted(const Situation& /*situation*/, const Subject& subject) {
@@ -57,34 +56,13 @@ Fact may_change_members(const Situation& situation, const Subject& subject) {
   return alone.is_yes() ? alone : has_quorum(situation, subject);
 }
 
-// It had served and stopped before any serving member created its data. With the same settings,
-// their new cluster has the ids of the old one.
-bool is_older_than_quorum(const Situation& situation, const Subject& subject) {
-  const auto& starts = subject.report().starts;
-  const auto served = std::ranges::find_if(
-      starts, [](const Start& start) { return start.was_ready && start.last; });
-  return served != starts.end() &&
-         std::ranges::all_of(situation.subjects(), [&](const Subject& each) {
-           const auto& start = each.start();
-           return !each.is_serving() || (start.had_data == false && start.first > served->last &&
-                                         each.setting("initial-cluster-state") != "existing");
-         });
-}
-
-// A quorum is not enough if it was forced from a member that lagged, or created again.
-bool has_more_than(const Situation& situation, const Subject& subject, const Subject& keeper) {
-  return !subject.has_data().is_no() &&
-         (subject.revision() > keeper.revision() || is_older_than_quorum(situation, subject));
-}
-
 Fact is_data_dispensable(const Situation& situation, const Subject& subject) {
   const auto keys = subject.has_keys();
   if (keys.is_no()) return keys.negated();
   const auto* const keeper = situation.quorum_for(subject);
   if (keeper == nullptr) return has_quorum(situation, subject);
-  if (has_more_than(situation, subject, *keeper) ||
-      situation.has_unshared_writes(subject, *keeper).is_yes())
-    return Fact::no(Source::kLog);
+  // A quorum is not enough if it was forced from a member that lagged, or created again.
+  if (situation.has_more_than(subject, *keeper)) return Fact::no(Source::kLog);
   const bool may_have_only_keys =
       keeper->has_keys().is_no() && (keys.is_yes() || !subject.revision());
   return may_have_only_keys ? Fact() : Fact::yes(Source::kAnswer);
@@ -112,13 +90,9 @@ Fact were_all_asked(const Situation& situation, const Subject& subject) {
   return situation.were_all_asked(subject);
 }
 
-Fact lacks_better_quorum(const Situation& situation, const Subject& subject) {
-  const auto* const keeper = situation.quorum_for(subject);
-  if (keeper != nullptr) return {has_more_than(situation, subject, *keeper), Source::kAnswer};
-  // A quorum that may or may not be of its cluster would be replaced all the same.
-  return std::ranges::any_of(situation.subjects(), &Subject::is_serving)
-             ? Fact()
-             : Fact::yes(Source::kAnswer);
+// A restore would replace the keys of a quorum, whichever cluster that is.
+Fact is_nothing_serving(const Situation& situation, const Subject& /*subject*/) {
+  return {std::ranges::none_of(situation.subjects(), &Subject::is_serving), Source::kAnswer};
 }
 
 Fact are_all_empty(const Situation& situation, const Subject& /*subject*/) {
@@ -168,9 +142,8 @@ constexpr auto kNeeds = std::to_array<Need>({
      "that the cluster lacks. If it was removed on purpose, leave it stopped"},
     {Action::kRestore, &were_all_asked, Inquiry::kMembers, "",
      "Do not move or restore any data yet: other members may still have the data of {0}"},
-    {Action::kRestore, &lacks_better_quorum, Inquiry::kMembers,
-     "Do not restore: a quorum has the data of {0}",
-     "Do not restore yet: a cluster is serving, and it may be that of {0}"},
+    {Action::kRestore, &is_nothing_serving, Inquiry::kMembers,
+     "Do not restore yet: a cluster is serving, and it may be that of {0}", ""},
     {Action::kCreateCluster, &were_all_asked, Inquiry::kMembers, "",
      "Do not create a new cluster before you know that no member has data"},
     {Action::kCreateCluster, &are_all_empty, Inquiry::kFiles,

@@ -36,6 +36,9 @@ bool has_value(const Subject& subject, const std::string& name, const std::strin
   if (name == "initial-cluster")
     return are_same_peers(parse_peer_list(now), parse_peer_list(value));
   if (name == "initial-cluster-state" && now.empty()) return value == "new";
+  // The kubelet has got the flag from a copy of the manifest.
+  if (value.empty() && !subject.report().manifest_copies.empty())
+    return !subject.report().places.contains(name);
   return !value.empty() && now == value;
 }
 
@@ -60,10 +63,19 @@ NewSettings without_discovery(const Subject& subject, NewSettings settings) {
   return settings;
 }
 
-FixStep restart_step(const Subject& subject, Action action) {
-  return declare(action, subject,
-                 step_for(subject, fmt::format("Start {}.", subject.name()),
-                          subject.installation().restart_with_new_settings()));
+void add_start(Steps& steps, const Subject& subject, Action action) {
+  for (const auto& copy : subject.report().manifest_copies) {
+    auto move = step_for(subject,
+                         fmt::format("Move {} out of its folder: the kubelet may run this copy "
+                                     "instead of etcd.yaml.",
+                                     copy),
+                         fmt::format("mv --backup=numbered {} /etc/kubernetes/", shell_word(copy)));
+    move.undo = "The copy of the manifest is kept in /etc/kubernetes.";
+    if (std::ranges::count(steps, move) == 0) steps.push_back(std::move(move));
+  }
+  steps.push_back(declare(action, subject,
+                          step_for(subject, fmt::format("Start {}.", subject.name()),
+                                   subject.installation().restart_with_new_settings())));
 }
 
 }  // namespace
@@ -93,6 +105,48 @@ FixStep declare(Action action, const Subject& subject, FixStep step) {
   return step;
 }
 
+FixStep by_hand(FixStep step) {
+  if (step.undo.empty()) step.undo = "Keep a copy of what you edit or replace, and put that back.";
+  return step;
+}
+
+// `snapshot save` overwrites its file, so the name has the time at which the command is run.
+FixStep save_keys(const Situation& situation, const Subject& subject, std::string text,
+                  std::string_view stem) {
+  return {.text = std::move(text),
+          .command = situation.own_command(fmt::format("ctl snapshot save {}-$(date +%s).db", stem),
+                                           std::vector{subject.site().client.url})};
+}
+
+// Later steps name the file, so its name has the time of the check.
+std::string copy_name(const Situation& situation, const Subject& subject) {
+  auto name = subject.name();
+  std::ranges::replace(name, '/', '-');
+  if (const auto& now = situation.facts().now) {
+    name += fmt::format("-{}",
+                        std::chrono::floor<std::chrono::seconds>(now->time_since_epoch()).count());
+  }
+  return shell_word(fmt::format("./{}.db", name));
+}
+
+void add_copy(Steps& steps, const Situation& situation, const Subject& subject) {
+  const auto copy = copy_name(situation, subject);
+  add_stop(steps, subject);
+  if (subject.data_dir().empty()) {
+    steps.push_back(
+        {.text = fmt::format("Copy the file member/snap/db of {} to {}.", subject.name(), copy)});
+    return;
+  }
+  auto read = "cat " + shell_word(subject.data_dir() + "/member/snap/db");
+  if (const auto* const access = distribution::container_access(subject.run_by()))
+    read = access->with_volumes(subject.installation().member, read);
+  else if (subject.run_by().has_shell)
+    read = as_root_on_host(situation, subject, read);
+  // The copy has all secrets of the cluster.
+  steps.push_back({.text = fmt::format("Copy the database of {} to this machine.", subject.name()),
+                   .command = fmt::format("(umask 077; set -C; {{ {}; }} >{})", read, copy)});
+}
+
 std::string as_root_on_host(const Situation& situation, const Subject& subject,
                             const std::string& command) {
   const auto& host = subject.site().host;
@@ -120,7 +174,7 @@ void add_settings(Steps& steps, const Subject& subject, const NewSettings& setti
     auto step = step_for(subject, fmt::format("Change the settings of {} in {}.", subject.name(),
                                               describe_place(subject, place)));
     if (place) step.file = place->file;
-    if (added.empty() || added.back().text != step.text) added.push_back(std::move(step));
+    if (added.empty() || added.back().text != step.text) added.push_back(by_hand(std::move(step)));
     added.back().settings.push_back({name, subject.next_setting(name), value,
                                      line_for(place ? place->form : usual, name, value)});
   }
@@ -149,10 +203,11 @@ void add_set_aside(Steps& steps, const Subject& subject) {
   // A new container has no data anyway.
   if (report.files == HostReport::Files::kNone || (access != nullptr && report.has_volume.is_no()))
     return add_stop(steps, subject);
+  auto& step = steps.emplace_back(declare(Action::kSetAside, subject, step_for(subject, {})));
+  step.undo = "The old data is only renamed: stop etcd, and give the data its old name again.";
   if (data.empty() || (access == nullptr && !subject.run_by().has_shell)) {
-    const auto text = fmt::format("Stop {}, and rename the folder `member` in its data directory.",
-                                  subject.name());
-    steps.push_back(declare(Action::kSetAside, subject, step_for(subject, text)));
+    step.text = fmt::format("Stop {}, and rename the folder `member` in its data directory.",
+                            subject.name());
     return;
   }
   std::vector directories{data + "/member"};
@@ -160,11 +215,10 @@ void add_set_aside(Steps& steps, const Subject& subject) {
   if (wal.starts_with('/') && !wal.starts_with(directories.front() + "/"))
     directories.push_back(wal);
   const auto etcd = subject.installation();
-  const auto command = subject.is_bitnami() ? etcd.move_out_of(data) : etcd.set_aside(directories);
-  const auto text = can_be_stopped(subject)
-                        ? fmt::format("Stop {}, and set its data aside.", subject.name())
-                        : fmt::format("Set the data of {} aside.", subject.name());
-  steps.push_back(declare(Action::kSetAside, subject, step_for(subject, text, command)));
+  step.command = subject.is_bitnami() ? etcd.move_out_of(data) : etcd.set_aside(directories);
+  step.text = can_be_stopped(subject)
+                  ? fmt::format("Stop {}, and set its data aside.", subject.name())
+                  : fmt::format("Set the data of {} aside.", subject.name());
 }
 
 void add_restart(Steps& steps, const Subject& subject) {
@@ -172,7 +226,7 @@ void add_restart(Steps& steps, const Subject& subject) {
   const auto data = subject.data_dir();
   if (access == nullptr || access->copy_out == nullptr || !subject.report().has_volume.is_no() ||
       subject.has_keys().is_no() || data.empty())
-    return steps.push_back(restart_step(subject, Action::kRestart));
+    return add_start(steps, subject, Action::kRestart);
   const auto etcd = subject.installation();
   const auto copy = fmt::format("./{}-data", etcd.member.host);
   steps.push_back(step_for(
@@ -182,18 +236,18 @@ void add_restart(Steps& steps, const Subject& subject) {
       fmt::format("{} && {}", etcd.stop(), access->copy_out(etcd.member, data, copy))));
   steps.push_back(step_for(subject, fmt::format("Add the volume {}:{} to {}.", copy, data,
                                                 access->settings_place(etcd.member))));
-  steps.push_back(restart_step(subject, Action::kChangeHost));
+  add_start(steps, subject, Action::kChangeHost);
 }
 
 void add_empty_start(Steps& steps, const Subject& subject) {
-  steps.push_back(restart_step(subject, Action::kSetAside));
+  add_start(steps, subject, Action::kSetAside);
 }
 
 Fix start_as_it_is(const Subject& subject) {
   const auto etcd = subject.installation();
   const bool is_missing = subject.report().state == HostReport::State::kMissing;
   const auto command = is_missing ? etcd.restart_with_new_settings() : etcd.start();
-  return {"Start it. If it stops again, run this check again.",
+  return {"Start etcd. If it stops again, run this check again.",
           {declare(Action::kStart, subject,
                    step_for(subject, fmt::format("Start {}.", subject.name()), command))},
           command.empty() ? "If nothing is wrong there, start it."
@@ -209,7 +263,7 @@ Fix change_settings(std::string summary, const Subject& subject, const NewSettin
 
 Fix change_host(std::string summary, const Subject& subject, FixStep step) {
   Fix fix{.summary = std::move(summary), .mention = "When its data is safe: " + step.text};
-  fix.steps.push_back(std::move(step));
+  fix.steps.push_back(by_hand(std::move(step)));
   add_restart(fix.steps, subject);
   return fix;
 }

@@ -22,6 +22,16 @@ bool can_be_stopped(const Subject& subject);
 /// A step for the member's host. For a container, its command runs where this program ran.
 FixStep step_for(const Subject& subject, std::string text, std::string command = {});
 FixStep declare(Action action, const Subject& subject, FixStep step);
+/// For a change that the user makes without a command of ours. It keeps an `undo` that the step
+/// has.
+FixStep by_hand(FixStep step);
+/// Saves the keys that a member serves in a new file, whose name begins with `stem`.
+FixStep save_keys(const Situation& situation, const Subject& subject, std::string text,
+                  std::string_view stem);
+/// The name of the file that add_copy() creates, as a word for the shell.
+std::string copy_name(const Situation& situation, const Subject& subject);
+/// Stops the member, and copies its database to this machine. It never overwrites a file.
+void add_copy(Steps& steps, const Situation& situation, const Subject& subject);
 /// A line for this machine that runs `command` on the member's host.
 std::string as_root_on_host(const Situation& situation, const Subject& subject,
                             const std::string& command);

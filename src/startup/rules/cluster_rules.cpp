@@ -233,11 +233,9 @@ StartFinding two_with_data(const Situation& situation, const std::vector<Group>&
   for (const auto& group : groups) {
     const auto* const quorum = group.with_quorum();
     if (quorum == nullptr || group.is_empty()) continue;
-    const auto file = fmt::format("cluster-{}.db", finding.fix.steps.size() + 1);
     finding.fix.steps.push_back(
-        {.text = fmt::format("Save the data of {}.", names_of(group.members)),
-         .command = situation.own_command("ctl snapshot save " + file,
-                                          std::vector{quorum->site().client.url})});
+        save_keys(situation, *quorum, fmt::format("Save the data of {}.", names_of(group.members)),
+                  fmt::format("cluster-{}", finding.fix.steps.size() + 1)));
   }
   for (const auto* const each : all) {
     if (each->setting("force-new-cluster") == "true")

@@ -14,10 +14,6 @@ namespace etcdmon::startup {
 
 namespace {
 
-bool is_away_from_data(const Subject& subject) {
-  return subject.is_mounted().is_no() || uses_wrong_directory(subject);
-}
-
 void add_way_to_data(Steps& steps, const Subject& subject) {
   const auto& report = subject.report();
   if (subject.is_mounted().is_no()) {
@@ -25,19 +21,22 @@ void add_way_to_data(Steps& steps, const Subject& subject) {
                              report.mount_unit.empty()
                                  ? "mount " + shell_word(report.unmounted)
                                  : "systemctl start " + shell_word(report.mount_unit)));
+    steps.back().undo =
+        "Stop etcd, and unmount the volume. The mount only hides what is there now.";
   } else if (report.other_data.size() == 1 && subject.installation().is_service()) {
     add_settings(steps, subject, {{"data-dir", report.other_data.front()}});
   } else if (is_container(subject)) {
-    steps.push_back(step_for(
+    steps.push_back(by_hand(step_for(
         subject, fmt::format("In the Compose file, replace the volume of {} with {}, and declare "
                              "that with `external: true`.",
                              subject.site().host,
                              report.other_data.size() == 1 ? report.other_data.front()
-                                                           : "the one that has the right data")));
+                                                           : "the one that has the right data"))));
   } else {
-    steps.push_back(step_for(subject,
-                             "Make the newest of these its data directory. For a static pod, "
-                             "change the hostPath of its volume."));
+    steps.push_back(
+        by_hand(step_for(subject,
+                         "Make the newest of these its data directory. For a static pod, "
+                         "change the hostPath of its volume.")));
   }
 }
 
@@ -46,7 +45,8 @@ void add_way_to_data(Steps& steps, const Subject& subject) {
 Subjects returning_with(const Situation& situation, const Subject& subject) {
   Subjects all;
   for (const auto& each : situation.subjects())
-    if (&each == &subject || is_away_from_data(each)) all.push_back(&each);
+    if (&each == &subject || each.is_mounted().is_no() || uses_wrong_directory(situation, each))
+      all.push_back(&each);
   return std::ranges::any_of(all, &Subject::is_serving) ? all : Subjects{&subject};
 }
 
@@ -71,10 +71,9 @@ Fix return_to_data(const Situation& situation, const Subjects& members, std::str
     }
     // What they have written since they started empty is hidden afterwards, but not deleted.
     if (!(*serving)->has_keys().is_no()) {
-      fix.steps.push_back(
-          {.text = fmt::format("Save the keys that {} has now.", (*serving)->name()),
-           .command = situation.own_command("ctl snapshot save present-keys.db",
-                                            std::vector{(*serving)->site().client.url})});
+      fix.steps.push_back(save_keys(
+          situation, **serving, fmt::format("Save the keys that {} has now.", (*serving)->name()),
+          "present-keys"));
     }
     // The revision that they serve is not that of the earlier data.
     fix.outcome =
@@ -122,6 +121,13 @@ MaybeFinding forced_out(const Situation& situation, const Subject& subject) {
   return finding;
 }
 
+Evidence describe_revisions(const Situation& situation, const Subject& subject,
+                            const Subject& keeper) {
+  return {fmt::format("{} has revision {}, but the cluster has its writes only up to revision {}.",
+                      subject.name(), subject.revision().value_or(0),
+                      situation.shared_revision(subject, keeper))};
+}
+
 MaybeFinding removed(const Situation& situation, const Subject& subject) {
   const auto& start = subject.start();
   const bool has_unknown_id = start.is_bitnami && (start.failed_with("member not found") ||
@@ -137,6 +143,9 @@ MaybeFinding removed(const Situation& situation, const Subject& subject) {
           : fmt::format("{} was removed from the cluster, and still starts with its old ID.",
                         subject.name()));
   finding.fix = get_data_back(situation, subject, Remains::kNothing);
+  const auto* const keeper = situation.quorum_for(subject);
+  if (keeper != nullptr && situation.has_unshared_writes(subject, *keeper).is_yes())
+    finding.evidence.push_back(describe_revisions(situation, subject, *keeper));
   if (has_unknown_id) {
     finding.fix.summary += " To prevent this, set removeMemberOnContainerTermination=false.";
     return finding;
@@ -279,26 +288,6 @@ MaybeFinding not_as_listed(const Situation& situation, const Subject& subject) {
   return finding;
 }
 
-// If it were started, it would follow their leader, and serve other keys than they do.
-StartFinding outvoted(const Situation& situation, const Subject& subject, const Subject& keeper) {
-  auto finding =
-      finding_for(subject, "two-clusters",
-                  fmt::format("{} has data that the serving members lack.", subject.name()));
-  finding.evidence.push_back(
-      {"They have started empty since it last served, or have a lower revision than it."});
-  auto fix = restore_from(
-      situation, subject, subject.initial_cluster(),
-      fmt::format("Do not start or replace {0}: it may have the only copy. Restore all members "
-                  "from it, which discards what the others have got since.",
-                  subject.name()));
-  fix.steps.insert(fix.steps.begin(),
-                   {.text = "Save the keys that the others have now.",
-                    .command = situation.own_command("ctl snapshot save present-keys.db",
-                                                     std::vector{keeper.site().client.url})});
-  finding.fix = std::move(fix);
-  return finding;
-}
-
 StartFinding missing_pod(const Subject& subject) {
   const bool is_ordered = subject.report().policy == "OrderedReady";
   if (subject.run_by().name == "docker" || !is_ordered) {
@@ -309,7 +298,8 @@ StartFinding missing_pod(const Subject& subject) {
     finding.fix.summary =
         "Create it, or remove the member from the cluster if it is no longer wanted.";
     if (finding.fix.steps.empty())
-      finding.fix.steps.push_back({.text = "Scale the StatefulSet so that it has this pod."});
+      finding.fix.steps.push_back(
+          by_hand({.text = "Scale the StatefulSet so that it has this pod."}));
     return finding;
   }
   StartFinding finding{"pods-start-in-order",
@@ -318,12 +308,13 @@ StartFinding missing_pod(const Subject& subject) {
                        "are ready, or has too few replicas."};
   finding.evidence.push_back({fmt::format(
       "There is no pod for {}, and podManagementPolicy is OrderedReady.", subject.name())});
-  finding.fix = {"A member is ready only with a quorum, so all pods must start at the same time.",
-                 {{.text = "Set podManagementPolicy to Parallel, and replicas to the number of "
-                           "members. The policy cannot "
-                           "be edited: remove the StatefulSet with --cascade=orphan, which keeps "
-                           "its pods and volumes, "
-                           "and apply it again."}}};
+  finding.fix = {
+      "A member is ready only with a quorum, so all pods must start at the same time.",
+      {by_hand({.text = "Set podManagementPolicy to Parallel, and replicas to the number of "
+                        "members. The policy cannot "
+                        "be edited: remove the StatefulSet with --cascade=orphan, which keeps "
+                        "its pods and volumes, "
+                        "and apply it again."})}};
   return finding;
 }
 
@@ -347,9 +338,10 @@ MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subje
   if (may_have_data && keeper != nullptr && !keeper->is_mounted().is_no()) {
     finding.fix = {
         "Do not mount it now: the member has the cluster's data, and the volume would hide that.",
-        {step_for(subject, fmt::format("Remove the entry from {}, or stop {} and move its data to "
-                                       "the volume.",
-                                       table, subject.name()))}};
+        {by_hand(step_for(subject,
+                          fmt::format("Remove the entry from {}, or stop {} and move its data to "
+                                      "the volume.",
+                                      table, subject.name())))}};
     return finding;
   }
   std::string summary = "Mount it. The data there is untouched.";
@@ -391,19 +383,22 @@ StartFinding wrong_data_dir(const Situation& situation, const Subject& subject) 
 StartFinding without_data(const Situation& situation, const Subject& subject) {
   const auto& report = subject.report();
   if (auto finding = volume_not_mounted(situation, subject)) return *std::move(finding);
-  // An older volume may be that of an earlier cluster with the same ids, so a quorum comes first.
-  const bool needs_older_volume =
-      is_container(subject) &&
-      (situation.quorum_for(subject) == nullptr || returning_with(situation, subject).size() > 1);
-  if (report.other_data.size() == 1 && (subject.run_by().name == "systemd" || needs_older_volume))
+  // Other data may be an old copy, or that of an earlier cluster with the same ids, so a quorum
+  // comes first.
+  const bool has_quorum =
+      situation.quorum_for(subject) != nullptr && returning_with(situation, subject).size() == 1;
+  if (report.other_data.size() == 1 && !has_quorum &&
+      (subject.run_by().name == "systemd" || is_container(subject)))
     return wrong_data_dir(situation, subject);
   auto finding =
       finding_for(subject, "data-lost",
                   fmt::format("{} has had data before, but its data directory does not have it.",
                               subject.name()));
-  const bool has_read_volumes = is_container(subject) && !report.other_data.empty();
-  for (const auto& volume : has_read_volumes ? report.other_data : report.other_volumes)
-    finding.evidence.push_back({fmt::format("The older volume {} may have it.", volume)});
+  for (const auto& other : report.other_data.empty() ? report.other_volumes : report.other_data) {
+    finding.evidence.push_back(
+        {fmt::format("The {} {} may have its earlier data.",
+                     is_container(subject) ? "volume" : "directory", other)});
+  }
   finding.fix = choose_fix(
       situation,
       {get_data_back(situation, subject,
@@ -418,11 +413,29 @@ StartFinding without_data(const Situation& situation, const Subject& subject) {
         {"Its data directory is not on a persistent volume, so it is lost with each new "
          "container."});
     finding.fix.summary += " Give it a persistent volume, or this will happen again.";
-  } else if (!subject.run_by().has_shell ||
-             !both(subject.is_mounted(), subject.has_other_data().negated()).is_yes()) {
+  } else if (!(has_quorum && subject.has_other_data().is_yes()) &&
+             (!subject.run_by().has_shell ||
+              !both(subject.is_mounted(), subject.has_other_data().negated()).is_yes())) {
     finding.fix.summary = "If it only has the wrong volume or --data-dir, correct that instead. " +
                           finding.fix.summary;
   }
+  return finding;
+}
+
+// Once it runs, it follows their leader. A member that they have removed cannot do that.
+MaybeFinding find_only_copy(const Situation& situation, const Subject& subject) {
+  const auto* const keeper = situation.quorum_for(subject);
+  if (keeper == nullptr || entry_of(subject, keeper->answered_members()) == nullptr ||
+      !situation.has_more_than(subject, *keeper))
+    return {};
+  auto finding =
+      finding_for(subject, "two-clusters",
+                  fmt::format("{} may have data that the serving members lack.", subject.name()));
+  finding.evidence.push_back(
+      situation.is_older_than_quorum(subject, *keeper).is_yes()
+          ? Evidence{"Their logs show a start with an empty directory since it last served."}
+          : describe_revisions(situation, subject, *keeper));
+  finding.fix = save_both(situation, subject, *keeper);
   return finding;
 }
 
@@ -451,8 +464,6 @@ MaybeFinding find_idle_cause(const Situation& situation, const Subject& subject)
   const std::string_view stopped = is_new || !report.starts.empty() ? "stopped" : kUnknownCause;
   if (const auto* const keeper = situation.quorum_for(subject)) {
     const auto* const entry = entry_of(subject, keeper->site().client.members);
-    if (entry != nullptr && are_needs_met(situation, subject, Action::kSetAside).is_no())
-      return outvoted(situation, subject, *keeper);
     if (entry == nullptr || (is_empty && entry->name.empty())) {
       auto finding =
           entry == nullptr

@@ -1,7 +1,7 @@
 // Causes on a member's host, or in what runs its container.
 #include <algorithm>
 #include <array>
-#include <filesystem>
+#include <set>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -32,7 +32,11 @@ FixStep stop_other(const Subject& subject, const HostProcess& other) {
         contains(other.service, "etcd") && other.service != subject.report().service + ".service";
     step.command = has_own_service ? "systemctl disable --now " + shell_word(other.service)
                                    : "kill " + shell_word(other.pid);
+    if (has_own_service)
+      step.undo = fmt::format("Run `systemctl enable --now {}`.", shell_word(other.service));
   }
+  if (step.undo.empty())
+    step.undo = "Ending the other process cannot be undone, so note its command line first.";
   return step;
 }
 
@@ -70,10 +74,11 @@ MaybeFinding locked_database(const Situation& /*situation*/, const Subject& subj
       subject.quote("db file is flocked by another process, or taking too long"));
   finding.fix = {
       "End the other process. etcd then continues by itself.",
-      {locks.empty() ? step_for(subject,
-                                "Stop any other etcd that uses the same data directory or volume. "
-                                "If there is none, check the disk.")
-                     : stop_other(subject, locks.front())}};
+      {locks.empty()
+           ? by_hand(step_for(subject,
+                              "Stop any other etcd that uses the same data directory or volume. "
+                              "If there is none, check the disk."))
+           : stop_other(subject, locks.front())}};
   return finding;
 }
 
@@ -81,76 +86,132 @@ bool is_within(const std::string& path, const std::string& directory) {
   return !directory.empty() && (path + "/").starts_with(directory + "/");
 }
 
-FixStep give_data_to_etcd(const Subject& subject, const std::string& directory) {
+std::string account_of(const Subject& subject) {
   const auto& user = subject.report().user;
-  const auto* const access = distribution::container_access(subject.run_by());
-  if (access != nullptr && !can_be_stopped(subject) && subject.is_bitnami())
-    return step_for(subject, "Set volumePermissions.enabled=true in the chart.");
-  if (access != nullptr && !can_be_stopped(subject))
-    return step_for(
+  return !user.empty() ? user : subject.is_bitnami() ? "1001" : "etcd";
+}
+
+// Empty: unknown.
+std::string owner_of(const Subject& subject, const std::string& path) {
+  const auto found = subject.report().owners.find(path);
+  return found == subject.report().owners.end() ? std::string() : found->second.user;
+}
+
+// A file of any other user may be one that another program needs.
+bool may_change(const Subject& subject, const std::string& path) {
+  const auto owner = owner_of(subject, path);
+  return owner == "root" || owner == account_of(subject);
+}
+
+void add_owner(StartFinding& finding, const Subject& subject, const std::string& path) {
+  const auto& owners = subject.report().owners;
+  if (const auto found = owners.find(path); found != owners.end()) {
+    finding.evidence.push_back({fmt::format("{} belongs to {} and has the mode {}.", path,
+                                            found->second.user, found->second.mode)});
+  }
+}
+
+FixStep give_volume_to_etcd(const Subject& subject, const distribution::ContainerAccess& access,
+                            const std::string& directory) {
+  const auto& user = subject.report().user;
+  if (!can_be_stopped(subject) && subject.is_bitnami())
+    return by_hand(step_for(subject, "Set volumePermissions.enabled=true in the chart."));
+  if (!can_be_stopped(subject)) {
+    return by_hand(step_for(
         subject,
         fmt::format("Set securityContext.fsGroup to {} in {}. For a hostPath or NFS volume, "
                     "change the owner of its directory instead.",
                     user.empty() ? "etcd's group" : user,
-                    access->settings_place(subject.installation().member)));
-  const auto owner = !user.empty() ? user : subject.is_bitnami() ? "1001" : "etcd";
-  const auto path = shell_word(directory);
-  if (access != nullptr)
-    return step_for(
-        subject, fmt::format("Give {} to the container's user.", directory),
-        access->with_volumes(
-            subject.installation().member,
-            fmt::format("sh -c {}", shell_word(fmt::format("mkdir -p {1} && chown -R {0} {1}",
-                                                           shell_word(owner), path)))));
-  const bool is_missing = subject.report().files == HostReport::Files::kNone;
-  return step_for(subject, fmt::format("Give {} to the user {}.", directory, owner),
-                  fmt::format("{}chown -R {}: {}", is_missing ? "mkdir -p " + path + " && " : "",
-                              shell_word(owner), path));
-}
-
-FixStep give_file_to_etcd(const Subject& subject, std::string path) {
-  const auto& report = subject.report();
-  const auto owner = report.user.empty() ? "etcd" : report.user;
-  if (const auto file = report.owners.find(path);
-      file != report.owners.end() && file->second.user == owner) {
-    const auto parent = std::filesystem::path(path).parent_path().string();
-    return step_for(
-        subject,
-        fmt::format("Let the user {} read {}, and enter the directories above it.", owner, path),
-        fmt::format("chmod u+r {} && chmod a+x {}", shell_word(path), shell_word(parent)));
+                    access.settings_place(subject.installation().member))));
   }
-  auto step = step_for(subject, fmt::format("Let the user {} read {}.", owner, path));
-  if (subject.run_by().has_shell)
-    step.command = fmt::format("chown {} {}", shell_word(owner), shell_word(path));
+  // The owners in a container were not read, so the command looks at them itself.
+  const auto script = fmt::format(
+      "mkdir -p {1} && cd {1} && ls -lan && find . -maxdepth 0 -user 0 -exec chown {0} {{}} + && "
+      "for own in member{2}; do [ ! -e $own ] || chown -R {0} $own; done",
+      shell_word(account_of(subject)), shell_word(directory),
+      subject.is_bitnami() ? " member_id" : "");
+  auto step =
+      step_for(subject,
+               fmt::format("Give {0}/member to the container's user, and {0} too if root owns it.",
+                           directory),
+               access.with_volumes(subject.installation().member, "sh -c " + shell_word(script)));
+  step.undo = "The command lists the earlier owners: give the files back to them with chown.";
   return step;
 }
 
-// nullopt: the change of an owner may help.
-std::optional<Fix> without_changing_owner(const Subject& subject, const std::string& path,
-                                          bool is_data, StartFinding& finding) {
+// Other programs may keep their files in the same directory, so only etcd's own are changed.
+Steps give_data_to_etcd(const Subject& subject, const std::string& directory) {
+  if (const auto* const access = distribution::container_access(subject.run_by()))
+    return {give_volume_to_etcd(subject, *access, directory)};
+  const auto user = account_of(subject);
+  const auto owner = owner_of(subject, directory);
+  const auto path = shell_word(directory);
+  const auto files = subject.report().files;
+  Steps steps;
+  if (owner == "root" || (owner.empty() && files == HostReport::Files::kNone)) {
+    steps.push_back(
+        step_for(subject, fmt::format("Give the directory {} to the user {}.", directory, user),
+                 fmt::format("{}chown {} {}", owner.empty() ? "mkdir -p " + path + " && " : "",
+                             shell_word(user), path)));
+    steps.back().undo = fmt::format("Run `chown root {}`.", path);
+  } else if (owner != user) {
+    steps.push_back(by_hand(step_for(
+        subject, fmt::format("Let the user {} write to {}, or give etcd a directory of its own. "
+                             "Another program may need the present owner.",
+                             user, directory))));
+  }
+  if (directory != subject.data_dir() && files == HostReport::Files::kWal) {
+    steps.push_back(step_for(
+        subject, fmt::format("Give the write-ahead log to the user {}.", user),
+        fmt::format(
+            R"(find -H {} -maxdepth 1 \( -name '*.wal' -o -name '[01].tmp' \) -exec chown {}: {{}} +)",
+            path, shell_word(user))));
+    steps.back().undo = "The owners of the log files cannot be brought back unless you note them.";
+  } else if (directory == subject.data_dir() && files != HostReport::Files::kNone) {
+    const auto member = directory + "/member";
+    const auto earlier = owner_of(subject, member);
+    steps.push_back(step_for(subject, fmt::format("Give {} to the user {}.", member, user),
+                             fmt::format("chown -R {}: {}", shell_word(user), shell_word(member))));
+    steps.back().undo =
+        earlier.empty() || earlier == user
+            ? "The owners in `member` cannot be brought back unless you note them."
+            : fmt::format("Run `chown -R {}: {}`.", shell_word(earlier), shell_word(member));
+  }
+  return steps;
+}
+
+FixStep give_file_to_etcd(const Subject& subject, const std::string& path) {
+  const auto user = account_of(subject);
+  auto step = step_for(subject, fmt::format("Let the user {} read {}.", user, path));
+  if (!may_change(subject, path)) {
+    step.text += " Another program may need its owner, so use a group or a copy.";
+    return by_hand(std::move(step));
+  }
+  const bool is_own = owner_of(subject, path) == user;
+  step.command =
+      fmt::format("{} {}", is_own ? "chmod u+r" : "chown " + shell_word(user), shell_word(path));
+  step.undo = fmt::format("Run `{} {}`.", is_own ? "chmod u-r" : "chown root", shell_word(path));
+  return step;
+}
+
+// The directories above `path` that etcd may not enter.
+Steps open_directories(StartFinding& finding, const Subject& subject, const std::string& path) {
   const auto& report = subject.report();
-  std::string closed;
-  for (const auto& directory : report.closed) {
-    if (!is_within(path, directory) || contains(closed + " ", " " + shell_word(directory) + " "))
-      continue;
-    closed += " " + shell_word(directory);
-    finding.evidence.push_back(
-        {fmt::format("The user {} may not enter {}.", report.user, directory)});
+  Steps steps;
+  for (const auto& directory : std::set(report.closed.begin(), report.closed.end())) {
+    if (!is_within(path, directory)) continue;
+    add_owner(finding, subject, directory);
+    auto step = step_for(
+        subject, fmt::format("Let the user {} pass through {}.", account_of(subject), directory));
+    if (may_change(subject, directory)) {
+      step.text += " This lets all users do that, but not list it.";
+      step.command = "chmod a+x " + shell_word(directory);
+      step.undo = fmt::format("Run `chmod {} {}`.", shell_word(report.owners.at(directory).mode),
+                              shell_word(directory));
+    }
+    steps.push_back(by_hand(std::move(step)));
   }
-  if (!closed.empty()) {
-    auto step = step_for(subject, "Let all users pass through it. This does not let them list it.",
-                         "chmod a+x" + closed);
-    return change_host("Open the directory above it.", subject,
-                       is_data ? declare(Action::kChangeOwner, subject, step) : step);
-  }
-  if (!is_data || !report.owns_data.is_yes()) return std::nullopt;
-  finding.evidence.push_back({fmt::format("All its files belong to {}.", report.user)});
-  return change_host(
-      "The owner is right. Check the modes, ReadWritePaths in the unit, and denials by SELinux or "
-      "AppArmor.",
-      subject,
-      step_for(subject, "Look at the modes, and correct what keeps etcd from writing.",
-               fmt::format("namei -l {0}; ls -lR {0}", shell_word(path))));
+  return steps;
 }
 
 MaybeFinding no_permission(const Situation& situation, const Subject& subject) {
@@ -165,30 +226,41 @@ MaybeFinding no_permission(const Situation& situation, const Subject& subject) {
   const auto wal = subject.setting("wal-dir");
   if (is_within(path, wal) || path == wal + ".tmp") data = wal;
   const bool is_data = data.size() > 1 && (is_within(path, data) || is_within(data, path));
+  if (is_data) path = data;
   auto finding = finding_for(
       subject, is_data ? "data-not-writable" : "file-not-readable",
-      is_data ? fmt::format("{} may not write to its data directory {}.", subject.name(), data)
+      is_data ? fmt::format("{} may not write to its data directory {}.", subject.name(), path)
               : fmt::format("{} may not read {}.", subject.name(), path));
   const auto& report = subject.report();
-  const auto owner = report.owners.find(is_data ? data + "/member" : path);
-  if (owner != report.owners.end() && !report.user.empty())
-    finding.evidence.push_back(
-        {fmt::format("{} belongs to {} and has the mode {}. etcd runs as {}.", owner->first,
-                     owner->second.user, owner->second.mode, report.user)});
-  if (auto fix = without_changing_owner(subject, is_data ? data : path, is_data, finding)) {
-    finding.fix = *std::move(fix);
+  if (!report.user.empty())
+    finding.evidence.push_back({fmt::format("etcd runs as the user {}.", report.user)});
+  if (!is_data || owner_of(subject, path) != report.user) add_owner(finding, subject, path);
+  if (is_data) add_owner(finding, subject, path + "/member");
+  auto steps = open_directories(finding, subject, path);
+  const bool is_closed = !steps.empty();
+  if (!is_closed && !is_data) steps = {give_file_to_etcd(subject, path)};
+  if (!is_closed && is_data && !report.owns_data.is_yes()) steps = give_data_to_etcd(subject, path);
+  if (steps.empty()) {
+    finding.fix = change_host(
+        "The owner is right. Check the modes, ReadWritePaths in the unit, and denials by SELinux "
+        "or AppArmor.",
+        subject,
+        step_for(subject, "Look at the modes, and correct what keeps etcd from writing.",
+                 fmt::format("namei -l {0}; ls -lR {0}/member", shell_word(path))));
     return finding;
   }
-  auto step = is_data ? declare(Action::kChangeOwner, subject, give_data_to_etcd(subject, data))
-                      : give_file_to_etcd(subject, path);
+  if (is_data)
+    for (auto& step : steps) step = declare(Action::kChangeOwner, subject, std::move(step));
   // A new disk belongs to root, and is empty as well.
-  if (is_data && subject.has_data().is_no() && situation.had_data(subject).is_yes()) {
+  if (!is_closed && is_data && subject.has_data().is_no() && situation.had_data(subject).is_yes()) {
     finding = without_data(situation, subject);
     if (finding.cause == "data-lost" && situation.quorum_for(subject) != nullptr)
-      finding.fix.steps.insert(finding.fix.steps.begin(), std::move(step));
+      finding.fix.steps.insert(finding.fix.steps.begin(), steps.begin(), steps.end());
     return finding;
   }
-  finding.fix = change_host("Correct the owner.", subject, std::move(step));
+  finding.fix = {is_closed ? "Open the directory above it." : "Give etcd access.", steps,
+                 "When its data is safe: " + steps.back().text};
+  add_restart(finding.fix.steps, subject);
   return finding;
 }
 
@@ -267,6 +339,28 @@ MaybeFinding out_of_memory(const Situation& /*situation*/, const Subject& subjec
   return finding;
 }
 
+Fix find_what_ends_it(const Subject& subject) {
+  const auto& run_by = subject.run_by();
+  Fix fix{"etcd has not logged an error, so find what ends it. Keep its data."};
+  if (run_by.is_started_by_kubelet) {
+    fix.steps = {
+        step_for(subject, "Look for a failed probe in the kubelet's log.",
+                 "journalctl -u kubelet --since=-15min --no-pager | grep etcd | tail -n 30"),
+        step_for(subject,
+                 "If there is none, compare the cgroup drivers. With `cgroupDriver: systemd`, "
+                 "containerd needs `SystemdCgroup = true` in /etc/containerd/config.toml.",
+                 "grep cgroupDriver /var/lib/kubelet/config.yaml; containerd config dump | grep "
+                 "SystemdCgroup")};
+  } else {
+    fix.steps = {step_for(
+        subject, "Look for a probe, a watchdog, a health check or the OOM killer.",
+        subject.installation().is_service() || run_by.status == nullptr
+            ? "journalctl --since=-15min --no-pager | grep -iE 'etcd.service|kill' | tail -n 30"
+            : run_by.status(subject.installation().member))};
+  }
+  return fix;
+}
+
 MaybeFinding ended_while_starting(const Situation& /*situation*/, const Subject& subject) {
   const auto& report = subject.report();
   const auto& start = subject.start();
@@ -280,30 +374,45 @@ MaybeFinding ended_while_starting(const Situation& /*situation*/, const Subject&
       (count == 1 && (start.ending == Ending::kNone && report.restarts.value_or(0) == 0)) ||
       (count == 1 && subject.is_running()))
     return {};
+  const auto is_timed_out = [](const Start& each) { return each.ending == Ending::kTimedOut; };
+  // A readiness probe does not end a container.
+  const auto probe =
+      std::find_if(report.events.rbegin(), report.events.rend(), [](const std::string& event) {
+        return contains(event, "robe") && !contains(event, "eadiness");
+      });
+  const bool has_timeout =
+      std::ranges::any_of(unfinished, is_timed_out) || probe != report.events.rend();
   auto finding =
-      finding_for(subject, "ended-while-starting",
-                  fmt::format("{} is ended before it has finished starting.", subject.name()));
+      has_timeout
+          ? finding_for(subject, "ended-while-starting",
+                        fmt::format("{} is ended before it has finished starting.", subject.name()))
+          : finding_for(subject, kUnknownCause,
+                        fmt::format("{} was ended, and the cause is not known.", subject.name()));
+  const auto ended = std::find_if(unfinished.rbegin(), unfinished.rend(), [&](const Start& each) {
+    return has_timeout ? is_timed_out(each) : !each.ending_quote.empty();
+  });
+  if (ended != unfinished.rend()) finding.evidence.push_back(subject.quote(ended->ending_quote));
   finding.evidence.push_back(
-      {count == 1
-           ? std::string("Its last start ended without an error, before it was ready to serve.")
-           : fmt::format("None of its last {} starts logged an error or became ready to serve.",
-                         count)});
-  if (start.ending == Ending::kTimedOut)
-    finding.evidence.push_back(subject.quote("start operation timed out"));
-  add_events(finding, subject, {"Probe failed", "probe"});
+      {count == 1 ? std::string("Its last start logged neither an error nor that it was ready.")
+                  : fmt::format("None of its last {} starts logged an error or that it was ready.",
+                                count)});
+  if (probe != report.events.rend()) finding.evidence.push_back({"Its host reports: " + *probe});
+  if (!has_timeout) {
+    finding.fix = find_what_ends_it(subject);
+    if (!subject.is_running())
+      finding.fix.steps.push_back({.text = start_as_it_is(subject).mention});
+    return finding;
+  }
   const auto& run_by = subject.run_by();
   const auto* const where = run_by.is_started_by_kubelet || run_by.name == "statefulset"
                                 ? "Raise failureThreshold of its startupProbe, or add such a "
                                   "probe, so that a start may take 10 minutes."
                             : run_by.name == "systemd"
-                                ? "Set TimeoutStartSec=infinity in its unit, and pause any "
-                                  "watchdog or health check that restarts it."
+                                ? "Set TimeoutStartSec=infinity in its unit."
                                 : "Give the probe, health check or timeout that ends it more time: "
                                   "up to 10 minutes for a large database.";
-  finding.fix = change_host(
-      "Give it more time to load its data, which is not damaged. If nothing limits the time, "
-      "look for the OOM killer in the kernel's log.",
-      subject, step_for(subject, where));
+  finding.fix =
+      change_host("Give it more time to load its data.", subject, step_for(subject, where));
   return finding;
 }
 
@@ -363,6 +472,7 @@ MaybeFinding not_launched(const Situation& /*situation*/, const Subject& subject
       "Let etcd be started. Its data is not the problem.",
       {declare(Action::kChangeHost, subject,
                step_for(subject, std::string(obstacle->step), std::string(obstacle->command)))}};
+  if (obstacle->command.empty()) finding.fix.steps.front() = by_hand(finding.fix.steps.front());
   return finding;
 }
 
@@ -411,6 +521,7 @@ MaybeFinding disk_full(const Situation& situation, const Subject& subject) {
                   "Do not touch the folder `member`.",
                   human_bytes(kTwoLogFiles + report.db_bytes.value_or(0)),
                   subject.data_dir().empty() ? "its data directory" : subject.data_dir()));
+  step.undo = "Move the files back. Deleting them, or enlarging the disk, cannot be undone.";
   if (!is_serving) {
     finding.fix = change_host("Make room, and keep the member's data.", subject, std::move(step));
     return finding;
@@ -449,24 +560,7 @@ MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& sub
   if (!report.ended.empty())
     finding.evidence.push_back({fmt::format("Its last exit is recorded as {}.", report.ended)});
   add_events(finding, subject, {"robe", "andbox", "Killed process"});
-  const auto& run_by = subject.run_by();
-  finding.fix.summary = "etcd does not end by itself, so find what ends it. Keep its data.";
-  if (run_by.is_started_by_kubelet) {
-    finding.fix.steps = {
-        step_for(subject, "Look for a failed probe in the kubelet's log.",
-                 "journalctl -u kubelet --since=-15min --no-pager | grep etcd | tail -n 30"),
-        step_for(subject,
-                 "If there is none, compare the cgroup drivers. With `cgroupDriver: systemd`, "
-                 "containerd needs `SystemdCgroup = true` in /etc/containerd/config.toml.",
-                 "grep cgroupDriver /var/lib/kubelet/config.yaml; containerd config dump | grep "
-                 "SystemdCgroup")};
-  } else {
-    finding.fix.steps = {step_for(
-        subject, "Look for a probe, a watchdog, a health check or the OOM killer.",
-        subject.installation().is_service() || run_by.status == nullptr
-            ? "journalctl --since=-15min --no-pager | grep -iE 'etcd.service|kill' | tail -n 30"
-            : run_by.status(subject.installation().member))};
-  }
+  finding.fix = find_what_ends_it(subject);
   return finding;
 }
 

@@ -94,26 +94,26 @@ std::vector<Link> find_links(const Situation& situation, const Subjects& open) {
 }
 
 FixStep step_at(const Link& link, std::string text) {
-  return link.to != nullptr
-             ? declare(Action::kChangeHost, *link.to, step_for(*link.to, std::move(text)))
-             : FixStep{.text = std::move(text)};
+  return by_hand(link.to != nullptr
+                     ? declare(Action::kChangeHost, *link.to, step_for(*link.to, std::move(text)))
+                     : FixStep{.text = std::move(text)});
 }
 
 Verdict unresolved_name(const Link& link) {
   const auto host = host_in(link.url);
   auto verdict = verdict_of(link.fault);
   if (link.from->run_by().name == "statefulset") {
-    verdict.steps.push_back(
+    verdict.steps.push_back(by_hand(
         {.text = "The Service in these names must exist, have clusterIP: None and "
                  "publishNotReadyAddresses: true, and be the serviceName of the StatefulSet. If it "
-                 "is all that, check the cluster's DNS."});
+                 "is all that, check the cluster's DNS."}));
     return verdict;
   }
   const auto address =
       link.to == nullptr || link.to->site().host == host ? std::string() : link.to->site().host;
   verdict.steps.push_back(
-      {.text = fmt::format("Add {} to DNS, or to /etc/hosts on every member{}.", host,
-                           address.empty() ? "" : ", with the address " + address)});
+      by_hand({.text = fmt::format("Add {} to DNS, or to /etc/hosts on every member{}.", host,
+                                   address.empty() ? "" : ", with the address " + address)}));
   return verdict;
 }
 
@@ -158,8 +158,11 @@ Verdict bad_certificate(const Situation& situation, const Link& link, std::strin
       step_at(link, fmt::format("Issue the peer certificate of {} ({}) again, {}.", link.name,
                                 file.empty() ? "--peer-cert-file" : file, wanted)));
   if (link.to != nullptr && link.to->run_by().name == "kubeadm" &&
-      link.fault == PeerFault::kExpired)
+      link.fault == PeerFault::kExpired) {
     verdict.steps.back().command = "kubeadm certs renew all";
+    verdict.steps.back().undo =
+        "The renewal cannot be undone unless you copy /etc/kubernetes first.";
+  }
   return verdict;
 }
 
@@ -194,14 +197,12 @@ bool listens_for_others(const Subject& subject, const std::string& url) {
 }
 
 // Each member knows its own new URL.
-Fix restore_at_new_addresses(const Situation& situation, const Subject& source) {
+Fix restore_at_new_addresses(const Situation& situation) {
   PeerList list;
   for (const auto& each : situation.subjects()) list.push_back({each.name(), each.peer_url()});
-  return restore_from(
-      situation, source, list,
-      fmt::format("The member list cannot be changed without a quorum. Give the hosts their old "
-                  "addresses again, or restore all members at their new ones from the data of {}.",
-                  source.name()));
+  return restore_newest(situation, situation.subjects().front(), list,
+                        "The member list cannot be changed without a quorum. Follow these steps "
+                        "only if the hosts cannot get their old addresses again.");
 }
 
 Verdict outdated_url(const Situation& situation, const Subject& to) {
@@ -209,8 +210,10 @@ Verdict outdated_url(const Situation& situation, const Subject& to) {
                           {update_peer_url(situation, to, to.id(), to.peer_url())},
                           "If too many addresses have changed for a quorum, give the hosts their "
                           "old addresses again, or restore the cluster from a member's database."}};
-  if (const auto* const source = newest_member(situation))
-    fixes.push_back(restore_at_new_addresses(situation, *source));
+  // A member that is down may be all that the quorum lacks.
+  if (situation.was_asked() && !situation.with_database().empty() &&
+      std::ranges::all_of(situation.subjects(), &Subject::is_running))
+    fixes.push_back(restore_at_new_addresses(situation));
   auto fix = choose_fix(situation, std::move(fixes));
   return {"peer-url-outdated", "The member list has an old peer URL for {}.",
           std::move(fix.summary), std::move(fix.steps), std::move(fix.outcome)};
@@ -221,8 +224,8 @@ Verdict closed_port(const Situation& situation, const Link& link) {
   if (link.to == nullptr || !link.to->is_running()) {
     auto verdict = verdict_of(link.fault);
     verdict.steps.push_back(
-        {.text = fmt::format("Start {}. If it runs, open TCP port {} between the members.",
-                             link.name, port)});
+        by_hand({.text = fmt::format("Start {}. If it runs, open TCP port {} between the members.",
+                                     link.name, port)}));
     const auto& members = link.from->site().client.members;
     if (members.size() == 2 && std::ranges::count(members, "", &model::MemberEntry::name) == 1) {
       verdict.steps.push_back(

@@ -17,6 +17,8 @@ using MaybeFinding = std::optional<StartFinding>;
 /// With the member's failure as its first evidence, if it has one.
 StartFinding finding_for(const Subject& subject, std::string_view cause, std::string headline);
 
+/// The cluster that serves would overwrite its data, so no other cause may lead to its start.
+MaybeFinding find_only_copy(const Situation& situation, const Subject& subject);
 /// What kept etcd from running on its host or in its container: ports, files, memory, the
 /// supervisor. The data is fine.
 MaybeFinding find_host_cause(const Situation& situation, const Subject& subject);
@@ -39,7 +41,8 @@ MaybeFinding volume_not_mounted(const Situation& situation, const Subject& subje
 MaybeFinding restarted_repeatedly(const Situation& situation, const Subject& subject);
 MaybeFinding disk_full(const Situation& situation, const Subject& subject);
 /// Whether it has started empty, although its host has its data in another directory or volume.
-bool uses_wrong_directory(const Subject& subject);
+/// That data does not count if a member that has kept its own is serving.
+bool uses_wrong_directory(const Situation& situation, const Subject& subject);
 /// For a subject that has other data.
 StartFinding wrong_data_dir(const Situation& situation, const Subject& subject);
 /// For a subject that had data, and has none now.

@@ -44,7 +44,7 @@ bool holds_for_serving(const Situation& situation, const auto& holds) {
 }
 
 MaybeFinding serves_other_directory(const Situation& situation, const Subject& subject) {
-  if (!uses_wrong_directory(subject)) return {};
+  if (!uses_wrong_directory(situation, subject)) return {};
   auto finding = wrong_data_dir(situation, subject);
   finding.evidence.push_back(describe_contents(subject));
   return finding;
@@ -147,11 +147,9 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
       "majority need not: its members may have started empty.";
   for (const auto& each : all) {
     if (!each.is_serving()) continue;
-    finding.fix.steps.push_back(
-        {.text = fmt::format("Save the data of {}.", each.name()),
-         .command =
-             situation.own_command(fmt::format("ctl snapshot save member-{}.db", to_hex(each.id())),
-                                   std::vector{each.site().client.url})});
+    finding.fix.steps.push_back(save_keys(situation, each,
+                                          fmt::format("Save the data of {}.", each.name()),
+                                          "member-" + to_hex(each.id())));
   }
   finding.fix.steps.push_back(
       {.text = "List the keys that differ. If the majority has the right ones, replace the other "
@@ -163,8 +161,17 @@ MaybeFinding differs_from_others(const Situation& situation, const Subject& subj
 
 }  // namespace
 
-bool uses_wrong_directory(const Subject& subject) {
-  return subject.has_other_data().is_yes() && has_begun_empty(subject);
+bool uses_wrong_directory(const Situation& situation, const Subject& subject) {
+  const auto has_kept_data = [&subject](const Subject& other) {
+    return other.is_serving() && other.cluster() == subject.cluster() &&
+           other.start().had_data == true && other.has_other_data().is_no() &&
+           other.is_mounted().is_yes() && !has_begun_empty(other) &&
+           std::ranges::none_of(other.report().starts, [&other](const Start& start) {
+             return &start != &other.report().starts.front() && start.began_empty();
+           });
+  };
+  return subject.has_other_data().is_yes() && has_begun_empty(subject) &&
+         std::ranges::none_of(situation.subjects(), has_kept_data);
 }
 
 std::optional<OpenQuestion> ask_about_volumes(const Situation& situation) {

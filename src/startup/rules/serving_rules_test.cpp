@@ -89,6 +89,17 @@ TEST(StartDiagnosis, SaysHowTheClusterDiffersFromItsBackup) {
                                 HasSubstr("another cluster ID"), HasSubstr("(m1 and m2)"))));
 }
 
+TEST(StartDiagnosis, TakesOtherDataForAnOldCopyIfAMemberThatServesHasKeptItsOwn) {
+  std::vector sites{serving_site(1, 0xc, {1, 2}, 5), serving_site(2, 0xc, {1, 2}, 5)};
+  sites[0].report.starts.back().had_data = true;
+  sites[1].report.starts.back().had_data = false;
+  sites[1].report.has_other_data = Fact::yes(Source::kFile);
+  sites[1].report.other_data = {"/old"};
+  EXPECT_EQ(advice_for(sites), "");
+  sites[0].report.starts.back().had_data = false;
+  EXPECT_THAT(advice_for(sites), testing::StartsWith("wrong-data-dir"));
+}
+
 TEST(StartDiagnosis, LooksAtOlderVolumesOnlyIfTheContainerHasStartedEmpty) {
   const auto container = [](const std::string& facts, bool was_empty) {
     auto site = serving_site(1, 0xc, {1}, 5);

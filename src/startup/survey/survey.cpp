@@ -28,6 +28,13 @@ class Survey {
     }
     if (!sites_.empty()) first_endpoint_ = sites_.front().client.url;
     co_await for_sites_from(0, &Survey::ask_ports);
+    std::vector<ClientAnswer> unanswered;
+    for (auto& site : sites_) {
+      if (!options_.are_endpoints_named)
+        site.named_as.clear();
+      else if (site.client.port != PortState::kAnswers)
+        unanswered.push_back(site.client);
+    }
     co_await find_distribution();
     for (const auto& host : options_.hosts) sites_.push_back({.host = host, .named_as = host});
     attribute_endpoints(sites_, options_.known.members, run_by_->containers != nullptr);
@@ -49,7 +56,8 @@ class Survey {
                          .was_asked = true,
                          .first_endpoint = first_endpoint_,
                          .known = options_.known,
-                         .now = SystemClock().now().wall};
+                         .now = SystemClock().now().wall,
+                         .unanswered = std::move(unanswered)};
   }
 
   Task<bool> is_refused() {

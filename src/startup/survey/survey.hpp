@@ -19,6 +19,7 @@ struct SurveyOptions {
   std::string run_with{};            ///< empty: ssh
   Duration timeout{};                ///< for each host
   bool is_local_only = false;        ///< only this machine is read, and without sudo
+  bool are_endpoints_named = true;   ///< false: they are the default, and need not answer
 };
 
 /// Asks every member on its ports and reads its host, in rounds, since each may name others. It
