@@ -50,8 +50,8 @@ void add_space(const RuleInput& input, AdviceFacts& facts) {
 // Only problems that come and go still need to be looked into.
 bool needs_step(const model::Alert& alert) {
   const auto* const rule = find_rule(alert.rule);
-  return alert.evidence != model::Evidence::kEnding || rule == nullptr || rule->recurs ||
-         rule->topic == Topic::kSymptom || rule->topic == Topic::kDisk;
+  return alert.evidence != model::Evidence::kEnding || rule == nullptr || rule->recurs() ||
+         kinds::kSymptoms.has(rule->problem) || rule->problem == ProblemKind::kSlowDisk;
 }
 
 AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {

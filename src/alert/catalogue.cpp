@@ -83,6 +83,15 @@ const Rule* find_rule(std::string_view name) {
   return found == kByName.end() ? nullptr : found->second;
 }
 
+std::string_view rule_for(ProblemKind kind) {
+  return std::ranges::find(catalogue(), kind, &Rule::problem)->name;
+}
+
+std::string_view rule_for(HeadlineKind kind) {
+  return std::ranges::find(catalogue(), kind, [](const Rule& one) { return one.meaning.kind; })
+      ->name;
+}
+
 void add_findings(const Rule& rule, const RuleInput& input, std::vector<Finding>& findings) {
   if (rule.check) {
     add_verdicts(*rule.check, input, findings);

@@ -53,16 +53,6 @@ TEST(Catalogue, EveryRuleIsNamedExplainedAndPatient) {
   }
 }
 
-TEST(Catalogue, NamesOnlyRulesThatExist) {
-  for (const auto& rule : catalogue()) {
-    SCOPED_TRACE(rule.name);
-    for (const auto& explains : rule.relations.explains) {
-      EXPECT_NE(explains.rules.empty(), explains.sign == Sign::kNone);
-      for (const auto other : explains.rules) EXPECT_NE(find_rule(other), nullptr) << other;
-    }
-  }
-}
-
 // What a rule says in all its texts. A declaration that lacks one is not complete.
 TEST(Catalogue, EveryRuleHasAllTexts) {
   std::vector<Rule> rules(catalogue().begin(), catalogue().end());
@@ -74,7 +64,7 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     const bool names_subject = rule.ended.text.find("{subject}") != std::string_view::npos;
     EXPECT_EQ(names_subject, rule.scope == Scope::kSubject);
     EXPECT_TRUE(rule.next.make != nullptr || !rule.next.text.empty());
-    if (rule.meaning.problem != ProblemKind::kOther && rule.meaning.headline.empty()) continue;
+    if (rule.meaning.kind != HeadlineKind::kOther && rule.meaning.headline.empty()) continue;
     EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze{].{4,48}\\."));
     EXPECT_THAT(std::string(rule.meaning.impact), matches_pattern("[A-Z].{4,88}\\."));
     const auto& past = rule.meaning.past;

@@ -377,7 +377,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     const auto current = is_new ? milder_short_value(rule, reading) : reading.recent;
     const auto present = current ? severity_of(slot.active, {.value = *current}) : severity;
     if (is_dead && is_new) continue;
-    if (is_dead && rule.topic == Topic::kSymptom) {
+    if (is_dead && kinds::kSymptoms.has(rule.problem)) {
       known->end_delay = {};  // it lasted until the member went down
       continue;
     }
@@ -386,7 +386,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     // The text about a member depends on the value only, so it is rewritten only with a new value.
     // But a doubt may have replaced it, and a forecast ends when the database is full, even if its
     // size has not changed.
-    const bool is_full = rule.topic == Topic::kLittleSpace &&
+    const bool is_full = rule.problem == ProblemKind::kLittleSpace &&
                          input.assessment.has_verdict(model::Check::kAlarmNospace);
     const bool is_same = known != nullptr && known->alert.evidence == model::Evidence::kFound &&
                          reading.member != Reading::kCluster && !is_full &&
@@ -395,7 +395,10 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
     if (!is_same) rule.say(input, reading, limit, finding);
     auto& record = is_same ? *known : record_of(slot, finding, now, events);
     if (!is_same) renew(record, std::move(finding));
-    record.at_most = at_most;
+    // As for its start, an alert becomes more severe only if the newest sample shows that too.
+    const auto newest = milder_short_value(rule, reading);
+    const auto shown = newest && !is_new ? severity_of(slot.active, {.value = *newest}) : at_most;
+    record.at_most = std::min(at_most, shown.value_or(Severity::kInfo));
     if (present) record.end_delay = reading.recent && !is_dead ? kRecent : Duration(0);
     hold(slot, record, *severity, now, events, present);
   }
@@ -424,7 +427,7 @@ AlertRecord& Engine::record_of(Slot& slot, const Finding& finding, Now now, Even
   const auto since = std::min(finding.since.value_or(now.steady), now.steady);
   alert.pending_since = now.wall - (now.steady - since);
   // Such a problem may be reported by two rules in turn, of which neither would ever fire.
-  const bool waits_since_problem = rule.absence || rule.topic == Topic::kCutOffMember;
+  const bool waits_since_problem = rule.absence || rule.problem == ProblemKind::kCutOffMember;
   record.pending_since = waits_since_problem ? since : now.steady;
   record.last_true = now.steady;
   touch(record);

@@ -3,7 +3,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/incident/consequences.hpp"
+#include "alert/incident/bond.hpp"
 #include "alert/rules/ended.hpp"
 
 namespace etcdmon::alert {
@@ -34,7 +34,7 @@ bool has_left(const Alert& alert, const RuleInput& input) {
 // first answer shows that it is back, and the first health check that an outage is over.
 bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
   const auto& assessment = input.assessment;
-  if (rule.topic == Topic::kNoQuorum)
+  if (rule.problem == ProblemKind::kNoQuorum)
     return assessment.quorum.has_quorum == true && assessment.leader.leader;
   return rule.absence || (rule.check == model::Check::kAlarmNospace && input.seen.alarms);
 }
@@ -61,15 +61,15 @@ Duration time_after_doubt(const Alert& alert, Duration keep, const model::Assess
 // readers were notified by this one.
 bool continues_elsewhere(const Alert& alert, const Rule& rule,
                          const model::Assessment& assessment) {
-  if (rule.topic == Topic::kNoQuorum)
+  if (rule.problem == ProblemKind::kNoQuorum)
     return assessment.quorum.has_quorum == false && !assessment.leader.leader;
   // The alarm of another member has followed this one.
-  if (rule.topic == Topic::kFullDatabase)
+  if (rule.problem == ProblemKind::kFullDatabase)
     return assessment.has_verdict(model::Check::kAlarmNospace);
   // The monitor itself may be cut off.
   if (assessment.healthy != false) return false;
   const auto* const member = assessment.find_member(alert.subject);
-  return rule.topic == Topic::kLostMember && rule.recurs && member != nullptr &&
+  return kinds::kLostMember.has(rule.problem) && rule.recurs() && member != nullptr &&
          !member->state.responds() && member->healthy == false;
 }
 
@@ -81,12 +81,6 @@ void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
   } else {
     note_cleared(record, now);
   }
-}
-
-// What clients and operators do ends regardless of the state of the members.
-bool is_caused_from_outside(std::string_view rule) {
-  const auto* const known = find_rule(rule);
-  return known != nullptr && is_external(known->relations.cause.value_or(kNoCause));
 }
 
 // From the beginning of the problem until its end.
@@ -136,20 +130,25 @@ bool Engine::may_continue(AlertRecord& record, const Slot& slot, const RuleInput
 bool Engine::has_pending_cause(const Alert& alert) const {
   // That requests succeed again is news at once.
   if (impact_of(alert.rule, alert.subject) > model::Impact::kSlow) return false;
-  if (is_caused_from_outside(alert.rule)) return false;
-  const bool concerns_member = scope_of(alert.rule) == Scope::kSubject;
-  return std::ranges::any_of(explanations_of(alert.rule), [&](const Consequence& row) {
-    if (row.joins != Joins::kEither || (row.cause == alert.rule && concerns_member)) return false;
-    const auto slot = std::ranges::find(slots_, row.cause,
-                                        [](const Slot& each) { return each.active.rule->name; });
-    return slot != slots_.end() &&
-           std::ranges::any_of(slot->records, [&](const AlertRecord* record) {
-             const auto& cause = record->alert;
-             return cause.state == AlertState::kPending && cause.severity > Severity::kInfo &&
-                    record->last_true >= last_step_ && row.concerns(cause.subject, alert.subject) &&
-                    !yields(*slot, cause);
-           });
-  });
+  if (find_rule(alert.rule) == nullptr) return false;
+  const auto effect = ref_of(alert.rule, alert.subject);
+  // What clients do ends regardless of the state of the members.
+  if (effect.kind == ProblemKind::kSlowWatchers) return false;
+  for (const auto& slot : std::span(slots_).first(built_in_)) {
+    for (const auto* const record : slot.records) {
+      const auto& other = record->alert;
+      if (other.state != AlertState::kPending || other.severity == Severity::kInfo ||
+          record->last_true < last_step_)
+        continue;
+      const auto cause = ref_of(other.rule, other.subject);
+      const bool continues = other.rule == alert.rule ? is_same_problem(cause, effect)
+                                                      : joins_its_effect(cause, effect);
+      if (continues && !yields(slot, other)) return true;
+    }
+    // Causes are declared before their effects.
+    if (slot.active.rule->name == alert.rule) break;
+  }
+  return false;
 }
 
 void Engine::resolve(AlertRecord& record, std::string summary, Now now, Events& events) {

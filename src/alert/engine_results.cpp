@@ -7,7 +7,6 @@
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
-#include "alert/incident/situation.hpp"
 
 namespace etcdmon::alert {
 
@@ -66,14 +65,18 @@ std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
                                                  const model::Diagnosis& cause) const {
   const auto problem = headline_problem(view, cause);
   if (problem && problem->cause) return advice_.of(cause, input);
+  // A proposed repair is not a problem, but it is the next step if nothing else is wrong.
+  for (const auto& alert : *view.alerts) {
+    if (!problem && is_proposal(alert->rule))
+      return model::NextStep{alert->rule, alert->subject, alert->severity, *alert->next};
+  }
   // Verdicts are sorted by severity, and know the present without waiting. Without a problem, the
   // first one is a notice, or says why the state of the cluster is unknown. A restart is over.
   const auto& verdicts = view.assessment.verdicts;
   const auto verdict = std::ranges::find_if(verdicts, [&problem](const model::Verdict& each) {
     if (!problem) return each.check != model::Check::kMemberRestarted;
     return each.severity >= problem->severity &&
-           is_same_problem(fact_of(name_of(each.check), each.subject),
-                           fact_of(problem->rule, problem->subject));
+           is_same_problem(ref_of(name_of(each.check), each.subject), ref_of(*problem));
   });
   if (verdict != verdicts.end()) {
     return model::NextStep{std::string(name_of(verdict->check)), verdict->subject,

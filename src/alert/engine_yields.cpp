@@ -1,6 +1,7 @@
 // Which alert fires when two rules report the same problem.
 #include <algorithm>
 
+#include "alert/cause/explains.hpp"
 #include "alert/engine.hpp"
 
 namespace etcdmon::alert {
@@ -28,7 +29,7 @@ bool is_about_to_fire(const AlertRecord& pending, const Tuning& tuning, SteadyTi
 bool Engine::yields(const Slot& slot, const Alert& alert) const {
   const auto& yields_to = slot.active.rule->relations.yields_to;
   if (yields_to.empty()) return false;
-  const auto own = alert.labels->find("member_id");
+  const auto own = ref_of(alert.rule, alert.subject).subject;
   return std::ranges::any_of(slots_, [&](const Slot& other) {
     if (other.records.empty() ||
         std::ranges::find(yields_to, other.active.rule->name) == yields_to.end())
@@ -41,13 +42,9 @@ bool Engine::yields(const Slot& slot, const Alert& alert) const {
                              last_step_ - record->last_true >= kHidden;
       const bool fires = record->alert.state == AlertState::kFiring ||
                          is_about_to_fire(*record, other.active.tuning, last_step_);
-      if (!fires || is_hidden || is_less_severe) return false;
-      const auto same_for = slot.active.rule->relations.yields_if;
-      if (same_for != SameFor::kMember)
-        return same_for == SameFor::kCluster || record->alert.subject == alert.subject;
-      const auto member = record->alert.labels->find("member_id");
-      return own == alert.labels->end() || member == record->alert.labels->end() ||
-             own->second == member->second;
+      const auto subject = ref_of(record->alert.rule, record->alert.subject).subject;
+      return fires && !is_hidden && !is_less_severe &&
+             (own.empty() || subject.empty() || own == subject);
     });
   });
 }

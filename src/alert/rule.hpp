@@ -11,10 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/problem_kind.hpp"
 #include "alert/rule_input.hpp"
 #include "alert/rule_relations.hpp"
 #include "alert/rule_texts.hpp"
-#include "alert/rule_topic.hpp"
 #include "model/check.hpp"
 
 namespace etcdmon::alert {
@@ -64,6 +64,14 @@ struct MeasuredValues {
   void (*restore)(double value, RuleMemory& memory) = nullptr;
 };
 
+/// What the problem of an alert belongs to.
+enum class Scope : std::uint8_t {
+  kSubject,  ///< a member, an endpoint, a certificate
+  /// The cluster, also if each member has an alert: "The database of prod has space again" is not
+  /// true while one of them fires.
+  kCluster,
+};
+
 /// Everything that the monitor knows about a rule. Built-in ones are declared in rules/, one file
 /// for each subject; docs/development/architecture.md says how to add one.
 ///
@@ -96,17 +104,11 @@ struct Rule {
   /// Concerns a missing member: never fires before kAbsence. Its wait begins with the problem, not
   /// with the finding, because the finding changes between MemberHung and MemberUnreachable.
   bool absence = false;
-  /// Reports that a member keeps failing, so the member may work at any given moment.
-  bool recurs = false;
-  /// Counts past events. They had a cause of their own, which a later diagnosis does not correct.
-  bool counts_past = false;
   /// Reports the monitor's own work. Such alerts have built-in routes (routing/monitor_routes.hpp),
   /// and the cluster is not part of their id: pagers know them by it from earlier releases.
   bool from_monitor = false;
-  /// Waits for an operator's decision, so it is news each time it fires.
-  bool needs_answer = false;
 
-  Topic topic = Topic::kOwn;
+  ProblemKind problem = ProblemKind::kOther;
   Scope scope = Scope::kSubject;
   Meaning meaning{};
   Ended ended{};
@@ -116,17 +118,21 @@ struct Rule {
 
   static constexpr std::chrono::seconds kAbsence{60};
 
+  /// Reports that a member keeps failing, so the member may work at any given moment.
+  bool recurs() const { return (kinds::kCrashLoop | kinds::kFlapping).has(problem); }
   bool measures() const { return measure != nullptr; }
   bool passes(double value, double limit) const {
     return beyond == Beyond::kAbove ? value > limit : value < limit;
   }
 };
 
-/// All built-in rules on a cluster. A rule comes after those that it yields to, and after those
-/// that explain it in its chain.
+/// All built-in rules on a cluster. A rule comes after those that it yields to.
 std::span<const Rule> catalogue();
 /// Also finds those of rules/about_monitor.hpp. nullptr: there is no built-in rule of this name.
 const Rule* find_rule(std::string_view name);
+/// The name of the first built-in rule that reports this. Precondition: there is one.
+std::string_view rule_for(ProblemKind kind);
+std::string_view rule_for(HeadlineKind kind);
 /// Scope::kSubject for the rules of users.
 Scope scope_of(std::string_view rule);
 /// The metric whose chart shows what a rule measures. nullopt: no metric shows it, or it is a

@@ -15,9 +15,9 @@ namespace etcdmon::alert {
 
 struct AdviceCase;
 
-/// Problems with texts of their own in headline/problem.cpp. Of several problems, the first one
-/// here decides the headline of a cluster. From kFollowersApart on, failing requests come first.
-enum class ProblemKind : std::uint8_t {
+/// Headlines whose texts are in headline/problem.cpp. Of several problems, the one with the first
+/// kind here leads the status of a cluster. From kFollowersApart on, failing requests come first.
+enum class HeadlineKind : std::uint8_t {
   kQuorumLost,
   kCorruptAlarm,  ///< etcd has found different data itself, and refuses writes
   kDifferentData,
@@ -44,10 +44,10 @@ struct PastMeaning {
   std::string_view impact = "Applications worked.";
 };
 
-/// What an alert means for applications: see model::Headline. Either a problem, or texts without
+/// What an alert means for applications: see model::Headline. Either a kind, or texts without
 /// names.
 struct Meaning {
-  ProblemKind problem = ProblemKind::kOther;
+  HeadlineKind kind = HeadlineKind::kOther;
   std::string_view headline{};  ///< "A disk is slow."; empty: the summary of the alert says it
   model::Impact level = model::Impact::kNone;
   std::string_view impact = "Applications work.";

@@ -137,12 +137,14 @@ Task<> ClusterMonitor::stop() {
 }
 
 ClusterMonitor::State ClusterMonitor::take_state() {
-  return {std::move(judged_), engine_.state(), std::move(reports_), view_, std::move(causes_)};
+  return {std::move(judged_), engine_.state(),     std::move(reports_), view_,
+          std::move(causes_), std::move(problems_)};
 }
 
 void ClusterMonitor::restore(State state) {
   reports_ = std::move(state.reports);
   causes_ = std::move(state.causes);
+  problems_ = std::move(state.problems);
   const auto& endpoints = options_.collect.endpoints;
   const bool keeps_an_endpoint =
       endpoints.empty() ||
@@ -359,6 +361,7 @@ void ClusterMonitor::step() {
   view->causes = causes_.current();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
   view->next = engine_.next_step(*view, input, cause);
+  record_problems(*view);
   collector_.measure_pauses(view->maintenance != nullptr);
   // Only the daemon has a notifier, so commands and the library never record.
   if (listener_.notifier != nullptr)
@@ -377,6 +380,12 @@ void ClusterMonitor::step() {
   }
   if (listener_.on_step) listener_.on_step(alerts, engine_.state());
   if (settled && listener_.on_view) listener_.on_view(view_);
+}
+
+void ClusterMonitor::record_problems(model::ClusterView& view) {
+  if (!listener_.on_problem) return;
+  for (const auto& record : problems_.note(view)) listener_.on_problem(record);
+  view.problems = problems_.current();
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.

@@ -10,6 +10,7 @@
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/cause/circumstances.hpp"
 #include "alert/engine.hpp"
+#include "alert/headline/problem_recorder.hpp"
 #include "alert/live_source.hpp"
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
@@ -53,6 +54,8 @@ class ClusterMonitor {
     std::function<model::Advice()> find_recovery{};
     /// What restore_causes() needs after a restart, whenever it should be saved.
     std::function<void(const std::vector<model::RecordedCause>&)> save_causes{};
+    /// Gets the record of each problem that has ended.
+    std::function<void(const alert::Problem&)> on_problem{};
   };
 
   ClusterMonitor(Executor executor, net::Resolver& resolver, collect::Schedule& schedule,
@@ -78,6 +81,7 @@ class ClusterMonitor {
     Reports reports;
     model::ClusterViewPtr view;
     alert::CauseRecorder causes;
+    alert::ProblemRecorder problems;
   };
 
   void start(Listener listener);
@@ -156,6 +160,7 @@ class ClusterMonitor {
   void step();
   void update_recovery();
   void save_causes();
+  void record_problems(model::ClusterView& view);
   /// Published views keep the old circumstances, so a change copies them.
   template <class T>
   void set_circumstance(T alert::Circumstances::* part, T value);
@@ -168,6 +173,7 @@ class ClusterMonitor {
   collect::JudgeStatePtr judged_;
   alert::Engine engine_;
   alert::CauseRecorder causes_;
+  alert::ProblemRecorder problems_;
   alert::LiveSource wanted_;  ///< the series that user rules need
   Listener listener_;
   model::ClusterViewPtr view_;

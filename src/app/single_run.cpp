@@ -62,11 +62,11 @@ std::optional<Gap> constant_gap_of(const alert::ActiveRule& active) {
 // Whether a healthy cluster may meet the condition for a moment. The judge confirms its verdicts
 // itself, except that it reports a single delay of this process.
 bool needs_confirmation(const alert::ActiveRule& active) {
-  using enum alert::Topic;
   const auto& rule = *active.rule;
-  if (rule.check) return rule.topic == kMonitorSlow;
-  return active.user != nullptr || rule.values.not_while_busy || rule.topic == kSymptom ||
-         rule.topic == kSideEffect || rule.topic == kCutOffMember;
+  if (rule.check) return rule.problem == alert::ProblemKind::kMonitorSlow;
+  return active.user != nullptr || rule.values.not_while_busy ||
+         (alert::kinds::kConsequences.has(rule.problem) &&
+          rule.problem != alert::ProblemKind::kFewerMembers);
 }
 
 alert::Waits waits_in_single_run(const alert::ActiveRule& active) {

@@ -1,98 +1,83 @@
 #include "insight/recorded_problems.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "alert/engine_state.hpp"
-#include "alert/headline/present_problems.hpp"
 #include "base/rfc3339.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::insight {
 
 namespace {
 
 using alert::Problem;
+using model::Severity;
 using store::EventLogEntry;
 
-/// The detail of an event about an alert. Releases up to 0.7.0 logged no times in it.
-struct LoggedAlert {
-  std::string id;
-  std::string subject;
-  std::optional<double> threshold;
-  std::optional<WallTime> since;
-  std::optional<WallTime> until;
-  model::State member_state = model::State::kDown;
-};
-
-LoggedAlert logged_alert_of(const EventLogEntry& event) {
+// What a record, or an event about an alert, says. Releases up to 0.7.0 logged no times in it.
+Problem problem_in(const EventLogEntry& event) {
   const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
-  const auto text = [&detail](const char* name) {
-    const auto found = detail.find(name);
-    return found != detail.end() && found->is_string() ? found->get<std::string>() : std::string();
+  const auto field = [&detail](const char* name) {
+    return detail.contains(name) ? detail[name] : nlohmann::json();
+  };
+  const auto text = [&field](const char* name, const std::string& otherwise = {}) {
+    return field(name).is_string() ? field(name).get<std::string>() : otherwise;
   };
   const auto time = [&text](const char* name) {
     const auto at = parse_rfc3339(text(name));
     return at ? std::optional<WallTime>(*at) : std::nullopt;
   };
-  LoggedAlert logged{.id = text("alert_id"),
-                     .subject = text("subject"),
-                     .threshold = std::nullopt,
-                     .since = time("since"),
-                     .until = time("until")};
-  if (const auto limit = detail.find("threshold"); limit != detail.end() && limit->is_number())
-    logged.threshold = limit->get<double>();
-  for (const auto state : alert::kSilentStates) {
-    if (text("member_state") == name_of(state)) logged.member_state = state;
+  const auto severity =
+      text("severity").empty() ? event.severity : store::parse_severity(text("severity"));
+  auto problem = alert::problem_of(event.subject, text("subject"), severity, {});
+  problem.alert_id = text("alert_id");
+  problem.since = time("since");
+  problem.until = time("until");
+  problem.summary = text("summary", event.type == "alert_resolved" ? "" : event.text);
+  problem.fires = field("fired") != false;
+  if (field("threshold").is_number()) problem.limit = field("threshold").get<double>();
+  for (const auto state : {model::State::kUnknown, model::State::kOutOfReach}) {
+    if (text("member_state") == name_of(state)) alert::add_past_state(state, problem);
   }
-  return logged;
+  return problem;
 }
 
-bool overlap_in_time(const Problem& one, const Problem& other) {
-  return one.since <= other.until.value_or(WallTime::max()) &&
-         other.since <= one.until.value_or(WallTime::max());
+// Adds those of `more` that `known` does not have yet, under any rule.
+void add_missing(std::vector<Problem>& known, std::vector<Problem> more) {
+  std::erase_if(more, [&known](const Problem& problem) {
+    return std::ranges::any_of(known, [&problem](const Problem& other) {
+      return problem.since <= other.until.value_or(WallTime::max()) &&
+             other.since <= problem.until.value_or(WallTime::max()) &&
+             is_same_problem(ref_of(problem), ref_of(other));
+    });
+  });
+  std::ranges::move(more, std::back_inserter(known));
 }
 
-/// Reads events in the order of time.
-class ProblemLog {
+/// Infers problems from the events of alerts and members, which it reads in the order of time.
+class Reconstruction {
  public:
-  explicit ProblemLog(WallTime as_of) : as_of_(as_of) {}
-
   void read(const EventLogEntry& event) {
     if (event.type == "leader_changed")
       last_election_ = event.at;
-    else if (event.type == "member_down" || event.type == "member_up")
-      read_member(event);
+    else if (event.type == "member_down")
+      down_.try_emplace(event.subject, &event);
+    else if (event.type == "member_up")
+      read_return(event);
     else if (event.type == "alert_pending")
-      pending_since_[logged_alert_of(event).id] = event.at;
-    else if (event.type == "alert_firing" || event.type == "alert_changed")
-      read_firing(event);
+      pending_since_[problem_in(event).alert_id] = event.at;
     else if (event.type == "alert_resolved")
-      read_end(event);
-  }
-
-  /// The view knows more about an alert that still fires than the log does.
-  void add_current(Problem current, WallTime now) {
-    if (!current.since) return;
-    const auto open = firing_.find(current.alert_id);
-    // The log may end before an earlier firing of the same alert does. Its times are rounded.
-    if (open == firing_.end() || current.since > open->second.fired_at + std::chrono::seconds(1)) {
-      problems_.push_back(std::move(current));
-      return;
-    }
-    auto& logged = problems_[open->second.index];
-    if (open->second.was_information) current.since = logged.since;
-    if (now > as_of_) {
-      current.summary = std::move(logged.summary);
-      current.severity = logged.severity;
-    }
-    logged = std::move(current);
+      read_end(event, problem_in(event));
+    else
+      read_firing(event, problem_in(event));
   }
 
   /// The log does not have the time at which an alert became mere information.
@@ -102,40 +87,23 @@ class ProblemLog {
   }
 
   std::vector<Problem> take() {
-    std::vector<const Problem*> lost;
-    for (const auto& problem : problems_) {
-      const auto* const rule = alert::find_rule(problem.rule);
-      if (rule != nullptr && rule->topic == alert::Topic::kLostMember) lost.push_back(&problem);
-    }
-    std::erase_if(absences_, [&lost](const Problem& absence) {
-      return std::ranges::any_of(lost, [&absence](const Problem* problem) {
-        return overlap_in_time(*problem, absence) && problem->subject == absence.subject;
-      });
-    });
-    std::ranges::move(absences_, std::back_inserter(problems_));
-    std::ranges::stable_sort(problems_, {}, &Problem::since);
+    std::erase_if(problems_, [](const Problem& one) { return alert::is_proposal(one.rule); });
+    add_missing(problems_, std::move(absences_));
     return std::move(problems_);
   }
 
  private:
   struct Firing {
     std::size_t index = 0;  ///< in `problems_`
-    WallTime fired_at{};
     WallTime last_event_at{};
-    bool was_information = false;  ///< its problem began only when the severity rose
   };
 
-  // An absence without an end has an alert by now, or is in the current view.
-  void read_member(const EventLogEntry& event) {
-    if (event.type == "member_down") {
-      down_.try_emplace(event.subject, &event);
-      return;
-    }
+  void read_return(const EventLogEntry& event) {
     const auto down = down_.extract(event.subject);
     if (down.empty()) return;
     const auto& start = *down.mapped();
     auto& problem = absences_.emplace_back(alert::problem_of(
-        name_of(model::Check::kMemberUnreachable), start.subject, start.severity, start.at));
+        rule_for(alert::ProblemKind::kMemberDown), start.subject, start.severity, start.at));
     problem.alert_id = alert::fingerprint(start.cluster, problem.rule, problem.subject);
     problem.until = event.at;
     problem.summary = start.text;
@@ -143,51 +111,37 @@ class ProblemLog {
     problem.is_unproven = true;
   }
 
-  Problem& add(const EventLogEntry& event, const LoggedAlert& logged) {
-    const auto pending = pending_since_.extract(logged.id);
-    const auto since = logged.since.value_or(pending.empty() ? event.at : pending.mapped());
-    auto& problem = problems_.emplace_back(
-        alert::problem_of(event.subject, logged.subject, event.severity, since));
-    problem.alert_id = logged.id;
-    problem.limit = logged.threshold;
-    return problem;
-  }
-
-  void read_firing(const EventLogEntry& event) {
-    const auto logged = logged_alert_of(event);
-    if (event.severity == model::Severity::kInfo) {
-      information_.insert(logged.id);
+  void read_firing(const EventLogEntry& event, Problem logged) {
+    const auto pending = pending_since_.extract(logged.alert_id);
+    if (event.severity == Severity::kInfo) {
+      information_.insert(logged.alert_id);
       return;
     }
-    const bool was_information = information_.erase(logged.id) > 0;
-    const auto [open, is_new] = firing_.try_emplace(logged.id, Firing{problems_.size(), event.at});
-    auto& problem = is_new ? add(event, logged) : problems_[open->second.index];
+    // Its problem began only when the severity rose.
+    if (information_.erase(logged.alert_id) > 0 && event.type == "alert_changed")
+      logged.since = event.at;
+    const auto [open, is_new] = firing_.try_emplace(logged.alert_id, Firing{problems_.size()});
     open->second.last_event_at = event.at;
-    if (is_new && event.type == "alert_changed" && was_information) {
-      open->second.was_information = true;
-      problem.since = event.at;
-    }
-    if (!is_new && event.at > as_of_) return;
-    problem.severity = std::max(problem.severity, event.severity);
-    problem.summary = event.text;
+    logged.since = logged.since.value_or(pending.empty() ? event.at : pending.mapped());
+    logged.until.reset();
+    if (is_new) problems_.push_back(std::move(logged));
   }
 
-  void read_end(const EventLogEntry& event) {
-    const auto logged = logged_alert_of(event);
-    if (event.severity == model::Severity::kInfo) return end_at_last_event(logged.id);
-    const auto open = firing_.extract(logged.id);
+  void read_end(const EventLogEntry& event, Problem logged) {
+    if (event.severity == Severity::kInfo) return end_at_last_event(logged.alert_id);
+    const auto open = firing_.extract(logged.alert_id);
     if (open.empty() && !logged.since) return;
-    auto& problem = open.empty() ? add(event, logged) : problems_[open.mapped().index];
+    auto& problem = open.empty() ? problems_.emplace_back(logged) : problems_[open.mapped().index];
     auto until = logged.until.value_or(alert::estimated_end(problem.rule, event.at));
-    if (alert::counts_elections(problem) && last_election_)
+    if (ref_of(problem).kind == alert::ProblemKind::kElections && last_election_)
       until = std::min<WallTime>(until, *last_election_ + alert::kElectionsLast);
     problem.until = std::max(until, *problem.since);
-    alert::add_past_state(logged.member_state, problem);
+    problem.kind = logged.kind;
+    problem.is_unproven = logged.is_unproven;
   }
 
-  WallTime as_of_;
   std::vector<Problem> problems_;
-  std::vector<Problem> absences_;
+  std::vector<Problem> absences_;                     ///< of members, also without an alert
   std::map<std::string, Firing> firing_;              ///< by alert id
   std::map<std::string, WallTime> pending_since_;     ///< by alert id
   std::map<std::string, const EventLogEntry*> down_;  ///< by member
@@ -195,11 +149,47 @@ class ProblemLog {
   std::optional<WallTime> last_election_;
 };
 
+// After a restart, the monitor dates a problem from its alert again. `records` are in the order of
+// their ends.
+std::vector<Problem> without_overlaps(std::vector<Problem> records) {
+  std::map<std::string, WallTime> last_ends;  // by alert id
+  std::vector<Problem> kept;
+  for (auto& record : records) {
+    const auto end = record.until.value_or(WallTime::max());
+    const auto last = std::exchange(last_ends[record.alert_id], end);
+    record.since = std::max(*record.since, last);
+    if (end - std::chrono::seconds(1) > last) kept.push_back(std::move(record));
+  }
+  return kept;
+}
+
 }  // namespace
 
+EventLogEntry to_log_entry(const Problem& record, const std::string& cluster) {
+  nlohmann::json detail{{"alert_id", record.alert_id},
+                        {"subject", record.subject},
+                        {"severity", name_of(record.severity)},
+                        {"summary", record.summary},
+                        {"since", to_rfc3339(*record.since)},
+                        {"until", to_rfc3339(*record.until)},
+                        {"fired", record.fires}};
+  if (record.limit) detail["threshold"] = *record.limit;
+  if (record.is_unproven) detail["member_state"] = name_of(model::State::kUnknown);
+  if (record.kind == alert::HeadlineKind::kMonitorCutOff)
+    detail["member_state"] = name_of(model::State::kOutOfReach);
+  const auto lasted = std::max<Duration>(*record.until - *record.since, std::chrono::seconds(1));
+  return {.at = *record.until,
+          .type = std::string(kProblemEnded),
+          .cluster = cluster,
+          .subject = record.rule,
+          .text = fmt::format("This problem ended after {}: {}", human_duration(lasted),
+                              record.summary),
+          .detail = detail.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
+}
+
 std::vector<std::string> problem_event_types() {
-  return {"alert_pending",  "alert_firing", "alert_changed", "alert_resolved",
-          "leader_changed", "member_down",  "member_up"};
+  return {std::string(kProblemEnded), "alert_pending",  "alert_firing", "alert_changed",
+          "alert_resolved",           "leader_changed", "member_down",  "member_up"};
 }
 
 std::vector<Problem> recorded_problems(std::span<const EventLogEntry> events,
@@ -208,18 +198,41 @@ std::vector<Problem> recorded_problems(std::span<const EventLogEntry> events,
   for (const auto& event : events) in_order.push_back(&event);
   std::ranges::stable_sort(
       in_order, {}, [](const EventLogEntry* event) { return std::pair(event->at, event->id); });
-  ProblemLog log(as_of);
-  for (const auto* const event : in_order) log.read(*event);
-  if (now != nullptr) {
-    auto current = alert::problems_of(*now);
-    const auto at = now->assessment.at.wall;
-    for (auto& problem : current.present) log.add_current(std::move(problem), at);
-    for (auto& problem : current.aftermaths) log.add_current(std::move(problem), at);
-    for (const auto& alert : *now->alerts) {
-      if (alert->severity == model::Severity::kInfo) log.end_at_last_event(alert->id);
-    }
+  std::vector<Problem> problems;
+  Reconstruction reconstruction;
+  std::multimap<std::string, const EventLogEntry*> changes;  // by alert id
+  for (const auto* const event : in_order) {
+    if (event->type != kProblemEnded)
+      reconstruction.read(*event);
+    else if (auto record = problem_in(*event); record.since && record.until)
+      problems.push_back(std::move(record));
+    if (event->type == "alert_changed" && event->at <= as_of)
+      changes.emplace(problem_in(*event).alert_id, event);
   }
-  return log.take();
+  if (now != nullptr && now->problems)
+    problems.insert(problems.end(), now->problems->begin(), now->problems->end());
+  problems = without_overlaps(std::move(problems));
+  const auto alerts = now == nullptr ? model::AlertList() : now->alerts;
+  for (const auto& alert : *alerts) {
+    if (alert->severity == Severity::kInfo) reconstruction.end_at_last_event(alert->id);
+  }
+  add_missing(problems, reconstruction.take());
+  for (auto& problem : problems) {
+    const auto update = [&problem](Severity severity, const std::string& summary) {
+      problem.severity = std::max(problem.severity, severity);
+      problem.summary = summary;
+    };
+    for (auto [change, end] = changes.equal_range(problem.alert_id); change != end; ++change) {
+      const auto& event = *change->second;
+      if (event.at >= problem.since && event.at <= problem.until.value_or(event.at))
+        update(event.severity, event.text);
+    }
+    if (problem.until || now == nullptr || now->assessment.at.wall > as_of) continue;
+    const auto alert = std::ranges::find(*alerts, problem.alert_id, &model::Alert::id);
+    if (alert != alerts->end()) update((*alert)->severity, (*alert)->summary);
+  }
+  std::ranges::stable_sort(problems, {}, &Problem::since);
+  return problems;
 }
 
 }  // namespace etcdmon::insight

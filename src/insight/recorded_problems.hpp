@@ -1,8 +1,9 @@
-// insight/recorded_problems.hpp: the problems of the past, from the event log. Pure.
+// insight/recorded_problems.hpp: the problems of the past, in the event log. Pure.
 #pragma once
 
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "alert/headline/ranking.hpp"
@@ -11,14 +12,19 @@
 
 namespace etcdmon::insight {
 
+/// The type of the event that has the whole record of a problem.
+inline constexpr std::string_view kProblemEnded = "problem_ended";
+/// `record` is a result of alert::ProblemRecorder::note().
+store::EventLogEntry to_log_entry(const alert::Problem& record, const std::string& cluster);
+
 /// The types of events that recorded_problems() reads.
 std::vector<std::string> problem_event_types();
 
-/// One problem for each time that an alert above info fired, or that a member was lost too briefly
-/// for an alert; the oldest first. `events` are those of one cluster, in any order.
+/// The oldest first. `events` are those of one cluster, in any order. Releases up to 0.8.0 wrote no
+/// records, so a problem without one is reconstructed from the events of its alert or its member.
 ///
-/// `now` is the current view of that cluster, or nullptr. It has the ends that are not logged yet,
-/// and the problems that have no alert yet. Summaries and severities are those of `as_of`.
+/// `now` is the current view of that cluster, or nullptr. It has the records that are not logged
+/// yet. Summaries and severities are those of `as_of`.
 std::vector<alert::Problem> recorded_problems(std::span<const store::EventLogEntry> events,
                                               const model::ClusterView* now,
                                               WallTime as_of = WallTime::max());

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/problem_recorder.hpp"
 #include "alert/testing/cluster_state.hpp"
 
 namespace etcdmon::insight {
@@ -94,12 +95,88 @@ TEST(RecordedProblems, DoNotShowLaterFiguresForAnEarlierTime) {
   EXPECT_EQ(recorded_problems(events, nullptr).at(0).summary, "86 %");
 }
 
+// Returns the events.
+std::vector<EventLogEntry> record_once(model::ClusterView& view, alert::ProblemRecorder& recorder) {
+  std::vector<EventLogEntry> events;
+  for (const auto& record : recorder.note(view))
+    events.push_back(insight::to_log_entry(record, "prod"));
+  view.problems = recorder.current();
+  return events;
+}
+
+TEST(RecordedProblems, AreSeveralIfOneAlertSpansSeveralFaults) {
+  const model::Diagnosis disk{
+      .kind = model::CauseKind::kDisk, .certainty = model::Certainty::kLikely, .members = {"m1"}};
+  auto cpu = disk;
+  cpu.kind = model::CauseKind::kCpu;
+  struct Phase {
+    int from;
+    bool is_true;
+    model::Diagnosis cause{};
+    bool monitor_restarts = false;
+  };
+  const struct {
+    const char* name;
+    const char* rule;
+    std::vector<Phase> phases;  ///< the alert is pending since 0
+    const char* problems;
+  } table[] = {
+      {"it returns",
+       "HighLatency",
+       {{60, true}, {100, false}, {400, true}},
+       " HighLatency 0-100 HighLatency 400-"},
+      {"a short pause", "HighLatency", {{60, true}, {100, false}, {120, true}}, " HighLatency 0-"},
+      {"another cause",
+       "HighLatency",
+       {{60, true, disk}, {300, true, cpu}},
+       " HighLatency 0-300 HighLatency 300-"},
+      {"a corrected diagnosis",
+       "HighLatency",
+       {{60, true, disk}, {80, true, cpu}},
+       " HighLatency 0-"},
+      {"the third restart", "CrashLoop", {{500, true}}, " CrashLoop 500-"},
+      {"the monitor restarts afterwards",
+       "HighLatency",
+       {{60, true}, {100, false}, {300, false, {}, true}},
+       " HighLatency 0-100"},
+      {"the monitor restarts during it",
+       "HighLatency",
+       {{60, true}, {300, true, {}, true}},
+       " HighLatency 0-"},
+      {"a proposed repair", "RepairProposed", {{60, true}}, ""}};
+  for (const auto& row : table) {
+    alert::ClusterState cluster;
+    alert::ProblemRecorder recorder;
+    auto alert = cluster.alert_of(row.rule, Severity::kWarning, "m1", 1h);
+    if (alert.rule == "CrashLoop")
+      cluster.finds(model::Check::kCrashLoop, Severity::kWarning, "m1");
+    std::vector events{
+        logged(row.phases.front().from, "alert_firing", row.rule, logged_times(0, 0))};
+    for (int second = row.phases.front().from; second < 600; second += 10) {
+      const auto now = cluster.view.assessment.at.wall = kLogBegins + second * 1s;
+      const auto phase = std::ranges::find(row.phases, second, &Phase::from);
+      if (phase != row.phases.end()) {
+        alert.evidence = phase->is_true ? model::Evidence::kFound : model::Evidence::kEnding;
+        alert.cleared_at =
+            phase->is_true ? std::nullopt : std::optional(alert.cleared_at.value_or(now));
+        alert.cause = std::make_shared<const model::Diagnosis>(phase->cause);
+        if (phase->monitor_restarts) recorder = {};
+      }
+      cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(alert)};
+      std::ranges::move(record_once(cluster.view, recorder), std::back_inserter(events));
+    }
+    EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)), row.problems) << row.name;
+  }
+}
+
 TEST(RecordedProblems, HaveAnAlertWithoutAWaitOnlyOnce) {
   alert::ClusterState cluster;
   auto slow = cluster.alert_of("HighLatency", Severity::kWarning, "m1", 10min);
   slow.pending_since += 400us;
   cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
-  const std::vector events{logged(3'000, "alert_firing", "HighLatency")};
+  alert::ProblemRecorder recorder;
+  auto events = record_once(cluster.view, recorder);
+  events.push_back(logged(3'000, "alert_firing", "HighLatency"));
   EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)), " HighLatency 3000-");
 }
 
@@ -110,8 +187,10 @@ TEST(RecordedProblems, TakeFromTheViewWhatIsNotLoggedYet) {
   slow.cleared_at = kLogBegins + 3'400s;
   cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(slow)};
   cluster.finds(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", 20s);
-  const std::vector events{logged(3'060, "alert_firing", "HighLatency"),
-                           logged(3'580, "member_down", "infra3")};
+  alert::ProblemRecorder recorder;
+  auto events = record_once(cluster.view, recorder);
+  events.push_back(logged(3'060, "alert_firing", "HighLatency"));
+  events.push_back(logged(3'580, "member_down", "infra3"));
   EXPECT_EQ(spans_of(recorded_problems(events, &cluster.view)),
             " HighLatency 3000-3400 MemberUnreachable 3580-");
 }

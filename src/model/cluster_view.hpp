@@ -22,7 +22,8 @@
 
 namespace etcdmon::alert {
 struct Circumstances;  // alert/cause/circumstances.hpp
-}
+struct Problem;        // alert/headline/problem.hpp
+}  // namespace etcdmon::alert
 
 namespace etcdmon::model {
 
@@ -194,6 +195,8 @@ struct ClusterView {
   /// Those whose end is not in the event log yet; null: none. A change replaces the pointer.
   RecordedCausesPtr causes{};
   std::optional<ChangeLogFacts> changes{};  ///< nullopt: the change log is off
+  /// The records of problems that are not in the event log yet; null: none.
+  std::shared_ptr<const std::vector<alert::Problem>> problems{};
 };
 
 using ClusterViewPtr = std::shared_ptr<const ClusterView>;

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/incident/situation.hpp"
 #include "alert/routing/cluster_alerts.hpp"
+#include "alert/routing/notified_problem.hpp"
 #include "alert/runbook_reference.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
@@ -148,7 +148,7 @@ std::string headline_of(std::string_view state, const NotifiedIncident& incident
   return fmt::format("{}: {}", state, sentence);
 }
 
-// Each fact and each sentence once: several members and rules may report the same fault. Of the
+// Each problem and each sentence once: several members and rules may report the same fault. Of the
 // alerts that have ended, only problems of their own, if the message is about an end.
 std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
   const auto& first = *incident.alerts.front();
@@ -156,18 +156,19 @@ std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
   std::set<std::string> rules{named.rule};
   std::set<std::string> known{sentence_of(named)};
   // By NotifiedAlert::resolved.
-  std::map<bool, alert::Situation> listed{{named.resolved, {alert::fact_of(named)}}};
+  std::map<bool, alert::NotifiedProblems> listed{
+      {named.resolved, {alert::notified_problem_of(named)}}};
   std::vector<std::string> texts;
   for (const auto* alert : incident.alerts) {
-    const auto fact = alert::fact_of(*alert);
-    auto& facts = listed[alert->resolved];
-    const bool is_own = !alert::is_consequence(fact) && alert::is_over(fact, facts);
+    const auto problem = alert::notified_problem_of(*alert);
+    auto& problems = listed[alert->resolved];
+    const bool is_own = !alert::is_consequence(problem) && alert::is_over(problem, problems);
     const bool is_listed = alert->resolved
                                ? first.resolved && is_own
                                : !first.resolved && (rules.insert(alert->rule).second || is_own);
     auto text = sentence_of(*alert);
     if (!is_listed || !known.insert(text).second) continue;
-    facts.push_back(fact);
+    problems.push_back(problem);
     texts.push_back(truncated(std::move(text), kMaxListedText));
   }
   limit_list(texts, kMaxListed);
@@ -178,7 +179,7 @@ std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
 bool has_only_unnamed_consequence(const Notification& notification,
                                   const NotifiedIncident& incident) {
   return incident.begins_with_end() && notification.remains.empty() &&
-         alert::is_consequence(alert::fact_of(incident.cause()));
+         alert::is_consequence(alert::notified_problem_of(incident.cause()));
 }
 
 std::string rules_of(const NotifiedIncident& incident) {

@@ -13,6 +13,7 @@
 #include "alert/cause/cause_recorder.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
+#include "alert/headline/problem_recorder.hpp"
 #include "insight/explain/explain.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/recorded_problems.hpp"
@@ -76,6 +77,9 @@ class PairedMonitor final : private Clock {
     std::vector<model::Event> events;
     recorder_.note(view_, alert::diagnose(alert::symptoms_of(view_)), events);
     view_.causes = recorder_.current();
+    for (const auto& record : problems_.note(view_))
+      log_.push_back(insight::to_log_entry(record, view_.cluster));
+    view_.problems = problems_.current();
     for (const auto& event : events) {
       if (event.cause->until) ended_.push_back(*event.cause);
     }
@@ -87,7 +91,8 @@ class PairedMonitor final : private Clock {
                     .severity = event.alert.severity,
                     .subject = event.alert.rule,
                     .text = event.alert.summary,
-                    .detail = R"({"alert_id": ")" + event.alert.id + R"("})"});
+                    .detail = R"({"alert_id": ")" + event.alert.id + R"(", "subject": ")" +
+                              event.alert.subject + R"("})"});
   }
 
   // A message about slow requests may begin with any of the members.
@@ -132,6 +137,7 @@ class PairedMonitor final : private Clock {
   alert::Thresholds thresholds_;
   alert::Engine engine_{"prod"};
   alert::CauseRecorder recorder_;
+  alert::ProblemRecorder problems_;
   std::vector<model::RecordedCause> ended_;
   std::vector<store::EventLogEntry> log_;
   model::ClusterView view_;

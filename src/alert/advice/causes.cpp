@@ -170,21 +170,22 @@ std::string meanwhile(const AdviceCase& about) {
 }
 
 std::optional<Advice> end_cause(const AdviceCase& about) {
-  using enum Topic;
+  using enum ProblemKind;
   const auto& cause = about.facts.cause;
   const auto* const rule = find_rule(about.rule);
   if (rule == nullptr || !cause.is_confident() ||
       (!cause.blocks && stated_cause_of(about) != nullptr))
     return std::nullopt;
-  const auto topic = rule->topic;
+  const auto kind = rule->problem;
   const auto* const member = member_in(about);
   const bool is_same = member != nullptr && member->name == cause.member && member->runs;
-  const bool is_blocked = topic == kNoQuorum || topic == kNetwork || topic == kSideEffect ||
-                          topic == kCutOffMember || (topic == kLostMember && is_same);
+  const bool is_blocked =
+      (kinds::kSideEffects | kinds::kTrends | kNoQuorum | kPartition | kCutOffMember).has(kind) ||
+      (kinds::kLostMember.has(kind) && is_same);
   // Slowness alone does not make requests fail.
   const bool suffices = rule->meaning.level <= model::Impact::kSlow || cause.blocks;
-  const bool explains = (topic == kSymptom && suffices) || (cause.blocks && is_blocked) ||
-                        (topic == kDisk && is_same);
+  const bool explains = (kinds::kSymptoms.has(kind) && suffices) || (cause.blocks && is_blocked) ||
+                        (kind == kSlowDisk && is_same);
   return explains ? std::optional(step_for_cause(about, cause)) : std::nullopt;
 }
 

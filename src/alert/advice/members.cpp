@@ -332,7 +332,7 @@ Advice find_stopped_clients(const AdviceCase& about) {
 std::optional<Advice> end_outage(const AdviceCase& about) {
   const auto* const rule = find_rule(about.rule);
   if (about.facts.has_quorum != false || rule == nullptr ||
-      (rule->topic != Topic::kLostMember && rule->topic != Topic::kCutOffMember))
+      (!kinds::kLostMember.has(rule->problem) && rule->problem != ProblemKind::kCutOffMember))
     return std::nullopt;
   const auto is_other = [&about](const AdvisedMember* voter) { return voter->id != about.member; };
   if (std::ranges::none_of(missing_voters_of(about.facts), is_other)) return std::nullopt;

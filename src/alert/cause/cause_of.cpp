@@ -69,7 +69,7 @@ const RecordedCause* correction_of(const RecordedCause& guess,
   return found == records.end() ? nullptr : &*found;
 }
 
-const RecordedCause* cause_of(const Effect& effect, std::span<const RecordedCause> records,
+const RecordedCause* cause_of(const ProblemRef& effect, std::span<const RecordedCause> records,
                               std::optional<WallTime> at) {
   if (at && effect.until && *at > *effect.until) at.reset();
   const auto rank = [&](const RecordedCause& record) {

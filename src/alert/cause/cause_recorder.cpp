@@ -48,7 +48,7 @@ bool says_more(const model::Diagnosis& later, const model::Diagnosis& earlier) {
 bool is_about_present(const model::Alert& alert, WallTime now) {
   const auto* const rule = find_rule(alert.rule);
   return !alert.cleared_at && rule != nullptr &&
-         (!rule->counts_past || now - alert.pending_since <= kFoundAgainWithin);
+         (!counts_past(rule->problem) || now - alert.pending_since <= kFoundAgainWithin);
 }
 
 model::Event event_about(const RecordedCause& record, const std::string& cluster, EventKind kind,

@@ -1,7 +1,6 @@
 #include "alert/cause/diagnosis.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "alert/cause/explains.hpp"
@@ -29,10 +28,10 @@ std::optional<std::size_t> member_of(const Measurements& cluster, std::string_vi
 }
 
 // A slow disk or process does not explain a member that is down.
-bool suffices(const Diagnosis& of_requests, const Measurements& cluster, Topic topic,
+bool suffices(const Diagnosis& of_requests, const Measurements& cluster, ProblemKind kind,
               std::optional<std::size_t> member) {
-  if (of_requests.blocks || (topic != Topic::kLostMember && topic != Topic::kCutOffMember &&
-                             topic != Topic::kFewerMembers))
+  if (of_requests.blocks ||
+      !(kinds::kLostMember | kinds::kCutOffMember | kinds::kFewerMembers).has(kind))
     return true;
   return member && cluster.judged(*member).state.is_up() && !of_requests.members.empty();
 }
@@ -40,9 +39,9 @@ bool suffices(const Diagnosis& of_requests, const Measurements& cluster, Topic t
 // What was measured about the member, link or database that a rule reports.
 Diagnosis find_cause_of_subject(const Measurements& cluster, const Rule& rule,
                                 std::string_view subject) {
-  using enum Topic;
-  const auto topic = rule.topic;
-  const bool is_lost = topic == kLostMember || topic == kFewerMembers;
+  using enum ProblemKind;
+  const auto kind = rule.problem;
+  const bool is_lost = (kinds::kLostMember | kFewerMembers).has(kind);
   std::vector<Diagnosis> found;
   if (!is_lost) found.push_back(find_cut_links(cluster));
   if (const auto member = member_of(cluster, subject)) {
@@ -52,13 +51,13 @@ Diagnosis find_cause_of_subject(const Measurements& cluster, const Rule& rule,
     if (points_to == CauseKind::kLoad || points_to == CauseKind::kErrors)
       found.push_back(find_excess_connections(cluster, *member));
   }
-  if (topic == kFullDatabase || topic == kLittleSpace)
+  if (kind == kFullDatabase || kind == kLittleSpace)
     found.push_back(find_database_content(cluster));
   // A rule that measures the size has no prefix as its subject.
-  if (topic == kGrowth)
+  if (kind == kGrowth)
     found.push_back(
         find_database_growth(cluster, rule.measures() ? std::nullopt : std::optional(subject)));
-  for (std::size_t i = 0; topic == kCertificate && i < cluster.size(); ++i) {
+  for (std::size_t i = 0; kind == kExpiredCertificate && i < cluster.size(); ++i) {
     if (subject.starts_with(subject_of(cluster.facts(i)) + ' '))
       found.push_back(find_expired_certificate(cluster, i));
   }
@@ -99,7 +98,7 @@ Diagnosis cause_of_status(const model::ClusterView& view) {
   auto found = diagnose(symptoms_of(view));
   const auto& problem = view.next;
   const auto* const rule = problem ? find_rule(problem->rule) : nullptr;
-  const bool is_growth = rule != nullptr && rule->topic == Topic::kGrowth;
+  const bool is_growth = rule != nullptr && kinds::kGrowing.has(rule->problem);
   if (!is_growth && (!found.is_known() || is_mere_slowness(found))) return {};
   if (!problem || (problem->rule == rule_for_cause(found) && problem->subject == found.member))
     return found;
@@ -115,10 +114,10 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   // Healthy clusters have alerts too, for example about their release. These must cost nothing.
   if (known == nullptr || !has_causes(rule)) return {};
   const Measurements cluster(symptoms_);
-  const auto topic = known->topic;
+  const auto kind = known->problem;
   const auto member = member_of(cluster, subject);
-  const auto about = member && topic != Topic::kNoQuorum ? subject_of(cluster.facts(*member))
-                                                         : std::string(subject);
+  const auto about = member && kind != ProblemKind::kNoQuorum ? subject_of(cluster.facts(*member))
+                                                              : std::string(subject);
   const auto fits = [&](const Diagnosis& cause) { return sustains(cause.key(), rule, about); };
   if (!shared_) shared_ = Shared{diagnose_requests(symptoms_), stated_causes(symptoms_)};
   const auto& of_requests = shared_->of_requests;
@@ -127,29 +126,28 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
   if (stated != shared_->stated.end()) return *stated;
   auto cause = find_cause_of_subject(cluster, *known, subject);
   // What was measured about a member or a link says more than slowness does, except about slowness.
-  if ((!cause.is_confident() || topic == Topic::kSymptom) && fits(of_requests) &&
-      suffices(of_requests, cluster, topic, member))
+  if ((!cause.is_confident() || kinds::kSymptoms.has(kind)) && fits(of_requests) &&
+      suffices(of_requests, cluster, kind, member))
     cause = of_requests;
-  if (topic != Topic::kNoQuorum && topic != Topic::kFewerMembers) return cause;
-  return with_missing_members(cluster, std::move(cause), topic == Topic::kNoQuorum);
+  if (kind != ProblemKind::kNoQuorum && kind != ProblemKind::kFewerMembers) return cause;
+  return with_missing_members(cluster, std::move(cause), kind == ProblemKind::kNoQuorum);
 }
 
 Diagnosis stated_by(const model::Alert& alert) {
   // The details of these only say what was observed, which request failed, or what is proposed.
-  using enum Topic;
-  constexpr std::array kObserved{kLostMember, kCutOffMember, kNetwork,  kMonitorIsolated,
-                                 kGrowth,     kSymptom,      kNoQuorum, kFullDatabase};
+  using enum ProblemKind;
+  constexpr auto kObserved = kinds::kLostMember | kinds::kGrowing | kinds::kSymptoms |
+                             kCutOffMember | kPartition | kMonitorIsolated | kNoQuorum |
+                             kFullDatabase | kTwoLeaders | kDisputedLeader | kProposedRepair;
   const auto* const rule = find_rule(alert.rule);
   // Such an alert is the only record of what has happened, and of how much was lost.
-  if (rule != nullptr && rule->counts_past && rule->topic == kOwn &&
+  if (rule != nullptr && rule->problem == kExpiredLeases &&
       alert.state == model::AlertState::kFiring) {
     return {.kind = CauseKind::kAlert,
             .text = alert.summary + ' ' + alert.detail,
             .certainty = Certainty::kCertain};
   }
-  const bool only_observes = rule != nullptr && (rule->measures() || rule->needs_answer ||
-                                                 rule->relations.chain == Chain::kLeadership ||
-                                                 std::ranges::count(kObserved, rule->topic) > 0);
+  const bool only_observes = rule != nullptr && (rule->measures() || kObserved.has(rule->problem));
   if (only_observes || alert.detail.empty()) return {};
   return {.kind = CauseKind::kAlert, .text = alert.detail, .certainty = Certainty::kCertain};
 }

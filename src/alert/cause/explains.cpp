@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstdint>
 #include <string>
 
 #include "alert/rule.hpp"
@@ -13,78 +12,100 @@ namespace etcdmon::alert {
 
 namespace {
 
-/// A set of kinds of problem, which are the columns of the table.
-using Harms = std::uint32_t;
-
-/// What a kind of cause can produce.
+/// The kinds of problem that something can produce, by place and time.
 struct Products {
-  CauseKind kind{};
-  std::string_view culprit{};  ///< with which that of the cause begins; the first row applies
-  Harms on_its_members = 0;    ///< or on the cluster as a whole
-  Harms anywhere = 0;
-  /// Anywhere, but only as the cause begins. The cluster then works without the member.
-  Harms at_first = 0;
+  ProblemKinds on_its_members{};  ///< or on the cluster as a whole
+  ProblemKinds anywhere{};
+  /// Anywhere, but only as it begins. The cluster then works without the member.
+  ProblemKinds at_first{};
 };
 
-namespace harm {
+namespace table {
 
+using namespace kinds;
+using enum ProblemKind;
 namespace culprits = model::culprits;
 
-constexpr Harms kOutage = 1U << 0U;
-constexpr Harms kGone = 1U << 1U;   // a member cannot be reached, or keeps exiting
-constexpr Harms kStuck = 1U << 2U;  // a member runs, but does not respond
-constexpr Harms kCutOff = 1U << 3U;
-constexpr Harms kFewerMembers = 1U << 4U;
-constexpr Harms kPartition = 1U << 5U;
-constexpr Harms kElections = 1U << 6U;
-constexpr Harms kFailures = 1U << 7U;
-constexpr Harms kSlowness = 1U << 8U;
-constexpr Harms kSlowDisk = 1U << 9U;
-constexpr Harms kSideEffect = 1U << 10U;
-constexpr Harms kSlowWatchers = 1U << 11U;
-constexpr Harms kConnections = 1U << 12U;  // a member accepts no new ones, or soon will not
-constexpr Harms kExpiredCertificate = 1U << 13U;
-constexpr Harms kSpace = 1U << 14U;  // the database is full, or nearly
-constexpr Harms kGrowth = 1U << 15U;
-constexpr Harms kExpiredLeases = 1U << 17U;
-constexpr Harms kBusy = 1U << 16U;  // the database of a member is locked
+/// A row applies to problems, to a diagnosed cause, or to both if they are the same thing. A
+/// problem produces what all of its rows list, and a cause what its first row lists.
+struct Row {
+  ProblemKinds problems{};
+  CauseKind cause = CauseKind::kUnknown;
+  std::string_view culprit{};  ///< with which the culprit of the cause begins
+  Products products{};
+};
 
-constexpr Harms kOwnRequests = kSlowness | kFailures;
-constexpr Harms kRequests = kOwnRequests | kElections;
-constexpr Harms kStandstill = kRequests | kOutage | kExpiredLeases;
-constexpr Harms kNotServing = kStuck | kBusy | kCutOff | kFewerMembers | kSideEffect;
-constexpr Harms kLost = kGone | kNotServing;
-constexpr Harms kOverwhelmed = kStuck | kBusy | kCutOff | kSlowWatchers;
-// Their rules read the values of a minute or more, so they may begin after a short cause has ended.
-constexpr Harms kMeasuredLate = kRequests | kExpiredLeases | kSlowDisk | kSlowWatchers | kGrowth;
+constexpr auto kRequests = kFailingRequests | kSlowRequests | kEarlySign;
+constexpr auto kStandstill = kSymptoms | kNoQuorum | kExpiredLeases;
+constexpr auto kStalls = kFlapping | kLockedDatabase | kCutOffMember;
+constexpr auto kNotServing = kMemberHung | kStalls | kFewerMembers | kSideEffects;
+constexpr auto kUnreachable = kMemberDown | kMemberUnstarted | kNotServing;
+constexpr auto kGone = kUnreachable | kCrashLoop;
+constexpr auto kOverwhelmed = kMemberHung | kStalls | kSlowWatchers;
+constexpr auto kConnections = kRejectedConnections | kManyConnections;
+constexpr auto kSpace = kFullDatabase | kLittleSpace;
+constexpr auto kMonitorInTrouble = kMonitorIsolated | kMonitorSlow;
+constexpr Products kOfTraffic{kOverwhelmed, kSymptoms | kSlowDisk};
 
-constexpr auto kProducts = std::to_array<Products>({
-    {CauseKind::kDisk, culprits::kStall, kNotServing | kSlowDisk | kSlowWatchers,
-     kStandstill | kPartition | kCutOff | kSideEffect},
-    {CauseKind::kDisk, {}, kSlowDisk | kBusy | kCutOff | kSlowWatchers, kRequests},
-    {CauseKind::kCpu, {}, kOverwhelmed | kSlowDisk, kStandstill},
-    {CauseKind::kNetwork, culprits::kMonitorLink, kGone | kStuck | kFewerMembers | kSlowness},
-    {CauseKind::kNetwork, culprits::kCut, kLost | kRequests, kOutage | kPartition, kStandstill},
-    {CauseKind::kNetwork, {}, kCutOff | kSlowWatchers, kRequests},
-    {CauseKind::kMemberDown, {}, kLost, 0, kStandstill},
-    {CauseKind::kDiskFull, {}, kLost, 0, kStandstill},
-    {CauseKind::kMemory, {}, kLost | kOwnRequests, 0, kStandstill},
-    {CauseKind::kSnapshot, {}, kLost | kOwnRequests},
-    {CauseKind::kCertificate, {}, kExpiredCertificate | kLost | kConnections},
-    {CauseKind::kDefragmentation, {}, kBusy | kCutOff | kSlowDisk | kSlowWatchers, kRequests},
-    {CauseKind::kCompaction, {}, 0, kRequests | kSlowDisk},
-    {CauseKind::kLoad, culprits::kConnections, kConnections | kCutOff},
-    {CauseKind::kLoad, {}, kOverwhelmed, kRequests | kSlowDisk},
-    {CauseKind::kLargeReads, {}, kOverwhelmed | kSlowDisk, kRequests},
-    {CauseKind::kBackup, {}, kOverwhelmed, kRequests | kSlowDisk},
-    {CauseKind::kBenchmark, {}, kOverwhelmed, kRequests | kSlowDisk},
-    {CauseKind::kWatcher, {}, kSlowWatchers},
-    {CauseKind::kDatabase, {}, 0, kSpace | kGrowth},
-    {CauseKind::kQuota, {}, 0, kSpace},
-    {CauseKind::kLeader, {}, 0, kRequests},
+// clang-format off
+constexpr auto kRows = std::to_array<Row>({
+    // problems  cause  culprit  {on its members, anywhere, at first}
+    {{}, CauseKind::kDisk, culprits::kStall, {kNotServing | kSlowDisk | kSlowWatchers,
+                                              kStandstill | kPartition | kCutOffMember | kSideEffects}},
+    {kSlowDisk, CauseKind::kDisk, {}, {kSlowDisk | kStalls | kSlowWatchers, kSymptoms}},
+    {{}, CauseKind::kCpu, {}, {kOverwhelmed | kSlowDisk, kStandstill}},
+    {kMonitorInTrouble, CauseKind::kNetwork, culprits::kMonitorLink,
+     {kMemberDown | kMemberHung | kFlapping | kFewerMembers | kSlowRequests | kEarlySign}},
+    {kPartition, CauseKind::kNetwork, culprits::kCut,
+     {kUnreachable | kSymptoms, kNoQuorum | kPartition, kStandstill}},
+    {kLostMember, CauseKind::kMemberDown, {}, {kGone, {}, kStandstill}},
+    {{}, CauseKind::kDiskFull, {}, {kGone, {}, kStandstill}},
+    {{}, CauseKind::kMemory, {}, {kGone | kRequests, {}, kStandstill}},
+    {{}, CauseKind::kSnapshot, {}, {kGone | kRequests}},
+    {{}, CauseKind::kCertificate, {}, {kExpiredCertificate | kGone | kConnections}},
+    {{}, CauseKind::kDefragmentation, {},
+     {kLockedDatabase | kCutOffMember | kSlowDisk | kSlowWatchers, kSymptoms}},
+    {{}, CauseKind::kCompaction, {}, {{}, kSymptoms | kSlowDisk}},
+    {{}, CauseKind::kLoad, culprits::kConnections, {kConnections | kCutOffMember}},
+    {{}, CauseKind::kWatcher, {}, {kSlowWatchers}},
+    {{}, CauseKind::kDatabase, {}, {{}, kSpace | kGrowth}},
+    {{}, CauseKind::kQuota, {}, {{}, kSpace}},
+    {kElections, CauseKind::kLeader, {}, {{}, kSymptoms}},
+    // Earlier releases have recorded these causes.
+    {{}, CauseKind::kNetwork, {}, {kCutOffMember | kSlowWatchers, kSymptoms}},
+    {{}, CauseKind::kLargeReads, {}, {kOverwhelmed | kSlowDisk, kSymptoms}},
+    {{}, CauseKind::kLoad, {}, kOfTraffic},
+    {{}, CauseKind::kBackup, {}, kOfTraffic},
+    {{}, CauseKind::kBenchmark, {}, kOfTraffic},
+
+    {kNoQuorum | kMonitorInTrouble, {}, {}, {{}, kConsequences | kExpiredLeases}},
+    {kPartition, {}, {}, {{}, kTwoLeaders}},
+    {kSuspectedPartition, {}, {},
+     {{}, kPartition | kMemberDown | kCutOffMember | kFewerMembers | kSymptoms}},
+    {kTwoLeaders, {}, {}, {{}, kDisputedLeader | kCutOffMember}},
+    {kMemberHung, {}, {}, {kRequests}},
+    {kCrashLoop | kFlapping | kLockedDatabase, {}, {}, {{}, kSymptoms}},
+    {kCutOffMember, {}, {}, {kSideEffects, kSymptoms | kFewerMembers}},
+    {kRemovedMembers, {}, {}, {{}, kFewerMembers}},
+    {kSlowDisk | kDifferentData, {}, {}, {kSideEffects}},
+    {kEarlySign, {}, {}, {{}, kSlowRequests | kFailingRequests}},
+    {kSlowRequests, {}, {}, {kLag, kSlowRequests | kFailingRequests | kSlowWatchers}},
+    {kLostMember | kCutOffMember | kPartition | kSlowDisk | kSlowRequests | kEarlySign | kElections,
+     {}, {}, {{}, kTrends}},
+    {kFullDatabase, {}, {}, {{}, kSymptoms | kLittleSpace | kGrowing | kAnyAlarm | kProposedRepair}},
+    {kLittleSpace, {}, {}, {{}, kGrowing}},
+    {kCorruptAlarm, {}, {}, {{}, kSymptoms | kDifferentData | kAnyAlarm}},
+    {kExpiredCertificate, {}, {}, {{}, kExpiringCertificate | kUnusableEndpoint}},
+    {kTwoClusters, {}, {}, {{}, kMemberMismatch | kUnusableEndpoint | kCutOffMember}},
+    {kMissingPermissions, {}, {}, {{}, kMissingMetrics | kCutOffMember | kRuleWithoutData}},
+    {kMissingMetrics, {}, {}, {{}, kRuleWithoutData}},
 });
+// clang-format on
 
-}  // namespace harm
+// Their rules read the values of a minute or more, so they may begin after a short cause has ended.
+constexpr auto kMeasuredLate = kSymptoms | kExpiredLeases | kSlowDisk | kSlowWatchers | kGrowth;
+
+}  // namespace table
 
 // The delays of the table. A problem that rules do not measure late begins only as long after the
 // end of its cause as the judgement needs.
@@ -93,54 +114,25 @@ constexpr std::chrono::seconds kJudgedWithin{5};
 constexpr std::chrono::seconds kScrapedWithin{15};
 // A diagnosis needs a minute of values, so a cause may be found this long after its problem began.
 constexpr std::chrono::seconds kDiagnosedWithin{90};
-
-Harms harm_of(std::string_view name) {
-  const auto* const rule = find_rule(name);
-  if (rule == nullptr) return 0;
-  const auto points_to = rule->relations.cause;
-  switch (rule->topic) {
-    case Topic::kNoQuorum:
-      return harm::kOutage;
-    case Topic::kLostMember:
-      if (points_to == CauseKind::kErrors) return harm::kConnections;
-      if (points_to == CauseKind::kDisk || points_to == CauseKind::kDefragmentation)
-        return harm::kBusy;
-      return name == "MemberUnreachable" || name == "MemberUnstarted" || name == "CrashLoop"
-                 ? harm::kGone
-                 : harm::kStuck;
-    case Topic::kCutOffMember:
-      return harm::kCutOff;
-    case Topic::kFewerMembers:
-      return harm::kFewerMembers;
-    case Topic::kNetwork:
-      return harm::kPartition;
-    case Topic::kSymptom:
-      if (points_to == CauseKind::kLeader) return harm::kElections;
-      return rule->meaning.level == model::Impact::kSomeFail ? harm::kFailures : harm::kSlowness;
-    case Topic::kDisk:
-      return harm::kSlowDisk;
-    case Topic::kSideEffect:
-      return points_to == kNoCause ? 0 : harm::kSideEffect;
-    case Topic::kFullDatabase:
-    case Topic::kLittleSpace:
-      return harm::kSpace;
-    case Topic::kGrowth:
-      // The other rules of the topic are about compactions and free space.
-      return name == "PrefixGrowth" || name == "etcdExcessiveDatabaseGrowth" ? harm::kGrowth : 0;
-    case Topic::kCertificate:
-      return name == "CertificateExpired" ? harm::kExpiredCertificate : 0;
-    default:
-      if (name == "LeasesExpired") return harm::kExpiredLeases;
-      if (name == "FdHigh") return harm::kConnections;
-      return points_to == CauseKind::kWatcher ? harm::kSlowWatchers : 0;
-  }
-}
+// A cause is still found for this long after its repair, while its values fade.
+constexpr std::chrono::seconds kFoundAfterRepair{45};
 
 Products products_of(const model::CauseKey& cause) {
-  const auto* const row = std::ranges::find_if(harm::kProducts, [&cause](const Products& each) {
-    return each.kind == cause.kind && cause.culprit.starts_with(each.culprit);
+  const auto* const row = std::ranges::find_if(table::kRows, [&cause](const table::Row& each) {
+    return each.cause == cause.kind && cause.culprit.starts_with(each.culprit);
   });
-  return row == harm::kProducts.end() ? Products{} : *row;
+  return row == table::kRows.end() || cause.kind == CauseKind::kUnknown ? Products{}
+                                                                        : row->products;
+}
+
+Products products_of(ProblemKind kind) {
+  Products all;
+  for (const auto& [problems, cause, culprit, own] : table::kRows) {
+    if (problems.has(kind))
+      all = {all.on_its_members | own.on_its_members, all.anywhere | own.anywhere,
+             all.at_first | own.at_first};
+  }
+  return all;
 }
 
 // The subject of a certificate begins with its member: "m1 client url".
@@ -152,47 +144,105 @@ bool is_on_members(const model::CauseKey& cause, std::string_view subject) {
   });
 }
 
-Harms lasting_products(const model::CauseKey& cause, std::string_view subject) {
-  const auto row = products_of(cause);
-  return row.anywhere | (is_on_members(cause, subject) ? row.on_its_members : 0);
+/// What the table says about one cause and one problem.
+struct Fit {
+  Fit(const Products& products, bool on_its_members, ProblemKind effect)
+      : is_on_members(on_its_members),
+        sustains(products.anywhere.has(effect) ||
+                 (on_its_members && products.on_its_members.has(effect))),
+        can_produce(sustains || products.at_first.has(effect)) {}
+
+  bool is_on_members;
+  bool sustains;
+  bool can_produce;
+};
+
+Fit fit_of(const model::CauseKey& cause, ProblemKind effect, std::string_view subject) {
+  return {products_of(cause), is_on_members(cause, subject), effect};
+}
+
+Fit fit_of(const ProblemRef& cause, const ProblemRef& effect) {
+  return {products_of(cause.kind),
+          cause.subject.empty() || effect.subject.empty() || cause.subject == effect.subject,
+          effect.kind};
+}
+
+// `lead`: how long before the cause the problem may have begun; nullopt: at any time.
+bool times_fit(const Fit& fit, WallTime since, std::optional<WallTime> until,
+               const ProblemRef& effect, std::optional<Duration> lead) {
+  const bool is_late = table::kMeasuredLate.has(effect.kind);
+  const auto delay = is_late ? kMeasuredWithin : kJudgedWithin;
+  const auto effect_ends = effect.until.value_or(WallTime::max());
+  if (!fit.can_produce || effect_ends < since || (until && effect.since > *until + delay))
+    return false;
+  // What begins on another member only as the cause ends, and then outlasts it, is the next fault.
+  if (until && !fit.is_on_members && effect.since > since + delay &&
+      effect.since > *until - kFoundAfterRepair && effect_ends > *until + kFoundAfterRepair)
+    return false;
+  if (fit.sustains) return !lead || since <= effect.since + *lead;
+  return since <= effect.since + (is_late ? kScrapedWithin : kJudgedWithin) &&
+         effect.since <= since + delay;
 }
 
 }  // namespace
 
-Effect effect_of(const model::Alert& alert) {
-  return {.rule = alert.rule,
-          .subject = alert.subject,
-          .since = alert.pending_since,
-          .until = alert.cleared_at ? alert.cleared_at : alert.resolved_at,
-          .alert = alert.id};
+ProblemRef ref_of(std::string_view rule, std::string_view subject, WallTime since,
+                  std::optional<WallTime> until, std::string_view alert) {
+  const auto* const known = find_rule(rule);
+  if (known != nullptr && known->scope == Scope::kCluster) subject = {};
+  const auto kind = known == nullptr ? ProblemKind::kOther : known->problem;
+  return {kind, rule, subject, since, until, alert};
 }
 
-bool has_causes(std::string_view rule) {
-  return harm_of(rule) != 0;
+bool is_same_kind(const ProblemRef& one, const ProblemRef& other) {
+  if (one.kind == other.kind) return one.kind != ProblemKind::kOther || one.rule == other.rule;
+  return kinds::kLostMember.has_both(one.kind, other.kind) ||
+         kinds::kCertificates.has_both(one.kind, other.kind);
 }
 
-bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
-  return (lasting_products(cause, subject) & harm_of(rule)) != 0;
+bool is_same_problem(const ProblemRef& one, const ProblemRef& other) {
+  // Each rule of these kinds measures something else.
+  constexpr auto kByRule = table::kRequests | kinds::kGrowing | ProblemKind::kMemberMismatch;
+  return one.subject == other.subject && is_same_kind(one, other) &&
+         (!kByRule.has(one.kind) || one.rule == other.rule);
+}
+
+bool explains(const ProblemRef& cause, const ProblemRef& effect) {
+  // Symptoms have so many causes that one which began earlier must have another. Any other problem
+  // may be an earlier stage of its cause: a database is nearly full before it is full.
+  std::optional<Duration> lead;
+  if (kinds::kSymptoms.has(effect.kind))
+    lead = table::kMeasuredLate.has(cause.kind) ? kDiagnosedWithin : kScrapedWithin;
+  return times_fit(fit_of(cause, effect), cause.since, cause.until, effect, lead);
+}
+
+bool explains(const model::RecordedCause& cause, const ProblemRef& effect) {
+  const auto key = cause.diagnosis.key();
+  auto fit = fit_of(key, effect.kind, effect.subject);
+  const bool is_diagnosed = std::ranges::count(cause.alerts, effect.alert) > 0;
+  // Which member a cause of the whole cluster hits, only a diagnosis can say.
+  if (key.members.empty() && !is_diagnosed) fit = Fit(products_of(key), false, effect.kind);
+  fit.sustains = fit.sustains || is_diagnosed;
+  return times_fit(fit, cause.since, cause.until, effect,
+                   is_diagnosed ? std::nullopt : std::optional<Duration>(kDiagnosedWithin));
+}
+
+bool can_produce(const ProblemRef& cause, const ProblemRef& effect) {
+  return fit_of(cause, effect).can_produce;
 }
 
 bool can_produce(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
-  return ((lasting_products(cause, subject) | products_of(cause).at_first) & harm_of(rule)) != 0;
+  return fit_of(cause, ref_of(rule, {}).kind, subject).can_produce;
 }
 
-bool explains(const model::RecordedCause& cause, const Effect& effect) {
-  const auto key = cause.diagnosis.key();
-  if (!can_produce(key, effect.rule, effect.subject)) return false;
-  const auto kind = harm_of(effect.rule);
-  const auto delay = (kind & harm::kMeasuredLate) != 0 ? kMeasuredWithin : kJudgedWithin;
-  if (!cause.overlaps(effect.since - delay, effect.until.value_or(WallTime::max()))) return false;
-  if (std::ranges::count(cause.alerts, effect.alert) > 0) return true;
-  // Which member a cause of the whole cluster hits, only a diagnosis can say.
-  const auto row = products_of(key);
-  const auto lasting = key.members.empty() ? row.anywhere : lasting_products(key, effect.subject);
-  if ((lasting & kind) != 0) return cause.since <= effect.since + kDiagnosedWithin;
-  const auto dated_early = (kind & harm::kMeasuredLate) != 0 ? kScrapedWithin : kJudgedWithin;
-  return (row.at_first & kind) != 0 && cause.since <= effect.since + dated_early &&
-         effect.since <= cause.since + delay;
+bool sustains(const model::CauseKey& cause, std::string_view rule, std::string_view subject) {
+  return fit_of(cause, ref_of(rule, {}).kind, subject).sustains;
+}
+
+bool has_causes(std::string_view rule) {
+  return std::ranges::any_of(table::kRows, [kind = ref_of(rule, {}).kind](const table::Row& row) {
+    return row.cause != CauseKind::kUnknown && Fit(row.products, true, kind).can_produce;
+  });
 }
 
 }  // namespace etcdmon::alert

@@ -49,6 +49,9 @@ TEST(Explains, NeedsKindMembersAndTimes) {
       {"a partition deletes nothing", recorded(cut, -1min), "KeysDeleted", "", false},
       {"a rule of a user", recorded(disk, 0s), "MyRule", "m1", false},
       {"latency is measured late", recorded(disk, -2min, -1min), "HighLatency", "m1", true},
+      {"a disk stalls its member", recorded(disk, 0s), "MemberFlapping", "m1", true},
+      {"another member is slow next", recorded(disk, -3min, 10s, {"0a"}), "HighLatency", "m2",
+       false},
       {"but not that late", recorded(disk, -5min, -2min), "HighLatency", "m1", false},
       {"an outage is not", recorded(stall, -2min, -1min), "QuorumLost", "", false},
       {"a diagnosis takes a minute", recorded(disk, 1min), "HighLatency", "m1", true},
@@ -63,12 +66,36 @@ TEST(Explains, NeedsKindMembersAndTimes) {
       {"the monitor's link", recorded(own_link, -1min), "etcdGRPCRequestsSlow", "m1", false},
   };
   for (const auto& row : table) {
-    const Effect effect{row.rule, row.subject, kProblemBegan, {}, "0a"};
+    const auto effect = ref_of(row.rule, row.subject, kProblemBegan, {}, "0a");
     EXPECT_EQ(explains(row.cause, effect), row.expected) << row.name;
   }
 }
 
-TEST(Explains, KnowsTheRulesThatItNames) {
+TEST(Explains, AnswersTheSameForAProblemAndForItsDiagnosis) {
+  const struct {
+    const char* reported_by;
+    model::CauseKey diagnosed;
+  } causes[] = {{"MemberUnreachable", {CauseKind::kMemberDown, {"m1"}}},
+                {"etcdHighFsyncDurations", {CauseKind::kDisk, {"m1"}}}};
+  for (const auto& [rule, key] : causes) {
+    for (const auto* const effect :
+         {"HighLatency", "LeaderChanges", "MemberFlapping", "QuotaSteps"}) {
+      for (const auto* const member : {"m1", "m2"}) {
+        for (const Duration before : {-10min, 0min, 1min, 10min}) {
+          if (before < 0min && !kinds::kSymptoms.has(ref_of(effect, {}).kind)) continue;
+          const auto problem = ref_of(effect, member, kProblemBegan);
+          EXPECT_EQ(explains(ref_of(rule, "m1", kProblemBegan - before), problem),
+                    explains(recorded(key, -before), problem))
+              << rule << " and " << effect << " of " << member << ", " << before / 1min;
+        }
+      }
+    }
+  }
+}
+
+TEST(Explains, KnowsCausesForTheRulesThatAreDiagnosed) {
+  EXPECT_FALSE(has_causes("KnownBadVersion"));
+  EXPECT_FALSE(has_causes("Anomaly"));
   for (const auto* const rule :
        {"MemberUnreachable", "MemberUnstarted", "CrashLoop", "PrefixGrowth", "FdHigh",
         "etcdExcessiveDatabaseGrowth", "CertificateExpired", "LeasesExpired"})
@@ -79,7 +106,7 @@ TEST(CauseOf, FollowsTheMomentThatIsAskedAbout) {
   const std::vector records{recorded({CauseKind::kDisk, {"m1"}}, 0s, 5min, {"0a"}),
                             recorded({CauseKind::kCpu, {"m2"}}, 10min, 15min, {"0a"}),
                             recorded({CauseKind::kDatabase}, 0s)};
-  const Effect slow{"HighLatency", "m1", kProblemBegan, kProblemBegan + 20min, "0a"};
+  const auto slow = ref_of("HighLatency", "m1", kProblemBegan, kProblemBegan + 20min, "0a");
   EXPECT_EQ(cause_of(slow, records), &records.at(0));
   EXPECT_EQ(cause_of(slow, records, kProblemBegan + 12min), &records.at(1));
   EXPECT_EQ(cause_of(slow, records, kProblemBegan + 8min), nullptr);

@@ -16,7 +16,7 @@ struct CauseProblem {
 
 CauseProblem problem_of_cause(const model::Diagnosis& cause) {
   using enum CauseKind;
-  constexpr std::string_view kSlowRule = "HighLatency";
+  static const auto kSlowRule = rule_for(HeadlineKind::kReadsSlow);
   if (cause.kind == kNetwork && cause.culprit == model::culprits::kMonitorLink)
     return {"The monitor's own link to etcd is slow.",
             "Applications work. The monitor's probes do not show their latency.", kSlowRule};
@@ -26,18 +26,19 @@ CauseProblem problem_of_cause(const model::Diagnosis& cause) {
               "Writes may be slow.", kSlowRule, true};
     case kDefragmentation:
       return {"A member is being defragmented.", "Requests to it wait until it has finished.",
-              "Defragmenting", true};
+              name_of(model::Check::kDefragmenting), true};
     case kLeader:
-      return {"The leader keeps changing.", "Writes wait during each election.", "LeaderChanges",
-              true};
+      return {"The leader keeps changing.", "Writes wait during each election.",
+              rule_for(ProblemKind::kElections), true};
     case kSnapshot:
       return {"A member is catching up.", kApplicationsWork, kSlowRule};
     case kMemory:
       return {"A member keeps restarting.", "Requests to it fail during each restart.",
-              "CrashLoop"};
+              rule_for(ProblemKind::kCrashLoop)};
     case kQuota:
       return {"A member is close to its quota.",
-              "Applications work. When its database is full, all writes fail.", "QuotaSteps"};
+              "Applications work. When its database is full, all writes fail.",
+              rule_for(ProblemKind::kLittleSpace)};
     default:
       return {"Some requests are slow.", "Applications work, but with delays.", kSlowRule, true};
   }

@@ -5,8 +5,6 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/present_problems.hpp"
-#include "alert/incident/consequences.hpp"
-#include "alert/incident/situation.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
 namespace etcdmon::alert {
@@ -23,7 +21,7 @@ const model::Verdict* verdict_about(const Problem& problem, const model::Cluster
 
 // Whether the summary of its verdict says the same as its headline.
 bool is_told_by_headline(const Problem& problem) {
-  using enum ProblemKind;
+  using enum HeadlineKind;
   const bool is_down = problem.kind == kMemberDown || problem.kind == kOneMoreFailure;
   return problem.kind == kDatabaseFull || (is_down && problem.start == StartProgress::kNone);
 }
@@ -52,10 +50,13 @@ void add_other_verdicts(const model::ClusterView& cluster, const Problems& probl
 
 bool are_related(const Problem& one, const Problem& other) {
   if (one.cause && other.cause && one.cause->key().agrees_with(other.cause->key())) return true;
-  const auto a = fact_of(one.rule, one.subject);
-  const auto b = fact_of(other.rule, other.subject);
-  if (a.topic == Topic::kOwn && b.topic == Topic::kOwn) return false;
-  return is_same_problem(a, b) || accounts_for(a, b) || explains(one.rule, other.rule);
+  const auto a = ref_of(one);
+  const auto b = ref_of(other);
+  // Each lost member has a line, unless the line of a lost quorum names it.
+  if (kinds::kLostMember.has(b.kind) && a.kind == kinds::kNoQuorum) return true;
+  const bool are_alike =
+      kinds::kLostMember.has(b.kind) ? is_same_problem(a, b) : is_same_kind(a, b);
+  return b.kind != kinds::kOther && (are_alike || explains(a, b));
 }
 
 }  // namespace
@@ -84,8 +85,8 @@ std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
     const auto detail = verdict == nullptr ? std::string() : verdict->detail;
     auto text = leaders[i] == i && !problem.cause ? problem.summary : std::string();
     if (named && have_same_text(problem, *named) && is_told_by_headline(problem))
-      text = i == 0 || problem.kind != ProblemKind::kDatabaseFull ? detail : std::string();
-    else if (!text.empty() && !detail.empty() && problem.kind != ProblemKind::kQuorumLost)
+      text = i == 0 || problem.kind != HeadlineKind::kDatabaseFull ? detail : std::string();
+    else if (!text.empty() && !detail.empty() && problem.kind != HeadlineKind::kQuorumLost)
       text += " " + detail;
     const bool is_said = std::ranges::any_of(entries, [&](const StatusEntry& entry) {
       return entry.rule == problem.rule && entry.text.starts_with(problem.summary);

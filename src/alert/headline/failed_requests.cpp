@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "alert/incident/consequences.hpp"
+#include "alert/cause/explains.hpp"
 #include "alert/rule_input.hpp"
 #include "model/periods.hpp"
 
@@ -17,8 +17,7 @@ bool has_explaining_alert(const model::Alert& failures, const model::AlertList& 
     const bool ended_before =
         other->cleared_at && *other->cleared_at + std::chrono::minutes(1) < failures.pending_since;
     return other->state == model::AlertState::kFiring && other->severity > model::Severity::kInfo &&
-           !ended_before && other->rule != kFailedRequests &&
-           explains(other->rule, kFailedRequests);
+           !ended_before && can_produce(ref_of(other->rule, {}), ref_of(failures.rule, {}));
   });
 }
 

@@ -136,7 +136,7 @@ Headline healthy(const ClusterView& cluster) {
           .tone = Tone::kOk};
 }
 
-bool leads_with(const Problems& problems, ProblemKind mildest) {
+bool leads_with(const Problems& problems, HeadlineKind mildest) {
   return !problems.present.empty() && problems.present.front().kind <= mildest;
 }
 
@@ -153,7 +153,7 @@ std::optional<Headline> planned_headline(const ClusterView& cluster, const Probl
   const bool has_no_other_problem = std::ranges::all_of(
       problems.present, [](const Problem& problem) { return problem.cause != nullptr; });
   const bool decides = has_no_other_problem ||
-                       (is_planned_loss && !leads_with(problems, ProblemKind::kMemberNotServing));
+                       (is_planned_loss && !leads_with(problems, HeadlineKind::kMemberNotServing));
   return decides ? headline_of(next) : std::nullopt;
 }
 
@@ -164,7 +164,7 @@ std::optional<Headline> headline_without_problem(const ClusterView& cluster,
   // The alerts about a cluster that was replaced say nothing about its successor.
   const bool is_replaced = cluster.observation.membership.restored_as && !assessment.service.reads;
   // These problems prove that applications are affected, also if the quorum is not known.
-  const bool is_proven = assessment.service.reads || leads_with(problems, ProblemKind::kNoLeader);
+  const bool is_proven = assessment.service.reads || leads_with(problems, HeadlineKind::kNoLeader);
   if (!assessment.healthy || is_replaced || !is_proven) return not_known(cluster);
   if (auto planned = planned_headline(cluster, problems)) return planned;
   // No measurement shows that what was lost is back.
@@ -229,7 +229,7 @@ Impact impact_of(std::string_view rule, std::string_view subject) {
 
 bool stops_writes(std::string_view rule) {
   return impact_of(rule, {}) == Impact::kWritesFail ||
-         kind_of(rule, {}) == ProblemKind::kCorruptAlarm;
+         kind_of(rule, {}) == HeadlineKind::kCorruptAlarm;
 }
 
 void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
@@ -243,7 +243,7 @@ void add_effect(const model::Alert& alert, model::IncidentEffect& effect) {
   effect.rule = alert.rule;
   effect.until.reset();
   // The member that is down is why the cluster is at risk.
-  if (problem.kind == ProblemKind::kOneMoreFailure && before.kind == ProblemKind::kMemberDown)
+  if (problem.kind == HeadlineKind::kOneMoreFailure && before.kind == HeadlineKind::kMemberDown)
     return;
   effect.subject = alert.subject;
   effect.threshold = alert.threshold;

@@ -70,13 +70,13 @@ bool are_only_followers_apart(const ClusterView& cluster) {
 void add_wait(MemberId member, const ClusterView& cluster, Problem& problem) {
   const auto* const finding = model::peer_finding_of(cluster.observation.peer_findings, member);
   if (finding == nullptr || !finding->waits()) return;
-  problem.kind = ProblemKind::kMemberDown;
+  problem.kind = HeadlineKind::kMemberDown;
   problem.start = finding->fault.empty() ? StartProgress::kStarting : StartProgress::kCannotJoin;
 }
 
 // What the name of the rule does not tell.
 void add_state(std::string_view subject, const ClusterView& cluster, Problem& problem) {
-  using enum ProblemKind;
+  using enum HeadlineKind;
   const auto* const member = cluster.assessment.find_member(subject);
   const auto state = member == nullptr ? model::MemberState{model::State::kDown} : member->state;
   switch (problem.kind) {
@@ -109,13 +109,13 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
       return;
     case kOther:
       if (problem.rule == kFailedRequests) problem.method = cluster.metrics.failing_method;
-      if (problem.rule == name_of(model::Check::kPartition)) {
+      if (ref_of(problem).kind == ProblemKind::kPartition) {
         problem.members = cluster.assessment.partition.cut_off;
         if (!problem.members.empty())
           problem.kind = kNetworkSplit;
         else if (are_only_followers_apart(cluster))
           problem.kind = kFollowersApart;
-      } else if (problem.rule == name_of(model::Check::kCertificateExpiry)) {
+      } else if (ref_of(problem).kind == ProblemKind::kExpiringCertificate) {
         // Applications cannot use one that is not valid yet, so the text of the alert is shown.
         const auto* const found = certificate_of(subject, cluster);
         if (found != nullptr && found->not_before <= cluster.assessment.at.wall)
@@ -206,12 +206,10 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   const auto is_judged_over = [&] {
     return check && verdict_of(alert, cluster) == assessment.verdicts.size();
   };
-  const auto* const rule = find_rule(alert.rule);
-  const bool is_symptom = !check && (level_of(problem) == Impact::kSlow ||
-                                     (rule != nullptr && rule->topic == Topic::kSymptom));
+  const bool is_symptom = (kinds::kSymptoms | kinds::kSlowWatchers).has(ref_of(problem).kind);
   if (is_symptom && (alert.evidence == Evidence::kEnding || alert.evidence == Evidence::kHidden))
     return assessment.quorum.has_quorum == true && !has_moved(alert, cluster);
-  if (check == model::Check::kCertificateExpiry)
+  if (ref_of(problem).kind == ProblemKind::kExpiringCertificate)
     return alert.evidence == Evidence::kEnding &&
            certificate_of(alert.subject, cluster) != nullptr && is_judged_over();
   const bool is_about_health =
@@ -220,12 +218,12 @@ bool is_over(const model::Alert& alert, const Problem& problem, const ClusterVie
   // In a healthy cluster, nothing hides a problem any more.
   const bool is_gone = alert.evidence == Evidence::kEnding ||
                        (alert.evidence == Evidence::kHidden && assessment.healthy == true);
-  if (problem.kind == ProblemKind::kOther && !is_about_health)
+  if (problem.kind == HeadlineKind::kOther && !is_about_health)
     return (is_gone && alert.cleared_at) || is_within_limit(alert, cluster);
   if (assessment.quorum.has_quorum != true || !assessment.healthy) return false;
-  if (kind_of(alert.rule, {}) == ProblemKind::kOneMoreFailure)
+  if (kind_of(alert.rule, {}) == HeadlineKind::kOneMoreFailure)
     return assessment.quorum.failures_tolerated > 0;
-  if (problem.kind == ProblemKind::kCertificateExpired) return problem.since > assessment.at.wall;
+  if (problem.kind == HeadlineKind::kCertificateExpired) return problem.since > assessment.at.wall;
   return is_judged_over();
 }
 
@@ -234,7 +232,7 @@ std::optional<WallTime> end_of(const model::Alert& alert, const Problem& problem
                                const ClusterView& cluster) {
   const auto now = cluster.assessment.at.wall;
   const auto& elections = cluster.assessment.leader.history;
-  if (counts_elections(problem) && !elections.empty() &&
+  if (ref_of(problem).kind == ProblemKind::kElections && !elections.empty() &&
       elections.back().at + kElectionsLast <= now)
     return elections.back().at + kElectionsLast;
   if (!is_over(alert, problem, cluster)) return std::nullopt;
@@ -254,7 +252,7 @@ void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
     const bool counts =
         alert->state == AlertState::kFiring ||
         requests_fail_now(*alert, cluster.observation, cluster.members, cluster.alerts);
-    if (!counts || alert->severity == Severity::kInfo) continue;
+    if (!counts || alert->severity == Severity::kInfo || is_proposal(alert->rule)) continue;
     // Thousands of them may fire, and the first one says enough.
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
     if (is_planned(cluster, alert->rule, alert->subject)) continue;
@@ -287,9 +285,9 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
 
 // No verdict states it, so its start is not known.
 void add_risk(const ClusterView& cluster, std::vector<Problem>& problems) {
-  constexpr std::string_view kRule = "QuorumAtRisk";
+  static const auto kRule = rule_for(HeadlineKind::kOneMoreFailure);
   if (!is_at_risk(cluster) || is_planned(cluster, kRule, {})) return;
-  problems.push_back({.kind = ProblemKind::kOneMoreFailure,
+  problems.push_back({.kind = HeadlineKind::kOneMoreFailure,
                       .rule = std::string(kRule),
                       .alert_id = fingerprint(cluster.cluster, kRule, {}),
                       .fires = false,
@@ -308,11 +306,16 @@ WallTime start_of(const model::Diagnosis& cause, const ClusterView& cluster) {
 
 }  // namespace
 
-Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
+std::vector<Problem> reported_problems(const ClusterView& cluster) {
   std::vector<Problem> problems;
   std::vector<bool> reported(cluster.assessment.verdicts.size());
   add_alerts(cluster, reported, problems);
   add_verdicts(cluster, reported, problems);
+  return problems;
+}
+
+Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
+  auto problems = reported_problems(cluster);
   add_risk(cluster, problems);
   if (cause.is_known() && cluster.assessment.healthy == true)
     problems.emplace_back(problem_of(cause)).since = start_of(cause, cluster);
@@ -330,8 +333,13 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   problem.paused = alert.paused;
   problem.summary = alert.summary;
   problem.fires = alert.state != AlertState::kPending;
+  problem.is_hidden = alert.evidence == Evidence::kHidden;
+  const auto kind = ref_of(problem).kind;
+  // The diagnosis of too few members lists all that are missing, which may have several causes.
+  if (alert.cause && alert.cause->is_confident() && kind != ProblemKind::kFewerMembers)
+    problem.confirmed_cause = alert.cause->key();
   // Two disks that stall in turn stop both members, whichever of them has the alert.
-  if (alert.rule == name_of(model::Check::kMemberFlapping) && alert.cause && alert.cause->blocks &&
+  if (kind == ProblemKind::kFlapping && alert.cause && alert.cause->blocks &&
       std::ranges::count(alert.cause->members, alert.subject) > 0)
     problem.members = alert.cause->members;
   if (cluster == nullptr) return problem;

@@ -7,9 +7,11 @@
 
 namespace etcdmon::alert {
 
-/// From the alerts that fire, the verdicts whose alerts are still pending, and the `cause` that
-/// diagnose() finds in the view. Info alerts are no problems, since they also fire on healthy
-/// clusters, and neither is what a maintenance causes.
+/// From the alerts that fire, and the verdicts whose alerts are still pending. Info alerts are not
+/// problems, since they also fire on healthy clusters. Neither is a proposed repair, or what a
+/// maintenance causes.
+std::vector<Problem> reported_problems(const model::ClusterView& cluster);
+/// Ranked, and with the problem that `cause` implies, which diagnose() finds in the view.
 Problems problems_of(const model::ClusterView& cluster, const model::Diagnosis& cause);
 Problems problems_of(const model::ClusterView& cluster);
 

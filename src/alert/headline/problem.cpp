@@ -9,14 +9,13 @@
 
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/names.hpp"
-#include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
 
 namespace {
 
-using enum ProblemKind;
+using enum HeadlineKind;
 using model::Headline;
 using model::Impact;
 using model::Severity;
@@ -35,7 +34,7 @@ struct Texts {
   std::string_view past_impact;
 };
 
-// In the order of ProblemKind.
+// In the order of HeadlineKind.
 constexpr auto kTexts = std::to_array<Texts>({
     {Impact::kWritesFail, "Quorum is lost.", "All writes have failed since {since}.",
      "Quorum was lost.", "Applications could not write for {lasted}."},
@@ -84,7 +83,7 @@ constexpr auto kTexts = std::to_array<Texts>({
 });
 static_assert(kTexts.size() == static_cast<std::size_t>(kOther));
 
-const Texts& texts_of(ProblemKind kind) {
+const Texts& texts_of(HeadlineKind kind) {
   return kTexts.at(static_cast<std::size_t>(kind));
 }
 
@@ -153,8 +152,7 @@ bool has_text(const Problem& problem) {
 
 // Otherwise, its impact only says that applications work, and another problem may change that.
 bool has_own_impact(const Problem& problem) {
-  const auto* const rule = find_rule(problem.rule);
-  return level_of(problem) != Impact::kNone || (rule != nullptr && rule->counts_past);
+  return level_of(problem) != Impact::kNone || counts_past(ref_of(problem).kind);
 }
 
 std::string sentence_about_rule(const Problem& problem, std::string_view verb) {
@@ -222,9 +220,9 @@ std::optional<WallTime> whole_seconds(std::optional<WallTime> time) {
 
 }  // namespace
 
-ProblemKind kind_of(std::string_view rule, std::string_view subject) {
+HeadlineKind kind_of(std::string_view rule, std::string_view subject) {
   const auto* const known = find_rule(rule);
-  const auto kind = known == nullptr ? kOther : known->meaning.problem;
+  const auto kind = known == nullptr ? kOther : known->meaning.kind;
   // Applications do not use the other certificates.
   if (kind == kCertificateExpired && !subject.ends_with(model::CertificateFacts::kClientUrl))
     return kOther;
@@ -261,13 +259,34 @@ WallTime estimated_end(std::string_view rule, WallTime resolved_at) {
   return built_in == nullptr ? resolved_at : resolved_at - built_in->tuning.keep;
 }
 
-bool is_loss(const Problem& problem) {
-  return problem.rule == kKeysDeleted || problem.rule == kLeasesExpired;
+ProblemRef ref_of(const Problem& problem) {
+  return ref_of(problem.rule, problem.subject, problem.since.value_or(WallTime()), problem.until,
+                problem.alert_id);
 }
 
-bool counts_elections(const Problem& problem) {
-  const auto* const rule = find_rule(problem.rule);
-  return rule != nullptr && rule->counts_past && rule->topic == Topic::kSymptom;
+bool has_root_cause(const Problem& problem) {
+  return problem.confirmed_cause && !model::is_symptom(problem.confirmed_cause->kind);
+}
+
+bool causes_differ(const Problem& one, const Problem& other) {
+  return has_root_cause(one) && has_root_cause(other) &&
+         !one.confirmed_cause->agrees_with(*other.confirmed_cause);
+}
+
+bool is_next_fault(const Problem& current, const Problem& earlier, WallTime now) {
+  constexpr std::chrono::seconds kCorrectedWithin{90};
+  // The cause of a missing member, or the content of a database, changes while it is repaired.
+  const bool has_many_causes = kinds::kSymptoms.has(ref_of(current).kind);
+  return causes_differ(current, earlier) && earlier.since < now - kCorrectedWithin &&
+         (has_many_causes || current.confirmed_cause->members != earlier.confirmed_cause->members);
+}
+
+bool is_proposal(std::string_view rule) {
+  return ref_of(rule, {}).kind == ProblemKind::kProposedRepair;
+}
+
+bool is_loss(const Problem& problem) {
+  return (kinds::kDeletedKeys | kinds::kExpiredLeases).has(ref_of(problem).kind);
 }
 
 Impact level_of(const Problem& problem) {

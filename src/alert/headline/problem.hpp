@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/cause/explains.hpp"
 #include "alert/rule.hpp"
 #include "base/clock.hpp"
 #include "model/diagnosis.hpp"
@@ -27,7 +28,7 @@ enum class StartProgress : std::uint8_t { kNone, kStarting, kCannotJoin };
 /// Something that is wrong with a cluster, from `since` until it stops being true. Its alert fires
 /// later and resolves later; after `until`, that alert is only an aftermath.
 struct Problem {
-  ProblemKind kind = ProblemKind::kOther;
+  HeadlineKind kind = HeadlineKind::kOther;
   std::string rule{};      ///< a rule or a check
   std::string subject{};   ///< as in Alert
   std::string alert_id{};  ///< of the alert that reports it, or will; empty: there is none
@@ -43,6 +44,9 @@ struct Problem {
   bool fires = true;                  ///< false: no alert has fired for it
   /// The diagnosis that implies it, if no rule reports it; otherwise null.
   std::shared_ptr<const model::Diagnosis> cause{};
+  /// The cause that was diagnosed for its alert; nullopt: not known, or only possible.
+  std::optional<model::CauseKey> confirmed_cause{};
+  bool is_hidden = false;  ///< as Evidence::kHidden: it may continue, but explains nothing
   /// Its members may only be slow, or may work although the monitor cannot reach them.
   bool is_unproven = false;
   StartProgress start = StartProgress::kNone;  ///< of all of its members
@@ -55,7 +59,7 @@ struct Problem {
 };
 
 /// What the name and the subject of an alert tell; the state of the cluster may tell more.
-ProblemKind kind_of(std::string_view rule, std::string_view subject);
+HeadlineKind kind_of(std::string_view rule, std::string_view subject);
 /// The member that a subject names: "infra2" of "infra2 client url".
 std::string member_in(std::string_view subject);
 
@@ -67,9 +71,18 @@ void add_past_state(model::State state, Problem& problem);
 /// For alerts that were saved without the end of their problem.
 WallTime estimated_end(std::string_view rule, WallTime resolved_at);
 
+ProblemRef ref_of(const Problem& problem);
+/// Whether its confirmed cause says more than its symptoms do.
+bool has_root_cause(const Problem& problem);
+bool causes_differ(const Problem& one, const Problem& other);
+/// The first diagnosis of a problem may be corrected. If its alert has another cause after that,
+/// then `current` is a new problem that keeps the alert of `earlier` firing.
+bool is_next_fault(const Problem& current, const Problem& earlier, WallTime now);
+
+/// Whether the alerts of this rule only ask for the approval of a step.
+bool is_proposal(std::string_view rule);
 /// Whether it happened at one moment, like a deletion or the expiry of leases.
 bool is_loss(const Problem& problem);
-bool counts_elections(const Problem& problem);
 model::Impact level_of(const Problem& problem);
 model::Tone tone_of(const Problem& problem);
 /// Whether one headline names both, for example two members that are down.

@@ -92,12 +92,12 @@ TEST(Sentences, EndWithAFullStopOrAreCut) {
 }
 
 TEST(StartProgress, TellsAStartFromAFailureToJoin) {
-  Problem problem{.kind = ProblemKind::kMemberDown, .members = {"s3"}};
+  Problem problem{.kind = HeadlineKind::kMemberDown, .members = {"s3"}};
   problem.start = StartProgress::kStarting;
   EXPECT_EQ(describe(problem).text, "One member is starting.");
   problem.start = StartProgress::kCannotJoin;
   EXPECT_EQ(describe(problem).text, "One member cannot join the cluster.");
-  problem.kind = ProblemKind::kOneMoreFailure;
+  problem.kind = HeadlineKind::kOneMoreFailure;
   EXPECT_EQ(describe(problem).impact,
             "Applications work. s3 is running, but cannot join the cluster.");
 }

@@ -10,19 +10,13 @@ namespace etcdmon::alert {
 
 namespace {
 
-// The lowest place is the worst.
-auto place_of_kind(const Problem& problem) {
+auto rank_of_kind(const Problem& problem) {
+  const auto reported = ref_of(problem).kind;
+  auto kind = problem.kind;
   // Two clusters are as bad as two leaders, and the other problems may concern the empty one.
-  const bool has_two_clusters = problem.rule == name_of(model::Check::kClusterIdMismatch);
-  const auto kind = has_two_clusters ? ProblemKind::kTwoLeaders : problem.kind;
+  if (reported == ProblemKind::kTwoClusters) kind = HeadlineKind::kTwoLeaders;
   const bool only_delays = level_of(problem) <= model::Impact::kSlow && !is_loss(problem);
-  return std::tuple(std::min(kind, ProblemKind::kFollowersApart), only_delays, kind);
-}
-
-auto place_of(const Problem& problem) {
-  return std::tuple(place_of_kind(problem), -static_cast<int>(problem.severity),
-                    is_standing(problem), -static_cast<int>(level_of(problem)), !problem.fires,
-                    problem.expires.value_or(WallTime::max()));
+  return std::tuple(std::min(kind, HeadlineKind::kFollowersApart), only_delays, kind);
 }
 
 // A loss is a problem until a newer one begins, unless that has passed without an alert.
@@ -38,12 +32,18 @@ WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems, 
 
 }  // namespace
 
+Rank rank_of(const Problem& problem) {
+  return {rank_of_kind(problem), -static_cast<int>(problem.severity),
+          is_standing(problem),  -static_cast<int>(level_of(problem)),
+          !problem.fires,        problem.expires.value_or(WallTime::max())};
+}
+
 Problems rank_problems(std::vector<Problem> problems, WallTime now) {
   for (auto& problem : problems) {
     if (!is_loss(problem) || !problem.since) continue;
     if (const auto end = end_of_loss(problem, problems, now); end <= now) problem.until = end;
   }
-  std::ranges::stable_sort(problems, {}, &place_of);
+  std::ranges::stable_sort(problems, {}, &rank_of);
   Problems ranked;
   for (auto& problem : problems) {
     const bool has_ended = problem.until && *problem.until <= now;
@@ -58,19 +58,18 @@ Problems problems_at(std::vector<Problem> problems, WallTime at) {
 }
 
 bool is_worse_kind(const Problem& one, const Problem& other) {
-  return place_of_kind(one) < place_of_kind(other);
+  return rank_of_kind(one) < rank_of_kind(other);
 }
 
 bool is_standing(const Problem& problem) {
-  using enum Topic;
+  using enum ProblemKind;
   if (problem.cause) return !slows_requests(*problem.cause);
   const auto* const rule = find_rule(problem.rule);
-  if (rule == nullptr || problem.kind != ProblemKind::kOther || is_loss(problem) ||
+  if (rule == nullptr || problem.kind != HeadlineKind::kOther || is_loss(problem) ||
       level_of(problem) != model::Impact::kNone ||
       (rule->check && definition_of(*rule->check).effect == model::CheckEffect::kUnhealthy))
     return false;
-  return rule->topic == kOwn || rule->topic == kCertificate || rule->topic == kLittleSpace ||
-         rule->topic == kGrowth;
+  return !(kinds::kConsequences | kSlowDisk | kMonitorIsolated | kMonitorSlow).has(rule->problem);
 }
 
 }  // namespace etcdmon::alert

@@ -1,8 +1,9 @@
 // alert/headline/ranking.hpp: which problems hold at a moment, and which of them is the worst.
-// The status, incidents and `explain` all use this order. Pure.
+// The status, messages, incidents and `explain` all use this order. Pure.
 #pragma once
 
 #include <chrono>
+#include <tuple>
 #include <vector>
 
 #include "alert/headline/problem.hpp"
@@ -20,6 +21,11 @@ struct Problems {
   /// They have ended, so each has `until`. They never lead while there is a present problem.
   std::vector<Problem> aftermaths;
 };
+
+/// Sorts the worst problem first: by its kind, its severity, and then by what breaks ties.
+using Rank =
+    std::tuple<std::tuple<HeadlineKind, bool, HeadlineKind>, int, bool, int, bool, WallTime>;
+Rank rank_of(const Problem& problem);
 
 /// Precondition: all of them have begun by `now`.
 Problems rank_problems(std::vector<Problem> problems, WallTime now);

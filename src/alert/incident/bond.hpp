@@ -2,46 +2,36 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
-#include <string>
 
-#include "base/clock.hpp"
-#include "model/alert.hpp"
-#include "model/diagnosis.hpp"
+#include "alert/headline/problem.hpp"
 
 namespace etcdmon::alert {
-
-/// What an incident remembers of the problem of one alert.
-struct IncidentPart {
-  std::string rule{};
-  std::string subject{};
-  model::Severity severity = model::Severity::kInfo;
-  bool fires = false;
-  bool hidden = false;  ///< as Evidence::kHidden: it may continue, but explains nothing
-  WallTime since{};
-  std::optional<WallTime> until{};         ///< from then on, an alert that fires is an aftermath
-  std::optional<model::CauseKey> cause{};  ///< nullopt: not known, or only possible
-};
-/// Of an alert that fires.
-IncidentPart part_of(const model::Alert& alert);
 
 /// What connects a new problem to a known one, from the weakest to the strongest.
 enum class Bond : std::uint8_t {
   kNone,
-  /// The known one has ended, and the new one is of its kind and may have its cause. This is the
-  /// only bond to an aftermath.
+  /// The known one has ended, and the new one is of its kind, on its member, and may have its
+  /// cause. This is the only bond to an alert that has resolved.
   kReturns,
-  kFollows,      ///< the known one explains it, because it began first
-  kSharesCause,  ///< the same cause was diagnosed for both
+  kSharesCause,  ///< the same cause was diagnosed for both, or both are of one kind
   kExplains,     ///< the new one explains the known one
-  kIsExplained,  ///< the known one explains it, whichever began first
+  kIsExplained,
   kOtherOutage,  ///< both stop writes, each for a reason of its own
   kSameOutage,
   kSameProblem,  ///< reported by another rule, or by another member
 };
-Bond bond_between(const IncidentPart& added, const IncidentPart& known);
+/// `known.fires` is false once its alert has resolved.
+Bond bond_between(const Problem& added, const Problem& known);
 
-/// Whether `added` says better what an incident is about than the `known` part that names it.
-bool names_better(const IncidentPart& added, const IncidentPart& known);
+/// Whether a cause that fires after its effect joins the incident of that effect. A failure does
+/// not join the incident of a mere symptom: pagers would not page anyone for it.
+bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect);
+/// Whether both stop writes, or one is a lost quorum to which the other contributes.
+bool are_one_outage(ProblemKind one, ProblemKind other);
+/// Whether a problem that has ended may return as the other one, if the members fit.
+bool may_return_as(const ProblemRef& one, const ProblemRef& other);
+
+/// Whether `added` says better what an incident is about than the `known` problem that names it.
+bool names_better(const Problem& added, const Problem& known);
 
 }  // namespace etcdmon::alert

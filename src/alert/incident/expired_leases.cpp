@@ -13,7 +13,7 @@ void IncidentBook::add_expired_leases(std::string_view cluster, std::int64_t lea
     const auto& effect = incident.effect;
     const auto until = effect.until ? effect.until : incident.ended_at;
     const bool has_stalled = effect.level > model::Impact::kNone ||
-                             effect.rule == name_of(model::Check::kMonitorIsolated);
+                             ref_of(effect.rule, {}).kind == ProblemKind::kMonitorIsolated;
     if (incident.cluster == cluster && has_stalled &&
         (!until || since - *until <= kExpiresWithin) &&
         (last == nullptr || incident.started_at > last->started_at))

@@ -9,11 +9,7 @@
 #include <fmt/format.h>
 
 #include "alert/headline/headline.hpp"
-#include "alert/headline/problem.hpp"
-#include "alert/incident/consequences.hpp"
-#include "alert/incident/situation.hpp"
-#include "alert/rule.hpp"
-#include "alert/rules/reported.hpp"
+#include "alert/headline/present_problems.hpp"
 
 namespace etcdmon::alert {
 
@@ -27,24 +23,22 @@ std::size_t index_of(Severity severity) {
 
 // Of two alerts about a database that fills up, the later stage names the incident, unless it is
 // only an info alert. Of two groups of keys that grow, the later one does.
-bool is_closer_to_full(const model::Alert& alert, std::string_view rule, Severity severity) {
-  const int stage = filling_stage(fact_of(alert.rule, {}));
-  const int other = filling_stage(fact_of(rule, {}));
-  if (alert.rule == kPrefixGrowth && rule == kPrefixGrowth) return true;
-  return stage > 0 && other > 0 &&
-         std::pair(alert.severity > Severity::kInfo, stage) >
-             std::pair(severity > Severity::kInfo, other);
+bool is_closer_to_full(const Problem& added, const Problem& known) {
+  const auto one = ref_of(added);
+  const auto other = ref_of(known);
+  if (!kinds::kFilling.has_both(one.kind, other.kind)) return false;
+  if (one.rule == other.rule && one.subject != other.subject)
+    return one.kind == ProblemKind::kGrowth;
+  const bool is_info = added.severity == Severity::kInfo;
+  return is_info == (known.severity == Severity::kInfo) ? can_produce(one, other) : !is_info;
 }
 
-constexpr std::chrono::minutes kReturnsWithin{10};
-
-// The first diagnosis of a problem may be corrected. Another one after that is the cause of a new
-// problem, which keeps the alert firing but does not take over its incident.
-bool has_cause_of_later_problem(const model::Alert& alert, const IncidentPart& known, Now now) {
-  constexpr std::chrono::seconds kCorrectedWithin{90};
-  return alert.cause && known.cause && known.cause->kind == alert.cause->kind &&
-         !known.cause->agrees_with(alert.cause->key()) && !known.cause->members.empty() &&
-         now.wall - known.since > kCorrectedWithin;
+// For an incident, a problem ends as soon as its rule no longer finds it.
+Problem part_of(const model::Alert& alert) {
+  auto problem = problem_of(alert, nullptr);
+  problem.fires = true;
+  problem.until = alert.cleared_at;
+  return problem;
 }
 
 }  // namespace
@@ -68,19 +62,20 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   }
   const bool was_part = earlier.incident == incident.id;
   const bool was_known = was_part && !earlier.problem.rule.empty();
-  if (!earlier.problem.fires) by_rule_[{alert.cluster, alert.rule}].insert(alert.id);
+  if (find_rule(alert.rule) != nullptr) built_in_[alert.cluster].insert(alert.id);
   count(entry, part, true, alert.severity);
   part.is_restored = false;
-  const bool keeps_cause = continues && has_cause_of_later_problem(alert, earlier.problem, now);
   part.problem = part_of(alert);
-  if (keeps_cause) part.problem.cause = earlier.problem.cause;
+  // The next fault keeps the alert firing, but does not take over its incident.
+  const bool keeps_cause = continues && is_next_fault(part.problem, earlier.problem, now.wall);
+  if (keeps_cause) part.problem.confirmed_cause = earlier.problem.confirmed_cause;
   // A problem that returns continues: what began before its return may be its consequence.
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
   const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
-  if (!part.problem.hidden && !keeps_cause) name_after(alert, is_news, incident);
+  if (!part.problem.is_hidden && !keeps_cause) name_after(alert, is_news, incident);
   if (state() != before) note_change(incident.id);
   if (!continues) take_consequences(alert, now);
   return entry.record;
@@ -104,7 +99,7 @@ IncidentBook::Part& IncidentBook::join(const model::Alert& alert, Now now) {
 // Of equal bonds, that to an open incident counts, then to the more severe one, then to the older.
 IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
                                              const std::string& alert_id,
-                                             const IncidentPart& added) const {
+                                             const Problem& added) const {
   const auto rank = [this](const Match& match) {
     const auto& incident = entries_.at(match.incident).record.incident;
     return std::tuple(match.bond, !incident.ended_at, incident.severity,
@@ -117,17 +112,15 @@ IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
       best = std::move(match);
   };
   if (parts_.contains(alert_id)) consider(alert_id);
-  // Rules of users have no relations, and thousands of their alerts may fire.
-  if (find_rule(added.rule) == nullptr) return best;
-  for (const auto& rule : catalogue()) {
-    const auto ids = by_rule_.find({cluster, std::string(rule.name)});
-    if (ids != by_rule_.end()) std::ranges::for_each(ids->second, consider);
-  }
+  // The table does not know the rules of users, and thousands of their alerts may fire.
+  const auto others = built_in_.find(cluster);
+  if (others != built_in_.end() && find_rule(added.rule) != nullptr)
+    std::ranges::for_each(others->second, consider);
   return best;
 }
 
 // What bond_between() cannot know: the role of the known problem in its incident.
-Bond IncidentBook::bond_to(const std::string& known_id, const IncidentPart& added) const {
+Bond IncidentBook::bond_to(const std::string& known_id, const Problem& added) const {
   const auto& known = parts_.at(known_id);
   const auto& incident = entries_.at(known.incident).record.incident;
   // A restart keeps only the id of an alert that was resolved before it.
@@ -135,19 +128,18 @@ Bond IncidentBook::bond_to(const std::string& known_id, const IncidentPart& adde
   const auto bond = is_forgotten ? Bond::kReturns : bond_between(added, known.problem);
   // That too few members work is already due to another one.
   if (bond == Bond::kExplains && incident.cause != known_id &&
-      fact_of(known.problem.rule, {}).topic == Topic::kFewerMembers)
+      ref_of(known.problem).kind == ProblemKind::kFewerMembers)
     return Bond::kNone;
   if (bond != Bond::kReturns) return bond;
   // An aftermath may keep the incident open for longer than a problem can return to it.
   if (!incident.ended_at && !known.problem.fires && known.problem.until &&
-      added.since - *known.problem.until > kReturnsWithin)
+      *added.since - *known.problem.until > kReopens)
     return Bond::kNone;
   // An incident keeps its headline and its cause, so a returning consequence does not continue it.
-  const auto fact = fact_of(added.rule, {});
   const auto cause = parts_.find(incident.cause);
   const bool is_its_kind =
-      is_same_kind(fact, fact_of(incident.effect.rule, {})) ||
-      (cause != parts_.end() && is_same_kind(fact, fact_of(cause->second.problem.rule, {})));
+      may_return_as(ref_of(added), ref_of(incident.effect.rule, {})) ||
+      (cause != parts_.end() && may_return_as(ref_of(added), ref_of(cause->second.problem)));
   return is_its_kind ? bond : Bond::kNone;
 }
 
@@ -155,8 +147,7 @@ Bond IncidentBook::bond_to(const std::string& known_id, const IncidentPart& adde
 void IncidentBook::name_after(const model::Alert& alert, bool is_news,
                               model::Incident& incident) const {
   const auto cause = parts_.find(incident.cause);
-  if (is_news && cause != parts_.end() &&
-      is_closer_to_full(alert, cause->second.problem.rule, cause->second.problem.severity))
+  if (is_news && cause != parts_.end() && is_closer_to_full(part_of(alert), cause->second.problem))
     incident.cause = alert.id;
   if (incident.cause != alert.id) return;
   if (!alert.next->title.empty())
@@ -170,12 +161,13 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   if (known != parts_.end() && known->second.problem.fires) {
     auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    if (alert.cause && !has_cause_of_later_problem(alert, part, now))
-      part.cause = part_of(alert).cause;
+    if (const auto current = part_of(alert); alert.cause && !is_next_fault(current, part, now.wall))
+      part.confirmed_cause = current.confirmed_cause;
     const auto& incident = entries_.at(known->second.incident).record.incident;
-    const bool has_only_new_texts = part.severity == alert.severity &&
-                                    part.hidden == (alert.evidence == model::Evidence::kHidden) &&
-                                    !incident.effect.until && !stops_writes(alert.rule);
+    const bool has_only_new_texts =
+        part.severity == alert.severity &&
+        part.is_hidden == (alert.evidence == model::Evidence::kHidden) && !incident.effect.until &&
+        !stops_writes(alert.rule);
     const auto& title = alert.next->title;
     const bool renames = !title.empty() && incident.cause == alert.id && title != incident.title;
     if (has_only_new_texts && !renames) return;
@@ -184,10 +176,9 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
 }
 
 void IncidentBook::note_outage(const std::string& cluster, model::Outage outage) {
-  const auto match = best_match(cluster, {},
-                                {.rule = std::string(name_of(model::Check::kQuorumLost)),
-                                 .severity = Severity::kCritical,
-                                 .since = outage.since});
+  const auto match = best_match(
+      cluster, {},
+      problem_of(rule_for(ProblemKind::kNoQuorum), {}, Severity::kCritical, outage.since));
   if (match.bond < Bond::kOtherOutage) return unclaimed_[cluster].add(outage);
   auto& incident = entries_.at(match.incident).record.incident;
   auto& outages = incident.outages;
@@ -201,7 +192,7 @@ void IncidentBook::note_outage(const std::string& cluster, model::Outage outage)
 void IncidentBook::claim_outages(const model::Alert& alert, model::Incident& incident) {
   const auto found = unclaimed_.find(alert.cluster);
   if (found == unclaimed_.end() || !incident.outages || alert.severity == Severity::kInfo ||
-      !belongs_to({.topic = Topic::kNoQuorum}, fact_of(alert.rule, alert.subject)))
+      !are_one_outage(ProblemKind::kNoQuorum, ref_of(alert.rule, {}).kind))
     return;
   std::erase_if(found->second.ended, [&](const model::Outage& outage) {
     if (outage.until < alert.pending_since) return false;
@@ -244,45 +235,30 @@ void IncidentBook::move(const std::string& alert_id, Part& part, Entry& to) {
   note_change(incident.id);
 }
 
-// Whether an alert of its incident that still fires explains it.
-bool IncidentBook::has_firing_cause(const Part& effect) const {
-  const auto& incident = entries_.at(effect.incident).record.incident;
-  return std::ranges::any_of(incident.alerts, [&](const std::string& id) {
-    const auto cause = parts_.find(id);
-    if (cause == parts_.end() || &cause->second == &effect || !cause->second.problem.fires ||
-        cause->second.incident != effect.incident)
-      return false;
-    const auto& problem = cause->second.problem;
-    return std::ranges::any_of(consequences_of(problem.rule), [&](const Consequence& row) {
-      return row.effect == effect.problem.rule &&
-             row.concerns(problem.subject, effect.problem.subject);
-    });
-  });
-}
-
 // Another member is down now: that the cluster can lose no further one is no longer a consequence
 // of the first one, which works again.
 void IncidentBook::take_consequences(const model::Alert& cause, Now now) {
-  const auto incident = parts_.at(cause.id).incident;
-  for (const auto& relation : consequences_of(cause.rule)) {
-    const auto* const effect = find_rule(relation.effect);
-    if (effect == nullptr || effect->relations.sign != Sign::kFewerMembers) continue;
-    const auto effects = by_rule_.find({cause.cluster, std::string(relation.effect)});
-    if (effects == by_rule_.end()) continue;
-    for (const auto& id : effects->second) {
-      auto& part = parts_.at(id);
-      auto& old = entries_.at(part.incident);
-      const bool stays = part.incident == incident || !part.problem.fires ||
-                         old.record.incident.key == id || has_firing_cause(part) ||
-                         !relation.concerns(cause.subject, part.problem.subject);
-      if (stays) continue;
-      count(old, part, false, part.problem.severity);
-      if (old.firing == decltype(old.firing){}) end(old, now);
-      auto& entry = entries_.at(incident);
-      move(id, part, entry);
-      count(entry, part, true, part.problem.severity);
-      moved_.push_back(id);
-    }
+  const auto& added = parts_.at(cause.id);
+  const auto lowers_redundancy = [](const Part& part) {
+    return part.problem.fires && can_produce(ref_of(part.problem), {ProblemKind::kFewerMembers});
+  };
+  if (!lowers_redundancy(added)) return;
+  const auto& ids = built_in_[cause.cluster];
+  for (const auto& id : ids) {
+    auto& part = parts_.at(id);
+    auto& old = entries_.at(part.incident);
+    const auto is_its_cause = [&](const std::string& other) {
+      return parts_.at(other).incident == part.incident && lowers_redundancy(parts_.at(other));
+    };
+    if (ref_of(part.problem).kind != ProblemKind::kFewerMembers || !part.problem.fires ||
+        old.record.incident.key == id || std::ranges::any_of(ids, is_its_cause))
+      continue;
+    count(old, part, false, part.problem.severity);
+    if (old.firing == decltype(old.firing){}) end(old, now);
+    auto& entry = entries_.at(added.incident);
+    move(id, part, entry);
+    count(entry, part, true, part.problem.severity);
+    moved_.push_back(id);
   }
 }
 
@@ -329,13 +305,13 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   auto& incident = entry.record.incident;
   const auto before = incident;
   part.problem.until = alert.cleared_at.value_or(now.wall);
-  part.problem.hidden = false;
+  part.problem.is_hidden = false;
   count(entry, part, false, part.problem.severity);
   count_outage(alert, part, incident);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
-  if (effect.subject == alert.subject && kind_of(alert.rule, {}) == ProblemKind::kMemberDown)
+  if (effect.subject == alert.subject && kind_of(alert.rule, {}) == HeadlineKind::kMemberDown)
     effect.member_state = alert.member_state;
   if (entry.firing == decltype(entry.firing){}) {
     end(entry, now);
@@ -361,22 +337,14 @@ void IncidentBook::end_missing(Now now) {
   }
 }
 
-void IncidentBook::forget_part(const std::string& cluster, Parts::iterator part) {
-  const auto same_rule = by_rule_.find({cluster, part->second.problem.rule});
-  if (same_rule != by_rule_.end()) {
-    same_rule->second.erase(part->first);
-    if (same_rule->second.empty()) by_rule_.erase(same_rule);
-  }
-  parts_.erase(part);
-}
-
 void IncidentBook::forget_old(Now now) {
   while (!reopenable_.empty() && reopenable_.begin()->first + kReopens <= now.steady) {
     const auto& incident = entries_.at(reopenable_.begin()->second).record.incident;
     for (const auto& id : incident.alerts) {
       const auto part = parts_.find(id);
-      if (part != parts_.end() && part->second.incident == incident.id)
-        forget_part(incident.cluster, part);
+      if (part == parts_.end() || part->second.incident != incident.id) continue;
+      parts_.erase(part);
+      built_in_[incident.cluster].erase(id);
     }
     ended_.emplace(*incident.ended_at, incident.id);
     reopenable_.erase(reopenable_.begin());
@@ -451,7 +419,7 @@ void IncidentBook::restore(std::vector<IncidentRecord> records) {
       ended_.emplace(*record.incident.ended_at, id);
     } else {
       for (const auto& alert : record.incident.alerts)
-        parts_[alert] = {.incident = id, .problem = {}, .is_restored = true};
+        parts_[alert] = {.incident = id, .is_restored = true};
     }
     const auto severity = record.incident.severity;
     entries_.insert_or_assign(id, Entry{.record = std::move(record), .highest = severity});

@@ -85,7 +85,7 @@ class IncidentBook {
  private:
   struct Part {
     std::string incident;  ///< its id
-    IncidentPart problem;
+    Problem problem{.fires = false};
     bool is_restored = false;  ///< it was saved as part of its incident, and put() is still to come
     std::optional<WallTime> stops_writes_since{};  ///< if it does now
   };
@@ -102,25 +102,23 @@ class IncidentBook {
 
   Part& join(const model::Alert& alert, Now now);
   Match best_match(const std::string& cluster, const std::string& alert_id,
-                   const IncidentPart& added) const;
-  Bond bond_to(const std::string& known_id, const IncidentPart& added) const;
+                   const Problem& added) const;
+  Bond bond_to(const std::string& known_id, const Problem& added) const;
   void name_after(const model::Alert& alert, bool is_news, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
   void move(const std::string& alert_id, Part& part, Entry& to);
   void take_consequences(const model::Alert& cause, Now now);
-  bool has_firing_cause(const Part& effect) const;
   void count(Entry& entry, Part& part, bool fires, model::Severity severity);
   void count_outage(const model::Alert& alert, Part& part, model::Incident& incident);
   void claim_outages(const model::Alert& alert, model::Incident& incident);
   void end(Entry& entry, Now now);
-  void forget_part(const std::string& cluster, Parts::iterator part);
   void forget_old(Now now);
   void note_change(const std::string& id);
 
   std::map<std::string, Entry, std::less<>> entries_;  ///< by id
   Parts parts_;  ///< by alert id: those that fire, and those of incidents that can be reopened
-  /// Ids of the alerts in `parts_`, by cluster and rule.
-  std::map<std::pair<std::string, std::string>, std::set<std::string>> by_rule_;
+  /// Ids of the alerts in `parts_` that built-in rules have raised, by cluster.
+  std::map<std::string, std::set<std::string>> built_in_;
   std::set<std::pair<SteadyTime, std::string>> reopenable_;  ///< have just ended; by time
   std::set<std::pair<WallTime, std::string>> ended_;         ///< for good; by time
   std::map<std::string, model::Outages> unclaimed_;          ///< without an incident; by cluster

@@ -8,7 +8,6 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/incident/consequences.hpp"
 #include "alert/rule.hpp"
 #include "alert/testing/scene.hpp"
 
@@ -169,8 +168,16 @@ INSTANTIATE_TEST_SUITE_P(
                  "+QuorumLost  1"},
         BookCase{"AlsoIfAnotherRuleReportsIt", "QuorumLost! -QuorumLost NoLeader!",
                  "+QuorumLost  2"},
-        BookCase{"SlownessReturnsOnAnotherMember", "HighLatency/a -HighLatency/a HighLatency/b",
+        BookCase{"TheNextSlowMemberIsAnotherIncident", "HighLatency/a -HighLatency/a HighLatency/b",
+                 "HighLatency a 1, +HighLatency b 1"},
+        BookCase{"SlownessReturnsOnTheSameMember", "HighLatency/a -HighLatency/a ApplyLag/a",
                  "+HighLatency a 2"},
+        BookCase{"ASlowDiskExplainsTheStallsOfItsMember",
+                 "etcdHighFsyncDurations/a MemberFlapping/a MemberFlapping/b",
+                 "+etcdHighFsyncDurations a 2, +MemberFlapping b 1"},
+        BookCase{"AFullDatabaseExplainsItsFailingWritesAndItsRepair",
+                 "AlarmNospace/a! etcdHighNumberOfFailedGRPCRequests/b RepairProposed/shop",
+                 "+AlarmNospace a 3"},
         BookCase{"FailuresDoNotReopenSlowness",
                  "HighLatency/a -HighLatency/a etcdHighNumberOfFailedGRPCRequests/a",
                  "HighLatency a 1, +etcdHighNumberOfFailedGRPCRequests a 1"},
@@ -392,28 +399,20 @@ TEST(IncidentBook, KeepsNotesUntilThereAreTooMany) {
   EXPECT_EQ(book.take_changes().at(id)->incident.notes.size(), IncidentBook::kMostNotes);
 }
 
-// A misspelt name would never join anything.
-TEST(Consequences, NameOnlyRulesThatExist) {
-  for (const auto& rule : catalogue()) {
-    for (const auto& row : consequences_of(rule.name))
-      EXPECT_NE(find_rule(row.effect), nullptr) << row.effect;
-    for (const auto& row : explanations_of(rule.name))
-      EXPECT_NE(find_rule(row.cause), nullptr) << row.cause;
-  }
-}
-
 TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
   const struct {
     std::chrono::seconds later;
     bool has_resolved;
     std::size_t incidents;
     const char* cause = "CrashLoop";
+    const char* slow_member = "s1";
   } table[] = {{20s, false, 1},
                {20s, true, 2},
                {200s, false, 2},
                {200s, true, 2},
                {20s, false, 1, "FsyncSlow"},
-               {200s, false, 2, "FsyncSlow"}};
+               {200s, false, 2, "FsyncSlow"},
+               {20s, false, 2, "FsyncSlow", "s2"}};
   for (const auto& row : table) {
     IncidentBook book;
     const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
@@ -425,7 +424,7 @@ TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
       book.resolve(cause, now);
     else
       book.update(cause, now);
-    auto effect = alert_of("shop", "HighLatency", "s2", Severity::kWarning);
+    auto effect = alert_of("shop", "HighLatency", row.slow_member, Severity::kWarning);
     effect.pending_since = *cause.cleared_at + row.later;
     book.put(effect, now);
     EXPECT_EQ(book.all().size(), row.incidents) << row.later.count() << ", " << row.has_resolved;

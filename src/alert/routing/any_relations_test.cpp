@@ -1,6 +1,5 @@
-// The relations between rules reach a group only as the incident and the group of an alert, as its
-// role in the incident, and as a default inhibition. Here all four are random, which covers every
-// table of relations, however wrong.
+// Grouping may merge messages, but must not drop news. Here the incident and the group of each
+// alert, its role in the incident, and the default inhibitions are all random.
 #include <array>
 #include <map>
 #include <random>
@@ -32,13 +31,13 @@ class Reader {
     }
   }
   bool knows(const model::NotifiedAlert& alert) const {
-    return !reason_to_send(fact_of(alert), facts());
+    return !reason_to_send(notified_problem_of(alert), problems());
   }
-  Situation facts() const {
-    Situation facts;
+  NotifiedProblems problems() const {
+    NotifiedProblems problems;
     for (const auto& [id, read] : believed_)
-      facts.emplace_back(fact_of(read.first)).sent_at = read.second;
-    return facts;
+      problems.emplace_back(notified_problem_of(read.first)).sent_at = read.second;
+    return problems;
   }
 
  private:
@@ -128,18 +127,19 @@ TEST(AnyRelations, SuppressNoFact) {
       scene.change(events);
       if (events() % 2 == 0) continue;
       scene.settle();
-      Situation present;
+      NotifiedProblems present;
       for (const auto& [id, alert] : scene.firing()) {
         ASSERT_TRUE(scene.reader().knows(alert)) << "not sent: " << alert.rule;
-        present.push_back(fact_of(alert));
+        present.push_back(notified_problem_of(alert));
       }
-      for (const auto& fact : scene.reader().facts())
-        ASSERT_TRUE(is_consequence(fact) || !is_over(fact, present)) << "no end: " << fact.rule;
+      for (const auto& problem : scene.reader().problems())
+        ASSERT_TRUE(is_consequence(problem) || !is_over(problem, present))
+            << "no end: " << problem.rule;
     }
     while (!scene.firing().empty()) scene.resolve(std::string(scene.firing().begin()->first));
     scene.settle();
-    for (const auto& fact : scene.reader().facts())
-      EXPECT_TRUE(is_consequence(fact)) << "no end: " << fact.rule;
+    for (const auto& problem : scene.reader().problems())
+      EXPECT_TRUE(is_consequence(problem)) << "no end: " << problem.rule;
   }
 }
 

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "alert/rule.hpp"
+#include "alert/headline/problem.hpp"
 
 namespace etcdmon::alert {
 
@@ -26,11 +26,6 @@ constexpr std::chrono::seconds kRecheckEnd{10};
 // How long a new answer must last to be news. A diagnosis wavers while its problem begins or ends.
 constexpr std::chrono::seconds kAnswerHolds{30};
 
-bool needs_answer(const GroupEntry& entry) {
-  const auto* const rule = find_rule(entry.alert.rule);
-  return rule != nullptr && rule->needs_answer;
-}
-
 struct Thread {
   bool is_open = false;  ///< the channel was notified of it, and not of its end
   /// Those that are open or have news. Only pagers tell pages apart.
@@ -38,7 +33,7 @@ struct Thread {
   bool is_shown = false;  ///< a notification would show one of its alerts as firing
   bool has_ending_alert = false;
   Impact unconfirmed = Impact::kNone;  ///< the worst of its alerts that may or may not continue
-  Situation present;
+  NotifiedProblems present;
   ChannelNews::Entries ends;  ///< that are news
   WallTime ends_due{};        ///< they are sent together
 };
@@ -100,7 +95,7 @@ class NewsFinder {
     return is_visible(entry) && context_of(entry).evidence == Evidence::kFound && !is_fading(entry);
   }
 
-  Situation& known_of(const std::string& cluster) {
+  NotifiedProblems& known_of(const std::string& cluster) {
     const auto [known, is_new] = known_.try_emplace(cluster);
     if (is_new && view_.elsewhere != nullptr)
       known->second = (*view_.elsewhere)(cluster, view_.channel);
@@ -109,79 +104,72 @@ class NewsFinder {
 
   void note_sent(const GroupEntry& entry) {
     if (!is_known(entry)) return;
-    const auto fact = known_fact(entry, *sent_about(entry));
+    const auto problem = known_problem(entry, *sent_about(entry));
     const auto& context = context_of(entry);
     const auto holds =
-        what_still_holds(fact, entry.alert.resolved ? Evidence::kEnding : context.evidence);
+        what_still_holds(problem, entry.alert.resolved ? Evidence::kEnding : context.evidence);
     // What has refuted an end is a new problem, which needs its own reminders and escalation.
     if (holds && !stands_alone(entry) && !context.is_end_refuted)
       known_of(entry.alert.cluster).push_back(*holds);
     thread_of(entry).is_open = true;
     thread_of(entry).pages.insert(page_of(entry));
     knows_any_ = true;
-    worst_known_.impact = std::max(worst_known_.impact, fact.impact);
-    worst_known_.severity = std::max(worst_known_.severity, fact.severity);
+    worst_known_.impact = std::max(worst_known_.impact, problem.impact);
+    worst_known_.severity = std::max(worst_known_.severity, problem.severity);
   }
 
-  std::optional<Reason> reason_for(const GroupEntry& entry, const Fact& fact) {
-    if (!stands_alone(entry)) return reason_to_send(fact, known_of(entry.alert.cluster));
-    return reason_to_send(
-        fact, is_known(entry) ? Situation{known_fact(entry, *sent_about(entry))} : Situation{});
+  std::optional<Reason> reason_for(const GroupEntry& entry, const NotifiedProblem& problem) {
+    if (!stands_alone(entry)) return reason_to_send(problem, known_of(entry.alert.cluster));
+    return reason_to_send(problem, is_known(entry)
+                                       ? NotifiedProblems{known_problem(entry, *sent_about(entry))}
+                                       : NotifiedProblems{});
   }
 
   // The alerts that may be bad news. Those that an earlier one implies are none.
   ChannelNews::Entries worst_first() {
-    std::vector<std::pair<Fact, GroupEntry*>> present;
+    std::vector<const model::NotifiedAlert*> present;
     for (auto& [id, entry] : group_.entries) {
       if (const auto& fades = context_of(entry).fades_until) delay(*fades - view_.now.wall);
-      if (is_present(entry) && entry.handed_to.empty())
-        present.emplace_back(fact_of(entry.alert), &entry);
+      if (is_present(entry) && entry.handed_to.empty()) present.push_back(&entry.alert);
     }
-    std::ranges::sort(present, [](const auto& one, const auto& other) {
-      const auto rank = [](const auto& item) {
-        const auto& [fact, entry] = item;
-        return std::tuple(fact.impact, -static_cast<int>(fact.topic), entry->alert.impact,
-                          fact.severity);
-      };
-      if (rank(one) != rank(other)) return rank(one) > rank(other);
-      return std::tie(one.second->alert.subject, one.first.rule) <
-             std::tie(other.second->alert.subject, other.first.rule);
-    });
+    std::ranges::sort(present, {},
+                      [](const auto* one) { return std::tie(one->subject, one->rule); });
+    sort_like_headline(present);
     ChannelNews::Entries entries;
-    for (const auto& [fact, entry] : present) entries.push_back(entry);
+    for (const auto* alert : present) entries.push_back(&group_.entries.at(alert->id));
     return entries;
   }
 
   void find_bad_news(GroupEntry& entry) {
-    auto fact = fact_of(entry.alert);
+    auto problem = notified_problem_of(entry.alert);
     const auto& context = context_of(entry);
     const auto& basis = context.basis;
     if (!basis.text.empty() && !delay(context.basis_since + kAnswerHolds - view_.now.steady))
-      fact.basis = &basis;
-    const auto reason = reason_for(entry, fact);
-    if (!reason || waits_for_dedup_window(entry, fact)) return;
+      problem.basis = &basis;
+    const auto reason = reason_for(entry, problem);
+    if (!reason || waits_for_dedup_window(entry, problem)) return;
     const bool is_revision = reason == Reason::kAnswerChanged;
     news_.is_revision = is_revision && (news_.worse.empty() || news_.is_revision);
     news_.worse.push_back(&entry);
-    fact.sent_at = view_.now.wall;
-    if (!basis.text.empty()) fact.sent_bases = {&basis.text, 1};
-    if (!stands_alone(entry)) known_of(entry.alert.cluster).push_back(fact);
+    problem.sent_at = view_.now.wall;
+    if (!basis.text.empty()) problem.sent_bases = {&basis.text, 1};
+    if (!stands_alone(entry)) known_of(entry.alert.cluster).push_back(problem);
     thread_of(entry).pages.insert(page_of(entry));
     const bool continues = thread_of(entry).is_open;
     news_.got_worse = news_.got_worse || continues;
     const bool is_worst =
-        fact.impact > worst_known_.impact || fact.severity > worst_known_.severity;
+        problem.impact > worst_known_.impact || problem.severity > worst_known_.severity;
     const bool has_worsened = continues && reason != Reason::kNewProblem && !is_revision;
     news_.is_urgent = news_.is_urgent || has_worsened || (is_worst && knows_any_);
   }
 
   // The same problem again, soon after its end, is news only if it lasts, makes requests fail, or
-  // has another cause.
-  bool waits_for_dedup_window(const GroupEntry& entry, const Fact& fact) {
+  // has another cause. A proposed repair waits for an answer, so it is news each time.
+  bool waits_for_dedup_window(const GroupEntry& entry, const NotifiedProblem& problem) {
     const auto* const sent = sent_about(entry);
-    if (sent == nullptr || sent->is_firing() || sent->is_implied || needs_answer(entry) ||
+    if (sent == nullptr || sent->is_firing() || sent->is_implied || is_proposal(entry.alert.rule) ||
         entry.alert.impact > Impact::kSlow || entry.alert.severity > sent->severity ||
-        revises(fact, {known_fact(entry, *sent)}))
+        revises(problem, {known_problem(entry, *sent)}))
       return false;
     return delay(sent->at.steady + view_.dedup_window - view_.now.steady);
   }
@@ -207,15 +195,15 @@ class NewsFinder {
     const bool is_shown = is_present(entry)
                               ? thread.pages.contains(page_of(entry)) && is_routed_here(entry)
                               : view_.filter.keeps_groups && is_known(entry) && is_visible(entry);
-    const auto fact = fact_of(entry.alert);
+    const auto problem = notified_problem_of(entry.alert);
     // The large database of a member that is down does not delay the end for the others.
-    const bool may_hold = evidence != Evidence::kHidden || fact.topic == Topic::kLostMember;
+    const bool may_hold = evidence != Evidence::kHidden || kinds::kLostMember.has(problem.kind);
     if (may_hold && (is_shown || (is_known(entry) && !is_fading(entry))))
-      thread.present.push_back(fact);
+      thread.present.push_back(problem);
     if (!is_shown) return;
     thread.is_shown = true;
     news_.firing.push_back(&entry);
-    if (!is_followed && news_.worse.empty() && !reason_for(entry, fact))
+    if (!is_followed && news_.worse.empty() && !reason_for(entry, problem))
       news_.updated.push_back(&entry);
     if (is_followed && entry.newly_acknowledged && !sent->acknowledgement_shown &&
         is_present(entry))
@@ -231,13 +219,13 @@ class NewsFinder {
     if (!entry.alert.resolved || sent == nullptr || !sent->needs_resolved_message()) return;
     if (context_of(entry).is_end_refuted && delay(kRecheckEnd)) return;
     auto& thread = thread_of(entry);
-    const auto fact = known_fact(entry, *sent);
-    if (!stands_alone(entry) && !is_over(fact, thread.present)) return;
+    const auto problem = known_problem(entry, *sent);
+    if (!stands_alone(entry) && !is_over(problem, thread.present)) return;
     // Without an alert that fires, the notification would close the incident.
-    if (!thread.is_shown && thread.unconfirmed > fact.impact) return;
+    if (!thread.is_shown && thread.unconfirmed > problem.impact) return;
     auto due = entry.alert.ends_at.value_or(view_.now.wall) + wait_after_end(entry, *sent, thread);
     if (context_of(entry).is_end_in_doubt) {
-      if (is_consequence(fact) && delay(kRecheckEnd)) return;
+      if (is_consequence(problem) && delay(kRecheckEnd)) return;
       due = view_.now.wall + kRecheckEnd;
     }
     thread.ends.push_back(&entry);
@@ -249,7 +237,7 @@ class NewsFinder {
                           const Thread& thread) const {
     const auto& alert = entry.alert;
     const auto lasted = alert.ends_at.value_or(alert.starts_at) - alert.starts_at;
-    if (!sent.returned || needs_answer(entry) || lasted > 2 * view_.dedup_window)
+    if (!sent.returned || is_proposal(entry.alert.rule) || lasted > 2 * view_.dedup_window)
       return thread.has_ending_alert ? kEndTogether : Duration(0);
     return sent.impact > Impact::kSlow ? std::min<Duration>(kEmergencyIsOver, view_.dedup_window)
                                        : view_.dedup_window;
@@ -267,10 +255,10 @@ class NewsFinder {
   const ChannelView& view_;
   const Contexts& contexts_;
   ChannelNews news_;
-  std::map<std::string_view, Situation> known_;  ///< by cluster
+  std::map<std::string_view, NotifiedProblems> known_;  ///< by cluster
   std::map<std::string_view, Thread> threads_;
   bool knows_any_ = false;
-  Fact worst_known_;  ///< in this group
+  NotifiedProblem worst_known_;  ///< in this group
 };
 
 }  // namespace

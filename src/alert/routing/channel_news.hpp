@@ -16,15 +16,15 @@ struct ChannelNews {
   using Entries = std::vector<GroupEntry*>;
 
   std::string channel;
-  Entries worse;             ///< have a fact that the channel does not know
-  Entries better;            ///< have ended, and so has their fact
+  Entries worse;             ///< have a problem that the channel does not know
+  Entries better;            ///< have ended, and so has their problem
   Entries acknowledged;      ///< since the last notification
   bool got_worse = false;    ///< `worse` concerns an incident that the channel knows
   bool is_urgent = false;    ///< it does not wait for `group_interval`
   bool is_revision = false;  ///< `worse` has only new answers to known problems
 
   Entries firing;  ///< what a notification shows as firing, including `worse`
-  /// Have changed without a new fact. Only channels that take updates show that.
+  /// Have changed without a new problem. Only channels that take updates show that.
   Entries updated;
   /// Something may become news then without an event.
   std::optional<SteadyTime> delayed_until;

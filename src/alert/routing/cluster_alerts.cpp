@@ -1,9 +1,7 @@
 #include "alert/routing/cluster_alerts.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <string_view>
-#include <tuple>
 
 #include <fmt/format.h>
 
@@ -26,28 +24,28 @@ std::string first_sentence(const std::string& summary) {
 
 }  // namespace
 
-Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
-                        const std::string& channel) {
-  Situation known;
+NotifiedProblems known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
+                               const std::string& channel) {
+  NotifiedProblems known;
   for (const auto& other : alerts) {
     const auto* const sent = other.entry->sent_to(channel);
     if (other.group == &group || other.entry->alert.resolved || sent == nullptr ||
         !sent->is_known())
       continue;
-    if (const auto fact = what_still_holds(known_fact(*other.entry, *sent), other.evidence))
-      known.push_back(*fact);
+    if (const auto problem = what_still_holds(known_problem(*other.entry, *sent), other.evidence))
+      known.push_back(*problem);
   }
   return known;
 }
 
 std::optional<WallTime> fades_until(const ClusterAlerts& alerts, const model::NotifiedAlert& alert,
                                     WallTime now) {
-  const auto effect = fact_of(alert);
+  const auto effect = notified_problem_of(alert);
   auto until = now;
   for (const auto& other : alerts) {
     const auto& cause = other.entry->alert;
-    if (!fades_after(fact_of(cause), effect)) continue;
-    if (other.is_found() && effect.topic == Topic::kFewerMembers) return std::nullopt;
+    if (!fades_after(notified_problem_of(cause), effect)) continue;
+    if (other.is_found() && effect.kind == ProblemKind::kFewerMembers) return std::nullopt;
     if (cause.resolved && cause.ends_at && effect.since <= *cause.ends_at + kNextScrape)
       until = std::max<WallTime>(until, *cause.ends_at + kFades);
   }
@@ -58,20 +56,26 @@ PreviousMessage::PreviousMessage(const ClusterAlerts& alerts, WallTime at) : at_
   for (const auto& one : alerts) {
     const auto& alert = one.entry->alert;
     if (alert.resolved) continue;
-    const auto fact = fact_of(alert);
+    const auto problem = notified_problem_of(alert);
     const bool is_ending =
-        one.evidence == model::Evidence::kEnding && !find_rule(alert.rule)->recurs;
-    if (is_ending || !what_still_holds(fact, one.evidence)) interrupted_.insert(alert.id);
-    if (!one.is_found()) continue;
-    had_outage_ = had_outage_ || stops_writes(alert.rule);
-    statements_.insert(first_sentence(alert.summary));
+        one.evidence == model::Evidence::kEnding && !find_rule(alert.rule)->recurs();
+    if (is_ending || !what_still_holds(problem, one.evidence)) interrupted_.insert(alert.id);
+    had_outage_ = had_outage_ || (one.is_found() && stops_writes(alert.rule));
   }
+}
+
+void PreviousMessage::note_members(const model::Assessment& assessment) {
+  auto missing = assessment.partition.cut_off;
+  for (const auto& member : assessment.members) {
+    if (!member.state.is_up()) missing.push_back(member.name);
+  }
+  members_changed_ = members_changed_ || (missing_ && *missing_ != missing);
+  missing_ = std::move(missing);
 }
 
 bool PreviousMessage::had(const model::NotifiedAlert& alert) const {
   // One such alert continues while one member returns and another one fails.
-  if (fact_of(alert).topic == Topic::kFewerMembers)
-    return statements_.contains(first_sentence(alert.summary));
+  if (members_changed_ && ref_of(alert.rule, {}).kind == ProblemKind::kFewerMembers) return false;
   return alert.starts_at <= at_ && !interrupted_.contains(alert.id);
 }
 
@@ -83,24 +87,21 @@ void mention_recovery(model::NotifiedAlert& alert) {
 
 std::vector<std::string> describe_remaining(std::vector<const model::NotifiedAlert*> alerts,
                                             const PreviousMessage* previous) {
-  std::ranges::stable_sort(alerts, std::ranges::greater(), [](const model::NotifiedAlert* alert) {
-    const auto fact = fact_of(*alert);
-    // Topics are declared with causes before their effects.
-    return std::tuple(fact.impact, -static_cast<int>(fact.topic), fact.severity);
-  });
-  Situation named;
+  sort_like_headline(alerts);
+  NotifiedProblems named;
   std::vector<std::string> texts;
+  std::ptrdiff_t new_ones = 0;
   for (const auto* alert : alerts) {
-    const auto fact = fact_of(*alert);
-    if (!is_over(fact, named)) continue;
-    named.push_back(fact);
+    const auto problem = notified_problem_of(*alert);
+    if (!is_over(problem, named)) continue;
+    named.push_back(problem);
     // These sentences are part of a title.
     const auto& title = alert->next.title;
-    const auto label = previous == nullptr || previous->had(*alert) ? "Not resolved: " : kNowFiring;
-    texts.push_back(std::string(label) + (title.empty() ? first_sentence(alert->summary) : title));
+    const bool is_new = previous != nullptr && !previous->had(*alert);
+    texts.insert(is_new ? texts.begin() + new_ones++ : texts.end(),
+                 std::string(is_new ? kNowFiring : "Not resolved: ") +
+                     (title.empty() ? first_sentence(alert->summary) : title));
   }
-  std::ranges::stable_partition(texts,
-                                [](const auto& text) { return text.starts_with(kNowFiring); });
   if (texts.size() <= kMostRemaining) return texts;
   const auto more = texts.size() - kMostRemaining;
   texts.resize(kMostRemaining);

@@ -26,8 +26,8 @@ struct ClusterAlert {
 using ClusterAlerts = std::vector<ClusterAlert>;
 
 /// What the channel was sent in other groups about alerts that still fire.
-Situation known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
-                        const std::string& channel);
+NotifiedProblems known_outside(const ClusterAlerts& alerts, const NotificationGroup& group,
+                               const std::string& channel);
 
 /// Until when an alert may end by itself, since its cause has ended:
 /// measurements still cover the requests that failed without a quorum, for example. nullopt: it is
@@ -41,6 +41,8 @@ class PreviousMessage {
  public:
   PreviousMessage(const ClusterAlerts& alerts, WallTime at);
 
+  /// Call it with each later judgement of the cluster.
+  void note_members(const model::Assessment& assessment);
   /// Whether the problem that the alert states now existed then.
   bool had(const model::NotifiedAlert& alert) const;
   bool had_outage() const { return had_outage_; }
@@ -49,7 +51,8 @@ class PreviousMessage {
   WallTime at_;
   bool had_outage_ = false;
   std::set<std::string> interrupted_;  ///< ids of alerts that fired, but whose problem was absent
-  std::set<std::string> statements_;   ///< the first sentences of the alerts that were found
+  std::optional<std::vector<std::string>> missing_;  ///< members, at the last judgement
+  bool members_changed_ = false;
 };
 
 /// Begins the text of a problem that is new to the reader. Such texts lead the title of a message.

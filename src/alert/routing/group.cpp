@@ -59,7 +59,7 @@ void add(std::vector<std::string>& channels, const std::string& channel) {
 // text that counts repeated failures holds between two of them.
 model::NotifiedAlert with_present_text(model::NotifiedAlert alert, Evidence evidence) {
   const auto* const rule = find_rule(alert.rule);
-  if (evidence != Evidence::kEnding || rule == nullptr || rule->recurs) return alert;
+  if (evidence != Evidence::kEnding || rule == nullptr || rule->recurs()) return alert;
   alert.summary = ending_text(alert.rule, alert.subject);
   alert.detail.clear();
   alert.next = {};
@@ -279,16 +279,16 @@ Entries GroupStepper::ended_with(const ChannelNews& news) const {
     const auto& context = context_of(entry);
     const bool is_only_muted = context.muted && context.evidence == Evidence::kFound &&
                                !context.fades_until && !filter.keeps_incidents;
-    const auto fact = fact_of(entry.alert);
-    const bool seems_over = thread->second || context.fades_until || is_consequence(fact) ||
-                            fact.impact > model::Impact::kSlow;
+    const auto problem = notified_problem_of(entry.alert);
+    const bool seems_over = thread->second || context.fades_until || is_consequence(problem) ||
+                            problem.impact > model::Impact::kSlow;
     if (has_ended(entry) || (seems_over && !is_only_muted && !filter.keeps_groups))
       entries.push_back(&entry);
   }
   return entries;
 }
 
-// The first alert names the message: one with news, the worst one, the cause of its incident.
+// The first alert names the message: of those with news, the one that the headline would name.
 void GroupStepper::sort(std::vector<model::NotifiedAlert>& alerts, const ChannelNews& news) const {
   std::set<std::string_view> incidents;
   std::set<std::string_view> changed;
@@ -298,19 +298,24 @@ void GroupStepper::sort(std::vector<model::NotifiedAlert>& alerts, const Channel
     incidents.insert(entry->alert.incident);
     changed.insert(entry->alert.id);
   }
-  const auto rank = [&](const model::NotifiedAlert& alert) {
-    const auto fact = fact_of(alert);
+  std::vector<const model::NotifiedAlert*> order;
+  for (const auto& alert : alerts) order.push_back(&alert);
+  std::ranges::stable_sort(order, {}, &model::NotifiedAlert::subject);
+  std::ranges::stable_sort(order, std::greater(), [this](const model::NotifiedAlert* alert) {
     // If the problem is that of the cluster, its last alert tells how long it lasted.
-    const auto ended = alert.resolved && fact.subject.empty() ? alert.ends_at : std::nullopt;
-    return std::tuple(incidents.contains(alert.incident), changed.contains(alert.id),
-                      contexts_.at(alert.id).evidence == Evidence::kFound, fact.impact,
-                      -static_cast<int>(fact.topic), alert.impact, ended, alert.severity,
-                      contexts_.at(alert.id).is_cause);
-  };
-  std::ranges::stable_sort(alerts, [&](const auto& one, const auto& other) {
-    const auto ranks = std::pair(rank(one), rank(other));
-    return ranks.first == ranks.second ? one.subject < other.subject : ranks.first > ranks.second;
+    const bool is_last_needed =
+        alert->resolved && ref_of(alert->rule, alert->subject).subject.empty();
+    return std::tuple(is_last_needed ? alert->ends_at : std::nullopt, alert->severity,
+                      contexts_.at(alert->id).is_cause);
   });
+  sort_like_headline(order);
+  std::ranges::stable_sort(order, std::greater(), [&](const model::NotifiedAlert* alert) {
+    return std::tuple(incidents.contains(alert->incident), changed.contains(alert->id),
+                      contexts_.at(alert->id).evidence == Evidence::kFound);
+  });
+  std::vector<model::NotifiedAlert> sorted;
+  for (const auto* alert : order) sorted.push_back(*alert);
+  alerts = std::move(sorted);
 }
 
 model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
@@ -330,7 +335,7 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   for (const auto* entry : news.firing) {
     const auto& context = context_of(*entry);
     auto& alert = message.alerts.emplace_back(with_present_text(entry->alert, context.evidence));
-    // Services notify no user of what is acknowledged, and no user has acknowledged a new fact.
+    // Services notify no user of what is acknowledged, and no user has acknowledged a new problem.
     if (!worse.contains(entry) || !(news.got_worse || context.is_worse_than_acknowledged))
       alert.acknowledged_by = context.acknowledged_by.value_or("");
     all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();
@@ -382,17 +387,17 @@ void GroupStepper::notify(const std::string& channel) {
 
 void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
                                bool is_implied) const {
-  const auto fact = fact_of(entry.alert);
+  const auto problem = notified_problem_of(entry.alert);
   const auto [known, is_new] = entry.sent.try_emplace(channel);
   auto& sent = known->second;
   const bool continues = !is_new && sent.state != SentAlert::State::kResolved;
   const bool ended_recently =
       !is_new && !sent.is_implied && now_.steady - sent.at.steady < options_.dedup_window;
   if (!continues) sent.bases.clear();
-  sent = {.severity = fact.severity,
-          .highest = continues ? std::max(fact.severity, sent.highest) : fact.severity,
-          .impact = fact.impact,
-          .slowness = fact.slowness,
+  sent = {.severity = problem.severity,
+          .highest = continues ? std::max(problem.severity, sent.highest) : problem.severity,
+          .impact = problem.impact,
+          .slowness = problem.slowness,
           .at = now_,
           .is_implied = is_implied,
           .returned = continues ? sent.returned : ended_recently,
@@ -405,14 +410,14 @@ void GroupStepper::record_firing(const ChannelNews& news) {
   const auto filter = options_.filter_of(news.channel);
   const bool needs_each_end = filter.keeps_groups || filter.keeps_incidents;
   for (auto* entry : news.firing) {
-    const auto fact = fact_of(entry->alert);
+    const auto problem = notified_problem_of(entry->alert);
     const auto* const sent = entry->sent_to(news.channel);
     const auto is_cause = [&](const GroupEntry* other) {
-      const auto cause = fact_of(other->alert);
+      const auto cause = notified_problem_of(other->alert);
       return other->incident() == entry->incident() && !is_consequence(cause) &&
-             accounts_for(cause, fact) && cause.severity >= fact.severity;
+             accounts_for(cause, problem) && cause.severity >= problem.severity;
     };
-    const bool is_implied = is_consequence(fact) && !needs_each_end &&
+    const bool is_implied = is_consequence(problem) && !needs_each_end &&
                             (sent == nullptr || !sent->is_known()) &&
                             std::ranges::any_of(news.firing, is_cause);
     mark_firing(*entry, news.channel, is_implied);
@@ -541,15 +546,15 @@ const SentAlert* GroupEntry::sent_to(const std::string& channel) const {
   return found == sent.end() ? nullptr : &found->second;
 }
 
-Fact known_fact(const GroupEntry& entry, const SentAlert& sent) {
-  auto fact = fact_of(entry.alert);
-  // Earlier releases saved the impact of the alert, and not that of its fact.
-  fact.impact = sent.severity == entry.alert.severity ? fact.impact : sent.impact;
-  fact.severity = sent.severity;
-  fact.slowness = sent.slowness;
-  fact.sent_at = sent.at.wall;
-  fact.sent_bases = sent.bases;
-  return fact;
+NotifiedProblem known_problem(const GroupEntry& entry, const SentAlert& sent) {
+  auto problem = notified_problem_of(entry.alert);
+  // Earlier releases saved the impact of the alert, and not that of its problem.
+  problem.impact = sent.severity == entry.alert.severity ? problem.impact : sent.impact;
+  problem.severity = sent.severity;
+  problem.slowness = sent.slowness;
+  problem.sent_at = sent.at.wall;
+  problem.sent_bases = sent.bases;
+  return problem;
 }
 
 std::string dedup_key_of(const NotificationGroup& group) {

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/incident/situation.hpp"
 #include "alert/routing/alert_routing.hpp"
+#include "alert/routing/notified_problem.hpp"
 #include "alert/routing/route.hpp"
 #include "model/alert.hpp"
 #include "model/notification.hpp"
@@ -34,10 +34,10 @@ struct SentAlert {
   model::Severity severity = model::Severity::kWarning;  ///< in the last message
   /// In all messages since the alert fired. The resolved message has this one.
   model::Severity highest = model::Severity::kWarning;
-  model::Impact impact = model::Impact::kNone;  ///< as Fact::impact, in the last message
-  double slowness = 0;                          ///< as Fact::slowness, in the last message
-  Now at;                                       ///< the last message about the alert
-  /// No notification has shown it, since the channel knows a fact that implies it.
+  model::Impact impact = model::Impact::kNone;  ///< as NotifiedProblem::impact, in the last message
+  double slowness = 0;  ///< as NotifiedProblem::slowness, in the last message
+  Now at;               ///< the last message about the alert
+  /// No notification has shown it, since the channel knows a problem that implies it.
   bool is_implied = false;
   /// It had ended a short time before: the next end is sent when it lasts.
   bool returned = false;
@@ -72,8 +72,8 @@ struct GroupEntry {
   const std::string& incident() const { return alert.incident.empty() ? alert.id : alert.incident; }
 };
 
-/// The fact of the alert as the channel has received it.
-Fact known_fact(const GroupEntry& entry, const SentAlert& sent);
+/// The problem of the alert as the channel has received it.
+NotifiedProblem known_problem(const GroupEntry& entry, const SentAlert& sent);
 
 /// Saved as it is, so that a restart neither repeats a message nor forgets one.
 struct NotificationGroup {
@@ -107,7 +107,7 @@ struct AlertContext {
 using Contexts = std::map<std::string, AlertContext>;  ///< by alert id
 /// What a channel knows about a cluster from other groups.
 using KnownElsewhere =
-    std::function<Situation(const std::string& cluster, const std::string& channel)>;
+    std::function<NotifiedProblems(const std::string& cluster, const std::string& channel)>;
 
 /// The same in every message about this group.
 std::string dedup_key_of(const NotificationGroup& group);

@@ -50,16 +50,16 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
     if (!other.is_found() || alert.severity == Severity::kInfo ||
         fades_until(alerts, alert, message.created_at))
       continue;
-    const auto fact = fact_of(alert);
+    const auto problem = notified_problem_of(alert);
     // It begins to fade only when the alert of its cause resolves, which may be seconds later.
-    const auto is_ending_cause = [&fact](const ClusterAlert& cause) {
+    const auto is_ending_cause = [&problem](const ClusterAlert& cause) {
       return !cause.entry->alert.resolved && cause.evidence == model::Evidence::kEnding &&
-             fades_after(fact_of(cause.entry->alert), fact);
+             fades_after(notified_problem_of(cause.entry->alert), problem);
     };
     if (std::ranges::any_of(alerts, is_ending_cause)) continue;
     const auto* const sent = other.entry->sent_to(message.channel);
-    const bool matters = alert.incident == end.incident || fact.topic == Topic::kLostMember ||
-                         fact.impact > model::Impact::kNone;
+    const bool matters = alert.incident == end.incident || kinds::kLostMember.has(problem.kind) ||
+                         problem.impact > model::Impact::kNone;
     const bool is_about_to_be_sent = sent == nullptr || !sent->is_known();
     if (matters && (!is_about_to_be_sent || !is_sent_to(*other.group, alert, message)))
       remaining.push_back(&alert);

@@ -48,7 +48,7 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
   // Users who acknowledged that a certificate would expire must learn that it has.
   const auto is_emergency = [](std::string_view rule, std::string_view subject) {
     return impact_of(rule, subject) >= model::Impact::kWritesFail ||
-           kind_of(rule, subject) == ProblemKind::kCertificateExpired;
+           kind_of(rule, subject) == HeadlineKind::kCertificateExpired;
   };
   const auto label = [&incident](const char* name) {
     const auto found = incident.opened_by.find(name);
@@ -58,16 +58,19 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
       is_emergency(alert.rule, alert.subject) == is_emergency(label("alertname"), label("subject"));
   if (!is_same) return incident.incident.key + "-2";
   // A database that was not compacted for weeks must not hide that it is nearly full.
-  const auto* const opener = find_rule(label("alertname"));
-  const bool is_filling_now = fact_of(alert.rule, {}).topic == Topic::kLittleSpace &&
-                              opener != nullptr && opener->relations.chain == Chain::kGrowth;
+  const auto opener = ref_of(label("alertname"), {}).kind;
+  const bool is_of_database =
+      opener == ProblemKind::kUnreclaimedSpace ||
+      (opener == ProblemKind::kGrowth && scope_of(label("alertname")) == Scope::kCluster);
+  const bool is_filling_now =
+      ref_of(alert.rule, {}).kind == ProblemKind::kLittleSpace && is_of_database;
   return is_filling_now ? incident.incident.key + "-3" : std::string();
 }
 
 // An alert knows only its own outage. Empty unless the incident had others.
 std::string describe_total(const model::Alert& ended, const model::Incident& incident, Now now) {
   const auto& outages = incident.outages;
-  if (fact_of(ended.rule, ended.subject).topic != Topic::kNoQuorum || !outages ||
+  if (ref_of(ended.rule, ended.subject).kind != ProblemKind::kNoQuorum || !outages ||
       outages->ongoing_since)
     return {};
   const auto own = ended.cleared_at.value_or(now.wall) - ended.pending_since - ended.paused;
@@ -201,10 +204,10 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   for (const auto& key : firing.groups) {
     if (!has_same_end && extend_earlier_ends(alert, groups_.at(key))) changed_groups_.insert(key);
     auto& shown = groups_.at(key).entries.at(alert.id).alert;
-    const double slowness_before = fact_of(shown).slowness;
+    const double slowness_before = notified_problem_of(shown).slowness;
     copy_texts(shown);
     shown.next = *alert.next;
-    const double slowness = fact_of(shown).slowness;
+    const double slowness = notified_problem_of(shown).slowness;
     if (turned || (slowness > slowness_before && slowness >= kSlowdownAsNews))
       schedule(key, now.steady);
   }
@@ -315,6 +318,9 @@ void NotificationRouter::note_judgement(const std::string& cluster,
     incidents_.note_outage(cluster, {*since, assessment.at.wall});
   const auto keys = groups_by_cluster_.find(cluster);
   if (keys == groups_by_cluster_.end()) return;
+  for (auto at = previous_messages_.lower_bound({cluster, {}});
+       at != previous_messages_.end() && at->first.first == cluster; ++at)
+    at->second.note_members(assessment);
   for (const auto& key : keys->second) {
     for (auto& [id, entry] : groups_.at(key).entries) {
       if (!entry.alert.resolved || entry.alert.cluster != cluster) continue;
@@ -442,7 +448,7 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
       context.evidence = firing->second.alert.evidence;
       context.basis = firing->second.basis;
       context.basis_since = firing->second.basis_since;
-      if (fact_of(alert).topic == Topic::kOwn) continue;
+      if (ref_of(alert.rule, {}).kind == ProblemKind::kOther) continue;
       const auto [others, is_new] = clusters.try_emplace(alert.cluster);
       if (is_new) others->second = alerts_of(alert.cluster);
       context.fades_until = fades_until(others->second, alert, now.wall);

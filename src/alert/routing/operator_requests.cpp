@@ -100,7 +100,7 @@ void NotificationRouter::pass_on_acknowledgement(const model::Alert& ended, Now 
     const auto* const other = find_firing(id);
     if (other == nullptr || acknowledgements().contains(id) ||
         impact_of(other->rule, other->subject) > impact ||
-        !is_same_problem(fact_of(ended.rule, ended.subject), fact_of(other->rule, other->subject)))
+        !is_same_problem(ref_of(ended.rule, ended.subject), ref_of(other->rule, other->subject)))
       continue;
     acknowledgement.alert_id = id;
     acknowledgements_.put(acknowledgement);
@@ -121,7 +121,7 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
       const bool is_covered =
           entry.alert.incident == record->incident.key && entry.alert.impact <= impact &&
           (alert.evidence != model::Evidence::kHidden ||
-           is_same_problem(fact_of(alert.rule, alert.subject), fact_of(entry.alert)));
+           is_same_problem(ref_of(alert.rule, alert.subject), notified_problem_of(entry.alert)));
       if ((other != id && !is_covered) || entry.alert.resolved) continue;
       auto& context = contexts.at(other);
       if (!context.acknowledged_by || other == id) {

@@ -26,8 +26,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                             "Some or all of its recipients did not receive alerts."}},
        .ended = {Condition::kNone,
                  "Notifications to {subject} are no longer failing. They failed for {duration}."},
-       .next = without_command("Test the channel with `etcd-monitor alerts test`."),
-       .relations = {.cause = kNoCause}},
+       .next = without_command("Test the channel with `etcd-monitor alerts test`.")},
       {.name = kStateNotSaved,
        .help = "The monitor cannot write state.db.",
        .tuning = after(0s, 0s),
@@ -38,8 +37,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .past = {"The monitor could not save its state.",
                             "A restart would have lost new silences and acknowledgements."}},
        .ended = {Condition::kNone, "The monitor can save its state again, after {duration}."},
-       .next = without_command("Free up space on the disk that holds state.db."),
-       .relations = {.cause = kNoCause}},
+       .next = without_command("Free up space on the disk that holds state.db.")},
       {.name = kHistoryDropped,
        .help = "Metrics and events are dropped because they cannot be stored.",
        .tuning = after(0s, 0s),
@@ -51,8 +49,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                             "Charts and the event log have a gap."}},
        .ended = {Condition::kNone, "The monitor is no longer dropping metrics and events."},
        .next = without_command("Fix the cause named in the alert. Rows that are still waiting "
-                               "are then written automatically."),
-       .relations = {.cause = kNoCause}},
+                               "are then written automatically.")},
       // The start of a monitor with thousands of members may overload it for a minute.
       {.name = kMonitorOverloaded,
        .help = "The monitor lacks CPU time, and checks its clusters less often than configured.",
@@ -66,8 +63,7 @@ std::vector<Rule> declare_rules_about_monitor() {
        .ended = {Condition::kNone,
                  "The monitor is checking at the configured intervals again, after {duration}."},
        .next = without_command("Raise the monitor's CPU limit. If it already uses a whole core, "
-                               "divide the clusters among several monitors."),
-       .relations = {.cause = kNoCause}},
+                               "divide the clusters among several monitors.")},
       // A failover of PostgreSQL takes up to two minutes.
       {.name = kPostgresUnavailable,
        .help = "A monitor of the fleet cannot use PostgreSQL.",
@@ -81,8 +77,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                      "Notifications may have arrived twice, and repairs had to wait."}},
        .ended = {Condition::kNone,
                  "PostgreSQL is no longer reported as unavailable, after {duration}."},
-       .next = on_monitor("Test the connection to PostgreSQL.", "etcd-monitor fleet status"),
-       .relations = {.cause = kNoCause}},
+       .next = on_monitor("Test the connection to PostgreSQL.", "etcd-monitor fleet status")},
       // An upgrade or the reboot of a standby takes some minutes.
       {.name = kStandbyMissing,
        .help = "No other monitor of the fleet can take over.",
@@ -94,8 +89,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .past = {"The monitor had no standby.",
                             "No other monitor could have taken over."}},
        .ended = {Condition::kNone, "The fleet no longer lacks a standby, after {duration}."},
-       .next = kCompareMonitors,
-       .relations = {.cause = kNoCause}},
+       .next = kCompareMonitors},
       {.name = kFleetConfigDiffers,
        .help = "The monitors of the fleet have different configurations.",
        .tuning = after(10min, 0s),
@@ -106,8 +100,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .past = {"The monitors had different configurations.",
                             "A failover might have changed the clusters, rules or channels."}},
        .ended = {Condition::kNone, "The configurations of the monitors no longer differ."},
-       .next = kCompareMonitors,
-       .relations = {.cause = kNoCause}},
+       .next = kCompareMonitors},
       {.name = kFleetClockDiffers,
        .help = "The clocks of the fleet's monitors are out of sync.",
        .tuning = after(1min, 0s),
@@ -118,8 +111,7 @@ std::vector<Rule> declare_rules_about_monitor() {
                    .past = {"The monitors' clocks were out of sync.",
                             "After a failover, silences might have ended early or late."}},
        .ended = {Condition::kNone, "The monitors' clocks are no longer out of sync."},
-       .next = kCompareMonitors,
-       .relations = {.cause = kNoCause}}};
+       .next = kCompareMonitors}};
 }
 
 }  // namespace

@@ -50,8 +50,7 @@ std::vector<Rule> backup_rules() {
        .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
        .ended = {Condition::kNone,
                  "The cluster {cluster} has a new backup. It was overdue for {duration}."},
-       .next = {&make_backup},
-       .relations = {.cause = kNoCause}},
+       .next = {&make_backup}},
       {.name = kBackupFailing,
        .help = "Two backups or verifications in a row have failed.",
        .tuning = after(0s, 10s),
@@ -60,8 +59,7 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "Backups of {cluster} are no longer failing. They failed for {duration}."},
        .next = without_command("Fix the cause named in the alert. The monitor retries "
-                               "automatically; `etcd-monitor backup now` retries immediately."),
-       .relations = {.cause = kNoCause}},
+                               "automatically; `etcd-monitor backup now` retries immediately.")},
       {.name = kBackupsMissing,
        .help = "Most of the stored backups have vanished.",
        .tuning = after(0s, 10s),
@@ -71,8 +69,7 @@ std::vector<Rule> backup_rules() {
                  "The missing backups of {cluster} are back, or a day has passed. They were "
                  "reported for {duration}."},
        .next = without_command("Check that the volume of the backups is mounted, and that no "
-                               "cleanup job or lifecycle rule deletes them."),
-       .relations = {.cause = kNoCause}},
+                               "cleanup job or lifecycle rule deletes them.")},
       {.name = kBackupsShared,
        .help = "Two clusters store their backups in the same folder.",
        .tuning = after(0s, 10s),
@@ -82,8 +79,7 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "No other cluster writes to the backups of {cluster} any more. The folder was "
                  "shared for {duration}."},
-       .next = without_command("Give one of the clusters another name, directory or prefix."),
-       .relations = {.cause = kNoCause}},
+       .next = without_command("Give one of the clusters another name, directory or prefix.")},
       {.name = kChangeLogShort,
        .help = "The change log lacks the room to reach back as far as configured.",
        .tuning = after(0s, 10s),
@@ -94,8 +90,7 @@ std::vector<Rule> backup_rules() {
                  "The change log of {cluster} has enough room again. It lacked room for "
                  "{duration}."},
        .next = without_command("Raise `backup.changes.max_size` to the value in the alert, or "
-                               "lower `backup.changes.keep_for`."),
-       .relations = {.cause = kNoCause}},
+                               "lower `backup.changes.keep_for`.")},
       {.name = kChangeLogStalled,
        .help = "Changes are not being stored in the change log.",
        .tuning = after(2min, 30s),
@@ -105,8 +100,7 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "The change log of {cluster} is no longer stalled. It stalled for {duration}."},
        .next = without_command("Fix the cause named in the alert before etcd compacts its "
-                               "history. The capture then catches up automatically."),
-       .relations = {.cause = kNoCause}}};
+                               "history. The capture then catches up automatically.")}};
 }
 
 }  // namespace etcdmon::alert

@@ -53,18 +53,14 @@ void say_defrag_overrun(const RuleInput& input, const Reading& reading, double /
 }  // namespace
 
 std::vector<Rule> busy_member_rules() {
-  const std::vector<Explains> consequences{
-      {.rules = {"MemberHung", "ReadFailing", "ApplyLag", "CommitSlow", "etcdHighCommitDurations"},
-       .extent = Extent::kMember},
-      {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}};
   return {
       {.name = "BackendBusy",
        .help = "A member's database blocks Status calls for a long time, although the process "
                "responds.",
        .tuning = after(60s, 10s),
        .check = model::Check::kBackendBusy,
-       .topic = Topic::kLostMember,
-       .meaning = {.problem = ProblemKind::kMemberNotServing},
+       .problem = ProblemKind::kLockedDatabase,
+       .meaning = {.kind = HeadlineKind::kMemberNotServing},
        .ended =
            {Condition::kMemberWorks,
             "{subject} of {cluster} is responding again. Its database was busy for {duration}."},
@@ -72,10 +68,8 @@ std::vector<Rule> busy_member_rules() {
                          "is keeping its database busy.",
                          kDiskCommand),
        .chart = only(Metric::kBackendCommitP99),
-       .relations = {.explains = consequences,
-                     .mutes = Muted::kWhileMemberIsBusy,
+       .relations = {.mutes = Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
-                     .uses_up_budgets = true,
                      .cause = CauseKind::kDisk}},
       {.name = "DefragInProgress",
        .help = "A defragmentation is taking three times longer than expected.",
@@ -83,7 +77,7 @@ std::vector<Rule> busy_member_rules() {
        .measure = &defrag_overrun,
        .say = &say_defrag_overrun,
        .values = {.look_back = 10min},
-       .topic = Topic::kLostMember,
+       .problem = ProblemKind::kLockedDatabase,
        .meaning = {.headline = "A defragmentation is taking too long.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Requests to this member have failed since {since}.",
@@ -95,8 +89,7 @@ std::vector<Rule> busy_member_rules() {
        .next =
            on_member("Wait, and do not restart {member}. Check whether its disk is full or slow.",
                      "df -h {data_dir}; vmstat 1 5"),
-       .relations = {.explains = consequences,
-                     .mutes = Muted::kWhileMemberIsBusy,
+       .relations = {.mutes = Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
                      .cause = CauseKind::kDefragmentation}},
   };

@@ -84,7 +84,7 @@ std::vector<Rule> client_rules() {
        .measure = &expired_share,
        .say = &say_expired_share,
        .unit = Unit::kPercent,
-       .counts_past = true,
+       .problem = ProblemKind::kExpiredLeases,
        .scope = Scope::kCluster,
        .meaning = {.headline = "Many leases have expired.",
                    .impact = "Their clients have lost their locks and registrations.",

@@ -201,7 +201,7 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
           .measure = &percent_of<Metric::kDbSize, Metric::kDbQuota>,
           .say = &say_quota,
           .unit = Unit::kPercent,
-          .topic = Topic::kLittleSpace,
+          .problem = ProblemKind::kLittleSpace,
           .scope = Scope::kCluster,
           .meaning = {.headline = "The database is nearly full.",
                       .impact = "Applications work. When it is full, all writes fail.",
@@ -211,13 +211,7 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
                     "{duration}."},
           .next = {&free_space},
           .chart = share_of(Metric::kDbSize, Metric::kDbQuota),
-          // All members have the same data.
-          .relations = {.yields_to = {"AlarmNospace"},
-                        .yields_if = SameFor::kCluster,
-                        .chain = Chain::kFullDatabase,
-                        .explains = {{.rules = {"etcdExcessiveDatabaseGrowth", "CompactionStalled",
-                                                "etcdDatabaseHighFragmentationRatio"},
-                                      .joins = Joins::kNewEffect}}}};
+          .relations = {.yields_to = {"AlarmNospace"}}};
 }
 
 std::vector<Rule> quota_rules() {
@@ -252,7 +246,7 @@ std::vector<Rule> database_rules() {
        .unit = Unit::kPercent,
        // It takes an hour until there is a trend.
        .values = {.look_back = 65min, .missing_because = "no trend yet"},
-       .topic = Topic::kGrowth,
+       .problem = ProblemKind::kGrowth,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The database is growing very fast.",
                    .impact = "Applications work. When it is full, all writes fail.",
@@ -262,9 +256,7 @@ std::vector<Rule> database_rules() {
                  "{duration}."},
        .next = {&free_space},
        .chart = share_of(Metric::kDbSizeIn4h, Metric::kDbQuota),
-       .relations = {.yields_to = {"AlarmNospace"},
-                     .yields_if = SameFor::kCluster,
-                     .chain = Chain::kGrowth}},
+       .relations = {.yields_to = {"AlarmNospace"}}},
       {.name = "CompactionStalled",
        .help = "Many new revisions, and no compaction for two hours.",
        .tuning = beyond({kOff, 100'000.0, kOff}, 60s),
@@ -272,15 +264,14 @@ std::vector<Rule> database_rules() {
        .say = &say_compaction_stalled,
        .values = {.restore = [](double value,
                                 RuleMemory& memory) { memory.kept_before_restart = value; }},
-       .topic = Topic::kGrowth,
+       .problem = ProblemKind::kUnreclaimedSpace,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The cluster is not being compacted.",
                    .past = {"The cluster was not being compacted."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "The cluster {cluster} was compacted. Compaction was overdue for {duration}."},
        .next = {&compact_once},
-       .chart = only(Metric::kCompactRevision),
-       .relations = {.chain = Chain::kGrowth}},
+       .chart = only(Metric::kCompactRevision)},
       {.name = "etcdDatabaseHighFragmentationRatio",
        .help = "Less than half of a database file is in use.",
        .tuning = beyond({kOff, 50.0, kOff}, 10min),
@@ -288,7 +279,7 @@ std::vector<Rule> database_rules() {
        .say = &say_fragmentation,
        .unit = Unit::kPercent,
        .beyond = Rule::Beyond::kBelow,
-       .topic = Topic::kGrowth,
+       .problem = ProblemKind::kUnreclaimedSpace,
        .meaning = {.headline = "The database file is mostly unused.",
                    .past = {"The database file was mostly unused."}},
        .ended = {Condition::kMemberWorks,
@@ -296,8 +287,7 @@ std::vector<Rule> database_rules() {
                  "fragmented for "
                  "{duration}."},
        .next = {&defragment_member},
-       .chart = share_of(Metric::kDbSizeInUse, Metric::kDbSize),
-       .relations = {.chain = Chain::kGrowth}},
+       .chart = share_of(Metric::kDbSizeInUse, Metric::kDbSize)},
   };
   rules.insert(rules.end(), others.begin(), others.end());
   return rules;

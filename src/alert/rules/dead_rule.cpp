@@ -56,12 +56,12 @@ std::vector<Rule> dead_rule_rules() {
            .help = "A rule has no data or cannot be evaluated.",
            .tuning = after(10min, 60s),
            .find = &dead_rules,
+           .problem = ProblemKind::kRuleWithoutData,
            .meaning = {.headline = "A rule has no data.", .past = {"A rule had no data."}},
            .ended = {Condition::kNone,
                      "The rule {subject} has data from {cluster} again. It had none for "
                      "{duration}."},
-           .next = {&correct_rule},
-           .relations = {.explains = {{.rules = {"DeadRule"}}}, .cause = kNoCause}}};
+           .next = {&correct_rule}}};
 }
 
 }  // namespace etcdmon::alert

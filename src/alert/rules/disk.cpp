@@ -37,7 +37,7 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
           .tuning = beyond(limits, 10min),
           .unit = Unit::kSeconds,
           .values = {.look_back = 5min},
-          .topic = Topic::kDisk,
+          .problem = ProblemKind::kSlowDisk,
           .meaning = {.headline = "A disk is slow.",
                       .impact = "Writes may be slow.",
                       .past = {"A disk was slow.", "Writes may have been slow for {lasted}."}},
@@ -45,7 +45,7 @@ Rule slow_disk(std::string_view name, std::string_view help, const Limits& limit
                     "The disk of {subject} of {cluster} is fast again. It was slow for "
                     "{duration}."},
           .next = {&look_at_disk},
-          .relations = {.chain = Chain::kSlowness, .caused_by_repairs = true}};
+          .relations = {.caused_by_repairs = true}};
 }
 
 // Time to sync the write-ahead log.
@@ -79,7 +79,6 @@ std::vector<Rule> disk_rules() {
   auto high_commit =
       slow_commit("etcdHighCommitDurations", "The p99 commit latency of the database is too high.",
                   {kOff, 0.25, kOff});
-  high_sync.relations.uses_up_budgets = high_commit.relations.uses_up_budgets = true;
   auto sync = slow_sync("FsyncSlow", "The write-ahead log is slower than on a good disk.",
                         {0.010, kOff, kOff});
   sync.relations.yields_to = {high_sync.name};

@@ -58,8 +58,7 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
   return {.name = name,
           .help = help,
           .tuning = tuning,
-          .counts_past = true,
-          .topic = Topic::kSymptom,
+          .problem = ProblemKind::kElections,
           .scope = Scope::kCluster,
           .meaning = {.headline = "The leader is changing frequently.",
                       .level = model::Impact::kSlow,
@@ -69,14 +68,9 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
           .ended = {Condition::kClusterWorks,
                     "The leader of {cluster} is stable again. It changed {changes}."},
           .next = {&find_why_slow},
-          // A slow disk does not explain it: applications wait for each election. What becomes slow
-          // only then is its consequence.
-          .relations = {.sign = Sign::kUnsteady,
-                        .explains = {{.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}},
-                        .muted_by = Muted::kWithoutQuorum,
+          .relations = {.muted_by = Muted::kWithoutQuorum,
                         .caused_by_repairs = true,
                         .caused_by_maintenance = true,
-                        .uses_up_budgets = true,
                         .cause = CauseKind::kLeader}};
 }
 
@@ -91,7 +85,7 @@ std::vector<Rule> election_rules() {
       .say = &say_late_heartbeats,
       .unit = Unit::kPerSecond,
       .values = {.look_back = 5min, .pause = 0s},
-      .topic = Topic::kSymptom,
+      .problem = ProblemKind::kEarlySign,
       .meaning = {.headline = "The leader is sending heartbeats late.",
                   .impact = "Writes may be slow.",
                   .past = {"The leader was sending heartbeats late.",
@@ -100,8 +94,7 @@ std::vector<Rule> election_rules() {
                 "{subject} of {cluster} is no longer sending heartbeats late. They were late for "
                 "{duration}."},
       .next = {&find_why_slow},
-      .chart = Chart{Metric::kHeartbeatFailureRate},
-      .relations = {.sign = Sign::kUnsteady, .chain = Chain::kSlowness, .uses_up_budgets = true}};
+      .chart = Chart{Metric::kHeartbeatFailureRate}};
 
   auto hourly = leader_changes("LeaderChanges",
                                "More leader changes within an hour than --max-leader-changes.",

@@ -35,7 +35,7 @@ std::string duration_text(Duration lasted) {
 // Of a member that has left. Empty unless the rule reports that it was lost.
 std::string duration_of_loss(std::string_view rule, Duration lasted) {
   const auto* const known = find_rule(rule);
-  if (known == nullptr || known->topic != Topic::kLostMember) return {};
+  if (known == nullptr || !kinds::kLostMember.has(known->problem)) return {};
   return fmt::format(" This problem lasted {}.", duration_text(lasted));
 }
 
@@ -110,7 +110,7 @@ bool may_be_at_risk(const model::Assessment& assessment) {
 // Two members with a cut link cannot form a quorum, also if both work with the present leader.
 bool is_contradicted_by_cut(const Rule& rule, const model::Assessment& assessment) {
   return model::is_cut(assessment.partition) &&
-         (rule.ended.needs == kLinksWork || rule.meaning.problem == ProblemKind::kOneMoreFailure);
+         (rule.ended.needs == kLinksWork || rule.meaning.kind == HeadlineKind::kOneMoreFailure);
 }
 
 // The links of a member are not known to work while it is down, or has only just returned. But a
@@ -180,7 +180,8 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
     return is_known ? std::nullopt : std::optional(Doubt{});
   };
   // Disarming needs a quorum. Without one, the members that respond may not know of the alarm.
-  if (rule->topic == Topic::kCorruptAlarm && assessment.quorum.has_quorum == false) return Doubt{};
+  if (rule->problem == ProblemKind::kCorruptAlarm && assessment.quorum.has_quorum == false)
+    return Doubt{};
   if (needs == kAnyMemberAnswers || !knows_members(input))
     return unless(any_member_answers(assessment));
   if (needs == kMemberConnects)
@@ -208,7 +209,7 @@ std::optional<Doubt> doubt_about_end(const RuleInput& input, const model::Alert&
   if (trouble.empty() && needs == kLinksWork) trouble = problem_of_links(input, alert);
   if (trouble.empty() && is_contradicted_by_cut(*rule, assessment)) trouble = kLinksAreCut;
   if (trouble.empty())
-    return unless(rule->meaning.problem != ProblemKind::kOneMoreFailure ||
+    return unless(rule->meaning.kind != HeadlineKind::kOneMoreFailure ||
                   !may_be_at_risk(assessment));
   return doubt("The cluster " + alert.cluster, trouble);
 }

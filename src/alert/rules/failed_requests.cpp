@@ -61,10 +61,7 @@ void say_failed_requests(const RuleInput& input, const Reading& reading, double 
 }  // namespace
 
 std::vector<Rule> failed_request_rules() {
-  const Relations relations{.sign = Sign::kUnsteady,
-                            .chain = Chain::kSlowness,
-                            .muted_by = Muted::kWithoutQuorum,
-                            .caused_by_repairs = true};
+  const Relations relations{.muted_by = Muted::kWithoutQuorum, .caused_by_repairs = true};
   return {
       {.name = "etcdHighNumberOfFailedProposals",
        .help = "Raft proposals are failing.",
@@ -73,7 +70,7 @@ std::vector<Rule> failed_request_rules() {
        .say = &say_failed_proposals,
        .unit = Unit::kPerSecond,
        .values = {.look_back = 5min, .pause = 0s},
-       .topic = Topic::kSymptom,
+       .problem = ProblemKind::kFailingRequests,
        .meaning = {.headline = "Writes are failing.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Some writes have failed since {since}.",
@@ -92,7 +89,7 @@ std::vector<Rule> failed_request_rules() {
        .say = &say_failed_requests,
        .unit = Unit::kPercent,
        .values = {.look_back = 5min, .pause = 0s},
-       .topic = Topic::kSymptom,
+       .problem = ProblemKind::kFailingRequests,
        .meaning = {.headline = "Requests are failing.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Some requests have failed since {since}.",

@@ -7,16 +7,12 @@ namespace etcdmon::alert {
 using namespace std::chrono_literals;
 
 std::vector<Rule> monitor_rules() {
-  const std::vector<Explains> consequences{
-      {.rules = {"MemberUnreachable", "MemberHung", "MetricsUnavailable", "EndpointUnusable",
-                 "ReadFailing", "NoLeader", "HighLatency", "etcdGRPCRequestsSlow"}},
-      {.sign = Sign::kFewerMembers}};
   return {
       {.name = "MonitorStalled",
        .help = "This monitor is not getting enough CPU; its checks are late.",
        .tuning = after(60s, 60s),
        .check = model::Check::kMonitorStalled,
-       .topic = Topic::kMonitorSlow,
+       .problem = ProblemKind::kMonitorSlow,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor is slow.",
                    .impact = "Cluster problems are detected late.",
@@ -26,15 +22,12 @@ std::vector<Rule> monitor_rules() {
                  "This monitor is checking {cluster} on time again. It was late for {duration}."},
        .next = on_monitor("Give the monitor's machine more CPU, or move other workloads off it.",
                           "uptime; top -b -n 1 | head -n 15"),
-       .relations = {.explains = consequences,
-                     .mutes = Muted::kWhileMonitorIsInTrouble,
-                     .uses_up_budgets = true,
-                     .cause = CauseKind::kMonitor}},
+       .relations = {.mutes = Muted::kWhileMonitorIsInTrouble, .cause = CauseKind::kMonitor}},
       {.name = "MonitorIsolated",
        .help = "None of the members is responding: probably the monitor's own network.",
        .tuning = after(30s, 10s),
        .check = model::Check::kMonitorIsolated,
-       .topic = Topic::kMonitorIsolated,
+       .problem = ProblemKind::kMonitorIsolated,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor cannot reach any member.",
                    .impact = "Applications may still work.",
@@ -44,10 +37,7 @@ std::vector<Rule> monitor_rules() {
                  "This monitor can reach {cluster} again. It could not reach any member for "
                  "{duration}."},
        .next = {&test_monitors_network},
-       .relations = {.explains = consequences,
-                     .mutes = Muted::kWhileMonitorIsInTrouble,
-                     .uses_up_budgets = true,
-                     .cause = CauseKind::kMonitor}},
+       .relations = {.mutes = Muted::kWhileMonitorIsInTrouble, .cause = CauseKind::kMonitor}},
   };
 }
 

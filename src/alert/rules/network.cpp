@@ -1,4 +1,6 @@
 // Rules on links between members.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "alert/cause/diagnosis.hpp"
@@ -16,29 +18,28 @@ void suspected_partition(const RuleInput& input, std::vector<Finding>& findings)
   // A member whose disk has stalled is as silent as one that is cut off.
   if (!partition.suspected || diagnose({input.seen, input.assessment, input.members}).blocks)
     return;
+  // A member that has just stalled or hung has missed heartbeats too, which the metrics still show.
+  const bool has_just_recovered =
+      std::ranges::any_of(input.assessment.members, [&input](const auto& member) {
+        return member.state.responds() && input.seen.at.steady < member.state.since + 2min;
+      });
   findings.push_back({.severity = model::Severity::kWarning,
                       .summary = fmt::format(
                           "The network between the members of {} may be failing{}{}.",
                           input.seen.cluster, partition.text.empty() ? "" : ": ", partition.text),
-                      .detail = "Early signs: the metrics do not yet show which links are cut."});
+                      .detail = "Early signs: the metrics do not yet show which links are cut.",
+                      .stays_pending = has_just_recovered});
 }
 
 }  // namespace
 
 std::vector<Rule> network_rules() {
-  const std::vector<Explains> consequences{
-      {.rules = {"MemberUnreachable", "ReadFailing", "RevisionStall"}},
-      {.rules = {"SplitBrain", "LeaderDisputed", "LeaderViewDisagreement"}},
-      {.sign = Sign::kFewerMembers},
-      {.sign = Sign::kUnsteady, .joins = Joins::kNewEffect}};
-  auto consequences_and_suspicion = consequences;
-  consequences_and_suspicion.push_back({.rules = {"PartitionSuspected"}});
   return {
       {.name = "Partition",
        .help = "Members cannot reach one another; the cut links are named.",
        .tuning = after(10s, 20s),
        .check = model::Check::kPartition,
-       .topic = Topic::kNetwork,
+       .problem = ProblemKind::kPartition,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The network is partitioned.",
                    .level = model::Impact::kSomeFail,
@@ -49,14 +50,12 @@ std::vector<Rule> network_rules() {
                  "The members of {cluster} can reach each other again. The partition lasted "
                  "{duration}."},
        .next = {&repair_links},
-       .relations = {.explains = consequences_and_suspicion,
-                     .uses_up_budgets = true,
-                     .cause = CauseKind::kNetwork}},
+       .relations = {.cause = CauseKind::kNetwork}},
       {.name = "PartitionSuspected",
        .help = "Early signs of a network partition, before the cut links are identified.",
        .tuning = after(30s, 20s),
        .find = &suspected_partition,
-       .topic = Topic::kSideEffect,
+       .problem = ProblemKind::kSuspectedPartition,
        .scope = Scope::kCluster,
        .meaning = {.headline = "The network may be partitioned.",
                    .impact = "Requests to some members may fail.",
@@ -66,9 +65,7 @@ std::vector<Rule> network_rules() {
                  "The members of {cluster} are connected again. A partition was suspected for "
                  "{duration}."},
        .next = {&repair_links},
-       .relations = {.yields_to = {"Partition"},
-                     .explains = consequences,
-                     .cause = CauseKind::kNetwork}},
+       .relations = {.yields_to = {"Partition"}, .cause = CauseKind::kNetwork}},
   };
 }
 

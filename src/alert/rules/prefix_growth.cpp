@@ -117,7 +117,7 @@ std::vector<Rule> prefix_growth_rules() {
        .help = "The keys of one prefix or Kubernetes resource are growing much faster than before.",
        .tuning = after(0s, 60s),
        .find = &growing_prefixes,
-       .topic = Topic::kGrowth,
+       .problem = ProblemKind::kGrowth,
        .meaning = {.headline = "The database is growing very fast.",
                    .past = {"The database grew very fast."}},
        .ended = {Condition::kWritesWork,
@@ -125,7 +125,7 @@ std::vector<Rule> prefix_growth_rules() {
                  "fast for {duration}.",
                  &content_of},
        .next = {&end_growth},
-       .relations = {.chain = Chain::kFullDatabase, .cause = CauseKind::kDatabase}}};
+       .relations = {.cause = CauseKind::kDatabase}}};
 }
 
 }  // namespace etcdmon::alert

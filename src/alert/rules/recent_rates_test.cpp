@@ -122,6 +122,41 @@ const std::vector<RateCase> kRateCases = {
     {"ProposalsThatFailedForTenMinutes", "etcdHighNumberOfFailedProposals", 50, {{5, 15}}, {}},
 };
 
+TEST(RecentRatesOfAnAlertThatFires, DoNotMakeItCriticalAfterTheRepair) {
+  auto scene = Scene::of(1);
+  const auto* const rule = find_rule("etcdHighNumberOfFailedGRPCRequests");
+  Engine engine("prod", {{rule, rule->tuning}});
+  const auto severity_after = [&](Duration time, double average, double newest) {
+    set_rates(scene, rule->name, average, average);
+    auto last = scene.members[0].values;
+    last.set(Metric::kErrorRatio, newest);
+    scene.members[0].short_values =
+        std::make_shared<const model::ShortValues>(model::ShortValues{last, last});
+    for (Duration passed{0}; passed < time; passed += 10s, scene.advance(10s))
+      (void)engine.step(scene.now, scene.input());
+    return engine.active()->at(0)->severity;
+  };
+  EXPECT_EQ(severity_after(11min, 0.02, 0.02), model::Severity::kWarning);
+  EXPECT_EQ(severity_after(280s, 0.5, 0.5), model::Severity::kWarning);
+  EXPECT_EQ(severity_after(40s, 0.3, 0), model::Severity::kWarning) << "the wait is over";
+  EXPECT_EQ(severity_after(10s, 0.3, 0.5), model::Severity::kCritical);
+}
+
+TEST(EarlySignsOfAPartition, DoNotFireJustAfterAMemberHasRecovered) {
+  auto scene = Scene::of(3);
+  const auto* const rule = find_rule("PartitionSuspected");
+  Engine engine("prod", {{rule, rule->tuning}});
+  scene.assessment.partition.suspected = true;
+  scene.assessment.members[1].state.since = scene.now.steady;
+  const auto state_after = [&](Duration time) {
+    for (Duration passed{0}; passed < time; passed += 10s, scene.advance(10s))
+      (void)engine.step(scene.now, scene.input());
+    return engine.active()->at(0)->state;
+  };
+  EXPECT_EQ(state_after(110s), model::AlertState::kPending);
+  EXPECT_EQ(state_after(20s), model::AlertState::kFiring);
+}
+
 INSTANTIATE_TEST_SUITE_P(Table, RecentRates, testing::ValuesIn(kRateCases),
                          [](const auto& tested) { return tested.param.name; });
 

@@ -17,8 +17,7 @@ std::vector<Rule> repair_rules() {
        .scope = Scope::kCluster,
        .meaning = {.headline = "Repairs are blocked.", .past = {"Repairs were blocked."}},
        .ended = {Condition::kNone, "Repairs of {cluster} are no longer reported as blocked."},
-       .next = on_monitor("Find out what blocks the repairs.", "etcd-monitor repair plan"),
-       .relations = {.cause = kNoCause}},
+       .next = on_monitor("Find out what blocks the repairs.", "etcd-monitor repair plan")},
       {.name = kRepairFailed,
        .help = "A repair stopped before it was complete.",
        .tuning = after(0s, 0s),
@@ -29,19 +28,17 @@ std::vector<Rule> repair_rules() {
        .ended =
            {Condition::kNone,
             "The failed repair of {cluster} is no longer reported. It stopped {duration} ago."},
-       .next = on_monitor("Review its steps, and finish it manually.", "etcd-monitor repair list"),
-       .relations = {.cause = kNoCause}},
+       .next = on_monitor("Review its steps, and finish it manually.", "etcd-monitor repair list")},
       {.name = kRepairProposed,
        .help = "A repair is waiting for an operator's approval.",
        .tuning = after(0s, 0s),
        .from_monitor = true,
-       .needs_answer = true,
+       .problem = ProblemKind::kProposedRepair,
        .scope = Scope::kCluster,
        .meaning = {.headline = "A repair is waiting for approval.",
                    .past = {"A repair was waiting for approval."}},
        .ended = {Condition::kNone, "The repair of {cluster} is no longer waiting for approval."},
-       .next = on_monitor("Approve the repair, or reject it.", "etcd-monitor repair list"),
-       .relations = {.cause = kNoCause}}};
+       .next = on_monitor("Approve the repair, or reject it.", "etcd-monitor repair list")}};
 }
 
 }  // namespace etcdmon::alert

@@ -167,7 +167,7 @@ std::vector<Rule> request_rules() {
        .say = &say_slow_peers,
        .unit = Unit::kSeconds,
        .values = {.look_back = 5min, .missing_because = "no peers, or no traffic to them yet"},
-       .topic = Topic::kSymptom,
+       .problem = ProblemKind::kEarlySign,
        .meaning = {.headline = "Latency between members is high.",
                    .impact = "Writes may be slow.",
                    .past = {"Latency between members was high.",
@@ -176,10 +176,7 @@ std::vector<Rule> request_rules() {
                  "{subject} of {cluster} has normal latency to its peers again. It was high for "
                  "{duration}."},
        .next = {&find_why_slow},
-       .chart = Chart{Metric::kPeerRttP99},
-       .relations = {.sign = Sign::kUnsteady,
-                     .explains = {{.rules = {"etcdMemberCommunicationSlow"}}},
-                     .uses_up_budgets = true}},
+       .chart = Chart{Metric::kPeerRttP99}},
       {.name = "etcdGRPCRequestsSlow",
        .help = "The p99 request latency is too high.",
        .tuning = beyond({kOff, kOff, 0.15}, 10min),
@@ -189,16 +186,12 @@ std::vector<Rule> request_rules() {
        .values = {.look_back = 10min,
                   .missing_because = "too few requests",
                   .not_while_busy = true},
-       .topic = Topic::kSymptom,
-       .meaning = {.problem = ProblemKind::kRequestsSlow},
+       .problem = ProblemKind::kSlowRequests,
+       .meaning = {.kind = HeadlineKind::kRequestsSlow},
        .ended = kFastAgain,
        .next = {&find_why_slow},
        .chart = Chart{Metric::kServerReadP99},
-       .relations = {.sign = Sign::kUnsteady,
-                     .chain = Chain::kSlowness,
-                     .muted_by = Muted::kWhileMemberIsBusy,
-                     .caused_by_repairs = true,
-                     .uses_up_budgets = true}},
+       .relations = {.muted_by = Muted::kWhileMemberIsBusy, .caused_by_repairs = true}},
       {.name = "HighLatency",
        .help = "Linearizable reads take longer than --max-latency-ms.",
        .tuning = beyond({kOff, 0.1, kOff}, 60s),
@@ -211,18 +204,15 @@ std::vector<Rule> request_rules() {
                       [](const Thresholds& thresholds) {
                         return Seconds(thresholds.max_latency).count();
                       }},
-       .topic = Topic::kSymptom,
-       .meaning = {.problem = ProblemKind::kReadsSlow},
+       .problem = ProblemKind::kSlowRequests,
+       .meaning = {.kind = HeadlineKind::kReadsSlow},
        .ended = kFastAgain,
        .next = {&find_why_slow},
        .chart = Chart{Metric::kProbeReadP50},
-       .relations = {.sign = Sign::kUnsteady,
-                     .chain = Chain::kSlowness,
-                     .muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy |
+       .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy |
                                  Muted::kWhileMonitorIsInTrouble,
                      .caused_by_repairs = true,
-                     .delays_key_counts = true,
-                     .uses_up_budgets = true}},
+                     .delays_key_counts = true}},
   };
 }
 

@@ -43,23 +43,21 @@ std::vector<Rule> trend_rules() {
                  "The benchmark of {cluster} is back to its previous level. It was worse for "
                  "{duration}."},
        .next = without_command("Compare what has changed since the last good run: disk, network, "
-                               "etcd version, other load."),
-       .relations = {.chain = Chain::kSlowness, .cause = kNoCause}},
+                               "etcd version, other load.")},
       {.name = kAnomaly,
        .help = "Latencies, rates or errors deviate strongly from their history.",
        .tuning = after(0s, 60s),
-       .topic = Topic::kSideEffect,
+       .problem = ProblemKind::kUnusualValues,
        .scope = Scope::kCluster,
        .meaning = {.headline = "Some values are unusual.", .past = {"Some values were unusual."}},
        .ended = {Condition::kNone,
                  "The values of {cluster} are back to normal, or have become the new baseline. "
                  "That took {duration}."},
-       .next = on_monitor("See what else happened at that time.", "etcd-monitor explain"),
-       .relations = {.chain = Chain::kSlowness, .cause = kNoCause}},  // an event reports the same
+       .next = on_monitor("See what else happened at that time.", "etcd-monitor explain")},
       {.name = kErrorBudget,
        .help = "An error budget is being used up too fast by problems that no other alert reports.",
        .tuning = after(0s, 60s),
-       .topic = Topic::kSideEffect,
+       .problem = ProblemKind::kErrorBudget,
        .meaning = {.headline = "Short outages are using up an error budget.",
                    .impact = "Some requests fail each time.",
                    .past = {"Short outages were using up an error budget.",
@@ -68,8 +66,7 @@ std::vector<Rule> trend_rules() {
                  "The error budget for the {subject} of {cluster} is back on track. It was being "
                  "used up too fast for {duration}."},
        .next = on_monitor("Find out what happened each time: elections, restarts, slow disks.",
-                          "etcd-monitor history events --from=6h"),
-       .relations = {.uses_up_budgets = true, .cause = kNoCause}},
+                          "etcd-monitor history events --from=6h")},
   };
 }
 

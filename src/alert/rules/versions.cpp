@@ -84,8 +84,7 @@ std::vector<Rule> version_rules() {
                  "No member of {cluster} runs {subject} any more. It was reported for {duration}."},
        .next = with_etcdctl("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
                             "member at a time, the leader last.",
-                            kStatusCommand),
-       .relations = {.explains = {{.rules = {"KnownBadVersion"}}}, .cause = kNoCause}},
+                            kStatusCommand)},
   };
 }
 

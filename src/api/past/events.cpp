@@ -15,6 +15,7 @@
 #include "api/rest/common.hpp"
 #include "base/rfc3339.hpp"
 #include "config/suggest.hpp"
+#include "insight/recorded_problems.hpp"
 #include "model/event.hpp"
 
 namespace etcdmon::api {
@@ -67,7 +68,8 @@ store::EventLogEntry event_of(const store::AuditEntry& entry) {
 
 std::vector<std::string> event_types() {
   std::vector<std::string> types{std::string(kLogin), std::string(kAction),
-                                 std::string(store::kBenchmarkEnded)};
+                                 std::string(store::kBenchmarkEnded),
+                                 std::string(insight::kProblemEnded)};
   for (const auto name : model::event_names()) types.emplace_back(name);
   for (const auto* what : {"pending", "firing", "changed", "resolved"})
     types.push_back(fmt::format("alert_{}", what));

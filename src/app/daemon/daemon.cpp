@@ -22,6 +22,7 @@
 #include "app/state_directory.hpp"
 #include "base/standard_streams.hpp"
 #include "config/describe.hpp"
+#include "insight/recorded_problems.hpp"
 #include "maintenance/maintenances.hpp"
 #include "notify/console.hpp"
 #include "os/process.hpp"
@@ -234,6 +235,9 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   listener.on_step = [this, cluster](const std::vector<model::AlertEvent>& events,
                                      const alert::EngineState& state) {
     if (console_) console_->print(cluster, events, state, SystemClock{}.now());
+  };
+  listener.on_problem = [this, cluster](const alert::Problem& record) {
+    history_->record(insight::to_log_entry(record, cluster));
   };
   listener.find_maintenance = [this](const model::ClusterView& view) {
     return workers_.maintenances->update(view);

@@ -107,6 +107,8 @@ void report_monitor(const CheckContext& context, VerdictCollector& verdicts) {
   if (!monitor.silent_since ||
       context.input.now - *monitor.silent_since < context.input.pulse_interval() / 2)
     return;
+  // Connections that stay open prove that the members hang, and QuorumLost reports that.
+  if (!monitor.held_back && context.quorum.has_quorum == false) return;
   // At first it may only be a slow network; later the cluster is unmonitored.
   const auto severity = monitor.held_back ? Severity::kWarning : Severity::kCritical;
   verdicts.add(

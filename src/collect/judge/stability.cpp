@@ -1,6 +1,7 @@
 // Restarts, members that fail repeatedly, and learners that do not catch up.
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -294,8 +295,21 @@ std::span<const SteadyTime> repeated_stalls(const JudgeInput& input, const Membe
   return stalls.long_syncs.size() > stalls.recent.size() ? stalls.long_syncs : stalls.recent;
 }
 
+// The failures that belong together. A single one, such as a planned restart, does not count
+// towards a later series if the member worked far longer in between than it does during the series.
+template <class Failure, class TimeOf>
+std::span<const Failure> last_series(const std::vector<Failure>& failures, TimeOf time_of) {
+  constexpr int kFarLonger = 4;
+  const auto gap_before = [&](std::size_t i) {
+    return std::invoke(time_of, failures[i]) - std::invoke(time_of, failures[i - 1]);
+  };
+  const bool is_first_apart = failures.size() > 2 && gap_before(1) > kShortOutage &&
+                              gap_before(1) > kFarLonger * gap_before(2);
+  return std::span(failures).subspan(is_first_apart ? 1 : 0);
+}
+
 // An outage that continues may be final. It counts only as far as it repeats the previous one.
-bool are_too_many(const std::vector<ShortOutage>& outages, SteadyTime now) {
+bool are_too_many(std::span<const ShortOutage> outages, SteadyTime now) {
   if (outages.size() < 2 || outages.size() > kFailuresAsLoop) return outages.size() > 1;
   const auto& previous = outages[outages.size() - 2];
   const auto& last = outages.back();
@@ -339,17 +353,19 @@ void report_failures(const CheckContext& context, const Subject& subject,
   const auto has = [&name](std::string_view failed, std::size_t times) {
     return fmt::format("{} has {} {} within 15 minutes.", name, failed, how_often(times));
   };
-  const auto first = std::min(starts.empty() ? SteadyTime::max() : starts.front(),
-                              outages.empty() ? SteadyTime::max() : outages.front().began);
+  const auto loop_starts = last_series(starts, std::identity());
+  const auto loop_outages = last_series(outages, &ShortOutage::began);
+  const auto first = std::min(starts.empty() ? SteadyTime::max() : loop_starts.front(),
+                              outages.empty() ? SteadyTime::max() : loop_outages.front().began);
   const bool is_failing = has_just_failed(member, context.input.now);
   if (member.starts.failed.is_crash_loop()) {
     add(Check::kCrashLoop,
         fmt::format("{} has started at least {} times since it went down, and exited each time.",
                     name, member.starts.failed.counted),
         first);
-  } else if (is_failing && starts.size() >= std::max(kFailuresAsLoop, outages.size())) {
+  } else if (is_failing && loop_starts.size() >= std::max(kFailuresAsLoop, loop_outages.size())) {
     add(Check::kCrashLoop, has("restarted", starts.size()), first);
-  } else if (is_failing && are_too_many(outages, context.input.now)) {
+  } else if (is_failing && are_too_many(loop_outages, context.input.now)) {
     // The start after the last outage may not have happened yet.
     const std::size_t awaited = outages.back().silent ? 0 : 1;
     const bool restarts = starts.size() + awaited >= outages.size() ||

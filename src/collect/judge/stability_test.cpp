@@ -66,6 +66,20 @@ TEST(RepeatedFailures, AreOneProblemThatEndsWhenTheMemberWorks) {
   }
 }
 
+TEST(RepeatedFailures, DoNotIncludeASingleRestartLongBefore) {
+  TestCluster cluster(3);
+  cluster.run(40);
+  EXPECT_THAT(play(cluster, {"planned", Mode::kDead, 5, 300, 1}), testing::IsEmpty());
+  const auto first_crash = cluster.observation.at.steady;
+  EXPECT_THAT(play(cluster, {"two crashes", Mode::kDead, 5, 10, 2}), testing::IsEmpty());
+  EXPECT_THAT(play(cluster, {"the third", Mode::kDead, 5, 3, 1}),
+              testing::ElementsAre(testing::Key(Check::kCrashLoop)));
+  const auto& verdicts = cluster.assessment.verdicts;
+  const auto loop = std::ranges::find(verdicts, Check::kCrashLoop, &model::Verdict::check);
+  ASSERT_NE(loop, verdicts.end());
+  EXPECT_GE(loop->since, first_crash);
+}
+
 TEST(RepeatedFailures, CountAStarvedMemberThatItsPeersStillHear) {
   TestCluster cluster(3);
   cluster.run(40);

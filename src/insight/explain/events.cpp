@@ -61,11 +61,13 @@ CauseKind cause_of_rule(std::string_view rule) {
   const auto* const known = alert::find_rule(rule);
   if (known == nullptr) return CauseKind::kOther;
   if (known->relations.cause) return *known->relations.cause;
-  using enum alert::Topic;
-  const auto topic = known->topic;
-  if (topic == kDisk) return CauseKind::kDisk;
-  if (topic == kLittleSpace || topic == kGrowth) return CauseKind::kDatabase;
-  return topic == kSymptom ? CauseKind::kLatency : CauseKind::kOther;
+  namespace kinds = alert::kinds;
+  if (known->problem == kinds::kSlowDisk) return CauseKind::kDisk;
+  if (kinds::kFilling.has(known->problem)) return CauseKind::kDatabase;
+  if (kinds::kSymptoms.has(known->problem)) return CauseKind::kLatency;
+  // The remaining rules report lasting conditions, or the monitor's own work.
+  const bool is_event = known->check || (kinds::kLag | kinds::kAnyAlarm).has(known->problem);
+  return is_event ? CauseKind::kOther : alert::kNoCause;
 }
 
 std::string first_sentence(std::string text) {

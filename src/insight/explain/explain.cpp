@@ -141,9 +141,8 @@ bool states_problem(const Occurrence& event, const ExplainedProblem& problem) {
   const auto& type = event.event_type;
   if (type == "keys_deleted") return problem.rule == alert::kKeysDeleted;
   if (type == "leases_expired") return problem.rule == alert::kLeasesExpired;
-  const auto* const rule = alert::find_rule(problem.rule);
-  return type == "member_down" && problem.subject == event.member && rule != nullptr &&
-         rule->topic == alert::Topic::kLostMember;
+  return type == "member_down" && problem.subject == event.member &&
+         alert::kinds::kLostMember.has(alert::ref_of(problem.rule, {}).kind);
 }
 
 bool is_shown_by(const Occurrence& finding, const ExplainedProblem& problem) {

@@ -8,7 +8,6 @@
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
 #include "alert/headline/ranking.hpp"
-#include "alert/incident/situation.hpp"
 #include "insight/explain/occurrences.hpp"
 
 namespace etcdmon::insight {
@@ -16,7 +15,6 @@ namespace etcdmon::insight {
 namespace {
 
 using alert::Problem;
-using model::RecordedCause;
 
 // The rules of users may have thousands of alerts.
 constexpr std::size_t kMostProblems = 20;
@@ -29,16 +27,6 @@ WallTime moment_meant(WallTime at, const std::vector<Problem>& problems) {
     if (problem.since > at && problem.since < end) at = *problem.since;
   }
   return at;
-}
-
-const RecordedCause* record_of_problem(const Problem& problem, const RecordedPast& past,
-                                       std::optional<WallTime> at) {
-  return alert::cause_of({.rule = problem.rule,
-                          .subject = problem.subject,
-                          .since = problem.since.value_or(past.at),
-                          .until = problem.until,
-                          .alert = problem.alert_id},
-                         past.causes, at);
 }
 
 // Problems that ended before their alerts fired are only in the metrics, or in a diagnosis.
@@ -81,8 +69,8 @@ std::string text_of_problem(const Problem& problem) {
 bool is_listed_as(const ExplainedProblem& listed, const Problem& problem) {
   return !problem.cause && listed.since <= problem.until.value_or(WallTime::max()) &&
          problem.since <= listed.until.value_or(WallTime::max()) &&
-         alert::is_same_problem(alert::fact_of(listed.rule, listed.subject),
-                                alert::fact_of(problem.rule, problem.subject));
+         alert::is_same_problem(alert::ref_of(listed.rule, listed.subject),
+                                alert::ref_of(problem.rule, problem.subject));
 }
 
 std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
@@ -105,7 +93,7 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
     if (same->cause.is_known()) continue;
     if (problem.cause)
       same->cause = *problem.cause;
-    else if (const auto* const record = record_of_problem(problem, past, at))
+    else if (const auto* const record = cause_of(ref_of(problem), past.causes, at))
       same->cause = record->diagnosis;
   }
   for (auto& one : listed) {

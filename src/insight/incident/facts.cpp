@@ -9,8 +9,6 @@
 #include "alert/cause/explains.hpp"
 #include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/rule.hpp"
-#include "alert/rules/reported.hpp"
 #include "insight/incident/times.hpp"
 #include "model/texts.hpp"
 
@@ -18,7 +16,9 @@ namespace etcdmon::insight {
 
 namespace {
 
-using alert::Topic;
+namespace kinds = alert::kinds;
+using alert::ProblemKind;
+using alert::ProblemRef;
 using model::CauseKind;
 using FactKind = IncidentFact::Kind;
 using FactEnd = IncidentFact::End;
@@ -28,47 +28,33 @@ constexpr std::chrono::seconds kNoticedWithin{30};
 // What happens this often is one line.
 constexpr std::size_t kRepeated = 3;
 
-// What a line is about. Lines about the same matter at the same time are one fact.
-struct Matter {
-  Topic topic = Topic::kOwn;
-  std::string name{};    ///< a rule or a type of event, if the topic has several problems
-  std::string member{};  ///< empty: the cluster
-
-  bool operator==(const Matter&) const = default;
-};
-
-Matter matter_of(std::string_view rule, std::string_view subject) {
-  using enum Topic;
-  const auto* const known = alert::find_rule(rule);
-  if (known == nullptr) return {.name = std::string(rule)};
-  const auto topic = known->topic;
-  if (topic == kSymptom && known->counts_past) return {.name = "leader_changed"};
-  if (topic == kLostMember || topic == kCutOffMember || topic == kDisk)
-    return {.topic = topic, .member = alert::member_in(subject)};
-  const bool differs_by_rule =
-      topic == kOwn || topic == kGrowth || topic == kSideEffect || topic == kSymptom;
-  return {.topic = topic, .name = differs_by_rule ? std::string(rule) : std::string()};
+// Lines about the same problem at the same time are one fact. The members of a symptom share one.
+ProblemRef topic_of(std::string_view rule, std::string_view subject) {
+  auto topic = alert::ref_of(rule, subject);
+  if (!(kinds::kLostMember | kinds::kCutOffMember | kinds::kSlowDisk).has(topic.kind))
+    topic.subject = {};
+  return topic;
 }
 
 struct FactEvent {
   std::string_view type;
-  std::string_view ends_with{};  ///< a type of event; empty: it happens at one moment
-  std::string_view rule{};       ///< that reports the same; empty: none does
+  std::string_view ends_with{};            ///< a type of event; empty: it happens at one moment
+  ProblemKind kind = ProblemKind::kOther;  ///< of the alerts that report the same
 };
 constexpr auto kFactEvents = std::to_array<FactEvent>({
-    {"alarm_raised", "alarm_cleared", "AlarmNospace"},
+    {"alarm_raised", "alarm_cleared", kinds::kAnyAlarm},
     {"auth_required"},
     {"benchmark_ended"},
     {"clock_stepped"},
     {"cluster_restored"},
     {"defrag_started", "defrag_ended"},
-    {"keys_deleted", {}, alert::kKeysDeleted},
-    {"leader_changed"},
-    {"leader_lost", "leader_changed", "NoLeader"},
-    {"leases_expired", {}, alert::kLeasesExpired},
+    {"keys_deleted", {}, kinds::kDeletedKeys},
+    {"leader_changed", {}, kinds::kElections},
+    {"leader_lost", "leader_changed", kinds::kNoQuorum},
+    {"leases_expired", {}, kinds::kExpiredLeases},
     {"maintenance_started", "maintenance_ended"},
     {"member_added"},
-    {"member_down", "member_up", "MemberUnreachable"},
+    {"member_down", "member_up", kinds::kMemberDown},
     {"member_promoted"},
     {"member_removed"},
     {"member_restarted"},
@@ -82,9 +68,11 @@ bool is_of_one_member(std::string_view type) {
 
 struct FactLine {
   IncidentFact fact;
-  Matter matter{};
+  /// What the line is about, without times. Its rule may be a type of event or a kind of cause.
+  ProblemRef topic{};
   std::vector<std::string> members{};  ///< of its alerts; its text is that of the first
 
+  bool has_topic_of(const FactLine& other) const { return is_same_problem(topic, other.topic); }
   WallTime last() const {
     if (fact.end == FactEnd::kOngoing) return WallTime::max() - std::chrono::hours(1);
     return fact.until.value_or(fact.since);
@@ -124,23 +112,22 @@ const store::EventLogEntry* end_of_event(const store::EventLogEntry& start, cons
 }
 
 FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& logs) {
-  auto own = logs.events;
+  std::vector<const store::EventLogEntry*> own;
+  for (const auto& event : logs.events) own.push_back(&event);
   std::ranges::stable_sort(own, {}, &store::EventLogEntry::at);
-  auto all = own;
+  auto all = logs.events;
   all.insert(all.end(), logs.events_of_others.begin(), logs.events_of_others.end());
   std::ranges::stable_sort(all, {}, &store::EventLogEntry::at);
   FactLines lines;
-  for (const auto& event : own) {
+  for (const auto* const entry : own) {
+    const auto& event = *entry;
     const auto* const row = std::ranges::find(kFactEvents, event.type, &FactEvent::type);
     if (row == kFactEvents.end()) continue;
     FactLine line{.fact = {.since = event.at,
                            .severity = event.severity,
                            .text = opening_sentence(event.text)},
-                  .matter = {.name = event.type,
-                             .member = is_of_one_member(event.type) ? event.subject : ""}};
-    if (!row->rule.empty()) line.matter = matter_of(row->rule, event.subject);
-    if (event.type == "alarm_raised" && event.text.find("CORRUPT") != std::string::npos)
-      line.matter = {.topic = Topic::kCorruptAlarm};
+                  .topic = {row->kind, row->type}};
+    if (is_of_one_member(event.type)) line.topic.subject = event.subject;
     if (!row->ends_with.empty()) {
       const auto* const end = end_of_event(event, *row, all);
       line.end_at(end == nullptr ? std::nullopt : std::optional(end->at));
@@ -149,7 +136,7 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
       if (end != nullptr && end->type == "repair_ended") line.fact.text = end->text;
       // What is reported again before its end has not begun again.
       const auto same = std::ranges::find_if(lines, [&line](const FactLine& earlier) {
-        return earlier.matter == line.matter && earlier.fact.until == line.fact.until;
+        return earlier.has_topic_of(line) && earlier.fact.until == line.fact.until;
       });
       if (same != lines.end()) {
         same->fact.text = std::move(line.fact.text);
@@ -167,7 +154,7 @@ FactLine line_of_problem(const alert::Problem& problem, const model::Incident& i
                                                                       : FactKind::kProblem,
                          .severity = problem.severity,
                          .text = problem.summary},
-                .matter = matter_of(problem.rule, problem.subject),
+                .topic = topic_of(problem.rule, problem.subject),
                 .members = problem.members};
   // The alert about a loss fires for some time, but the loss took a moment.
   if (!alert::is_loss(problem)) line.end_at(problem.until ? problem.until : incident.ended_at);
@@ -188,7 +175,9 @@ FactLines split_by_outages(const FactLine& line, const model::Outages& outages) 
   return parts.empty() ? FactLines{line} : parts;
 }
 
-FactLines lines_of_problems(const model::Incident& incident, std::vector<alert::Problem> problems) {
+// The lines refer to `problems`.
+FactLines lines_of_problems(const model::Incident& incident,
+                            std::vector<alert::Problem>& problems) {
   const auto began = times_of(incident, incident.started_at).began;
   // An alert may have been part of other incidents.
   std::erase_if(problems, [&](const alert::Problem& problem) {
@@ -205,7 +194,7 @@ FactLines lines_of_problems(const model::Incident& incident, std::vector<alert::
     saved.summary = incident.title;
     saved.until = effect.until;
   }
-  // Of several alerts about one matter, that of the headline says most.
+  // Of several alerts about one problem, that of the headline says most.
   std::ranges::stable_partition(
       problems, [&](const alert::Problem& one) { return one.rule == incident.effect.rule; });
   FactLines lines;
@@ -214,7 +203,7 @@ FactLines lines_of_problems(const model::Incident& incident, std::vector<alert::
     const bool is_outage = incident.outages && alert::stops_writes(problem.rule);
     for (auto& line : is_outage ? split_by_outages(whole, *incident.outages) : FactLines{whole}) {
       const auto same = std::ranges::find_if(lines, [&line](const FactLine& other) {
-        return other.matter == line.matter && other.overlaps(line, {});
+        return other.has_topic_of(line) && other.overlaps(line, {});
       });
       if (same == lines.end()) {
         lines.push_back(std::move(line));
@@ -225,27 +214,19 @@ FactLines lines_of_problems(const model::Incident& incident, std::vector<alert::
         if (std::ranges::count(same->members, member) == 0) same->members.push_back(member);
     }
   }
+  // All members have the same database, and often the same certificate.
+  constexpr auto kAllMembers = kinds::kOutages | kinds::kLittleSpace | kinds::kCertificates;
   for (auto& line : lines) {
-    if (line.members.size() > 1 && !line.matter.name.empty())
+    if (line.members.size() > 1 && !kAllMembers.has(line.topic.kind))
       line.fact.text += fmt::format(" This concerns {}.", model::join_names(line.members));
   }
   return lines;
 }
 
-// nullopt: events state the same with exact times.
-std::optional<Matter> matter_of_cause(const model::Diagnosis& cause) {
-  switch (cause.kind) {
-    case CauseKind::kMemberDown:
-    case CauseKind::kDefragmentation:
-    case CauseKind::kLeader:
-      return std::nullopt;
-    case CauseKind::kDisk:
-      return Matter{.topic = Topic::kDisk, .member = cause.member};
-    case CauseKind::kNetwork:
-      return Matter{.topic = Topic::kNetwork};
-    default:
-      return Matter{.name = std::string(name_of(cause.kind)), .member = cause.member};
-  }
+ProblemRef topic_of(const model::Diagnosis& cause) {
+  if (cause.kind == CauseKind::kNetwork) return {kinds::kPartition};
+  const auto kind = cause.kind == CauseKind::kDisk ? kinds::kSlowDisk : kinds::kOther;
+  return {kind, name_of(cause.kind), cause.member};
 }
 
 FactLines lines_of_causes(const model::Incident& incident,
@@ -260,18 +241,21 @@ FactLines lines_of_causes(const model::Incident& incident,
       line.fact.until.reset();
     }
     if (record.is_cause()) {
-      const auto matter = matter_of_cause(cause);
+      // Events state the same with exact times.
+      const bool has_event = cause.kind == CauseKind::kMemberDown ||
+                             cause.kind == CauseKind::kDefragmentation ||
+                             cause.kind == CauseKind::kLeader;
       const bool is_own =
           std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end();
-      if (!matter || !is_own || alert::correction_of(record, records) != nullptr) continue;
-      line.matter = *matter;
+      if (has_event || !is_own || alert::correction_of(record, records) != nullptr) continue;
+      line.topic = topic_of(cause);
       line.fact.kind = FactKind::kCause;
       line.fact.severity = model::Severity::kWarning;
       line.fact.text =
           (cause.is_confident() ? "" : "Possible cause: ") + opening_sentence(cause.text);
     } else {
       if (record.load == model::RisenLoad::kOther) continue;
-      line.matter.name = name_of(record.start_event());
+      line.topic.rule = name_of(record.start_event());
       line.fact.is_to_the_minute = record.load == model::RisenLoad::kWrites;
     }
     lines.push_back(std::move(line));
@@ -287,26 +271,26 @@ FactLines lines_of_failures(const std::vector<FailedRequests>& failures) {
                            .kind = FactKind::kProblem,
                            .severity = model::Severity::kWarning,
                            .text = failed.text()},
-                  .matter = matter_of(alert::kFailedRequests, {})};
+                  .topic = topic_of(alert::kFailedRequests, {})};
     line.end_at(failed.until);
     lines.push_back(std::move(line));
   }
   return lines;
 }
 
-// Adds the lines of another source. If `known` has a matter already, it keeps its text and times.
+// Adds the lines of another source. If `known` has a topic already, it keeps its text and times.
 void add_source(FactLines& known, FactLines source) {
   std::erase_if(source, [&known](const FactLine& line) {
     bool is_known = false;
     for (auto& other : known) {
-      if (other.matter != line.matter || !other.overlaps(line, kNoticedWithin)) continue;
+      if (!other.has_topic_of(line) || !other.overlaps(line, kNoticedWithin)) continue;
       is_known = true;
       auto& fact = other.fact;
       fact.kind = std::min(fact.kind, line.fact.kind);
       fact.severity = std::max(fact.severity, line.fact.severity);
       if (fact.end == FactEnd::kUnknown && line.fact.until) other.end_at(line.fact.until);
       // Only the alert names the requests that failed.
-      if (line.fact.kind == FactKind::kImpact && line.matter.name == alert::kFailedRequests)
+      if (line.fact.kind == FactKind::kImpact && line.topic.kind == kinds::kFailingRequests)
         fact.text = line.fact.text;
     }
     return is_known;
@@ -314,40 +298,33 @@ void add_source(FactLines& known, FactLines source) {
   known.insert(known.end(), source.begin(), source.end());
 }
 
-// Whether a reader who knows `whole` learns nothing from `part`.
-bool follows_from(const FactLine& part, const FactLine& whole) {
-  using enum Topic;
-  if (!part.overlaps(whole, kNoticedWithin)) return false;
-  const auto cause = whole.matter.topic;
-  const bool is_lost = cause == kLostMember;
-  if (part.matter.name == "member_restarted")
-    return is_lost && part.matter.member == whole.matter.member;
-  switch (part.matter.topic) {
-    case kFewerMembers:
-    case kSideEffect:
-      return is_lost || cause == kNoQuorum || cause == kNetwork;
-    case kCutOffMember:
-      return cause == kNoQuorum || cause == kNetwork ||
-             (is_lost && part.matter.member == whole.matter.member);
-    case kSymptom:
-      return cause == kNoQuorum && part.matter.name != alert::kFailedRequests &&
-             part.last() <= whole.last() + kNoticedWithin;
-    default:
-      return false;
-  }
+// Whether a reader who knows the failure `whole` learns nothing from `part`. What applications felt
+// keeps its line, unless it is slowness during an outage.
+bool is_implied(const FactLine& part, const FactLine& whole) {
+  const auto kind = part.topic.kind;
+  if (!part.overlaps(whole, kNoticedWithin) || !kinds::kFailures.has(whole.topic.kind))
+    return false;
+  if (part.topic.rule == "member_restarted")
+    return kinds::kLostMember.has(whole.topic.kind) && part.topic.subject == whole.topic.subject;
+  const bool is_slow_in_outage = whole.topic.kind == kinds::kNoQuorum &&
+                                 (kind == kinds::kSlowRequests || kind == kinds::kEarlySign) &&
+                                 part.last() <= whole.last() + kNoticedWithin;
+  const bool is_minor = kinds::kSymptoms.has(kind)
+                            ? is_slow_in_outage
+                            : (kinds::kConsequences | kinds::kAnyAlarm).has(kind);
+  return is_minor && can_produce(whole.topic, part.topic);
 }
 
 FactLines without_consequences(FactLines lines) {
   const auto all = lines;
   std::erase_if(lines, [&all](const FactLine& part) {
-    return std::ranges::any_of(all,
-                               [&part](const auto& whole) { return follows_from(part, whole); });
+    return std::ranges::any_of(all, [&part](const auto& whole) { return is_implied(part, whole); });
   });
   for (auto& line : lines) {
     for (const auto& part : all) {
-      if (!follows_from(part, line)) continue;
+      if (!is_implied(part, line)) continue;
       line.fact.kind = std::min(line.fact.kind, part.fact.kind);
-      if (part.matter.name == "member_restarted" && !line.fact.text.ends_with("restarted."))
+      if (part.topic.rule == "member_restarted" && !line.fact.text.ends_with("restarted."))
         line.fact.text += " It was restarted.";
     }
   }
@@ -358,9 +335,10 @@ FactLines without_consequences(FactLines lines) {
 FactLines fold_repetitions(const FactLines& lines) {
   FactLines folded;
   for (const auto& line : lines) {
-    const auto count = std::ranges::count(lines, line.matter, &FactLine::matter);
+    const auto is_same = [&line](const FactLine& other) { return other.has_topic_of(line); };
+    const auto count = std::ranges::count_if(lines, is_same);
     const bool is_repeated = std::cmp_greater_equal(count, kRepeated);
-    const auto first = std::ranges::find(folded, line.matter, &FactLine::matter);
+    const auto first = std::ranges::find_if(folded, is_same);
     if (is_repeated && first != folded.end()) {
       first->extend_to(line);
       first->fact.kind = std::min(first->fact.kind, line.fact.kind);
@@ -368,7 +346,7 @@ FactLines fold_repetitions(const FactLines& lines) {
     }
     auto& text = folded.emplace_back(line).fact.text;
     if (!is_repeated) continue;
-    text = line.matter.name == "leader_changed"
+    text = line.topic.kind == kinds::kElections
                ? fmt::format("The leader changed {} times.", count)
                : fmt::format("{} ({} times in this period)", text, count);
   }
@@ -417,11 +395,12 @@ std::vector<IncidentFact> facts_of(const model::Incident& incident, const Incide
   // Events have the exact times of a member and of an election, and alerts say more about the rest.
   auto events = within(kFactsBefore, lines_of_events(incident, logs));
   const auto others = std::ranges::stable_partition(events, [](const FactLine& line) {
-    return line.matter.topic == Topic::kLostMember || line.matter.name == "leader_changed";
+    return line.topic.kind == kinds::kMemberDown || line.topic.kind == kinds::kElections;
   });
   FactLines lines(events.begin(), others.begin());
   add_source(lines, within({}, lines_of_failures(records.failures)));
-  add_source(lines, lines_of_problems(incident, records.problems));
+  auto problems = records.problems;
+  add_source(lines, lines_of_problems(incident, problems));
   add_source(lines, FactLines(others.begin(), others.end()));
   add_source(lines, within({}, lines_of_causes(incident, records.causes)));
   lines = without_consequences(std::move(lines));

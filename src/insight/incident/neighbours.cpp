@@ -6,9 +6,6 @@
 #include <string_view>
 
 #include "alert/headline/problem.hpp"
-#include "alert/incident/situation.hpp"
-#include "alert/rule.hpp"
-#include "alert/rules/reported.hpp"
 #include "insight/incident/timeline.hpp"
 #include "store/recorded_causes.hpp"
 
@@ -16,7 +13,7 @@ namespace etcdmon::insight {
 
 namespace {
 
-using alert::Topic;
+namespace kinds = alert::kinds;
 
 // Checks and diagnoses read the values of a minute, so events are this far from their incident.
 constexpr std::chrono::seconds kEventsNear{75};
@@ -51,26 +48,17 @@ bool is_typical_of(const model::Incident& incident, const store::EventLogEntry& 
            std::ranges::find_first_of(cause->alerts, incident.alerts) != cause->alerts.end();
   }
   const auto& effect = incident.effect;
-  if (type == "leases_expired")
-    return effect.rule == alert::kLeasesExpired || incident.expired_leases > 0;
-  const auto problem = alert::fact_of(effect.rule, effect.subject);
-  const bool is_about_space = alert::filling_stage(problem) > 0;
-  if (type.starts_with("alarm_")) return is_about_space || problem.topic == Topic::kCorruptAlarm;
+  const auto kind = alert::ref_of(effect.rule, {}).kind;
+  if (type == "leases_expired") return kind == kinds::kExpiredLeases || incident.expired_leases > 0;
+  const bool is_about_space = kinds::kFilling.has(kind);
+  if (type.starts_with("alarm_")) return is_about_space || kind == kinds::kCorruptAlarm;
   if (type.starts_with("defrag_") || type == "keys_deleted") return is_about_space;
   if (type.starts_with("writes_")) return is_about_space || effect.level == model::Impact::kSlow;
   if (!type.starts_with("member_") && !type.starts_with("leader_")) return false;
-  switch (problem.topic) {
-    case Topic::kLostMember:
-    case Topic::kCutOffMember:
-      return type.starts_with("leader_") || event.subject == alert::member_in(effect.subject);
-    case Topic::kNoQuorum:
-    case Topic::kNetwork:
-    case Topic::kMonitorIsolated:
-    case Topic::kFewerMembers:
-      return true;
-    default:
-      return false;
-  }
+  if ((kinds::kLostMember | kinds::kCutOffMember).has(kind))
+    return type.starts_with("leader_") || event.subject == alert::member_in(effect.subject);
+  return (kinds::kNoQuorum | kinds::kPartition | kinds::kMonitorIsolated | kinds::kFewerMembers)
+      .has(kind);
 }
 
 // Nothing is known about what makes a user's rule fire.

@@ -32,11 +32,8 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
                                                std::span<const RecordedCause> records) {
   const auto& effect = incident.effect;
   const auto problem = alert::fingerprint(incident.cluster, effect.rule, effect.subject);
-  const alert::Effect asked{.rule = effect.rule,
-                            .subject = effect.subject,
-                            .since = effect.since,
-                            .until = effect.until ? effect.until : incident.ended_at,
-                            .alert = problem};
+  const auto asked = alert::ref_of(effect.rule, effect.subject, effect.since,
+                                   effect.until ? effect.until : incident.ended_at, problem);
   std::vector<RecordedCause> related;
   std::ranges::copy_if(records, std::back_inserter(related), [&asked](const RecordedCause& each) {
     return alert::explains(each, asked);

@@ -10,10 +10,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
-#include "alert/incident/consequences.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 
@@ -21,7 +19,7 @@ namespace etcdmon::insight {
 
 namespace {
 
-using alert::ProblemKind;
+using alert::HeadlineKind;
 using model::Incident;
 using EntryKind = TimelineEntry::Kind;
 
@@ -95,7 +93,8 @@ class Timeline {
     for (const auto& [id, transition] : first) {
       // No event names the requests that failed.
       const bool names_requests =
-          &transition->alert == decisive && effect.rule == alert::kFailedRequests;
+          &transition->alert == decisive &&
+          alert::ref_of(effect.rule, {}).kind == alert::ProblemKind::kFailingRequests;
       if (names_requests || is_own_problem(transition->alert))
         add({.at = transition->at,
              .kind = EntryKind::kAlert,
@@ -181,8 +180,8 @@ class Timeline {
   bool is_own_problem(const model::Alert& alert) const {
     const auto& effect = incident_.effect;
     const bool is_shown = alert.rule == effect.rule || alert.severity == model::Severity::kInfo;
-    return !is_shown && alert::kind_of(alert.rule, alert.subject) == ProblemKind::kOther &&
-           !alert::explains(effect.rule, alert.rule);
+    return !is_shown && alert::kind_of(alert.rule, alert.subject) == HeadlineKind::kOther &&
+           !can_produce(alert::ref_of(effect.rule, {}), alert::ref_of(alert.rule, {}));
   }
 
   const Incident& incident_;

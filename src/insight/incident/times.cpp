@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "alert/cause/explains.hpp"
 #include "alert/headline/headline.hpp"
 
 namespace etcdmon::insight {
@@ -10,7 +11,8 @@ namespace {
 
 std::optional<Duration> time_without_writes(const model::Incident& incident, WallTime now) {
   // A monitor that reaches no member knows nothing.
-  if (!incident.outages || incident.effect.rule == name_of(model::Check::kMonitorIsolated))
+  if (!incident.outages ||
+      alert::ref_of(incident.effect.rule, {}).kind == alert::ProblemKind::kMonitorIsolated)
     return std::nullopt;
   return incident.outages->total(incident.ended_at.value_or(now));
 }

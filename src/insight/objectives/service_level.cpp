@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "alert/incident/consequences.hpp"
+#include "alert/cause/explains.hpp"
 #include "alert/rules/reported.hpp"
 
 namespace etcdmon::insight {
@@ -69,12 +69,10 @@ bool has_alarm(const model::Assessment& assessment) {
 
 // True: operators were notified of an alert that explains why the budget is used up.
 bool is_explained(const model::ClusterView& view) {
-  const auto explanations = alert::explanations_of(alert::kErrorBudget);
   return std::ranges::any_of(*view.alerts, [&](const model::AlertPtr& alert) {
     return alert->state == model::AlertState::kFiring &&
-           alert->severity != model::Severity::kInfo && alert->rule != alert::kErrorBudget &&
-           std::ranges::find(explanations, alert->rule, &alert::Consequence::cause) !=
-               explanations.end();
+           alert->severity != model::Severity::kInfo &&
+           can_produce(alert::ref_of(alert->rule, {}), {alert::ProblemKind::kErrorBudget});
   });
 }
 

@@ -169,7 +169,8 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   if (const auto sent = json.find("sent"); sent != json.end()) {
     for (const auto& [channel, state] : sent->items()) {
       // Up to 0.4.0, this was not saved. An upgrade repeats nothing.
-      const double slowness = state.value("slowness", alert::fact_of(entry.alert).slowness);
+      const double slowness =
+          state.value("slowness", alert::notified_problem_of(entry.alert).slowness);
       entry.sent.emplace(channel, SentAlert{.state = state_named(state.at("state")),
                                             .severity = severity_in(state, "severity"),
                                             .highest = severity_in(state, "highest"),

@@ -1,4 +1,4 @@
-#include "alert/incident/situation.hpp"
+#include "alert/routing/notified_problem.hpp"
 
 #include <gtest/gtest.h>
 
@@ -28,7 +28,7 @@ model::NotifiedAlert alert_that(const Said& said) {
   return alert;
 }
 
-TEST(Situation, DecidesWhatIsNews) {
+TEST(NotifiedProblem, DecidesWhatIsNews) {
   using enum Reason;
   constexpr auto kCritical = Severity::kCritical;
   constexpr auto kWarning = Severity::kWarning;
@@ -125,23 +125,32 @@ TEST(Situation, DecidesWhatIsNews) {
   for (const auto& row : table) {
     const auto known = alert_that(row.known);
     const auto added = alert_that(row.added);
-    auto sent = fact_of(known);
+    auto sent = notified_problem_of(known);
     sent.sent_at = kSentAt;
-    EXPECT_EQ(reason_to_send(fact_of(added), {sent}), row.reason) << row.name;
+    EXPECT_EQ(reason_to_send(notified_problem_of(added), {sent}), row.reason) << row.name;
   }
 }
 
-TEST(Situation, AMemberThatNeverReturnsFromItsLastFailureIsNews) {
+TEST(NotifiedProblem, AMemberThatNeverReturnsFromItsLastFailureIsNews) {
   const auto flapping = alert_that({"MemberFlapping", "a"});
   const auto down = alert_that({"MemberUnreachable", "a"});
-  auto sent = fact_of(flapping);
+  auto sent = notified_problem_of(flapping);
   sent.sent_at = kSentAt;
-  EXPECT_EQ(
-      reason_to_send(fact_of(down), {what_still_holds(sent, model::Evidence::kHidden).value()}),
-      Reason::kMemberLost);
+  EXPECT_EQ(reason_to_send(notified_problem_of(down),
+                           {what_still_holds(sent, model::Evidence::kHidden).value()}),
+            Reason::kMemberLost);
 }
 
-TEST(Situation, DecidesWhichEndIsNews) {
+TEST(NotifiedProblem, TheNextSlowMemberIsNewsWhileTheAlertOfTheLastOneStillFires) {
+  auto last = alert_that({"HighLatency", "a"});
+  auto next = alert_that({"HighLatency", "b"});
+  last.incident = "first";
+  next.incident = "second";
+  const auto told = what_still_holds(notified_problem_of(last), model::Evidence::kEnding).value();
+  EXPECT_EQ(reason_to_send(notified_problem_of(next), {told}), Reason::kNewProblem);
+}
+
+TEST(NotifiedProblem, DecidesWhichEndIsNews) {
   const struct {
     Said ended;
     Said present;
@@ -157,18 +166,19 @@ TEST(Situation, DecidesWhichEndIsNews) {
   for (const auto& row : table) {
     const auto ended = alert_that(row.ended);
     const auto present = alert_that(row.present);
-    EXPECT_EQ(is_over(fact_of(ended), {fact_of(present)}), row.is_news)
+    EXPECT_EQ(is_over(notified_problem_of(ended), {notified_problem_of(present)}), row.is_news)
         << row.ended.rule << " beside " << row.present.rule;
   }
 }
 
 // The engine applies this relation before the router sees an alert.
-TEST(Situation, NoRuleYieldsToOneWithAnotherProblem) {
+TEST(NotifiedProblem, NoRuleYieldsToOneWithAnotherProblem) {
   for (const auto& rule : catalogue()) {
     // It stands for any alarm, and yields to the rules that name theirs.
     if (rule.name == "AlarmActive") continue;
     for (const auto other : rule.relations.yields_to) {
-      EXPECT_EQ(reason_to_send(fact_of(rule.name, "a"), {fact_of(other, "a")}), std::nullopt)
+      const NotifiedProblem told{ref_of(other, "a")};
+      EXPECT_EQ(reason_to_send({ref_of(rule.name, "a")}, {told}), std::nullopt)
           << rule.name << " yields to " << other;
     }
   }

@@ -1,0 +1,77 @@
+#include "alert/headline/problem_recorder.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "alert/headline/present_problems.hpp"
+
+namespace etcdmon::alert {
+
+namespace {
+
+// A problem that returns within this time continues its record.
+constexpr std::chrono::seconds kRecordContinues{30};
+// An election, or one late check, is an event and not a problem.
+constexpr std::chrono::seconds kShortestWithoutAlert{5};
+
+// The alert about repeated restarts or elections is dated from the first one. But they were not a
+// problem until there were too many.
+bool is_repetition(const Problem& problem) {
+  return (kinds::kCrashLoop | kinds::kFlapping | kinds::kElections).has(ref_of(problem).kind);
+}
+
+void continue_record(Problem& record, Problem problem) {
+  problem.since = record.since;
+  if (record.fires) {
+    problem.summary = std::move(record.summary);
+    problem.severity = record.severity;
+  }
+  if (!problem.confirmed_cause) problem.confirmed_cause = std::move(record.confirmed_cause);
+  if (problem.until) problem.until = record.until.value_or(std::max(*problem.until, *record.since));
+  record = std::move(problem);
+}
+
+}  // namespace
+
+std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
+  const auto now = view.assessment.at.wall;
+  auto found = reported_problems(view);
+  const auto is_gone = [&found](const std::string& alert_id) {
+    return std::ranges::count(found, alert_id, &Problem::alert_id) == 0;
+  };
+  std::erase_if(ended_, is_gone);
+  for (auto& record : open_) {
+    if (!record.until && is_gone(record.alert_id)) record.until = now;
+  }
+  std::vector<Problem> complete;
+  for (auto& problem : found) {
+    const auto record = std::ranges::find(open_, problem.alert_id, &Problem::alert_id);
+    const bool has_ended_before = ended_.contains(problem.alert_id);
+    if (record == open_.end()) {
+      if (problem.until && has_ended_before) continue;
+      if (has_ended_before || is_repetition(problem)) problem.since = problem.until.value_or(now);
+      open_.push_back(std::move(problem));
+    } else if (!problem.until && is_next_fault(problem, *record, now)) {
+      problem.since = now;
+      complete.push_back(std::exchange(*record, std::move(problem)));
+      complete.back().until = complete.back().until.value_or(now);
+    } else {
+      continue_record(*record, std::move(problem));
+    }
+  }
+  std::erase_if(open_, [&](const Problem& record) {
+    if (!record.until || now - *record.until < kRecordContinues) return false;
+    ended_.insert(record.alert_id);
+    if (record.fires || *record.until - *record.since >= kShortestWithoutAlert)
+      complete.push_back(record);
+    return true;
+  });
+  return complete;
+}
+
+std::shared_ptr<const std::vector<Problem>> ProblemRecorder::current() const {
+  return open_.empty() ? nullptr : std::make_shared<const std::vector<Problem>>(open_);
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,31 @@
+// alert/headline/problem_recorder.hpp: records the problems that the status shows, so that views of
+// the past do not have to infer them from alerts. Pure except for its state.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "alert/headline/problem.hpp"
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::alert {
+
+/// A record is a Problem from the time when it became true until it stopped being true. One alert
+/// has several records if its problem returns, or gets another cause, while the alert keeps firing.
+/// A record keeps the summary that its alert had when it fired.
+class ProblemRecorder {
+ public:
+  /// Call it with each view, once that has its alerts and its maintenance. Returns the records
+  /// that are complete, for the event log.
+  std::vector<Problem> note(const model::ClusterView& view);
+  /// For ClusterView::problems.
+  std::shared_ptr<const std::vector<Problem>> current() const;
+
+ private:
+  std::vector<Problem> open_;    ///< they last, or have just ended and may continue
+  std::set<std::string> ended_;  ///< ids of the alerts that still fire after their record
+};
+
+}  // namespace etcdmon::alert
