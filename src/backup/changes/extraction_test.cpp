@@ -204,7 +204,7 @@ TEST_F(PointInTimeTest, LatestAsksAfterAMassDeletionUnlessTheKeysAreBack) {
   store.delete_prefix("/k/");
   capture(31, 31);
   EXPECT_THAT(latest(), AllOf(HasSubstr("  plan c1-r5.db --rev=30\n"),
-                              HasSubstr("  plan c1-r31.db --rev=31")));
+                              HasSubstr("  plan c1-r5.db --rev=31")));
   write_until(70);
   capture(32, 70);
   EXPECT_EQ(latest(), "r70");
