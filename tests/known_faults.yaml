@@ -40,8 +40,7 @@ check:
         add a reachable address for the member to this monitor's endpoints.",
         the monitor "One member may be down. MemberUnreachable etcd1: Start etcd1, and do not restart anything else.
         A stopped container loses its DNS name. If etcd is running, check DNS. Run the command in the directory of the Compose file.
-        Without Compose, leave out `compose`. If etcd does not come up, find the cause with
-        `etcd-monitor check --hosts --distribution=docker --endpoints=localhost:12379,localhost:22379,localhost:32379`."
+        Without Compose, leave out `compose`."
     user_sees: *recovery_lags
   - story: quorum-lost
     from: 38
@@ -67,8 +66,7 @@ check:
       - check says "unhealthy, etcd3 serving, etcd1 serving, etcd2 unknown", the monitor "healthy, etcd3 serving, etcd1 serving, etcd2 out_of_reach"
       - >-
         check says "One more failure may stop the cluster. MemberUnreachable etcd2: Start the host of etcd2 or repair its network, then start etcd there.
-        Do not restart anything else. If etcd does not come up, find the cause with
-        `etcd-monitor check --hosts --distribution=systemd --endpoints=https://10.77.0.11:2379`.",
+        Do not restart anything else.",
         the monitor "The monitor cannot reach etcd2. MemberUnreachable etcd2: etcd2 is up: its peers can reach it.
         Repair the network between this monitor and etcd2, and do not restart it."
     harmless: The recording has a page of metrics every 10 s. A real check reads one every 2 s while a member is silent, and two of them decide.

@@ -192,6 +192,8 @@ run_part() {
       tests/hosts/restore_test.py "$program"
       tests/start/installations_test.py "$program"
       tests/recipes/recipes_test.py "$program"
+      scripts/build.sh release print_next_steps
+      tests/recipes/commands_test.py "$program"
       ;;
     simulation)
       TARGETS="unit_tests week_tests" ETCDMON_SEEDS=${ETCDMON_SEEDS:-200} scripts/test/test.sh release -L unit

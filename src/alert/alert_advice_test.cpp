@@ -22,8 +22,8 @@ TEST(StepOfAFullDatabase, FollowsItsSizeAndQuota) {
     double size, in_use, quota, compacted;
     const char* begins;
   } table[] = {
-      {"full", 100, 99, 100, 0, "Compact, defragment "},
-      {"a large write did not fit", 3, 3, 4, 0, "Compact, defragment "},
+      {"full", 100, 99, 100, 0, "Discard the old revisions, defragment "},
+      {"a large write did not fit", 3, 3, 4, 0, "Discard the old revisions, defragment "},
       {"compacted, but its free pages are not counted yet", 100, 99, 100, 500, "Defragment "},
       {"compacted earlier", 100, 10, 100, 400, "Defragment "},
       {"defragmented", 10, 10, 100, 500, "Disarm the alarm"},

@@ -81,7 +81,7 @@ struct Ended {
 enum class Place : std::uint8_t {
   kMember,   ///< on the machine of the member; of the leader if the alert names none
   kMonitor,  ///< on the monitor's machine
-  kEtcdctl,  ///< see etcdctl_host()
+  kCluster,  ///< it is a command of this program that addresses the cluster: see own_command()
 };
 
 /// The next step of an operator: a function that decides it by the state of the cluster, or texts

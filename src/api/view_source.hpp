@@ -10,6 +10,10 @@
 #include "model/cluster_view.hpp"
 #include "store/state_writer.hpp"
 
+namespace etcdmon::alert {
+struct EtcdAccess;
+}  // namespace etcdmon::alert
+
 namespace etcdmon::api {
 
 /// Facts about the monitor itself.
@@ -39,6 +43,8 @@ class ViewSource {
     for (const auto& name : clusters()) all.push_back(view(name));
     return all;
   }
+  /// How printed commands reach a cluster; null: unknown. Valid until the next reload.
+  virtual const alert::EtcdAccess* access(std::string_view /*cluster*/) const { return nullptr; }
   virtual MonitorFacts monitor() const = 0;
 };
 

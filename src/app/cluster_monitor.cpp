@@ -54,6 +54,7 @@ alert::EtcdAccess access_of(const ClusterOptions& cluster) {
                            .data_dir = options.data_dir};
   access.metrics_url = options.metrics_url;
   access.cluster = options.cluster;
+  access.has_distribution = !options.distribution.empty();
   access.enter = command_to_enter_container();
   access.invocations = cluster.invocations;
   // Every cluster with authentication has this user.
@@ -217,7 +218,7 @@ void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
 
 void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Finding> findings) {
   for (auto& finding : findings)
-    if (finding.next) finding.next = alert::with_monitor_address(*finding.next, access());
+    if (finding.next) finding.next = alert::with_monitor_settings(*finding.next, access());
   if (rule == alert::kKeysDeleted) {
     set_circumstance(&alert::Circumstances::deletion,
                      findings.empty() ? std::string() : findings.front().summary);

@@ -113,6 +113,7 @@ void add_connection(const ClusterSettings& cluster, const StartPlace& place,
     options.push_back({.spec = connection_flag(flag, ""), .value = value});
   };
   if (cluster.name != ClusterSettings{}.name) add("cluster-name", cluster.name);
+  add("distribution", cluster.distribution);
   add("endpoints", fmt::format("{}", fmt::join(cluster.endpoints, ",")));
   for (const auto& [flag, file] : {std::pair("cacert", cluster.tls.ca_file),
                                    {"cert", cluster.tls.cert_file},
@@ -159,6 +160,12 @@ bool has_relative_path(const Loaded& loaded, const std::string& config_file,
   });
 }
 
+// `ctl` has no flags for the privileged login.
+bool is_only_variable(CommandFamily family, const GivenOption& option) {
+  const auto& name = option.spec.name;
+  return name.empty() || (family == CommandFamily::kCtl && name.starts_with("privileged-"));
+}
+
 bool is_used_by(CommandFamily family, const GivenOption& option, const ClusterSettings& cluster) {
   if (option.is_required) return true;
   if (option.is_for_backups()) {
@@ -168,8 +175,8 @@ bool is_used_by(CommandFamily family, const GivenOption& option, const ClusterSe
   if (!option.is_for_cluster()) return false;
   // `ctl` asks for the password itself.
   if (family == CommandFamily::kCtl)
-    return option.spec.name.empty() ? !option.is_secret
-                                    : std::ranges::count(kCtlFlags, option.spec.name) > 0;
+    return is_only_variable(family, option) ? !option.is_secret
+                                            : std::ranges::count(kCtlFlags, option.spec.name) > 0;
   return option.spec.name != "password" || cluster.privileged.user.empty();
 }
 
@@ -185,7 +192,7 @@ void add_options(CommandFamily family, const GivenOptions& options, const Cluste
       // Restoring keys needs more rights than monitoring.
       const auto& root = cluster.privileged.user;
       out.login += as_flag(name, root.empty() ? "root" : root);
-    } else if (!option.is_secret && !option.is_required && !name.empty()) {
+    } else if (!option.is_secret && !option.is_required && !is_only_variable(family, option)) {
       const bool is_login =
           family == CommandFamily::kCtl && (name == "user" || name == "password-file");
       (is_login ? out.login : out.flags) += as_flag(name, option.value);
@@ -213,6 +220,16 @@ std::string api_flags(const api::ApiSettings& api, const StartPlace& place) {
          as_flag("api-key", absolute_in(place, api.tls.key_file));
 }
 
+// The files of a service are readable only by root.
+std::string place_of(const alert::Invocations& all, const LoadRequest& request,
+                     const StartPlace& place) {
+  if (place.is_container) return {};
+  const bool is_service =
+      all.is_service_file || !variable_in(request, "CREDENTIALS_DIRECTORY").empty();
+  return fmt::format("{}{}", is_service ? " as root" : "",
+                     place.is_monitor ? " on the monitor's host" : "");
+}
+
 }  // namespace
 
 alert::Invocations invocations_of(const LoadRequest& request, const Loaded& loaded,
@@ -233,12 +250,20 @@ alert::Invocations invocations_of(const LoadRequest& request, const Loaded& load
     all.config_file = absolute_in(place, file);
     all.cluster.flags = as_flag("config", all.config_file);
   }
+  all.is_service_file = !place.is_container && all.config_file == kServiceConfigFile;
+  all.place = place_of(all, request, place);
   if (!place.is_container && has_relative_path(loaded, file, options, place))
     all.cluster.setup = fmt::format("cd {} && ", shell_word(place.directory));
   all.backup = all.ctl = all.cluster;
   add_options(CommandFamily::kCluster, options, cluster, place, all.cluster);
   add_options(CommandFamily::kBackup, options, cluster, place, all.backup);
   add_options(CommandFamily::kCtl, options, cluster, place, all.ctl);
+  // Without a cluster in the file, only the name says which folder of the backups is meant.
+  const bool names_folder = loaded.settings.backup.is_configured() &&
+                            (is_given(options, "endpoints") || loaded.has_default_endpoint);
+  all.backup.needs_name = names_folder && !is_given(options, "cluster-name");
+  // `ctl` reads the monitor's variables only if it gets a file or a name.
+  all.ctl.needs_name = names_folder || (file.empty() && !cluster.privileged.user.empty());
   return all;
 }
 

@@ -13,6 +13,7 @@ struct StartPlace {
   std::string directory{};  ///< its working directory
   /// Commands are run in its container, with its variables and directory, and without a shell.
   bool is_container = false;
+  bool is_monitor = false;  ///< false: a command such as `check`, whose user is already there
 };
 
 /// A command gets the configuration file, and the flags and variables with which the monitor

@@ -102,7 +102,7 @@ ETCDMON_FIELDS(model::MaintainedMember, id, name, state, stopped_at, back_at, do
                version_before, process_start);
 ETCDMON_FIELDS(model::NextStop, member, obstacle, reason, wait);
 ETCDMON_FIELDS(model::UnsentAlert, alert_id, rule, subject, severity, is_resolved, text, at);
-ETCDMON_FIELDS(model::Advice, text, host, command, touches, title);
+ETCDMON_FIELDS(model::Advice, text, host, command, touches, title, where, then, then_command);
 
 #undef ETCDMON_FIELDS
 #undef ETCDMON_VISIT

@@ -16,9 +16,8 @@ struct Member {
   std::string host;  ///< from its peer URL: a machine, a container or a pod
 };
 
-/// The etcdctl and the client certificate that every member's host has.
+/// The client certificate that every member's host has.
 struct Client {
-  std::string_view etcdctl{};  ///< a word for the shell; empty: the hosts have none
   std::string_view ca_file{};  ///< empty: the hosts have no certificate
   std::string_view cert_file{};
   std::string_view key_file{};

@@ -30,8 +30,7 @@ const Distribution& kubeadm() {
           "node joins with `kubeadm join --control-plane` instead, which adds the member itself.",
       .listens_on_loopback = true,
       // The nodes have no etcdctl, but etcd's container does.
-      .client = {.etcdctl = "/proc/$(pgrep -o -x etcd)/root/usr/local/bin/etcdctl",
-                 .ca_file = "/etc/kubernetes/pki/etcd/ca.crt",
+      .client = {.ca_file = "/etc/kubernetes/pki/etcd/ca.crt",
                  .cert_file = "/etc/kubernetes/pki/etcd/healthcheck-client.crt",
                  .key_file = "/etc/kubernetes/pki/etcd/healthcheck-client.key"}};
   return kDistribution;

@@ -13,6 +13,16 @@ struct Advice {
   /// Replaces the alert's summary in titles if `text` blames another member than the summary names.
   /// Otherwise empty.
   std::string title{};
+  std::string where{};         ///< "Run as root on the monitor's host"; empty: `host` says it all
+  std::string then{};          ///< a sentence after the command: "If it does not come up, …:"
+  std::string then_command{};  ///< the command that `then` introduces; empty: none
+
+  /// The words before `command`, without a colon. Empty: there is no command.
+  std::string lead_in() const {
+    if (command.empty()) return {};
+    if (!where.empty()) return where;
+    return host.empty() ? "Run" : "Run on " + host;
+  }
 
   bool operator==(const Advice&) const = default;
 };

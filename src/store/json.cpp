@@ -79,6 +79,9 @@ Json encode(const model::Advice& next) {
            {"command", next.command},
            {"touches", next.touches}};
   if (!next.title.empty()) out["title"] = next.title;
+  if (!next.where.empty()) out["where"] = next.where;
+  if (!next.then.empty()) out["then"] = next.then;
+  if (!next.then_command.empty()) out["then_command"] = next.then_command;
   return out;
 }
 
@@ -89,6 +92,9 @@ model::Advice decode_advice(const Json& from) {
   get(from, "command", next.command);
   get(from, "touches", next.touches);
   get(from, "title", next.title);
+  get(from, "where", next.where);
+  get(from, "then", next.then);
+  get(from, "then_command", next.then_command);
   return next;
 }
 

@@ -65,7 +65,8 @@ TEST(Json, NotificationsAreReadAsTheyWereWritten) {
   alert.page = "00c0ffee00c0ffff-2";
   alert.incident_id = "00c0ffee00c0ffff-1760000000";
   alert.impact = model::Impact::kWritesFail;
-  alert.next = {"Start s3.", "s3", "systemctl start etcd", "s3 only", "s3 is the cause."};
+  alert.next = {"Start s3.",        "s3",          "systemctl start etcd", "s3 only",
+                "s3 is the cause.", "Run as root", "Otherwise:",           "uptime"};
   alert.ends_at = WallTime(7s);
   alert.fires_elsewhere = true;
   const auto back = parse_notification(to_json(notification));

@@ -173,8 +173,7 @@ TEST(Binary, CheckReturnsTheVerdictAsExitCode) {
               HasSubstr("has been down since {since} or earlier."));
   EXPECT_THAT(unhealthy["verdicts"].dump(), HasSubstr("MemberUnreachable"));
   EXPECT_EQ(unhealthy["next"]["rule"], "MemberUnreachable");
-  EXPECT_EQ(unhealthy["next"]["command"],
-            "systemctl start etcd; journalctl -u etcd -n 20 --no-pager")
+  EXPECT_EQ(unhealthy["next"]["command"], "systemctl start etcd")
       << "it is unknown how etcd is run";
   const auto service =
       run_monitor({"check", joined(cluster.endpoints()), "--distribution=systemd"});

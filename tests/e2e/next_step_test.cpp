@@ -30,16 +30,13 @@ using testing::HasSubstr;
 
 class NextStep : public testing::TestWithParam<kit::EtcdVersion> {
  protected:
-  // In a shell that finds etcdctl of this version, and the monitor.
+  // In a shell that finds the monitor.
   async::ProcessResult paste(const std::string& command, const std::string& input = {}) const {
-    const auto folder_of = [](const std::string& program) {
-      return std::filesystem::absolute(program).parent_path().string();
-    };
-    return kit::run_command(
-        {"bash", "-c",
-         fmt::format("cd {}\nPATH={}:{}:$PATH\n{}", folder_.path().string(),
-                     folder_of(GetParam().etcdctl), folder_of(kit::monitor_binary()), command)},
-        input, 60s);
+    const auto programs = std::filesystem::absolute(kit::monitor_binary()).parent_path();
+    return kit::run_command({"bash", "-c",
+                             fmt::format("cd {}\nPATH={}:$PATH\n{}", folder_.path().string(),
+                                         programs.string(), command)},
+                            input, 60s);
   }
 
   // As the monitor would see it after its first health check.
@@ -157,7 +154,7 @@ TEST_P(NextStep, LeadsFromAGrpcProxyToTheMembers) {
   EXPECT_THAT(paste(next).out, HasSubstr("--endpoints=" + cluster.endpoint(0))) << next;
 }
 
-TEST_P(NextStep, CommandsOfEtcdctlSucceed) {
+TEST_P(NextStep, CommandsOfCtlSucceed) {
   EtcdCluster cluster({.version = GetParam()});
   const auto facts = facts_of(cluster);
   std::set<std::string_view> rules;
@@ -174,7 +171,7 @@ TEST_P(NextStep, CommandsOfEtcdctlSucceed) {
                                      .revision = revision + 1});
     const bool changes_members = next.command.find("member remove") != std::string::npos ||
                                  next.command.find("member promote") != std::string::npos;
-    if (!next.command.starts_with("etcdctl") || changes_members ||
+    if (!next.command.starts_with("etcd-monitor ctl") || changes_members ||
         !done.insert(next.command).second)
       continue;
     if (next.command.find("compaction") != std::string::npos) {

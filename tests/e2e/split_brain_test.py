@@ -101,7 +101,7 @@ class SplitBrain(unittest.TestCase):
         step = self.alerts()[0]["next"]
         self.assertIn("never formed one cluster", step["text"])
         subprocess.run(["bash", "-ec", step["command"]], cwd=self.folder, check=True, capture_output=True,
-                       env={"PATH": f"{ETCD.parent}:{os.environ['PATH']}"})
+                       env={"PATH": f"{Path(MONITOR).resolve().parent}:{os.environ['PATH']}"})
         self.assertEqual(len(list(self.folder.glob("*.db"))), 3, "the next step saves each server once")
         result = self.check(1, 2, 3)
         self.assertEqual((result["code"], result["checks"][0]), (1, "SplitBrain"))
@@ -127,7 +127,7 @@ class SplitBrain(unittest.TestCase):
             self.assertRegex(result["verdicts"][0]["summary"],
                              rf"2 different clusters: cp1 \({url(1)}, 3 keys, revision 4\) \| cp2 and cp3 \(\S+, 0 keys, revision 1\)")
         subprocess.run(["bash", "-ec", result["next"]["command"]], cwd=self.folder, check=True, capture_output=True,
-                       env={"PATH": f"{ETCD.parent}:{os.environ['PATH']}"})
+                       env={"PATH": f"{Path(MONITOR).resolve().parent}:{os.environ['PATH']}"})
         self.assertEqual(len(list(self.folder.glob("*.db"))), 2, "the next step saves both clusters")
 
         for command in ("user add root:secret", "user grant-role root root", "auth enable"):
@@ -158,7 +158,7 @@ class SplitBrain(unittest.TestCase):
         self.assertEqual((alert["severity"], alert["state"]), ("critical", "firing"))
         self.assertIn(f"cp1 at {url(1)}", alert["summary"])
         subprocess.run(["bash", "-ec", alert["next"]["command"]], cwd=self.folder, check=True, capture_output=True,
-                       env={"PATH": f"{ETCD.parent}:{os.environ['PATH']}"})
+                       env={"PATH": f"{Path(MONITOR).resolve().parent}:{os.environ['PATH']}"})
         self.assertEqual(len(list(self.folder.glob("*.db"))), 2, "the next step saves both sides")
         for numbers in ((1, 2, 3), (2, 3, 1), (3,)):
             result = self.check(*numbers)

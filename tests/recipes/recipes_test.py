@@ -39,6 +39,7 @@ class Slack(http.server.BaseHTTPRequestHandler):
         self.wfile.write(b"ok")
 http.server.HTTPServer(("", 8099), Slack).serve_forever()
 """
+SMALL_QUOTA = f"--quota-backend-bytes={16 << 20}"
 
 
 def blocks(page, language="bash", section=""):
@@ -69,6 +70,16 @@ class Recipe:
         self.assertRegex(self.type("cat /var/tmp/slack; : >/var/tmp/slack"), "(?i)test")
         self.type(fetch)
         self.assertEqual(self.type("etcd-monitor ctl --file=prod.db get /kept --print-value-only 2>/dev/null; rm prod.db"), "value\n")
+
+    def empty_full_database(self, monitor, ctl, status="status"):
+        """Fills the database with old revisions, and pastes the next step into a terminal. Returns that step."""
+        self.type(f"head -c 500000 /dev/zero | tr '\\0' x >value; for i in $(seq 200); do {ctl} put /filler <value >/dev/null || break; done")
+        self.type(f"for i in $(seq 90); do {monitor} {status} -o json >status || true; grep -q 'alarm disarm' status && exit; sleep 1; done; false")
+        step = json.loads(self.type("cat status"))["next"]
+        print(self.type(f"while sleep 1; do echo y; done | script -qec {shlex.quote(step['command'])} /dev/null"), flush=True)
+        self.type(f"{ctl} put /filler small")
+        self.assertEqual(self.type(f"{ctl} get /kept --print-value-only"), "value\n")
+        return step
 
 
 class Hosts(Recipe, unittest.TestCase):
@@ -227,8 +238,13 @@ class Compose(Recipe, installations.Compose):
         self.follow_blocks(build, configure)
         project, addition = json.loads(self.type("cat compose.yaml")), yaml.safe_load(blocks("deploy-compose.md", "yaml")[0])
         addition["services"]["etcd-monitor"]["extra_hosts"] = self.services["etcd1"]["extra_hosts"]
+        for service in project["services"].values():
+            service["command"].append(SMALL_QUOTA)
         self.machine.write("compose.yaml", json.dumps(project | {part: project[part] | addition[part] for part in addition}))
+        self.type("docker compose up --detach etcd1 etcd2 etcd3")
+        self.put_key()
         self.expect_message_and_backup(self.follow_blocks(verify), fetch)
+        self.empty_full_database("docker compose exec -T etcd-monitor etcd-monitor", f"etcd-monitor ctl {self.flags}")
 
 
 class Kubernetes(Recipe, installations.OnKubernetes):
@@ -257,7 +273,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         url = "http://{}.milvus-etcd-headless.milvus.svc.cluster.local".format
         container = {"name": "etcd", "image": f"{images.REGISTRY}/etcd:{images.etcd_tag(CELL.etcd)}",
                      "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}],
-                     "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--election-timeout=2500", "--heartbeat-interval=500",
+                     "command": ["etcd", "--name=$(POD)", "--data-dir=/data", "--election-timeout=2500", "--heartbeat-interval=500", SMALL_QUOTA,
                                  "--listen-peer-urls=http://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379",
                                  f"--initial-advertise-peer-urls={url('$(POD)')}:2380",
                                  f"--advertise-client-urls={url('$(POD)')}:2379,http://milvus-etcd.milvus.svc.cluster.local:2379",
@@ -288,6 +304,8 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="An etcd in a StatefulSet"))
         self.assertIn("sees 3 of 3 members", output)
         self.expect_message_and_backup(output, "kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
+        self.empty_full_database("kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor",
+                                 "etcd-monitor ctl --endpoints=milvus-etcd-headless.milvus.svc.cluster.local:2379")
 
     def follow_kubeadm_recipe(self):
         self.add_volume("monitoring", "etcd-monitor")

@@ -293,7 +293,6 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     {"Start {s3}, and do not restart anything else", &has_no_process},
     {"Start the host of {s3} or repair its network, then start etcd there", &has_no_process},
     {"Start the host of {s3}, and do not restart any other member", &has_no_process},
-    {"If etcd does not come up, find the cause with `etcd-monitor check --hosts`", &lacks_member},
     {"This command reads the members' logs and settings, and prints the cause and its fix",
      &any<&lacks_member, &restarts>},
     {"[Restart|If that is not enough, restart] {s3}, which [is|are] hanging", kHangs},

@@ -136,11 +136,8 @@ bool match(const std::string& text, Statement& statement) {
 Statement parse_sentence(const std::string& text) {
   static const RE2 kStill("^Not resolved: |\\bstill ");
   Statement statement{.text = text};
-  // The flags of a quoted command claim nothing.
-  static const RE2 kFlags(" --(distribution|endpoints)=[^`]*`");
   static const RE2 kNew("^Now firing: ");
   auto plain = text;
-  RE2::Replace(&plain, kFlags, "`");
   RE2::Replace(&plain, kNew, "");
   const auto whole = plain;
   statement.says_still = RE2::Replace(&plain, kStill, "");
@@ -281,6 +278,8 @@ std::vector<Paragraph> read(const model::Notification& notification) {
       if (!line.starts_with("and ")) add_sentences(line, paragraph.statements);
     }
     add_sentences(part.next.text, paragraph.statements);
+    // Otherwise it only introduces a command.
+    if (part.next.then.ends_with('.')) add_sentences(part.next.then, paragraph.statements);
   }
   return paragraphs;
 }

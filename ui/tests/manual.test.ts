@@ -134,7 +134,7 @@ test("a reader of another cluster gets no names", async () => {
   await page.context().close();
 }, 120_000);
 
-test("the runbook of an alert has the cluster's endpoints and the member, whose name stays text", async () => {
+test("the runbook of an alert has the monitor's settings and the member, whose name stays text", async () => {
   const { page, errors } = await openAs("ann", `${RUNBOOK}?cluster=prod`);
   await cluster.kill(2);
   const findAlert = async () => {
@@ -149,13 +149,12 @@ test("the runbook of an alert has the cluster's endpoints and the member, whose 
   expect(await pasted(page, "member replace")).toContain(ODD_NAME);
   // Without HTTPS, a page has no clipboard API.
   await page.evaluate(() => Object.assign(navigator.clipboard, { writeText: undefined }));
-  const endpoints = (await pasted(page, "check --hosts")).at(-1)?.replace("--endpoints=", "").split(",");
-  expect(endpoints?.sort()).toEqual(
-    cluster.members
-      .slice(0, 2)
-      .map((member) => member.client)
-      .sort(),
-  );
+  expect(await pasted(page, "check --hosts")).toEqual([
+    "check",
+    "--hosts",
+    expect.stringMatching(/^--config=\//),
+    "--cluster=prod",
+  ]);
   expect(await page.locator("main i").count()).toBe(1); // "starting"
   expect(await page.locator("article").innerText()).not.toMatch(/systemctl|df -h|no such command|\$(MEMBER|CLUSTER)/);
 

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
 #include "base/printable_text.hpp"
@@ -61,36 +60,20 @@ const AdvisedMember* member_or_leader(const AdviceCase& about) {
   return leader == about.facts.members.end() ? nullptr : &*leader;
 }
 
-std::string port_or(std::string_view url, std::string_view other) {
-  const auto port = address_of(url).port;
-  return port.empty() ? std::string(other) : port;
-}
-
 std::string value_of_placeholder(std::string_view name, const AdviceCase& about) {
   const auto* const member = member_or_leader(about);
-  const auto urls =
-      member == nullptr ? answering_urls(about.facts) : std::vector<std::string>{member->url};
   if (name == "member") {
     if (!about.subject.empty()) return printable_line(about.subject);
     return member == nullptr ? std::string("the member") : member->name;
   }
-  if (name == "etcdctl") return etcdctl_for_all(about);
-  if (name == "etcdctl_member") return etcdctl(about.access, urls);
   if (name == "data_dir") return shell_word(about.access.data_dir);
   if (member == nullptr) return {};
   if (name == "client_port") return listening_port(*member);
-  if (name == "peer_port")
-    return port_or(member->peer_urls.empty() ? "" : member->peer_urls.front(), "2380");
-  if (name == "curl_metrics") {
-    return curl(about.access,
-                member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url);
-  }
   return {};
 }
 
 std::string host_of(Place place, const AdviceCase& about) {
   if (place == Place::kMonitor) return about.access.monitor_host;
-  if (place == Place::kEtcdctl) return etcdctl_host(about.access);
   const auto* const member = member_or_leader(about);
   return member == nullptr ? std::string() : member->host;
 }
@@ -104,6 +87,8 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   if (reads_log && member != nullptr)
     return read_log(about.facts, *member, std::move(text), 200, next.command.substr(kLog.size()));
   if (reads_log || next.command.empty()) return {.text = std::move(text)};
+  if (next.place == Place::kCluster)
+    return own_step(about, std::move(text), {for_cluster(about, std::string(next.command))});
   return {.text = std::move(text),
           .host = host_of(next.place, about),
           .command = fill_placeholders(next.command, about),
@@ -145,8 +130,41 @@ std::vector<std::string> answering_urls(const AdviceFacts& facts) {
   return facts.endpoints;
 }
 
-std::string etcdctl_for_all(const AdviceCase& about, Role role) {
-  return etcdctl(about.access, answering_urls(about.facts), role);
+OwnCommand for_cluster(const AdviceCase& about, std::string command) {
+  const auto& facts = about.facts;
+  const auto urls = answering_urls(facts);
+  const auto is_configured = [&facts](const std::string& url) {
+    return std::ranges::count(facts.endpoints, url) > 0;
+  };
+  const auto is_hidden = [&is_configured](const AdvisedMember& member) {
+    return member.state.responds() && !member.advertises_url && !is_configured(member.url);
+  };
+  bool names_members = needs_endpoints(about.access, command);
+  if (command.starts_with("ctl endpoint ")) {
+    // It asks each endpoint, and `--cluster` would need a quorum.
+    names_members |= !std::ranges::is_permutation(urls, facts.endpoints);
+  } else if (command.starts_with("ctl ")) {
+    names_members |= !facts.dead_endpoints.empty() || !is_only_cluster(facts) ||
+                     std::ranges::any_of(facts.members, is_hidden);
+  } else if (command.starts_with("member ")) {
+    names_members |= facts.dead_endpoints == facts.endpoints;
+  }
+  return {std::move(command), names_members ? endpoints_flag(urls) : std::string()};
+}
+
+Advice own_step(const AdviceCase& about, std::string text, const std::vector<OwnCommand>& commands,
+                std::string_view touches) {
+  return {.text = std::move(text),
+          .host = own_command_host(about.access),
+          .command = own_commands(about.access, commands),
+          .touches = std::string(touches)};
+}
+
+Advice with_fallback(const AdviceCase& about, Advice step, std::string_view condition,
+                     std::string command) {
+  step.then = fmt::format("{}, run{}:", condition, own_command_place(about.access));
+  step.then_command = own_commands(about.access, {for_cluster(about, std::move(command))});
+  return step;
 }
 
 std::string fill_placeholders(std::string_view text, const AdviceCase& about) {
@@ -170,27 +188,20 @@ std::string fill_placeholders(std::string_view text, const AdviceCase& about) {
 
 std::string listening_port(const AdvisedMember& member) {
   const bool is_published = !member.advertises_url && is_local_host(address_of(member.url).host);
-  return is_published ? "2379" : port_or(member.url, "2379");
+  const auto port = address_of(member.url).port;
+  return is_published || port.empty() ? "2379" : port;
 }
 
 Advice advise(const AdviceCase& about) {
   const auto* const next = find_advice(about.rule);
   if (next == nullptr) return {};
-  const auto access = with_client_of_members(about.access, about.facts);
-  const AdviceCase with_client{.facts = about.facts,
-                               .access = access,
-                               .rule = about.rule,
-                               .subject = about.subject,
-                               .member = about.member,
-                               .revision = about.revision,
-                               .since = about.since,
-                               .basis = about.basis};
-  auto step = end_cause(with_client);
-  if (!step) step = end_outage(with_client);
-  if (!step) step = end_stated_cause(with_client);
-  if (!step) step = next_step_of(*next, with_client);
+  auto step = end_cause(about);
+  if (!step) step = end_outage(about);
+  if (!step) step = end_stated_cause(about);
+  if (!step) step = next_step_of(*next, about);
   auto advice = with_cluster_flag(*std::move(step), about.facts.cluster);
-  return fit_to_host(with_monitor_address(std::move(advice), access), about.facts, access);
+  return fit_to_host(with_monitor_settings(std::move(advice), about.access), about.facts,
+                     about.access);
 }
 
 }  // namespace etcdmon::alert

@@ -96,15 +96,11 @@ void uses_certificates_and_login(AdvisedCluster& cluster) {
   cluster.access.key_file = "/etc/monitor/key.pem";
   cluster.access.user = "monitor";
   cluster.access.root_user = "root";
+  cluster.access.has_root_login = false;
 }
 
-std::string if_not_up(std::string_view distribution = "systemd") {
-  return fmt::format(
-      " If etcd does not come up, find the cause with `etcd-monitor check --hosts "
-      "--distribution={} "
-      "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379`.",
-      distribution);
-}
+const std::string kIfNotUp =
+    "\nIf it does not come up, run: etcd-monitor check --hosts --config=/c";
 
 struct StepCase {
   const char* rule;
@@ -117,26 +113,20 @@ struct StepCase {
 
 const std::vector<StepCase> kSteps = {
     {"MemberUnreachable", "s3", s3_is_down,
-     "Start s3, and do not restart anything else." + if_not_up() +
-         "\n"
-         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-         "(s3 only)"},
+     "Start s3, and do not restart anything else.\n"
+     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
+         kIfNotUp},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3").facts.run_by = &distribution::find("kubeadm");
      },
-     "Start s3, and do not restart anything else." + if_not_up("kubeadm") +
-         "\n"
-         "10.0.0.3$ systemctl start kubelet; sleep 10; tail -n 20 \"$(ls -t "
-         "/var/log/pods/kube-system_etcd-*/etcd/*.log | head -n 1)\" || journalctl -u kubelet -n "
-         "20 "
-         "--no-pager\n"
-         "(s3 only)"},
+     "Start s3, and do not restart anything else.\n"
+     "10.0.0.3$ systemctl start kubelet\n(s3 only)" +
+         kIfNotUp},
     {"QuorumAtRisk", "", s3_is_down,
-     "Start s3, and do not restart anything else." + if_not_up() +
-         "\n"
-         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-         "(s3 only)"},
+     "Start s3, and do not restart anything else.\n"
+     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
+         kIfNotUp},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        cluster.down("s3", Cause::kTimeout);
@@ -151,13 +141,14 @@ const std::vector<StepCase> kSteps = {
      "replace the "
      "member with this command, which also prints how to start etcd on the new host. If its "
      "address is different, add `--peer-urls=URL`.\n"
-     "mon$ etcd-monitor member replace s3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379\n"
+     "mon$ etcd-monitor member replace s3 --config=/c\n"
      "(the member list: s3 leaves the cluster)"},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) {
        s3_is_gone(cluster);
        cluster.facts.run_by = &distribution::find("kubeadm");
        cluster.access.root_user = "root";
+       cluster.access.has_root_login = false;
      },
      "Start the host of s3, and do not restart any other member. If the host is permanently lost, "
      "remove the "
@@ -170,13 +161,9 @@ const std::vector<StepCase> kSteps = {
      "(the member list: s3 leaves the cluster)"},
     {"QuorumLost", "", majority_is_down,
      "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not add or "
-     "remove members." +
-         if_not_up() +
-         "\n"
-         "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n "
-         "20 "
-         "--no-pager\n"
-         "(s2 and s3 only)"},
+     "remove members.\n"
+     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd\n(s2 and s3 only)" +
+         kIfNotUp},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
        majority_is_down(cluster);
@@ -184,29 +171,22 @@ const std::vector<StepCase> kSteps = {
      },
      "Restart s2 and s3, which are hanging. Do not restart anything else. Do not delete any data, "
      "and do not add or remove members.\n"
-     "10.0.0.2 and 10.0.0.3$ systemctl restart --no-block etcd; sleep 2; journalctl -u etcd -n 20 "
-     "--no-pager\n"
-     "(s2 and s3 only)"},
+     "10.0.0.2 and 10.0.0.3$ systemctl restart --no-block etcd\n(s2 and s3 only)\n"
+     "If it does not come up, read its log: journalctl -u etcd -n 20 --no-pager"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
        cluster.down("s2", Cause::kTimeout).down("s3", Cause::kTimeout).facts.has_quorum = false;
      },
      "Start s2 and s3, and do not restart anything else. Do not delete any data, and do not "
-     "add or remove members." +
-         if_not_up() +
-         "\n"
-         "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd; sleep 2; journalctl -u etcd -n "
-         "20 "
-         "--no-pager\n"
-         "(s2 and s3 only)"},
+     "add or remove members.\n"
+     "10.0.0.2 and 10.0.0.3$ systemctl start --no-block etcd\n(s2 and s3 only)" +
+         kIfNotUp},
     {"MemberUnreachable", "s3",
      [](AdvisedCluster& cluster) { cluster.down("s3", Cause::kTimeout); },
      "Start the host of s3 or repair its network, then start etcd there. Do not restart anything "
-     "else." +
-         if_not_up() +
-         "\n"
-         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-         "(s3 only)"},
+     "else.\n"
+     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
+         kIfNotUp},
     {"QuorumLost", "", no_leader,
      "Test the peer ports from each of these hosts, then look at the disks. Do not restart "
      "anything or delete any data.\n"
@@ -239,11 +219,10 @@ const std::vector<StepCase> kSteps = {
      "(nothing)",
      "http://10.0.0.9:23790"},
     {"LearnerNotPromoted", "s3", as_it_is,
-     "Promote s3 with this command. If it is not wanted, remove it: `etcd-monitor member "
-     "remove s3 --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379`.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 member "
-     "promote a3\n"
-     "(the member list: s3 becomes a voting member)"},
+     "Promote s3 with this command.\n"
+     "mon$ etcd-monitor ctl --config=/c member promote a3\n"
+     "(the member list: s3 becomes a voting member)\n"
+     "To remove it instead, run: etcd-monitor member remove s3 --config=/c"},
     {"Partition", "",
      [](AdvisedCluster& cluster) {
        // At first, only one of its links is known to be cut.
@@ -252,8 +231,7 @@ const std::vector<StepCase> kSteps = {
      },
      "s3 has probably moved: it responds at 10.0.0.33, but the other members expect it at "
      "http://10.0.0.3:2380. Give them its new peer URL with this command.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.33:2379 member "
-     "update a3 --peer-urls=http://10.0.0.33:2380\n"
+     "mon$ etcd-monitor ctl --config=/c member update a3 --peer-urls=http://10.0.0.33:2380\n"
      "(the member list: the peer URL of s3)"},
     {"Partition", "", s3_is_cut_off,
      "Repair the network of s3: its links to s1 and s2 are cut. If only the large ping fails, "
@@ -266,11 +244,11 @@ const std::vector<StepCase> kSteps = {
        s3_never_started(cluster);
        cluster["s3"].name = "a3";
      },
-     "Start etcd on 10.0.0.3 with the settings that `member add` printed." + if_not_up() +
-         " If this member is not "
-         "wanted, remove it with this command.\n"
-         "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 member remove a3\n"
-         "(the member list: a3 leaves the cluster)"},
+     "Start etcd on 10.0.0.3 with the settings that `member add` printed. If this member is not "
+     "wanted, remove it with this command.\n"
+     "mon$ etcd-monitor ctl --config=/c member remove a3\n(the member list: a3 leaves the "
+     "cluster)" +
+         kIfNotUp},
     {"NoLeader", "",
      [](AdvisedCluster& cluster) {
        cluster["s1"].leader = false;
@@ -282,16 +260,12 @@ const std::vector<StepCase> kSteps = {
      "10.0.0.1, s2 and 10.0.0.3$ nc -vz -w 3 10.0.0.1 2380; nc -vz -w 3 10.0.0.3 2380\n"
      "(nothing)"},
     {"AlarmNospace", "s2", as_it_is,
-     "Compact, defragment one member at a time with the leader last, then disarm the alarm. Each "
-     "disk needs free space for a copy of the data. If the database soon fills up again, delete "
-     "keys or raise `--quota-backend-bytes`.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
-     "compaction --physical 480000 --command-timeout=5m\n"
-     "for url in http://10.0.0.2:2379 http://10.0.0.3:2379 http://10.0.0.1:2379; do etcdctl "
-     "--endpoints=$url defrag --command-timeout=10m || break; done\n"
-     "etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 alarm "
-     "disarm\n"
-     "(old revisions; each member in turn is unavailable while it is defragmented)"},
+     "Discard the old revisions, defragment one member at a time, and disarm the alarm.\n"
+     "mon$ etcd-monitor ctl --config=/c compaction --physical 480000 &&\n"
+     "etcd-monitor ctl --config=/c defrag --cluster &&\n"
+     "etcd-monitor ctl --config=/c alarm disarm\n"
+     "(old revisions; each member in turn is unavailable while it is defragmented)\n"
+     "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."},
     {"AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {
        cluster.facts.filling = {"/registry/events/payments/",
@@ -300,9 +274,7 @@ const std::vector<StepCase> kSteps = {
      "/registry/events/payments/ has about 61 MB of the 63 MB in use. Compacting and defragmenting "
      "would free little space: delete unneeded keys there, or raise `--quota-backend-bytes` on "
      "every member. Then compact, defragment and disarm the alarm, as the runbook says.\n"
-     "$ etcd-monitor ctl "
-     "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
-     "du --depth=1 /registry/events/payments/\n"
+     "mon$ etcd-monitor ctl --config=/c du --depth=1 /registry/events/payments/\n"
      "(nothing; reads these keys once)"},
     {"AlarmNospace", "s2",
      [](AdvisedCluster& cluster) {
@@ -315,22 +287,17 @@ const std::vector<StepCase> kSteps = {
      "Do not disarm: CORRUPT is active too, and disarming clears both alarms. First find the "
      "member "
      "whose hash differs from the others.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
-     "endpoint "
-     "hashkv -w table\n"
+     "mon$ etcd-monitor ctl --config=/c endpoint hashkv -w table\n"
      "(nothing; reads the whole database once)"},
     {"QuotaSteps", "s1", s3_is_down,
-     "Start s3, and do not restart anything else." + if_not_up() +
-         " "
-         "Defragment "
-         "only when all members are healthy.\n"
-         "10.0.0.3$ systemctl start etcd; journalctl -u etcd -n 20 --no-pager\n"
-         "(s3 only)"},
+     "Start s3, and do not restart anything else. Defragment only when all members are healthy.\n"
+     "10.0.0.3$ systemctl start etcd\n(s3 only)" +
+         kIfNotUp},
     {"etcdDatabaseHighFragmentationRatio", "s1", as_it_is,
      "Defragment s1 during off-peak hours, after the other members because it is the leader. It "
      "cannot serve clients during that time, and its disk needs free space for a copy of the "
      "data.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379 defrag --command-timeout=10m\n"
+     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379 defrag\n"
      "(s1 only)"},
     {"DataDivergence", "s2",
      [](AdvisedCluster& cluster) {
@@ -339,13 +306,13 @@ const std::vector<StepCase> kSteps = {
      },
      "Do not replace a member or delete any data until a majority has the same hash. Bring s3 back "
      "first if you can.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 endpoint hashkv -w table\n"
+     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379 "
+     "endpoint hashkv -w table\n"
      "(nothing; reads the whole database once)"},
     {"DataDivergence", "s2", [](AdvisedCluster& cluster) { cluster["s1"].has_other_data = true; },
      "Find the member whose hash differs from the others. Do not restart anything or delete any "
      "data.\n"
-     "$ etcdctl --endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
-     "endpoint hashkv -w table\n"
+     "mon$ etcd-monitor ctl --config=/c endpoint hashkv -w table\n"
      "(nothing; reads the whole database once)"},
     {"DataDivergence", "s3",
      [](AdvisedCluster& cluster) {
@@ -357,18 +324,14 @@ const std::vector<StepCase> kSteps = {
      "as "
      "the runbook says.\n"
      "mon$ (read -rsp 'Password of root: ' ETCDCTL_PASSWORD; echo; export ETCDCTL_PASSWORD\n"
-     "etcdctl --endpoints=https://10.0.0.3:2379 --cacert=/etc/monitor/ca.pem "
-     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root --dial-timeout=30s "
-     "snapshot save "
-     "./s3.db\n"
-     "etcdctl --endpoints=https://10.0.0.1:2379 --cacert=/etc/monitor/ca.pem "
-     "--cert='/etc/monitor/it'\\''s.pem' --key=/etc/monitor/key.pem --user=root --dial-timeout=30s "
-     "snapshot save "
+     "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.3:2379 --user=root snapshot save "
+     "./s3.db &&\n"
+     "etcd-monitor ctl --config=/c --endpoints=https://10.0.0.1:2379 --user=root snapshot save "
      "./s1.db)\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"BackupAge", "", as_it_is,
      "Take a backup now, then find out why the scheduled one failed.\n"
-     "$ etcdctl --endpoints=http://10.0.0.2:2379 snapshot save ./s2.db\n"
+     "mon$ etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./s2.db\n"
      "(nothing in etcd; writes files to the current directory)"},
     {"etcdHighFsyncDurations", "s1", as_it_is,
      "Check the disk of s1: stop or move other programs that use it. It is the leader, so it "
@@ -422,7 +385,7 @@ const std::vector<StepCase> kSteps = {
      [](AdvisedCluster& cluster) { cluster.facts.login_fix = "Set `--user`."; },
      "Set `--user`.\n$ \n()"},
     {"CertificateExpiry", "s2", uses_certificates_and_login,
-     "Renew the client certificate of this monitor. It reads the new file without a restart.\n"
+     "Renew the client certificate of this monitor. It picks up the new files within two minutes.\n"
      "mon$ openssl x509 -noout -subject -dates -in '/etc/monitor/it'\\''s.pem'\n"
      "(nothing)",
      "our client certificate"},
@@ -432,10 +395,9 @@ const std::vector<StepCase> kSteps = {
      "()",
      "s3 client url"},
     {"BackupFailing", "", as_it_is,
-     "Fix the cause named in the alert. The monitor retries automatically; `etcd-monitor backup "
-     "now` retries immediately.\n"
-     "$ \n"
-     "()"},
+     "Fix the cause named in the alert. The monitor retries automatically, and this command "
+     "retries immediately.\n"
+     "mon$ etcd-monitor backup now --config=/c\n(nothing)"},
     {"BackupsMissing", "", as_it_is,
      "Check that the volume of the backups is mounted, and that no cleanup job or lifecycle rule "
      "deletes them.\n$ \n()"},
@@ -452,9 +414,7 @@ const std::vector<StepCase> kSteps = {
      "them. Deleting keys "
      "by hand can "
      "break the applications that use them.\n"
-     "$ etcd-monitor ctl "
-     "--endpoints=http://10.0.0.1:2379,http://10.0.0.2:2379,http://10.0.0.3:2379 "
-     "du --depth=1 /registry/pods/\n"
+     "mon$ etcd-monitor ctl --config=/c du --depth=1 /registry/pods/\n"
      "(nothing; reads these keys once)",
      "/registry/pods/"},
     {"FdHigh", "s2", as_it_is,
@@ -491,6 +451,8 @@ TEST(Advice, IsSafeInEveryState) {
       EXPECT_EQ(advice.command.empty(), advice.touches.empty());
       for (const auto* risky : {"systemctl restart", "systemctl stop", "force-new-cluster", " rm "})
         EXPECT_THAT(advice.command, Not(HasSubstr(risky)));
+      EXPECT_THAT(advice.text + advice.command + advice.then_command, Not(HasSubstr("etcdctl")));
+      EXPECT_EQ(advice.then.ends_with(':'), !advice.then_command.empty()) << advice.then;
       if (cluster.facts.has_quorum == false) {
         EXPECT_THAT(advice.command, Not(HasSubstr("member re")));
         EXPECT_THAT(advice.command, Not(HasSubstr("defrag")));
@@ -508,14 +470,36 @@ TEST(Advice, NamesACommandThatFindsTheMemberAndItsMetrics) {
   cluster.down("s2", Cause::kTimeout);
   cluster["s2"].may_be_lost = true;
   cluster.access.metrics_url = "http://{host}:2381/metrics";
-  EXPECT_THAT(cluster.advice("MemberUnreachable", "s2").command,
-              HasSubstr("member replace s2 --endpoints="));
-
-  cluster["s1"].metrics_url = "http://10.0.0.1:2381/metrics";
   cluster["s3"].name = "s2";
-  EXPECT_THAT(
-      cluster.advice("MemberUnreachable", "s2").command,
-      HasSubstr("member replace a2 --metrics-url='http://{host}:2381/metrics' --endpoints="));
+  cluster.access.invocations = nullptr;
+  EXPECT_EQ(cluster.advice("MemberUnreachable", "s2").command,
+            "etcd-monitor member replace a2 --endpoints=http://10.0.0.1:2379,http://10.0.0.3:2379 "
+            "--metrics-url='http://{host}:2381/metrics'");
+}
+
+TEST(Advice, NamesMembersOnlyIfTheConfiguredEndpointsWillNotDo) {
+  const struct {
+    const char* rule;
+    std::function<void(AdviceFacts&)> change;
+    bool names_members;
+  } table[] = {
+      {"AlarmActive", [](auto& facts) { facts.endpoints.resize(1); }, false},
+      {"AlarmActive", [](auto& facts) { facts.dead_endpoints = {"http://gone:2379"}; }, true},
+      {"AlarmActive", [](auto& facts) { facts.clusters.resize(2); }, true},
+      {"AlarmActive",
+       [](auto& facts) {
+         facts.endpoints.resize(1);
+         facts.members.back().advertises_url = false;
+       },
+       true},
+      {"VersionSkew", [](auto&) {}, false},
+      {"VersionSkew", [](auto& facts) { facts.endpoints.resize(1); }, true}};
+  for (const auto& row : table) {
+    AdvisedCluster cluster;
+    row.change(cluster.facts);
+    const auto command = cluster.advice(row.rule).command;
+    EXPECT_EQ(command.find(" --endpoints=") != std::string::npos, row.names_members) << command;
+  }
 }
 
 TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
@@ -527,14 +511,13 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
     std::string command;  // its beginning
   } table[] = {
       {"", "", "MemberUnreachable", "10.0.0.3", "systemctl start etcd"},
-      {"docker", "", "MemberUnreachable", "", "docker compose start 10.0.0.3; docker compose logs"},
+      {"docker", "", "MemberUnreachable", "", "docker compose start 10.0.0.3"},
       {"talos", "", "MemberUnreachable", "", "talosctl -n 10.0.0.3 service etcd"},
       {"talos", "", "FsyncSlow", "", "talosctl -n 10.0.0.3 logs etcd"},
-      {"kubeadm", "exec ", "AlarmNospace", "10.0.0.1", "/proc/$(pgrep -o -x etcd)/root/usr/local/"},
+      {"kubeadm", "exec ", "AlarmNospace", "", "exec etcd-monitor ctl --config=/c compaction"},
       {"k3s", "", "MemberHung", "10.0.0.3", "ps -o pid,stat,wchan:20,etime,cmd -C k3s-server;"},
-      {"k3s", "exec ", "AlarmNospace", "", "exec etcd-monitor ctl --endpoints="},
-      {"k3s", "exec ", "NotAuthorised", "", "exec etcd-monitor check permissions --cluster=shop"},
-      {"k3s", "exec ", "MetricsUnavailable", "", "exec etcd-monitor check --cluster=shop"},
+      {"k3s", "exec ", "NotAuthorised", "", "exec etcd-monitor check permissions --config=/c"},
+      {"k3s", "exec ", "MetricsUnavailable", "", "exec etcd-monitor check --config=/c"},
       {"k3s", "exec ", "RepairFailed", "", "exec etcd-monitor repair list --cluster=shop"},
       {"", "", "RepairFailed", "mon", "etcd-monitor repair list --cluster=shop"},
   };
@@ -551,18 +534,13 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
   }
 }
 
-TEST(Advice, SaysWhyAFullDatabaseWouldFillUpAgain) {
-  using testing::HasSubstr;
+TEST(Advice, SaysHowToKeepADatabaseFromFillingUpAgain) {
   AdvisedCluster cluster;
-  cluster.facts.filling.last_writes = "Most of the recent writes went to /a.";
   cluster.facts.never_compacted = true;
-  for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
-    EXPECT_THAT(cluster.advice(rule, "s1").text,
-                HasSubstr("went to /a. This database has never been compacted"));
-  }
-  cluster.facts.run_by = &distribution::find("kubeadm");
-  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text,
-              HasSubstr("went to /a. To stop an application that writes too much"));
+  for (const auto* rule : {"AlarmNospace", "QuotaSteps"})
+    EXPECT_THAT(cluster.advice(rule, "s1").then, HasSubstr("--auto-compaction-retention=1h"));
+  uses_kubeadm(cluster);
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").then, HasSubstr("delete its RoleBinding"));
 }
 
 TEST(Advice, DoesNotReplaceAMemberWhileAnotherIsDown) {

@@ -1,4 +1,4 @@
-// alert/advice/command.hpp: shell commands that an operator can paste.
+// alert/advice/command.hpp: parts of the shell commands that an operator pastes.
 #pragma once
 
 #include <string>
@@ -21,31 +21,9 @@ bool is_local_host(std::string_view host);
 /// "s1, s2 and s3".
 std::string join_with_and(const std::vector<std::string>& names);
 
-enum class Role : std::uint8_t { kReader, kRoot };
-
-/// "etcdctl --endpoints=… --cacert=… --user=…", for all of `urls`.
-std::string etcdctl(const EtcdAccess& access, const std::vector<std::string>& urls,
-                    Role role = Role::kReader);
-/// As etcdctl(), but `$url` of a shell loop over `urls`.
-std::string etcdctl_in_loop(const EtcdAccess& access, const std::vector<std::string>& urls);
-
-/// "etcd-monitor COMMAND --endpoints=… --cacert=… --user=…"; asks for the password.
-std::string etcd_monitor(const EtcdAccess& access, std::string_view command,
-                         const std::vector<std::string>& urls, Role role = Role::kReader);
-
-/// "etcd-monitor ctl --endpoints=… --cacert=…", on the monitor's machine.
-std::string monitor_ctl(const EtcdAccess& access, const std::vector<std::string>& urls);
-
-/// `access`, with the etcdctl and the certificate of a member's host if the distribution has them.
-EtcdAccess with_client_of_members(EtcdAccess access, const AdviceFacts& facts);
-
-/// "curl -sS --cacert …".
-std::string curl(const EtcdAccess& of_monitor, std::string_view url);
-
-/// Commands that run one after the other. etcdctl asks for a password each time, so this asks once.
-std::string script(const EtcdAccess& access, const std::vector<std::string>& lines);
-
-/// Where such commands run: the machine with the monitor's certificates, or anywhere (empty).
-std::string etcdctl_host(const EtcdAccess& access);
+/// " --cacert … --cert … --key …", with the files of the monitor.
+std::string curl_flags(const EtcdAccess& access);
+/// "curl -sS --cacert … URL".
+std::string curl(const EtcdAccess& access, std::string_view url);
 
 }  // namespace etcdmon::alert

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "alert/advice/steps.hpp"
 
@@ -26,19 +25,21 @@ bool needs_compaction(const AdviceFacts& facts) {
   return !facts.is_compacted && std::ranges::none_of(facts.members, has_been_freed);
 }
 
-// A member serves no request while it is defragmented; if the leader does not, nothing works. So
-// the leader is last, and a member that has been defragmented since the compaction is left out.
-std::vector<std::string> urls_to_defragment(const AdviceFacts& facts) {
-  std::vector<std::string> all;
+// A member that has been defragmented since the compaction is left out. `ctl` takes the leader
+// last.
+OwnCommand defrag_command(const AdviceCase& about) {
+  const auto& facts = about.facts;
   std::vector<std::string> remaining;
-  for (const bool leader : {false, true}) {
-    for (const auto& member : facts.members) {
-      if (!member.voter || member.leader != leader || !member.state.responds()) continue;
-      all.push_back(member.url);
-      if (member.is_fragmented || !member.has_room) remaining.push_back(member.url);
-    }
+  bool is_any_done = false;
+  for (const auto& member : facts.members) {
+    if (!member.voter || !member.state.responds()) continue;
+    const bool is_done = member.has_room && !member.is_fragmented;
+    if (!is_done) remaining.push_back(member.url);
+    is_any_done |= is_done;
   }
-  return needs_compaction(facts) || remaining.empty() ? all : remaining;
+  if (needs_compaction(facts) || remaining.empty() || !is_any_done)
+    return for_cluster(about, "ctl defrag --cluster");
+  return {"ctl defrag", endpoints_flag(remaining)};
 }
 
 std::vector<std::string> missing_names(const AdviceFacts& facts) {
@@ -54,22 +55,14 @@ bool may_defragment(const AdviceFacts& facts) {
   return facts.has_quorum != false && missing_names(facts).empty();
 }
 
-std::string compact_command(const AdviceCase& about) {
-  return fmt::format("{} compaction --physical {} --command-timeout=5m",
-                     etcdctl_for_all(about, Role::kRoot), about.revision);
+OwnCommand compact_command(const AdviceCase& about) {
+  return for_cluster(about, fmt::format("ctl compaction --physical {}", about.revision));
 }
 
-std::vector<std::string> commands_for_space(const AdviceCase& about) {
+std::vector<OwnCommand> commands_for_space(const AdviceCase& about) {
   about.set_basis({"old revisions " + about.facts.filling.last_written});
-  const auto urls = urls_to_defragment(about.facts);
-  std::vector<std::string> words;
-  for (const auto& url : urls) words.push_back(shell_word(url));
-  std::vector<std::string> lines;
-  if (about.revision > 0 && needs_compaction(about.facts)) lines.push_back(compact_command(about));
-  // Stops at the first failure: after a timeout, etcd continues to defragment that member.
-  lines.push_back(fmt::format("for url in {}; do {} defrag --command-timeout=10m || break; done",
-                              fmt::join(words, " "), etcdctl_in_loop(about.access, urls)));
-  return lines;
+  if (about.revision == 0 || !needs_compaction(about.facts)) return {defrag_command(about)};
+  return {compact_command(about), defrag_command(about)};
 }
 
 std::string file_of(const std::string& name) {
@@ -78,38 +71,32 @@ std::string file_of(const std::string& name) {
   return shell_word("./" + file);
 }
 
-std::string save_command(const AdviceCase& about, const AdvisedMember& member) {
-  return fmt::format("{} snapshot save {}", etcdctl(about.access, {member.url}, Role::kRoot),
-                     file_of(member.name));
+OwnCommand save_command(const AdvisedMember& member) {
+  return {"ctl snapshot save " + file_of(member.name), endpoints_flag({member.url})};
 }
 
 Advice compare_hashes(const AdviceCase& about, std::string text) {
-  return {.text = std::move(text),
-          .host = etcdctl_host(about.access),
-          .command = etcdctl_for_all(about, Role::kRoot) + " endpoint hashkv -w table",
-          .touches = "nothing; reads the whole database once"};
+  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint hashkv -w table")},
+                  "nothing; reads the whole database once");
 }
 
 constexpr std::string_view kSaves = "nothing in etcd; writes files to the current directory";
 
-// A pod ends by a write, but a binding by a deletion, which a full database still accepts.
-std::string how_to_stop_writer(const AdviceFacts& facts) {
-  if (!facts.run_by->is_kubernetes) return {};
-  return " To stop an application that writes too much, delete its RoleBinding or "
-         "ClusterRoleBinding: that works while the database is full.";
-}
-
-// Sentences about why old revisions fill the database.
-std::string describe_history(const AdviceFacts& facts) {
-  std::string text;
-  if (!facts.filling.last_writes.empty()) text += " " + facts.filling.last_writes;
-  if (facts.never_compacted && !facts.run_by->is_kubernetes &&
-      !facts.run_by->sets_auto_compaction) {
-    text +=
-        " This database has never been compacted, so it will fill up again: set "
-        "`--auto-compaction-retention=1h` on every member.";
+// `step`, followed by how to keep the database from filling up again.
+Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
+  // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
+  if (facts.run_by->is_kubernetes && is_full) {
+    step.then =
+        "To stop an application that writes too much, delete its RoleBinding or "
+        "ClusterRoleBinding.";
+  } else if (facts.never_compacted && !facts.run_by->is_kubernetes &&
+             !facts.run_by->sets_auto_compaction) {
+    step.then = "To prevent it, set `--auto-compaction-retention=1h` on every member.";
+  } else if (step.touches == kSpaceTouches) {
+    step.then = is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
+                        : "Then find out which client is writing so much.";
   }
-  return text;
+  return step;
 }
 
 // A sentence to begin with, if nothing is known about the keys: the monitor may not read them.
@@ -137,10 +124,29 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
 }
 
 Advice disarm_alarm(const AdviceCase& about, std::string text) {
-  return {.text = std::move(text),
-          .host = etcdctl_host(about.access),
-          .command = etcdctl_for_all(about, Role::kRoot) + " alarm disarm",
-          .touches = "the alarms of the cluster"};
+  return own_step(about, std::move(text), {for_cluster(about, "ctl alarm disarm")},
+                  "the alarms of the cluster");
+}
+
+Advice empty_database(const AdviceCase& about) {
+  const auto& facts = about.facts;
+  if (all_have_room(facts))
+    return disarm_alarm(about,
+                        "Disarm the alarm: the database is below its quota again, but etcd refuses "
+                        "writes until then.");
+  if (!facts.filling.prefix.empty())
+    return delete_keys(about,
+                       " Then compact, defragment and disarm the alarm, as the runbook says.");
+  auto commands = commands_for_space(about);
+  commands.push_back(for_cluster(about, "ctl alarm disarm"));
+  auto text =
+      warn_of_live_keys(facts) +
+      (needs_compaction(facts)
+           ? "Discard the old revisions, defragment one member at a time, and disarm the alarm."
+           : "Defragment one member at a time, and disarm the alarm.");
+  if (const auto missing = missing_names(facts); !missing.empty())
+    text = fmt::format("Bring {} back first if you can. {}", join_with_and(missing), text);
+  return own_step(about, std::move(text), commands, kSpaceTouches);
 }
 
 Advice recover_space_by_hand(const AdviceCase& about) {
@@ -150,30 +156,7 @@ Advice recover_space_by_hand(const AdviceCase& about) {
                           "Do not disarm: CORRUPT is active too, and disarming clears both alarms. "
                           "First find the member whose hash differs from the others.");
   }
-  if (all_have_room(about.facts))
-    return disarm_alarm(about,
-                        "Disarm the alarm: the database is below its quota again, but etcd refuses "
-                        "writes until then." +
-                            describe_history(about.facts));
-  if (!about.facts.filling.prefix.empty())
-    return delete_keys(about,
-                       " Then compact, defragment and disarm the alarm, as the runbook says." +
-                           how_to_stop_writer(about.facts));
-  auto lines = commands_for_space(about);
-  lines.push_back(etcdctl_for_all(about, Role::kRoot) + " alarm disarm");
-  auto text =
-      warn_of_live_keys(about.facts) +
-      (needs_compaction(about.facts) ? "Compact, defragment" : "Defragment") +
-      " one member at a time with the leader last, then disarm the alarm. Each "
-      "disk needs free space for a copy of the data. If the database soon fills up again, delete "
-      "keys or raise `--quota-backend-bytes`." +
-      describe_history(about.facts) + how_to_stop_writer(about.facts);
-  if (const auto missing = missing_names(about.facts); !missing.empty())
-    text = fmt::format("Bring {} back first if you can. {}", join_with_and(missing), text);
-  return {.text = std::move(text),
-          .host = etcdctl_host(about.access),
-          .command = script(about.access, lines),
-          .touches = std::string(kSpaceTouches)};
+  return with_prevention(empty_database(about), about.facts, true);
 }
 
 }  // namespace
@@ -182,10 +165,8 @@ Advice free_space_and_disarm(const AdviceCase& about) {
   const auto& facts = about.facts;
   auto repair = facts.filling.repair;
   // A repair does not delete keys.
-  if (!repair.command.empty() && (facts.filling.prefix.empty() || all_have_room(facts))) {
-    repair.text += describe_history(facts) + how_to_stop_writer(facts);
-    return repair;
-  }
+  if (!repair.command.empty() && (facts.filling.prefix.empty() || all_have_room(facts)))
+    return with_prevention(std::move(repair), facts, true);
   auto advice = recover_space_by_hand(about);
   if (!repair.text.empty()) advice.text = fmt::format("{} {}", repair.text, advice.text);
   return advice;
@@ -199,15 +180,12 @@ Advice free_space(const AdviceCase& about) {
   }
   if (!about.facts.filling.prefix.empty())
     return delete_keys(about, " Find out which client is writing so much.");
-  return {
-      .text = warn_of_live_keys(about.facts) +
-              (needs_compaction(about.facts) ? "Compact, then defragment" : "Defragment") +
-              " one member at a time with the leader last. Each disk needs "
-              "free space for a copy of the data. Then find out which client is writing so much." +
-              describe_history(about.facts),
-      .host = etcdctl_host(about.access),
-      .command = script(about.access, commands_for_space(about)),
-      .touches = std::string(kSpaceTouches)};
+  auto text = warn_of_live_keys(about.facts) +
+              (needs_compaction(about.facts)
+                   ? "Discard the old revisions, and defragment one member at a time."
+                   : "Defragment one member at a time.");
+  return with_prevention(own_step(about, std::move(text), commands_for_space(about), kSpaceTouches),
+                         about.facts, false);
 }
 
 std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
@@ -226,9 +204,9 @@ Advice find_corrupt_member(const AdviceCase& about) {
   const bool has_left =
       !about.member.none() && !about.facts.members.empty() && member_in(about) == nullptr;
   if (has_left) {
-    return compare_hashes(about,
-                          "Compare the hashes of the remaining members. If they are equal, run "
-                          "`etcdctl alarm disarm`.");
+    return with_fallback(about,
+                         compare_hashes(about, "Compare the hashes of the remaining members."),
+                         "If they are equal", "ctl alarm disarm");
   }
   return compare_hashes(about,
                         "Do not disarm the alarm yet. Find the member whose hash differs from the "
@@ -237,31 +215,26 @@ Advice find_corrupt_member(const AdviceCase& about) {
 
 Advice compact_once(const AdviceCase& about) {
   if (about.revision == 0) return start_missing_voters(about);
-  return {
-      .text =
-          about.facts.run_by->sets_auto_compaction
-              ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
-                "deletes them now."
-              : "Set `--auto-compaction-retention=1h` on every member, so that old revisions are "
-                "deleted automatically. This command deletes them once.",
-      .host = etcdctl_host(about.access),
-      .command = compact_command(about),
-      .touches = "old revisions; watchers that are behind must relist"};
+  return own_step(
+      about,
+      about.facts.run_by->sets_auto_compaction
+          ? "Old revisions accumulate faster than auto-compaction deletes them. This command "
+            "deletes them now."
+          : "Set `--auto-compaction-retention=1h` on every member, so that old revisions are "
+            "deleted automatically. This command deletes them once.",
+      {compact_command(about)}, "old revisions; watchers that are behind must relist");
 }
 
 Advice defragment_member(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || !may_defragment(about.facts)) return free_space(about);
-  return {
-      .text = fmt::format(
-          "Defragment {} during off-peak hours{}. It cannot serve clients during that time, and "
-          "its "
-          "disk needs free space for a copy of the data.",
-          member->name, member->leader ? ", after the other members because it is the leader" : ""),
-      .host = etcdctl_host(about.access),
-      .command =
-          etcdctl(about.access, {member->url}, Role::kRoot) + " defrag --command-timeout=10m",
-      .touches = fmt::format("{} only", member->name)};
+  return own_step(
+      about,
+      fmt::format("Defragment {} during off-peak hours{}. It cannot serve clients during that "
+                  "time, and its disk needs free space for a copy of the data.",
+                  member->name,
+                  member->leader ? ", after the other members because it is the leader" : ""),
+      {{"ctl defrag", endpoints_flag({member->url})}}, member->name + " only");
 }
 
 Advice save_member_with_other_data(const AdviceCase& about) {
@@ -283,31 +256,29 @@ Advice save_member_with_other_data(const AdviceCase& about) {
                           "Find the member whose hash differs from the others. Do not restart "
                           "anything or delete any data.");
   }
-  return {
-      .text = fmt::format("Keep clients away from {}, and do not restart it. Save snapshots of it "
-                          "and of {}, then replace it as the runbook says.",
-                          member->name, good->name),
-      .host = etcdctl_host(about.access),
-      .command = script(about.access, {save_command(about, *member), save_command(about, *good)}),
-      .touches = std::string(kSaves)};
+  return own_step(
+      about,
+      fmt::format("Keep clients away from {}, and do not restart it. Save snapshots of it "
+                  "and of {}, then replace it as the runbook says.",
+                  member->name, good->name),
+      {save_command(*member), save_command(*good)}, kSaves);
 }
 
 Advice save_both_leaders(const AdviceCase& about) {
   const auto& members = about.facts.members;
-  std::vector<std::string> lines;
+  std::vector<OwnCommand> lines;
   for (const auto& member : members) {
-    if (member.claims_leadership || members.size() == 1)
-      lines.push_back(save_command(about, member));
+    if (member.claims_leadership || members.size() == 1) lines.push_back(save_command(member));
   }
   int cluster = 1;
   for (auto rival : about.facts.rivals) {
     // The other clusters may have a member with the same name.
     rival.name += fmt::format("-cluster-{}", ++cluster);
-    lines.push_back(save_command(about, rival));
+    lines.push_back(save_command(rival));
   }
   const auto* const leaders = lines.size() > 2 ? "all" : "both";
   // A leader may not answer at this moment.
-  if (lines.empty()) lines.push_back(etcdctl_for_all(about) + " endpoint status -w table");
+  if (lines.empty()) lines.push_back(for_cluster(about, "ctl endpoint status -w table"));
   auto text = fmt::format(
       "Immediately stop all clients that write. Then save the data of {} leaders before you change "
       "anything.",
@@ -321,10 +292,7 @@ Advice save_both_leaders(const AdviceCase& about) {
         "the others to it as the runbook says. If they are meant to be separate, monitor each as "
         "its own cluster.";
   }
-  return {.text = std::move(text),
-          .host = etcdctl_host(about.access),
-          .command = script(about.access, lines),
-          .touches = std::string(kSaves)};
+  return own_step(about, std::move(text), lines, kSaves);
 }
 
 Advice save_each_cluster(const AdviceCase& about) {
@@ -333,12 +301,9 @@ Advice save_each_cluster(const AdviceCase& about) {
       "clients that write, and save a snapshot of each cluster. Then follow the runbook, and keep "
       "the cluster that has your keys, even if it has fewer members.";
   if (about.facts.clusters.empty()) return {.text = std::move(text)};
-  std::vector<std::string> lines;
-  for (const auto& server : about.facts.clusters) lines.push_back(save_command(about, server));
-  return {.text = std::move(text),
-          .host = etcdctl_host(about.access),
-          .command = script(about.access, lines),
-          .touches = std::string(kSaves)};
+  std::vector<OwnCommand> lines;
+  for (const auto& server : about.facts.clusters) lines.push_back(save_command(server));
+  return own_step(about, std::move(text), lines, kSaves);
 }
 
 Advice make_backup(const AdviceCase& about) {
@@ -350,10 +315,8 @@ Advice make_backup(const AdviceCase& about) {
       members, [&usable](const AdvisedMember& member) { return usable(member) && !member.leader; });
   if (source == members.end()) source = std::ranges::find_if(members, usable);
   if (source == members.end()) return start_missing_voters(about);
-  return {.text = "Take a backup now, then find out why the scheduled one failed.",
-          .host = etcdctl_host(about.access),
-          .command = save_command(about, *source),
-          .touches = std::string(kSaves)};
+  return own_step(about, "Take a backup now, then find out why the scheduled one failed.",
+                  {save_command(*source)}, kSaves);
 }
 
 }  // namespace etcdmon::alert

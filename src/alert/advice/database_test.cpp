@@ -10,21 +10,20 @@ TEST(AutoCompaction, IsNotAdvisedForTheDemoWhichSetsIt) {
   for (const auto* rule : {"AlarmNospace", "QuotaSteps", "CompactionStalled"}) {
     AdvisedCluster cluster;
     cluster.facts.never_compacted = true;
-    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::HasSubstr("--auto-compaction"));
+    EXPECT_THAT(cluster.about(rule, "s1"), testing::HasSubstr("--auto-compaction"));
     cluster.facts.run_by = &distribution::find("demo");
-    EXPECT_THAT(cluster.advice(rule, "s1").text,
-                testing::Not(testing::HasSubstr("--auto-compaction")));
+    EXPECT_THAT(cluster.about(rule, "s1"), testing::Not(testing::HasSubstr("--auto-compaction")));
   }
 }
 
 TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
   for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
     AdvisedCluster cluster;
-    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Compact"));
+    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Discard"));
     cluster.facts.has_few_old_revisions = true;
     EXPECT_THAT(cluster.advice(rule, "s1").text, testing::HasSubstr("live keys may be filling it"));
     cluster.facts.filling.last_writes = "Nearly all of the data went to /jobs/.";
-    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Compact"));
+    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::StartsWith("Discard"));
   }
 }
 
@@ -33,17 +32,15 @@ TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
   const auto left = [&cluster] {
     const auto command = cluster.advice("AlarmNospace", "s1").command;
     std::string steps = command.find(" compaction ") == std::string::npos ? "" : "compact ";
-    const auto loop = command.substr(0, command.find("; do"));
+    if (command.find(" defrag --cluster") != std::string::npos) steps += "all ";
     for (const auto& member : cluster.facts.members) {
-      if (const auto at = loop.find("for url");
-          at != std::string::npos && loop.find(member.url, at) != std::string::npos)
-        steps += member.name + " ";
+      if (command.find(member.url) != std::string::npos) steps += member.name + " ";
     }
     return steps + command.substr(command.rfind(' ') + 1);
   };
-  EXPECT_EQ(left(), "compact s1 s2 s3 disarm");
+  EXPECT_EQ(left(), "compact all disarm");
   cluster.facts.is_compacted = true;
-  EXPECT_EQ(left(), "s1 s2 s3 disarm");
+  EXPECT_EQ(left(), "all disarm");
   cluster["s2"].has_room = true;
   EXPECT_EQ(left(), "s1 s3 disarm");
   cluster["s1"].has_room = cluster["s3"].has_room = true;
@@ -66,9 +63,11 @@ TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {
   for (const auto* member : {"", "s1"}) {
     const auto advice = cluster.advice("ClusterIdMismatch", member);
     EXPECT_THAT(advice.text, testing::HasSubstr("do not move or delete any data yet"));
-    EXPECT_EQ(advice.command,
-              "etcdctl --endpoints=http://10.0.0.1:2379 snapshot save ./m1-a1.db\n"
-              "etcdctl --endpoints=http://10.0.0.2:2379 snapshot save ./b2.db");
+    EXPECT_EQ(
+        advice.command,
+        "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.1:2379 snapshot save ./m1-a1.db "
+        "&&\n"
+        "etcd-monitor ctl --config=/c --endpoints=http://10.0.0.2:2379 snapshot save ./b2.db");
   }
 }
 

@@ -35,9 +35,7 @@ struct EtcdAccess {
   std::string cluster{};
   /// "kubectl exec -it POD -- ": the monitor runs in a container that has no other program.
   std::string enter{};
-  /// etcdctl runs on `client_host` with these files. Null: it runs with the monitor's.
-  const distribution::Client* client = nullptr;
-  std::string client_host{};
+  bool has_distribution = false;  ///< the settings say how etcd is run
   /// The monitor's settings have a login that is meant to have the root role, or need no login.
   bool has_root_login = true;
   std::shared_ptr<const Invocations> invocations{};  ///< null: there is no running monitor

@@ -33,8 +33,8 @@ Advice renew_certificate(const AdviceCase& about) {
   if (about.subject == model::CertificateFacts::kOwn) {
     return {
         .text =
-            "Renew the client certificate of this monitor. It reads the new file without a "
-            "restart.",
+            "Renew the client certificate of this monitor. It picks up the new files within two "
+            "minutes.",
         .host = about.access.monitor_host,
         .command = "openssl x509 -noout -subject -dates -in " + shell_word(about.access.cert_file),
         .touches = "nothing"};
@@ -83,11 +83,9 @@ Advice read_metrics_page(const AdviceCase& about) {
                 ? "."
                 : fmt::format(", and set `--metrics-url='{}'`.", pattern);
   }
-  auto access = about.access;
-  access.client = nullptr;  // it is the monitor's path that fails
   return {.text = std::move(text),
           .host = about.access.monitor_host,
-          .command = curl(access, url) + " | head -n 3",
+          .command = curl(about.access, url) + " | head -n 3",
           .touches = "nothing"};
 }
 
@@ -95,32 +93,29 @@ Advice test_monitors_network(const AdviceCase& about) {
   const auto& access = about.access;
   const auto is_local = [](const std::string& url) { return is_local_host(address_of(url).host); };
   const auto urls = answering_urls(about.facts);
-  Advice advice{.text =
-                    "Run this command on another machine. If the members respond there, "
-                    "repair the monitor's network; otherwise check their hosts.",
-                .host = etcdctl_host(access),
-                .command = etcdctl_for_all(about) + " endpoint health",
-                .touches = "nothing"};
   const bool has_local_urls = !urls.empty() && std::ranges::all_of(urls, is_local);
+  const bool has_files = !access.ca_file.empty() || !access.cert_file.empty();
   // The command needs the monitor's addresses, files or container.
-  if (access.client == nullptr &&
-      (has_local_urls || !advice.host.empty() || !access.enter.empty())) {
-    advice.text =
-        "Check whether applications can reach the members. If they can, repair the "
-        "monitor's connection, which this command tests; otherwise check the members' hosts.";
-    advice.host = access.monitor_host;
+  if (has_local_urls || has_files || !access.enter.empty()) {
+    return own_step(about,
+                    "Check whether applications can reach the members. If they can, repair the "
+                    "monitor's connection, which this command tests; otherwise check the members' "
+                    "hosts.",
+                    {for_cluster(about, "ctl endpoint health")});
   }
-  return advice;
+  return {
+      .text =
+          "Run this command on another machine. If the members respond there, repair the "
+          "monitor's network; otherwise check their hosts.",
+      .command = own_command({.user = access.user}, "ctl endpoint health", endpoints_flag(urls)),
+      .touches = "nothing"};
 }
 
 Advice correct_rule(const AdviceCase& about) {
   if (find_rule(about.subject) != nullptr) {
     return {.text =
                 "This is not urgent: this version of etcd does not report what the rule needs. "
-                "Disable the rule if you do not need it.",
-            .host = {},
-            .command = {},
-            .touches = {}};
+                "Disable the rule if you do not need it."};
   }
   return {.text = fmt::format(
               "Correct the expression of {} in the monitor's configuration: the list of "
@@ -162,26 +157,23 @@ Advice test_endpoint(const AdviceCase& about) {
   }
   if (std::ranges::count(about.facts.dead_endpoints, about.subject) > 0)
     return revive_endpoint(about);
-  return {
-      .text =
-          "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "
-          "there. If it is running, check its log to see why it is not responding.",
-      .host = etcdctl_host(about.access),
-      .command = etcdctl(about.access, {std::string(about.subject)}) + " endpoint status -w table",
-      .touches = "nothing"};
+  return own_step(
+      about,
+      "Correct this endpoint in `--endpoints` or the monitor's configuration, or start etcd "
+      "there. If it is running, check its log to see why it is not responding.",
+      {{"ctl endpoint status -w table", endpoints_flag({std::string(about.subject)})}});
 }
 
 Advice correct_login(const AdviceCase& about) {
   if (!about.facts.login_fix.empty()) return {.text = about.facts.login_fix};
   const auto& user = about.access.user;
-  return {.text = user.empty()
+  return own_step(about,
+                  user.empty()
                       ? fmt::format("{} This command shows how to create the user.", kLoginRequired)
                       : fmt::format("Grant {} the missing permissions, or set `--user` to another "
                                     "user. This command lists them, and how to grant them.",
                                     printable_line(user)),
-          .host = about.access.monitor_host,
-          .command = etcd_monitor(about.access, "check permissions", answering_urls(about.facts)),
-          .touches = "nothing"};
+                  {for_cluster(about, "check permissions")});
 }
 
 }  // namespace etcdmon::alert

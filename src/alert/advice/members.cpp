@@ -41,6 +41,11 @@ std::vector<std::string> names_in(const Members& members) {
   return names;
 }
 
+// A step whose command only reads.
+Advice look_on(std::string host, std::string text, std::string command) {
+  return {std::move(text), std::move(host), std::move(command), "nothing"};
+}
+
 Address peer_address(const AdvisedMember& member) {
   auto address = member.peer_urls.empty() ? Address{} : address_of(member.peer_urls.front());
   if (address.host.empty()) address.host = member.host;
@@ -79,10 +84,9 @@ std::string check_published_port(const AdvisedMember& member) {
 Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
   const auto address = client_address(member);
   const auto advise = [&](std::string_view how, std::string command) {
-    return Advice{.text = fmt::format("{} is up: its peers can reach it. {}", member.name, how),
-                  .host = access.monitor_host,
-                  .command = std::move(command),
-                  .touches = "nothing"};
+    return look_on(access.monitor_host,
+                   fmt::format("{} is up: its peers can reach it. {}", member.name, how),
+                   std::move(command));
   };
   const bool has_certificates = !access.ca_file.empty() || !access.cert_file.empty();
   if (member.cause == Cause::kTls && !has_certificates) {
@@ -104,7 +108,8 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
         "getent hosts " + shell_word(address.host));
   }
   if (is_local_host(address.host) && !member.advertises_url) {
-    return advise(check_published_port(member), etcdctl(access, {member.url}) + " endpoint status");
+    return advise(check_published_port(member),
+                  own_command(access, "ctl endpoint status", endpoints_flag({member.url})));
   }
   if (is_local_host(address.host)) {
     return advise(fmt::format("It advertises {}, which only its own machine can use: add a "
@@ -112,12 +117,11 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
                               member.url),
                   test_port({member.host, address.port}));
   }
-  return {.text = fmt::format("{} is up: its peers can reach it. Repair the network between this "
-                              "monitor and {}, and do not restart it.",
-                              member.name, member.name),
-          .host = access.monitor_host,
-          .command = test_port(address),
-          .touches = "nothing"};
+  return look_on(access.monitor_host,
+                 fmt::format("{} is up: its peers can reach it. Repair the network between this "
+                             "monitor and {}, and do not restart it.",
+                             member.name, member.name),
+                 test_port(address));
 }
 
 std::string word_for(const AdviceFacts& facts, const AdvisedMember& member) {
@@ -125,31 +129,22 @@ std::string word_for(const AdviceFacts& facts, const AdvisedMember& member) {
   return same_name == 1 ? shell_word(member.name) : to_hex(member.id);
 }
 
-// The command reads /metrics of the other members before it removes one.
-std::string metrics_flag(const AdviceCase& about) {
-  const bool elsewhere = std::ranges::any_of(about.facts.members, [](const AdvisedMember& member) {
-    return !member.metrics_url.empty() && member.metrics_url != member.url + "/metrics";
-  });
-  if (!elsewhere || about.access.metrics_url.empty()) return {};
-  return " --metrics-url=" + shell_word(about.access.metrics_url);
-}
-
 // The command prints its plan and asks before it changes anything.
 Advice replace_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto rejoin = about.facts.run_by->rejoin;
-  const auto command = fmt::format("member {} {}{}", rejoin.empty() ? "replace" : "remove",
-                                   word_for(about.facts, member), metrics_flag(about));
-  return {.text = fmt::format(
-              "Start the host of {}, and do not restart any other member. If the host is "
-              "permanently lost, {}",
-              member.name,
-              !rejoin.empty()
-                  ? fmt::format("remove the member with this command. {}", rejoin)
-                  : "replace the member with this command, which also prints how to start etcd "
-                    "on the new host. If its address is different, add `--peer-urls=URL`."),
-          .host = about.access.monitor_host,
-          .command = etcd_monitor(about.access, command, answering_urls(about.facts), Role::kRoot),
-          .touches = fmt::format("the member list: {} leaves the cluster", member.name)};
+  const auto command = fmt::format("member {} {}", rejoin.empty() ? "replace" : "remove",
+                                   word_for(about.facts, member));
+  return own_step(
+      about,
+      fmt::format("Start the host of {}, and do not restart any other member. If the host is "
+                  "permanently lost, {}",
+                  member.name,
+                  !rejoin.empty()
+                      ? fmt::format("remove the member with this command. {}", rejoin)
+                      : "replace the member with this command, which also prints how to start etcd "
+                        "on the new host. If its address is different, add `--peer-urls=URL`."),
+      {for_cluster(about, command)},
+      fmt::format("the member list: {} leaves the cluster", member.name));
 }
 
 // etcd refuses a change of members while others are down.
@@ -197,9 +192,7 @@ std::string describe_start(const std::vector<const AdvisedMember*>& missing) {
 }
 
 Advice start_or_find_cause(const AdviceCase& about, const Members& members, std::string text) {
-  auto step = start_etcd(about.facts, members, std::move(text));
-  step.text += if_it_does_not_come_up(about);
-  return step;
+  return if_it_does_not_come_up(about, start_etcd(about.facts, members, std::move(text)));
 }
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
@@ -210,12 +203,11 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
   }
   if (member.runs) return repair_own_path(member, about.access);
   if (member.is_undecided) {
-    return {.text = fmt::format("Test the network between this monitor and {}. Do not restart "
-                                "anything.",
-                                name),
-            .host = about.access.monitor_host,
-            .command = test_port(client_address(member)),
-            .touches = "nothing"};
+    return look_on(about.access.monitor_host,
+                   fmt::format("Test the network between this monitor and {}. Do not restart "
+                               "anything.",
+                               name),
+                   test_port(client_address(member)));
   }
   if (can_be_replaced(about.facts, member)) return replace_member(about, member);
   auto text = fmt::format("Start {}, and do not restart anything else.", name);
@@ -224,13 +216,12 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
       text += " A stopped container loses its DNS name. If etcd is running, check DNS.";
       break;
     case Cause::kTls:
-      return {
-          .text = fmt::format("The TLS connection to {} fails. Check whether its certificate has "
-                              "expired or is for a different host name. Do not restart anything.",
-                              name),
-          .host = about.access.monitor_host,
-          .command = certificate_command(member.url),
-          .touches = "nothing"};
+      return look_on(
+          about.access.monitor_host,
+          fmt::format("The TLS connection to {} fails. Check whether its certificate has "
+                      "expired or is for a different host name. Do not restart anything.",
+                      name),
+          certificate_command(member.url));
     case Cause::kTimeout:
     case Cause::kUnreachable:
       text = fmt::format(
@@ -279,30 +270,44 @@ Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
   const auto scheme = old_url.substr(0, old_url.find("://"));
   const auto in_url = host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
   const auto url = fmt::format("{}://{}:{}", scheme, in_url, peer_address(member).port);
-  return {.text = fmt::format("{} has probably moved: it responds at {}, but the other members "
+  const auto command =
+      fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));
+  return own_step(about,
+                  fmt::format("{} has probably moved: it responds at {}, but the other members "
                               "expect it at {}. Give them its new peer URL with this command.",
                               member.name, host, old_url),
-          .host = etcdctl_host(about.access),
-          .command =
-              fmt::format("{} member update {} --peer-urls={}", etcdctl_for_all(about, Role::kRoot),
-                          to_hex(member.id), shell_word(url)),
-          .touches = fmt::format("the member list: the peer URL of {}", member.name)};
+                  {for_cluster(about, command)},
+                  fmt::format("the member list: the peer URL of {}", member.name));
+}
+
+Advice show_status(const AdviceCase& about, std::string text) {
+  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint status -w table")});
 }
 
 }  // namespace
+
+Advice test_reads(const AdviceCase& about) {
+  const auto* const member = member_in(about);
+  if (member == nullptr) return start_missing_voters(about);
+  const auto at = endpoints_flag({member->url});
+  return own_step(
+      about,
+      fmt::format("Check which reads fail on {}. If only the second one does, it cannot "
+                  "reach the leader.",
+                  member->name),
+      {{"ctl get health --consistency=s", at}, {"ctl get health", at}});
+}
 
 Advice find_failing_requests(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
   // Otherwise curl or the certificates are only on the monitor's machine.
-  const bool runs_there = about.facts.run_by->has_shell &&
-                          (about.access.client != nullptr || about.access.cert_file.empty());
-  return {.text = fmt::format("Check which requests are failing on {}, and why.", member->name),
-          .host = runs_there ? member->host : about.access.monitor_host,
-          .command = curl(about.access, url) +
-                     " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'",
-          .touches = "nothing"};
+  const bool runs_there = about.facts.run_by->has_shell && curl_flags(about.access).empty();
+  return look_on(runs_there ? member->host : about.access.monitor_host,
+                 fmt::format("Check which requests are failing on {}, and why.", member->name),
+                 curl(about.access, url) +
+                     " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'");
 }
 
 Advice find_stopped_clients(const AdviceCase& about) {
@@ -310,22 +315,18 @@ Advice find_stopped_clients(const AdviceCase& about) {
   const auto voter = std::ranges::find(members, true, &AdvisedMember::runs);
   const auto host = voter == members.end() ? std::string() : voter->host;
   if (const auto api_server_log = about.facts.run_by->api_server_log) {
-    return {.text =
-                "Check why the API servers are exiting. If etcd's certificates were renewed or "
-                "replaced, "
-                "they may need the new ones.",
-            .host = host,
-            .command = api_server_log(20),
-            .touches = "nothing"};
+    return look_on(host,
+                   "Check why the API servers are exiting. If etcd's certificates were renewed or "
+                   "replaced, "
+                   "they may need the new ones.",
+                   api_server_log(20));
   }
   const auto port = voter == members.end() ? std::string() : address_of(voter->url).port;
-  return {.text =
-              "Start the clients that were watching this cluster (in Kubernetes, the API servers), "
-              "or restore their access to it. This command shows who is connected.",
-          .host = host,
-          .command = fmt::format("ss -tn state established '( sport = :{} )'",
-                                 port.empty() ? "2379" : port),
-          .touches = "nothing"};
+  return look_on(
+      host,
+      "Start the clients that were watching this cluster (in Kubernetes, the API servers), "
+      "or restore their access to it. This command shows who is connected.",
+      fmt::format("ss -tn state established '( sport = :{} )'", port.empty() ? "2379" : port));
 }
 
 // The steps for one member say to leave the others alone, which is right only with a quorum.
@@ -353,29 +354,26 @@ Advice find_why_connections_fail(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr) return start_missing_voters(about);
   if (member->new_connection == Cause::kTls) {
-    return {.text = fmt::format("Correct the certificate that the TLS error names. This command "
-                                "shows the one that {} presents now. etcd reads a new file without "
-                                "a restart, which would end the connections that still work.",
-                                member->name),
-            .host = about.access.monitor_host,
-            .command = certificate_command(member->url),
-            .touches = "nothing"};
+    return look_on(about.access.monitor_host,
+                   fmt::format("Correct the certificate that the TLS error names. This command "
+                               "shows the one that {} presents now. etcd reads a new file without "
+                               "a restart, which would end the connections that still work.",
+                               member->name),
+                   certificate_command(member->url));
   }
   if (member->new_connection == Cause::kDns) {
-    return {.text = fmt::format("Repair the DNS record of {}, or the resolver of this monitor.",
-                                member->name),
-            .host = about.access.monitor_host,
-            .command = "getent hosts " + shell_word(client_address(*member).host),
-            .touches = "nothing"};
+    return look_on(
+        about.access.monitor_host,
+        fmt::format("Repair the DNS record of {}, or the resolver of this monitor.", member->name),
+        "getent hosts " + shell_word(client_address(*member).host));
   }
   const auto leak =
       fmt::format("If a client leaks connections to {}, restart that client.", member->name);
   const bool may_be_cut_off = !member->advertises_url && !member->state.responds();
-  return {.text = may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
-                                 : leak + " Otherwise check the firewall.",
-          .host = member->host,
-          .command = fill_placeholders(kConnectionsCommand, about),
-          .touches = "nothing"};
+  return look_on(member->host,
+                 may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
+                                : leak + " Otherwise check the firewall.",
+                 fill_placeholders(kConnectionsCommand, about));
 }
 
 Advice find_crash_reason(const AdviceCase& about) {
@@ -389,19 +387,17 @@ Advice find_crash_reason(const AdviceCase& about) {
 Advice correct_client_url(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member != nullptr && member->url.empty()) {
-    return {.text = fmt::format("Add the client URL of {} to this monitor's endpoints. This "
-                                "command shows the flags that etcd runs with there.",
-                                member->name),
-            .host = member->host,
-            .command = "ps -ww -o args -C etcd",
-            .touches = "nothing"};
+    return look_on(member->host,
+                   fmt::format("Add the client URL of {} to this monitor's endpoints. This "
+                               "command shows the flags that etcd runs with there.",
+                               member->name),
+                   "ps -ww -o args -C etcd");
   }
-  return {.text = fmt::format("Set `--advertise-client-urls` of {} to an address that clients can "
+  return own_step(about,
+                  fmt::format("Set `--advertise-client-urls` of {} to an address that clients can "
                               "reach.",
                               member == nullptr ? "the member" : member->name),
-          .host = etcdctl_host(about.access),
-          .command = etcdctl_for_all(about) + " member list -w table",
-          .touches = "nothing"};
+                  {for_cluster(about, "ctl member list -w table")});
 }
 
 Advice start_missing_voters(const AdviceCase& about) {
@@ -438,16 +434,10 @@ Advice start_missing_voters(const AdviceCase& about) {
       return find_cause_on_hosts(about, nullptr, "Start the members that are stopped.");
     }
     if (facts.voters > 0 && facts.voters <= 2) {
-      return {
-          .text = "Add members when you can: a cluster of three voters survives the loss of one.",
-          .host = {},
-          .command = {},
-          .touches = {}};
+      return {.text =
+                  "Add members when you can: a cluster of three voters survives the loss of one."};
     }
-    return {.text = "Wait until all members are healthy, and do not restart anything.",
-            .host = etcdctl_host(about.access),
-            .command = etcdctl_for_all(about) + " endpoint status -w table",
-            .touches = "nothing"};
+    return show_status(about, "Wait until all members are healthy, and do not restart anything.");
   }
   const auto& first = *missing.front();
   if (missing.size() == 1 && facts.has_quorum != false) {
@@ -468,13 +458,11 @@ Advice promote_learner(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || about.facts.has_quorum == false)
     return {.text = "Promote the learner when the cluster has quorum, or remove it."};
-  const auto remove = member_command_in_text(about, "remove " + word_for(about.facts, *member));
-  return {.text = fmt::format("Promote {} with this command. If it is not wanted, remove it: {}.",
-                              member->name, remove),
-          .host = etcdctl_host(about.access),
-          .command = fmt::format("{} member promote {}", etcdctl_for_all(about, Role::kRoot),
-                                 to_hex(member->id)),
-          .touches = fmt::format("the member list: {} becomes a voting member", member->name)};
+  auto step = own_step(about, fmt::format("Promote {} with this command.", member->name),
+                       {for_cluster(about, "ctl member promote " + to_hex(member->id))},
+                       fmt::format("the member list: {} becomes a voting member", member->name));
+  return with_fallback(about, std::move(step), "To remove it instead",
+                       "member remove " + word_for(about.facts, *member));
 }
 
 Advice repair_links(const AdviceCase& about) {
@@ -498,37 +486,32 @@ Advice repair_links(const AdviceCase& about) {
   const auto others = worst == facts.members.end() ? Members{} : cut_from(*worst);
   if (others.empty()) {
     if (facts.cause.kind == model::CauseKind::kNetwork) return find_why_slow(about);
-    return {.text =
-                "Wait a minute: the monitor is determining which links are cut. Do not restart "
-                "anything.",
-            .host = etcdctl_host(about.access),
-            .command = etcdctl_for_all(about) + " endpoint status -w table",
-            .touches = "nothing"};
+    return show_status(
+        about,
+        "Wait a minute: the monitor is determining which links are cut. Do not restart anything.");
   }
   const bool uses_tls = !worst->peer_urls.empty() && worst->peer_urls.front().starts_with("https:");
   // A connection needs only small packets. The kernel splits a large ping into full-size ones.
   const auto other = shell_word(peer_address(*others.front()).host);
-  return {.text = fmt::format(
-              "Repair the network of {}: its {} to {} {} cut. If only the large ping "
-              "fails, check the MTU.{} Do not restart anything.",
-              worst->name, others.size() > 1 ? "links" : "link", join_with_and(names_in(others)),
-              others.size() > 1 ? "are" : "is",
-              uses_tls ? " If all tests pass, check its log for rejected peer certificates." : ""),
-          .host = worst->host,
-          .command = fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}",
-                                 test_peer_ports_of(others), other),
-          .touches = "nothing"};
+  return look_on(
+      worst->host,
+      fmt::format(
+          "Repair the network of {}: its {} to {} {} cut. If only the large ping "
+          "fails, check the MTU.{} Do not restart anything.",
+          worst->name, others.size() > 1 ? "links" : "link", join_with_and(names_in(others)),
+          others.size() > 1 ? "are" : "is",
+          uses_tls ? " If all tests pass, check its log for rejected peer certificates." : ""),
+      fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}", test_peer_ports_of(others),
+                  other));
 }
 
 Advice test_peer_ports(const AdviceCase& about) {
   const auto voters = members_that(
       about.facts, [](const AdvisedMember& member) { return member.voter && member.runs; });
-  return {.text =
-              "Test the peer ports from each of these hosts, then look at the disks. Do not "
-              "restart anything or delete any data.",
-          .host = hosts_of(voters),
-          .command = test_peer_ports_of(voters),
-          .touches = "nothing"};
+  return look_on(hosts_of(voters),
+                 "Test the peer ports from each of these hosts, then look at the disks. Do not "
+                 "restart anything or delete any data.",
+                 test_peer_ports_of(voters));
 }
 
 Advice test_path_to_leader(const AdviceCase& about) {
@@ -537,12 +520,11 @@ Advice test_path_to_leader(const AdviceCase& about) {
     return other.leader && &other != member;
   });
   if (member == nullptr || leaders.empty()) return test_peer_ports(about);
-  return {.text = fmt::format(
-              "Test the network between {} and the leader, {}. Do not restart anything.",
-              member->name, leaders.front()->name),
-          .host = member->host,
-          .command = test_peer_ports_of(leaders),
-          .touches = "nothing"};
+  return look_on(
+      member->host,
+      fmt::format("Test the network between {} and the leader, {}. Do not restart anything.",
+                  member->name, leaders.front()->name),
+      test_peer_ports_of(leaders));
 }
 
 }  // namespace etcdmon::alert

@@ -28,21 +28,20 @@ Advice start_or_remove_unstarted(const AdviceCase& about) {
   if (about.facts.has_quorum == false)
     return find_cause_on_hosts(about, member, start + " Members cannot be removed without quorum.");
   if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, member, start);
-  return {.text = start + if_it_does_not_come_up(about) +
-                  " If this member is not wanted, remove it with this command.",
-          .host = etcdctl_host(about.access),
-          .command = fmt::format("{} member remove {}", etcdctl_for_all(about, Role::kRoot), id),
-          .touches = fmt::format("the member list: {} leaves the cluster", id)};
+  return if_it_does_not_come_up(
+      about, own_step(about, start + " If this member is not wanted, remove it with this command.",
+                      {for_cluster(about, "ctl member remove " + id)},
+                      fmt::format("the member list: {} leaves the cluster", id)));
 }
 
 Advice add_members_again(const AdviceCase& about) {
   auto advice = make_backup(about);
-  advice.text = fmt::format(
-      "Take a backup now, because there are fewer copies of the data. Then add members with {}, "
-      "each with an empty data directory. Do not start the old members with their old data: they "
-      "would form a second cluster.",
-      member_command_in_text(about, "add NAME --peer-urls=URL"));
-  return advice;
+  advice.text =
+      "Take a backup now, because there are fewer copies of the data. Do not start the old members "
+      "with their old data: they would form a second cluster.";
+  return with_fallback(about, std::move(advice),
+                       "Then, for each new member with an empty data directory",
+                       "member add NAME --peer-urls=URL");
 }
 
 }  // namespace etcdmon::alert

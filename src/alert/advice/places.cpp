@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/advice/command.hpp"
+#include "alert/advice/own_command.hpp"
 
 namespace etcdmon::alert {
 
@@ -41,27 +42,31 @@ Advice with_command(const AdviceFacts& facts, const Members& members, std::strin
   }
   return {.text = std::move(text),
           .host = run_by.has_shell ? hosts_of(members) : std::string(),
-          .command = fmt::format("{}", fmt::join(lines, "\n")),
+          .command = fmt::to_string(fmt::join(lines, changes ? " &&\n" : "\n")),
           .touches = changes ? join_with_and(names) + " only" : "nothing"};
 }
 
-Advice run_and_read_log(const AdviceFacts& facts, const Members& members, std::string text,
-                        std::string (*command)(const distribution::Member&), bool changes) {
-  const auto line = [&](const distribution::Member& member) {
-    if (command == nullptr) return std::string();
-    const auto log = commands_of(facts).log(member, kLinesAfterStart);
-    if (!changes || !facts.run_by->is_started_by_kubelet) {
-      auto run = command(member);
-      // systemctl would wait on the first host for a quorum that needs the others.
-      if (changes && members.size() > 1 && run.starts_with("systemctl "))
-        run.insert(run.rfind(' '), " --no-block").append("; sleep 2");
-      return fmt::format("{}; {}", run, log);
-    }
-    // A pod that has not started may have no log.
-    return fmt::format("{}; sleep 10; {} || journalctl -u kubelet -n {} --no-pager",
-                       command(member), log, kLinesAfterStart);
+Advice change_members(const AdviceFacts& facts, const Members& members, std::string text,
+                      std::string (*command)(const distribution::Member&)) {
+  const auto change = [&](const distribution::Member& member) {
+    auto line = command == nullptr ? std::string() : command(member);
+    // systemctl would wait on the first host for a quorum that needs the others.
+    if (members.size() > 1 && line.starts_with("systemctl "))
+      line.insert(line.rfind(' '), " --no-block");
+    return line;
   };
-  return with_command(facts, members, std::move(text), line, changes);
+  const auto log = [&facts](const distribution::Member& member) {
+    auto line = commands_of(facts).log(member, kLinesAfterStart);
+    // A pod that has not started may have no log.
+    if (facts.run_by->is_started_by_kubelet)
+      line += fmt::format(" || journalctl -u kubelet -n {} --no-pager", kLinesAfterStart);
+    return line;
+  };
+  auto step = with_command(facts, members, std::move(text), change, true);
+  if (step.command.empty()) return step;
+  step.then = "If it does not come up, read its log:";
+  step.then_command = with_command(facts, members, {}, log, false).command;
+  return step;
 }
 
 bool names_host(const std::string& hosts, const std::string& host) {
@@ -81,13 +86,16 @@ std::string hosts_of(const Members& members) {
 Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
   const auto& run_by = commands_of(facts);
   if (run_by.start != nullptr || run_by.status == nullptr)
-    return run_and_read_log(facts, members, std::move(text), run_by.start, true);
+    return change_members(facts, members, std::move(text), run_by.start);
   text += " etcd is started automatically here, and this command shows why it is not starting.";
-  return run_and_read_log(facts, members, std::move(text), run_by.status, false);
+  const auto line = [&run_by](const distribution::Member& member) {
+    return fmt::format("{}; {}", run_by.status(member), run_by.log(member, kLinesAfterStart));
+  };
+  return with_command(facts, members, std::move(text), line, false);
 }
 
 Advice restart_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
-  return run_and_read_log(facts, members, std::move(text), commands_of(facts).restart, true);
+  return change_members(facts, members, std::move(text), commands_of(facts).restart);
 }
 
 Advice read_log(const AdviceFacts& facts, const AdvisedMember& member, std::string text, int lines,
@@ -111,9 +119,8 @@ Advice fit_to_host(Advice advice, const AdviceFacts& facts, const EtcdAccess& ac
     advice.host.clear();
     if (advice.command.find(access.enter) != std::string::npos) return advice;
     // `check` makes the same connections as the missing programs would.
-    advice.command = advice.command.starts_with("etcd-monitor ")
-                         ? access.enter + advice.command
-                         : etcd_monitor(access, "check", {});
+    advice.command = advice.command.starts_with("etcd-monitor ") ? access.enter + advice.command
+                                                                 : own_command(access, "check");
     return advice;
   }
   const auto member = std::ranges::find_if(facts.members, [&advice](const AdvisedMember& each) {

@@ -18,7 +18,7 @@ std::string hosts_of(const Members& members);
 // Each of these returns `text` with the command of the cluster's distribution, or with that of
 // systemd if it is unknown. If there is no such command, the text says why.
 
-/// Starts the members and prints their logs, so that a failure shows its reason at once.
+/// Starts the members. The step ends with the command that prints their logs.
 model::Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text);
 model::Advice restart_etcd(const AdviceFacts& facts, const Members& members, std::string text);
 /// `filter`: " | grep panic".

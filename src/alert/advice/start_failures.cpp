@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/advice/steps.hpp"
 #include "base/printable_text.hpp"
 #include "model/peer_finding.hpp"
@@ -20,32 +19,12 @@ bool can_read_hosts(const AdviceCase& about) {
   return about.access.enter.empty();
 }
 
-// All addresses, since the member that fails may be known only by its endpoint.
-std::vector<std::string> all_endpoints(const AdviceFacts& facts) {
-  auto urls = facts.endpoints;
-  for (const auto& member : facts.members) {
-    if (facts.endpoints.empty() && !member.url.empty()) urls.push_back(member.url);
-  }
-  return urls;
-}
-
-std::string check_hosts_command(const AdviceCase& about) {
+std::string check_hosts(const AdviceCase& about) {
   const auto& own = about.access.invocations;
   const auto run_by = about.facts.run_by->name;
-  const bool needs_flag =
-      !run_by.empty() && (!own || (own->has_one_cluster &&
-                                   own->cluster.flags.find(" --distribution=") == run_by.npos));
-  const auto command =
-      needs_flag ? fmt::format("check --hosts --distribution={}", run_by) : "check --hosts";
-  return own ? own_command(about.access, command)
-             : etcd_monitor(about.access, command, all_endpoints(about.facts));
-}
-
-// A prompt for a password has a line of its own.
-std::string quote_in_text(std::string command) {
-  for (auto at = command.find('\n'); at != std::string::npos; at = command.find('\n', at))
-    command.replace(at, 1, "; ");
-  return fmt::format("`{}`", command);
+  const bool is_in_settings = own && (about.access.has_distribution || !own->has_one_cluster);
+  if (run_by.empty() || is_in_settings) return "check --hosts";
+  return fmt::format("check --hosts --distribution={}", run_by);
 }
 
 const AdvisedMember* unstarted_member_at(const AdviceFacts& facts, const std::string& host) {
@@ -57,21 +36,15 @@ const AdvisedMember* unstarted_member_at(const AdviceFacts& facts, const std::st
 
 }  // namespace
 
-std::string member_command_in_text(const AdviceCase& about, std::string_view arguments) {
-  return quote_in_text(etcd_monitor(about.access, fmt::format("member {}", arguments),
-                                    answering_urls(about.facts), Role::kRoot));
-}
-
 bool is_only_cluster(const AdviceFacts& facts) {
   const auto is_foreign = [](const PeerFinding& each) { return !each.other_cluster.none(); };
   return facts.clusters.empty() && facts.rivals.empty() &&
          model::find_peer_finding(facts.peer_findings, is_foreign) == nullptr;
 }
 
-std::string if_it_does_not_come_up(const AdviceCase& about) {
-  if (!can_read_hosts(about)) return " If etcd does not come up, its log shows the cause.";
-  return fmt::format(" If etcd does not come up, find the cause with {}.",
-                     quote_in_text(check_hosts_command(about)));
+Advice if_it_does_not_come_up(const AdviceCase& about, Advice step) {
+  if (!can_read_hosts(about)) return step;
+  return with_fallback(about, std::move(step), "If it does not come up", check_hosts(about));
 }
 
 Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member, std::string text) {
@@ -80,12 +53,11 @@ Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member,
     if (member == nullptr) return {.text = std::move(text)};
     return explain_log(about.facts, *member, std::move(text));
   }
-  return {.text = text +
-                  " This command reads the members' logs and settings, and prints the cause and "
-                  "its fix.",
-          .host = own_command_host(about.access),
-          .command = check_hosts_command(about),
-          .touches = "nothing"};
+  return own_step(
+      about,
+      text +
+          " This command reads the members' logs and settings, and prints the cause and its fix.",
+      {for_cluster(about, check_hosts(about))});
 }
 
 Advice end_wait(const AdviceCase& about, const PeerFinding& finding) {

@@ -1,7 +1,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/advice/own_command.hpp"
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "model/peer_finding.hpp"
 
@@ -46,25 +45,12 @@ TEST(StartFailures, AreNotAnsweredWithARestart) {
               StartsWith("Restart s2 and s3, which are hanging."));
 }
 
-TEST(StartFailures, HaveACommandWithTheSettingsOfTheUser) {
-  const std::pair<Invocations, const char*> table[] = {
-      {{.cluster = {.flags = " --endpoints=a"}}, "--distribution=systemd --endpoints=a"},
-      {{.cluster = {.flags = " --distribution=systemd"}}, "--distribution=systemd"},
-      {{.cluster = {.flags = " --config=/c"}, .has_one_cluster = false}, "--config=/c"}};
-  for (const auto& [invocations, flags] : table) {
-    AdvisedCluster cluster;
-    cluster.access.invocations = std::make_shared<const Invocations>(invocations);
-    EXPECT_EQ(cluster.advice("CrashLoop", "s3").command,
-              fmt::format("etcd-monitor check --hosts {} --cluster=shop", flags));
-  }
-}
-
-TEST(StartFailures, QuoteThePromptForAPasswordOnOneLine) {
+TEST(StartFailures, NameTheDistributionOnlyIfTheSettingsLackIt) {
   AdvisedCluster cluster;
-  cluster.access.user = "monitor";
-  EXPECT_THAT(cluster.down("s3").advice("MemberUnreachable", "s3").text,
-              AllOf(HasSubstr("export ETCD_MONITOR_PASSWORD; etcd-monitor check --hosts"),
-                    Not(HasSubstr("\n"))));
+  EXPECT_EQ(cluster.advice("CrashLoop", "s3").command, "etcd-monitor check --hosts --config=/c");
+  cluster.access.has_distribution = false;
+  EXPECT_EQ(cluster.advice("CrashLoop", "s3").command,
+            "etcd-monitor check --hosts --distribution=systemd --config=/c");
 }
 
 TEST(StartFailures, ShowTheLogIfTheMonitorCannotReadHosts) {
@@ -72,6 +58,8 @@ TEST(StartFailures, ShowTheLogIfTheMonitorCannotReadHosts) {
   cluster.access.enter = "kubectl exec -it monitor -- ";
   EXPECT_THAT(cluster.about("CrashLoop", "s3"),
               AllOf(HasSubstr("10.0.0.3$ journalctl"), Not(HasSubstr("--hosts"))));
+  EXPECT_THAT(cluster.down("s3").advice("MemberUnreachable", "s3").then_command,
+              StartsWith("journalctl"));
 }
 
 TEST(StartFailures, AtAnEndpointDependOnTheMemberList) {

@@ -8,6 +8,7 @@
 
 #include "alert/advice/advice.hpp"
 #include "alert/advice/command.hpp"
+#include "alert/advice/own_command.hpp"
 #include "alert/advice/places.hpp"
 
 namespace etcdmon::alert {
@@ -27,8 +28,15 @@ const AdvisedMember* member_in(const AdviceCase& about);
 /// URLs of the voters that answer; of all voters if none does; the configured endpoints if no
 /// member is known.
 std::vector<std::string> answering_urls(const AdviceFacts& facts);
-/// "etcdctl --endpoints=…" for the voters that answer.
-std::string etcdctl_for_all(const AdviceCase& about, Role role = Role::kReader);
+/// `command` of this program, with the URLs of members if the configured endpoints will not do.
+OwnCommand for_cluster(const AdviceCase& about, std::string command);
+/// A step whose `commands` are those of own_commands().
+model::Advice own_step(const AdviceCase& about, std::string text,
+                       const std::vector<OwnCommand>& commands,
+                       std::string_view touches = "nothing");
+/// `step`, followed by a second command of this program. `condition`: "If it does not come up".
+model::Advice with_fallback(const AdviceCase& about, model::Advice step, std::string_view condition,
+                            std::string command);
 /// Replaces placeholders such as `{member}`. Other braces, as in `awk '{print $4}'`, stay.
 std::string fill_placeholders(std::string_view text, const AdviceCase& about);
 /// The client port on the member's own host, which may differ from the published one.
@@ -49,6 +57,7 @@ model::Advice add_members_again(const AdviceCase& about);
 model::Advice repair_links(const AdviceCase& about);
 model::Advice test_peer_ports(const AdviceCase& about);
 model::Advice test_path_to_leader(const AdviceCase& about);
+model::Advice test_reads(const AdviceCase& about);
 model::Advice find_failing_requests(const AdviceCase& about);
 model::Advice find_stopped_clients(const AdviceCase& about);
 
@@ -57,8 +66,8 @@ model::Advice find_stopped_clients(const AdviceCase& about);
 /// the log of `member` instead, which may be null.
 model::Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member,
                                   std::string text);
-/// A sentence with that command, after a space, for steps whose own command starts etcd.
-std::string if_it_does_not_come_up(const AdviceCase& about);
+/// `step`, which starts etcd, followed by that command.
+model::Advice if_it_does_not_come_up(const AdviceCase& about, model::Advice step);
 model::Advice end_wait(const AdviceCase& about, const model::PeerFinding& finding);
 /// It seems to hang, but the monitor has never seen it serve.
 bool may_be_starting(const AdviceFacts& facts, const AdvisedMember& member);
@@ -68,8 +77,6 @@ model::Advice find_why_silent(const AdviceCase& about, const AdvisedMember* memb
 model::Advice revive_endpoint(const AdviceCase& about);
 /// False: the cluster that answers may not be the one with the data, so no member may be removed.
 bool is_only_cluster(const AdviceFacts& facts);
-/// "`etcd-monitor member ARGUMENTS --endpoints=…`", on one line.
-std::string member_command_in_text(const AdviceCase& about, std::string_view arguments);
 
 // causes.cpp: what the diagnosis has found.
 /// " Meanwhile, …", with the observations that belong to the case.

@@ -80,7 +80,7 @@ TEST(CauseProblem, IsNamedWithAStepBeforeAnyAlertFires) {
          s = scene_of({{}, {.sync = 80}, {}});
          fill_to(s, 90);
        },
-       70s, "The database is nearly full.", "ompact"},
+       70s, "The database is nearly full.", "Discard the old revisions"},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(row.name);

@@ -559,7 +559,7 @@ TEST(MaintenanceSteps, MoveTheLeaderBeforeItsRestart) {
   work.restart(3);
   steps = planned_steps(work.view, work.maintenance, {});
   ASSERT_EQ(steps.size(), 2U);
-  EXPECT_EQ(steps[0].command, "etcdctl --endpoints=http://infra2:2379 move-leader 1");
+  EXPECT_EQ(steps[0].command, "etcd-monitor ctl --endpoints=http://infra2:2379 move-leader 1");
   work.lead(1);
   work.restart(2);
   steps = planned_steps(work.view, work.maintenance, {});

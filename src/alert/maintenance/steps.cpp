@@ -45,9 +45,9 @@ const AdvisedMember* find_new_leader(const AdviceFacts& facts, const Maintenance
 Advice move_leader(const AdvisedMember& leader, const AdvisedMember& target,
                    const EtcdAccess& access) {
   return {.text = "Transfer leadership to another member, so that writes pause for less than 1 s.",
-          .host = etcdctl_host(access),
-          .command = fmt::format("{} move-leader {}", etcdctl(access, {leader.url}, Role::kRoot),
-                                 to_hex(target.id)),
+          .host = own_command_host(access),
+          .command = own_command(access, "ctl move-leader " + to_hex(target.id),
+                                 endpoints_flag({leader.url})),
           .touches = fmt::format("{} is the leader", target.name)};
 }
 
@@ -82,10 +82,8 @@ std::vector<Advice> planned_steps(const model::ClusterView& view, const Maintena
     return {{.text = "Do not stop any member until the cause is fixed."}};
   std::vector<Advice> steps;
   const auto* const target = member->leader ? find_new_leader(facts, maintenance) : nullptr;
-  if (target != nullptr) {
-    const auto client = with_client_of_members(access, facts);
-    steps.push_back(fit_to_host(move_leader(*member, *target, client), facts, client));
-  }
+  if (target != nullptr)
+    steps.push_back(with_monitor_settings(move_leader(*member, *target, access), access));
   steps.push_back(restart_etcd(facts, {member},
                                fmt::format("Do your work on {}, and restart it.", next->name)));
   return steps;

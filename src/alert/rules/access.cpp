@@ -64,9 +64,9 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is monitored again. Its address pointed elsewhere for "
                  "{duration}."},
-       .next = with_etcdctl("Set `--advertise-client-urls` of {member} to an address that points "
-                            "only to that member.",
-                            "{etcdctl} member list -w table")},
+       .next = on_cluster("Set `--advertise-client-urls` of {member} to an address that points "
+                          "only to that member.",
+                          "ctl member list -w table")},
       {.name = "EndpointUnusable",
        .help = "A configured endpoint is not etcd, or cannot be reached.",
        .tuning = after(60s, 30s),

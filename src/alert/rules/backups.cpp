@@ -58,8 +58,9 @@ std::vector<Rule> backup_rules() {
        .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
        .ended = {Condition::kNone,
                  "Backups of {cluster} are no longer failing. They failed for {duration}."},
-       .next = without_command("Fix the cause named in the alert. The monitor retries "
-                               "automatically; `etcd-monitor backup now` retries immediately.")},
+       .next = on_cluster("Fix the cause named in the alert. The monitor retries automatically, "
+                          "and this command retries immediately.",
+                          "backup now")},
       {.name = kBackupsMissing,
        .help = "Most of the stored backups have vanished.",
        .tuning = after(0s, 10s),

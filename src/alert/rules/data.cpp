@@ -212,8 +212,7 @@ std::vector<Rule> data_rules() {
                    .past = {"etcd had raised an alarm.", "Writes may have failed for {lasted}."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "The etcd alarm on {cluster} has been cleared. It lasted {duration}."},
-       .next = with_etcdctl("Find out what this alarm means before you disarm it.",
-                            "{etcdctl} alarm list"),
+       .next = on_cluster("Find out what this alarm means before you disarm it.", "ctl alarm list"),
        .relations = {.yields_to = {"AlarmNospace", "AlarmCorrupt"}}},
   };
 }

@@ -42,13 +42,13 @@ constexpr RuleAdvice on_member(std::string_view text, std::string_view command) 
 constexpr RuleAdvice on_monitor(std::string_view text, std::string_view command) {
   return {nullptr, text, Place::kMonitor, command};
 }
-constexpr RuleAdvice with_etcdctl(std::string_view text, std::string_view command) {
-  return {nullptr, text, Place::kEtcdctl, command};
+constexpr RuleAdvice on_cluster(std::string_view text, std::string_view command) {
+  return {nullptr, text, Place::kCluster, command};
 }
 constexpr RuleAdvice without_command(std::string_view text) {
   return {.text = text};
 }
-inline constexpr std::string_view kStatusCommand = "{etcdctl} endpoint status -w table";
+inline constexpr std::string_view kStatusCommand = "ctl endpoint status -w table";
 inline constexpr std::string_view kLoadCommand = "top -b -n 1 | head -n 15; vmstat 1 3";
 
 /// `part` as a percentage of `whole`.

@@ -65,7 +65,7 @@ std::vector<Rule> leader_rules() {
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} agree on their leader again. They disagreed for "
                  "{duration}."},
-       .next = with_etcdctl(
+       .next = on_cluster(
            "Find the member with the older raft term, and check its disk and its network. It "
            "steps down as soon as it hears from the others. Do not restart anything.",
            kStatusCommand),
@@ -84,7 +84,7 @@ std::vector<Rule> leader_rules() {
        .ended = {Condition::kMemberHasLoad,
                  "{subject} of {cluster} follows the same leader as the others again. It followed "
                  "a different one for {duration}."},
-       .next = with_etcdctl(
+       .next = on_cluster(
            "Keep clients away from {member}, and compare its term and leader with the others.",
            kStatusCommand)},
       {.name = "etcdNoLeader",

@@ -143,10 +143,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.kind = HeadlineKind::kMemberNotServing},
        .ended = {Condition::kMemberHasLoad,
                  "Reads through {subject} of {cluster} work again. They failed for {duration}."},
-       .next = with_etcdctl("Check which reads fail on {member}. If only the second one does, it "
-                            "cannot reach the leader.",
-                            "{etcdctl_member} get health --consistency=s; {etcdctl_member} get "
-                            "health"),
+       .next = {.make = &test_reads},
        .relations = {.muted_by = Muted::kWithoutQuorum | Muted::kWhileMemberIsBusy,
                      .caused_by_repairs = true,
                      .caused_by_stopped_member = true,
@@ -162,9 +159,9 @@ std::vector<Rule> member_rules() {
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} has the same list of members as the others again. It "
                  "differed for {duration}."},
-       .next = with_etcdctl(
-           "Do not add or remove members until {member} has caught up with the others.",
-           kStatusCommand)}};
+       .next =
+           on_cluster("Do not add or remove members until {member} has caught up with the others.",
+                      kStatusCommand)}};
 }
 
 }  // namespace etcdmon::alert

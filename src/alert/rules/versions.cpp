@@ -70,9 +70,9 @@ std::vector<Rule> version_rules() {
        .ended = {Condition::kClusterWorks,
                  "The members of {cluster} run matching versions again. They differed for "
                  "{duration}."},
-       .next = with_etcdctl("Finish the upgrade: one member at a time, the leader last, and wait "
-                            "until each is healthy.",
-                            kStatusCommand),
+       .next = on_cluster("Finish the upgrade: one member at a time, the leader last, and wait "
+                          "until each is healthy.",
+                          kStatusCommand),
        .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange}},
       {.name = "KnownBadVersion",
        .help = "A member runs a release with bugs that are fixed in a later one.",
@@ -82,9 +82,9 @@ std::vector<Rule> version_rules() {
                    .past = {"The members ran a release with known bugs."}},
        .ended = {Condition::kAnyMemberAnswers,
                  "No member of {cluster} runs {subject} any more. It was reported for {duration}."},
-       .next = with_etcdctl("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
-                            "member at a time, the leader last.",
-                            kStatusCommand)},
+       .next = on_cluster("Plan the upgrade of {member}: save a snapshot first, then upgrade one "
+                          "member at a time, the leader last.",
+                          kStatusCommand)},
   };
 }
 

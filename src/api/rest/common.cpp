@@ -143,6 +143,9 @@ void write_advice(JsonWriter& json, const model::Advice& advice) {
   json.member_or_null("host", advice.host);
   json.member_or_null("command", advice.command);
   json.member_or_null("touches", advice.touches);
+  json.member_or_null("where", advice.lead_in());
+  json.member_or_null("then", advice.then);
+  json.member_or_null("then_command", advice.then_command);
 }
 
 void write_heading(JsonWriter& json, const model::ClusterView& view) {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/facts.hpp"
+#include "alert/advice/own_command.hpp"
 #include "alert/runbooks.hpp"
 #include "distribution/distribution.hpp"
 
@@ -46,8 +46,11 @@ net::Response runbook_page(const net::Request& request, std::string_view name, c
 
   const auto wanted_cluster = request.parameter("cluster");
   std::vector<model::ClusterViewPtr> views;
+  const alert::EtcdAccess* access = nullptr;
   for (const auto& cluster : caller.visible(source.clusters())) {
-    if (!wanted_cluster || *wanted_cluster == cluster) views.push_back(source.view(cluster));
+    if (wanted_cluster && *wanted_cluster != cluster) continue;
+    views.push_back(source.view(cluster));
+    access = views.size() == 1 ? source.access(cluster) : nullptr;
   }
   distribution::Member member;
   if (const auto wanted = request.parameter("member"); wanted && views.size() == 1 && views.front())
@@ -57,6 +60,7 @@ net::Response runbook_page(const net::Request& request, std::string_view name, c
   response.content_type = "text/plain; charset=utf-8";
   response.headers = {{"Cache-Control", "no-store"}, {"Vary", "Accept"}};
   response.body = alert::runbook_for(*page, common_distribution(views), member);
+  if (access != nullptr) response.body = alert::with_own_commands(response.body, *access);
   return response;
 }
 

@@ -114,6 +114,7 @@ TEST(StatusPage, ShowsTheNextStep) {
       .advice = {.text = "Add members when you can.", .host = {}, .command = {}, .touches = {}}};
   EXPECT_EQ(json::parse(status_page(view))["next"], json::parse(R"json({
     "text": "Add members when you can.", "host": null, "command": null, "touches": null,
+    "where": null, "then": null, "then_command": null,
     "runbook": "docs/runbooks/QuorumAtRisk.md", "rule": "QuorumAtRisk", "subject": "",
     "severity": "warning"})json"));
 }
@@ -355,6 +356,7 @@ TEST(AlertsPage, HasEveryField) {
     "incident_id": "0123456789abcdef-1760186580",
     "maintenance_id": null,
     "next": {"text": "Check the disk of infra1.", "host": "10.0.0.1", "command": "iostat -x 1 5",
+             "where": "Run on 10.0.0.1", "then": null, "then_command": null,
              "touches": "nothing", "runbook": "docs/runbooks/HighLatency.md"},
     "pending_since": "2025-10-11T12:43:00Z", "firing_since": "2025-10-11T12:44:00Z",
     "resolved_at": null}])json"));

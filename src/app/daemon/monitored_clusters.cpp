@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "alert/advice/own_command.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/overload.hpp"
@@ -25,7 +26,7 @@ MonitoredClusters::MonitoredClusters(Parts parts, const Logger& logger)
       notifications_(parts.notifications),
       state_(parts.notifications.state()),
       make_listener_(std::move(parts.make_listener)),
-      invocations_(std::move(parts.invocations)),
+      invocations_(std::make_shared<alert::Invocations>(*parts.invocations)),
       logger_(logger),
       started_(SystemClock{}.now()),
       resolver_(executor_),
@@ -84,6 +85,7 @@ void MonitoredClusters::index() {
     positions_.emplace(cluster->name(), names_.size());
     names_.push_back(cluster->name());
   }
+  invocations_->has_one_cluster = settings_.clusters.size() == 1;
 }
 
 void MonitoredClusters::start() {
@@ -176,6 +178,11 @@ std::vector<model::ClusterViewPtr> MonitoredClusters::views() const {
 std::vector<alert::RuleStatus> MonitoredClusters::rules(std::string_view cluster) const {
   const auto* const context = find(cluster);
   return context == nullptr ? std::vector<alert::RuleStatus>() : context->rules();
+}
+
+const alert::EtcdAccess* MonitoredClusters::access(std::string_view cluster) const {
+  const auto* const monitor = find(cluster);
+  return monitor == nullptr ? nullptr : &monitor->access();
 }
 
 api::MonitorFacts MonitoredClusters::monitor() const {

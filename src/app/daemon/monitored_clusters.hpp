@@ -68,6 +68,7 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   model::ClusterViewPtr view(std::string_view cluster) const override;
   std::vector<model::ClusterViewPtr> views() const override;
   std::vector<alert::RuleStatus> rules(std::string_view cluster) const override;
+  const alert::EtcdAccess* access(std::string_view cluster) const override;
   api::MonitorFacts monitor() const override;
 
  private:
@@ -80,7 +81,7 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   Notifications& notifications_;
   StateDatabase& state_;
   MakeListener make_listener_;
-  std::shared_ptr<const alert::Invocations> invocations_;
+  std::shared_ptr<alert::Invocations> invocations_;  ///< follows the number of clusters
   Logger logger_;
   Now started_;
   net::Resolver resolver_;

@@ -53,7 +53,8 @@ void on_stop_request(int /*signal*/, int /*count*/) {
 std::shared_ptr<const alert::Invocations> find_invocations(const ProcessOptions& options) {
   std::error_code unknown;
   const StartPlace place{.directory = std::filesystem::current_path(unknown).string(),
-                         .is_container = !command_to_enter_container().empty()};
+                         .is_container = !command_to_enter_container().empty(),
+                         .is_monitor = true};
   return std::make_shared<const alert::Invocations>(
       invocations_of(options.request.value_or(LoadRequest{}), options.loaded, place));
 }

@@ -21,11 +21,15 @@ Result<std::string> read_monitor_file(const std::string& path) {
       {"/bucket",
        "clusters: [{name: prod, endpoints: ['a:1']}]\n"
        "backup: {s3: {bucket: b, access_key: id}}"},
+      {"/two", "clusters: [{name: prod, endpoints: ['a:1']}, {name: b, endpoints: ['b:1']}]"},
+      {"/etc/etcd-monitor/config.yaml", "clusters: [{name: prod, endpoints: ['a:1']}]"},
       {"/word", "hunter2"}};
   const auto found = files.find(path);
   if (found == files.end()) return Error{ErrorCode::kNotFound, path};
   return found->second;
 }
+
+const std::string kService = "--config=/etc/etcd-monitor/config.yaml";
 
 TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
   const struct {
@@ -35,10 +39,25 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
     std::string expected;
     bool is_container = false;
   } table[] = {
+      {{kService}, {}, "check --hosts", "etcd-monitor check --hosts --cluster=prod"},
+      {{kService}, {}, "ctl alarm list", "etcd-monitor ctl --cluster-name=prod alarm list"},
+      {{kService}, {}, "ctl alarm disarm", "etcd-monitor ctl " + kService + " alarm disarm"},
+      {{kService}, {}, "member remove a", "etcd-monitor member remove a " + kService},
+      {{kService}, {}, "check", "exec etcd-monitor check " + kService, true},
+      {{kService, "--cacert=/ca"}, {}, "check", "etcd-monitor check " + kService + " --cacert=/ca"},
+      {{"--config=/two"},
+       {},
+       "ctl defrag",
+       "etcd-monitor ctl --config=/two --cluster-name=prod defrag"},
+      {{"--config=/two"}, {}, "check", "etcd-monitor check --config=/two --cluster=prod"},
+      {{"--endpoints=a:1", "--cluster-name=x", "--backup-directory=/b"},
+       {},
+       "ctl deletions",
+       "etcd-monitor ctl --endpoints=a:1 --backup-directory=/b --cluster-name=x deletions"},
       {{"--config=/plain", "--api-port=9090"},
        {},
        "ctl deletions",
-       "etcd-monitor ctl --config=/plain --cluster-name=prod deletions"},
+       "etcd-monitor ctl --config=/plain deletions"},
       {{"--config=/plain", "--api-port=9090"},
        {},
        "repair list",
@@ -47,11 +66,11 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
       {{"--config=no-key", "--key=my key"},
        {},
        "ctl deletions",
-       "etcd-monitor ctl --config=/srv/no-key --key='/srv/my key' --cluster-name=prod deletions"},
+       "etcd-monitor ctl --config=/srv/no-key --key='/srv/my key' deletions"},
       {{},
        {{"ETCD_MONITOR_CONFIG", "no-key"}, {"ETCD_MONITOR_KEY", "/k"}},
        "backup list",
-       "etcd-monitor backup list --config=/srv/no-key --key=/k --cluster=prod"},
+       "etcd-monitor backup list --config=/srv/no-key --key=/k"},
       {{"--backup-directory=b"},
        {},
        "backup list",
@@ -60,54 +79,49 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
       {{"--endpoints=a:1", "--endpoints=b:1", "--cluster-name=x"},
        {},
        "backup list",
-       "etcd-monitor backup list --cluster-name=x --endpoints=a:1,b:1 --cluster=x"},
+       "etcd-monitor backup list --cluster-name=x --endpoints=a:1,b:1"},
       {{"--config=/plain", "--cluster-name=x"},
        {},
        "ctl deletions",
-       "etcd-monitor ctl --config=/plain --endpoints=a:1 --cluster-name=x deletions"},
-      {{"--config=/dev/stdin"},
-       {},
-       "ctl deletions",
-       "etcd-monitor ctl --endpoints=a:1 --cluster-name=prod deletions"},
+       "etcd-monitor ctl --config=/plain --endpoints=a:1 deletions"},
+      {{"--config=/dev/stdin"}, {}, "ctl deletions", "etcd-monitor ctl --endpoints=a:1 deletions"},
       {{"--config=/relative"},
        {},
        "backup list",
-       "cd /srv && etcd-monitor backup list --config=/relative --cluster=prod"},
+       "cd /srv && etcd-monitor backup list --config=/relative"},
       {{"--config=/plain", "--user=me", "--password-file=/word"},
        {},
        "ctl deletions",
-       "etcd-monitor ctl --config=/plain --user=me --password-file=/word --cluster-name=prod "
-       "deletions"},
+       "etcd-monitor ctl --config=/plain --user=me --password-file=/word deletions"},
       {{"--config=/plain", "--user=me:hunter2"},
        {},
        "ctl deletions",
-       "etcd-monitor ctl --config=/plain --user=root --cluster-name=prod deletions"},
+       "etcd-monitor ctl --config=/plain --user=root deletions"},
       {{"--config=/plain", "--user=me:hunter2"},
        {},
        "backup list",
        "(read -rsp 'ETCD_MONITOR_PASSWORD: ' ETCD_MONITOR_PASSWORD; echo; export "
        "ETCD_MONITOR_PASSWORD\n"
-       "etcd-monitor backup list --config=/plain --user=me --cluster=prod)"},
+       "etcd-monitor backup list --config=/plain --user=me)"},
       {{"--config=/root"},
        {{"ETCD_MONITOR_PRIVILEGED_PASSWORD_FILE", "/word"}},
        "ctl deletions",
        "export ETCD_MONITOR_PRIVILEGED_PASSWORD_FILE=/word && etcd-monitor ctl --config=/root "
-       "--cluster-name=prod deletions"},
+       "deletions"},
       {{"--config=/bucket"},
        {{"ETCD_MONITOR_BACKUP_S3_SECRET_KEY", "hunter2"}},
        "ctl deletions",
        "(read -rsp 'ETCD_MONITOR_BACKUP_S3_SECRET_KEY: ' ETCD_MONITOR_BACKUP_S3_SECRET_KEY; echo; "
        "export "
-       "ETCD_MONITOR_BACKUP_S3_SECRET_KEY\netcd-monitor ctl --config=/bucket --cluster-name=prod "
-       "deletions)"},
+       "ETCD_MONITOR_BACKUP_S3_SECRET_KEY\netcd-monitor ctl --config=/bucket deletions)"},
       {{"--config=/api", "--api-key=/k", "--api-port=9090"},
        {},
        "backup list",
-       "export ETCD_MONITOR_API_KEY=/k && etcd-monitor backup list --config=/api --cluster=prod"},
+       "export ETCD_MONITOR_API_KEY=/k && etcd-monitor backup list --config=/api"},
       {{"--config=/plain", "--backup-directory=/b"},
        {{"ETCD_MONITOR_USER", "me"}, {"ETCD_MONITOR_PASSWORD", "hunter2"}},
        "backup list",
-       "exec etcd-monitor backup list --config=/plain --backup-directory=/b --cluster=prod",
+       "exec etcd-monitor backup list --config=/plain --backup-directory=/b",
        true},
   };
   for (const auto& row : table) {
@@ -123,6 +137,16 @@ TEST(PrintedCommands, HaveTheSettingsOfTheMonitorButNoSecret) {
   }
 }
 
+TEST(PrintedCommands, OfTheServiceSayWhoRunsThemAndNeverRelyOnTheNameDefault) {
+  const LoadRequest request{{kService}, {}, read_monitor_file};
+  const alert::EtcdAccess access{
+      .cluster = "default",
+      .invocations = std::make_shared<const alert::Invocations>(
+          invocations_of(request, load_settings(request), {.is_monitor = true}))};
+  EXPECT_EQ(alert::own_command(access, "check"), "etcd-monitor check " + kService);
+  EXPECT_EQ(alert::own_command_place(access), " as root on the monitor's host");
+}
+
 TEST(PrintedCommands, OfCtlAskForRootIfTheMonitorHasOnlyAnOrdinaryUser) {
   const LoadRequest request{
       {"--config=/plain", "--user=me", "--password-file=/word"}, {}, read_monitor_file};
@@ -134,7 +158,7 @@ TEST(PrintedCommands, OfCtlAskForRootIfTheMonitorHasOnlyAnOrdinaryUser) {
       .invocations = std::make_shared<const alert::Invocations>(
           invocations_of(request, load_settings(request), {"/srv", false}))};
   EXPECT_EQ(alert::own_command(access, "ctl deletions"),
-            "etcd-monitor ctl --config=/plain --user=root --cluster-name=prod deletions");
+            "etcd-monitor ctl --config=/plain --user=root deletions");
 }
 
 }  // namespace

@@ -23,7 +23,8 @@ constexpr std::string_view kCtlClusterHelp =
     "\nTo use a cluster from etcd-monitor's configuration, with its endpoints, TLS files and "
     "credentials:\n\n"
     "      --config file        the configuration file (ETCD_MONITOR_CONFIG, or ./config.yaml)\n"
-    "      --cluster-name text  the cluster, if the file has several\n"
+    "      --cluster-name text  the cluster, if the file has several; an unknown name is looked\n"
+    "                           up in /etc/etcd-monitor/config.yaml\n"
     "      --password-file file the monitor's flag of this name\n"
     "\nTo read the backups of a monitor that has no configuration file:\n\n"
     "      --backup-directory dir  the monitor's flag of this name\n";

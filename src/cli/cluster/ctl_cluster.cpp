@@ -12,6 +12,7 @@
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
+#include "cli/command/service_file.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/target.hpp"
 #include "ctl/command_line/command_line.hpp"
@@ -78,6 +79,26 @@ Result<app::ClusterSettings> load_ctl_cluster(CtlCall& call, const config::ReadF
   return cluster;
 }
 
+// For a name that no other file has. `error` says so.
+Result<app::ClusterSettings> load_service_cluster(CtlCall& call, const ctl::FlagValues& flags,
+                                                  const Error& error,
+                                                  const config::ReadFile& read_file) {
+  const auto name = call.monitor_flags.find("--cluster-name");
+  if (name == call.monitor_flags.end() || !error.message.starts_with("unknown cluster"))
+    return error;
+  config::ParsedFlags given;
+  for (const char* const flag : {"endpoints", "discovery-srv"})
+    if (flags.is_set(flag)) given.values.push_back({flag, {}});
+  if (call.monitor_flags.contains("--config")) given.values.push_back({"config", {}});
+  ETCDMON_TRY(const bool is_found,
+              finds_in_service_file(name->second, given, call.environment, read_file));
+  if (!is_found) return error;
+  announce_service_file();
+  call.monitor_flags["--config"] = app::kServiceConfigFile;
+  call.completing_flags.clear();
+  return load_ctl_cluster(call, read_file);
+}
+
 void select_demo_by_default(CtlCall& call) {
   const auto demo = call.environment.find(kDemoConfigVariable);
   if (demo == call.environment.end() || demo->second.empty() || !call.monitor_flags.empty()) return;
@@ -139,7 +160,9 @@ Result<CtlCall> with_configured_cluster(CtlCall call, const config::ReadFile& re
   if (!cluster || has_password) {
     call.completing_flags = connection_flags(taken, line->flags);
     auto completed = load_ctl_cluster(call, read_file);
-    if (!completed) return cluster ? completed.error() : cluster.error();
+    if (!completed && !cluster)
+      completed = load_service_cluster(call, line->flags, cluster.error(), read_file);
+    if (!completed) return completed.error();
     cluster = std::move(completed);
     // The password of the configuration is for this user, so ctl must not ask for one.
     if (line->flags.is_set("user") && line->flags.text("user") == cluster->user &&

@@ -114,15 +114,18 @@ void check_arguments(const CommandPath& path, const Words& arguments, Issues& is
 }
 
 // As if the user had given --config, which printed commands then repeat.
+void use_service_file(config::ParsedFlags& given) {
+  announce_service_file();
+  given.values.push_back({"config", std::string(app::kServiceConfigFile)});
+  // As in the unit. Without it, `token create` would write to ./data, which no monitor reads.
+  os::set_variable("STATE_DIRECTORY", "/var/lib/etcd-monitor");
+}
+
 Result<void> add_service_file(const CommandPath& path, Options& options) {
   const auto name = full_name(path);
   ETCDMON_TRY(const bool is_used, uses_service_file(name.substr(name.find(' ') + 1), options,
                                                     config::process_environment()));
-  if (!is_used) return {};
-  print_warning("using the service's configuration, {}", app::kServiceConfigFile);
-  options.given.values.push_back({"config", std::string(app::kServiceConfigFile)});
-  // As in the unit. Without it, `token create` would write to ./data, which no monitor reads.
-  os::set_variable("STATE_DIRECTORY", "/var/lib/etcd-monitor");
+  if (is_used) use_service_file(options.given);
   return {};
 }
 
@@ -158,6 +161,29 @@ Issues read_options(const CommandPath& path, Options& options) {
   }
   std::ranges::move(options.read(config::process_environment()), std::back_inserter(issues));
   return issues;
+}
+
+std::unique_ptr<Options> options_for(const CommandPath& path, config::ParsedFlags given) {
+  auto options = path.back()->action.make_options();
+  options->command = path.back()->name;
+  const auto names = std::min(std::ssize(path) - 1, std::ssize(given.arguments));
+  options->arguments.assign(given.arguments.begin() + names, given.arguments.end());
+  options->given = std::move(given);
+  return options;
+}
+
+// Replaces `options` if they name a cluster that only the service's file has.
+Issues look_up_cluster(const CommandPath& path, std::unique_ptr<Options>& options) {
+  const auto* const name = options->chosen_cluster();
+  if (!options->uses("Connection") || name == nullptr || select_cluster(options->settings(), name))
+    return {};
+  auto given = options->given;
+  const auto is_found = finds_in_service_file(*name, given, config::process_environment());
+  if (!is_found) return {{{}, {}, is_found.error().message}};
+  if (!*is_found) return {};
+  use_service_file(given);
+  options = options_for(path, std::move(given));
+  return read_options(path, *options);
 }
 
 // The monitor logs its warnings in its own format, and `config check` prints them.
@@ -230,12 +256,9 @@ Exit execute(const Command& command, Words words) {
   const auto* const format = given.last("w");
   set_plugin_mode(format != nullptr && *format == kPluginFormat &&
                   path.front()->action.make_options()->has_format(*format));
-  const auto options = path.back()->action.make_options();
-  options->command = path.back()->name;
-  const auto names = std::min(std::ssize(path) - 1, std::ssize(given.arguments));
-  options->arguments.assign(given.arguments.begin() + names, given.arguments.end());
-  options->given = std::move(given);
+  auto options = options_for(path, std::move(given));
   auto issues = read_options(path, *options);
+  if (issues.empty()) issues = look_up_cluster(path, options);
   if (issues.empty()) return run_action(*path.back(), *options);
   for (auto& issue : issues) issue.origin.source = flag_as_typed(issue.origin.source, words);
   print_issues(issues);

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/format.h>
+
+#include "base/printable_text.hpp"
 #include "os/paths.hpp"
 
 namespace etcdmon::cli {
@@ -25,6 +28,19 @@ bool may_exist(std::string_view path, const config::ReadFile& read_file) {
 bool is_set_in(const config::Environment& environment, const std::string& variable) {
   const auto found = environment.find(variable);
   return found != environment.end() && !found->second.empty();
+}
+
+Result<bool> can_read_service_file(const config::ReadFile& read_file) {
+  const auto text = read_file(std::string(app::kServiceConfigFile));
+  if (text) return true;
+  if (text.error().code == ErrorCode::kPermissionDenied ||
+      text.error().code == ErrorCode::kUnavailable) {
+    return usage_error(
+        "this user may not read the service's configuration, {}: run the command as root, or pass "
+        "another file with --config",
+        app::kServiceConfigFile);
+  }
+  return text.error();
 }
 
 }  // namespace
@@ -59,16 +75,30 @@ Result<bool> uses_service_file(std::string_view command, const Options& options,
       (os::has_directory(arguments.front()) || os::file_status(arguments.front())))
     return false;
   if (!has_only_service_file(options.given, environment, read_file)) return false;
-  const auto text = read_file(std::string(app::kServiceConfigFile));
-  if (text) return true;
-  if (text.error().code == ErrorCode::kPermissionDenied ||
-      text.error().code == ErrorCode::kUnavailable) {
-    return usage_error(
-        "this user may not read the service's configuration, {}: run the command as root, or pass "
-        "another file with --config",
-        app::kServiceConfigFile);
+  return can_read_service_file(read_file);
+}
+
+Result<bool> finds_in_service_file(const std::string& cluster, const config::ParsedFlags& given,
+                                   const config::Environment& environment,
+                                   const config::ReadFile& read_file) {
+  const auto is_given = [&given](const char* flag) { return given.last(flag) != nullptr; };
+  if (std::ranges::any_of(std::array{"config", "endpoints", "discovery-srv"}, is_given) ||
+      is_set_in(environment, "ETCD_MONITOR_ENDPOINTS") ||
+      is_set_in(environment, "ETCD_MONITOR_DISCOVERY_SRV") ||
+      !may_exist(app::kServiceConfigFile, read_file))
+    return false;
+  if (const auto readable = can_read_service_file(read_file); !readable) {
+    return usage_error("unknown cluster \"{}\"; {}", printable_line(cluster),
+                       readable.error().message);
   }
-  return text.error();
+  // If the file is invalid, the command reports that when it loads it.
+  const auto service =
+      app::load_settings({{fmt::format("--config={}", app::kServiceConfigFile)}, {}, read_file});
+  return std::ranges::count(service.settings.clusters, cluster, &app::ClusterSettings::name) > 0;
+}
+
+void announce_service_file() {
+  print_warning("using the service's configuration, {}", app::kServiceConfigFile);
 }
 
 }  // namespace etcdmon::cli

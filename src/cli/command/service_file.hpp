@@ -1,7 +1,8 @@
 // cli/command/service_file.hpp: when a command uses the configuration of the systemd service.
 //
 // A command that works without any settings, such as `check` on 127.0.0.1:2379, does not: scripts
-// would get another cluster and other credentials.
+// would get another cluster and other credentials. It does if it names a cluster that it would
+// otherwise not know.
 #pragma once
 
 #include <span>
@@ -25,5 +26,15 @@ bool has_only_service_file(const config::ParsedFlags& given, const config::Envir
 Result<bool> uses_service_file(std::string_view command, const Options& options,
                                const config::Environment& environment,
                                const config::ReadFile& read_file = config::read_file);
+
+/// For a command that has found no cluster with this name: whether it is to run with the service's
+/// file, which has one. Never if the user has named a file or an address, since the command would
+/// go to another cluster, or send the service's password there. Errors: the file cannot be read.
+Result<bool> finds_in_service_file(const std::string& cluster, const config::ParsedFlags& given,
+                                   const config::Environment& environment,
+                                   const config::ReadFile& read_file = config::read_file);
+
+/// Tells the user that the command runs with the service's file.
+void announce_service_file();
 
 }  // namespace etcdmon::cli

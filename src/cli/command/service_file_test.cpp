@@ -66,6 +66,34 @@ TEST(ServiceFile, SaysThatItMayNotBeRead) {
   EXPECT_THAT(used.error().message, testing::HasSubstr("may not read the service's configuration"));
 }
 
+TEST(ServiceFile, HasAnUnknownClusterUnlessTheUserNamedAFileOrAnAddress) {
+  const auto read = [](const std::string&) -> Result<std::string> {
+    return std::string("clusters: [{name: prod, endpoints: ['a:1']}]");
+  };
+  const struct {
+    const char* cluster;
+    std::vector<config::FlagValue> flags;
+    config::Environment environment;
+    bool is_found;
+  } table[] = {{"prod", {}, {}, true},
+               {"prod", {{"distribution", "k3s"}}, {{"ETCD_MONITOR_CONFIG", "a.yaml"}}, true},
+               {"test", {}, {}, false},
+               {"prod", {{"config", "a.yaml"}}, {}, false},
+               {"prod", {{"endpoints", "b:1"}}, {}, false},
+               {"prod", {}, {{"ETCD_MONITOR_ENDPOINTS", "b:1"}}, false}};
+  for (const auto& row : table) {
+    config::ParsedFlags given;
+    given.values = row.flags;
+    EXPECT_EQ(finds_in_service_file(row.cluster, given, row.environment, read).value(),
+              row.is_found)
+        << "row " << &row - table;
+  }
+  const auto unreadable = machine_with_files(
+      {{std::string(app::kServiceConfigFile), ErrorCode::kPermissionDenied}}, {});
+  EXPECT_THAT(finds_in_service_file("prod", {}, {}, unreadable).error().message,
+              testing::HasSubstr("run the command as root"));
+}
+
 TEST(ServiceFile, ListsOnlyCommandsThatTakeAFile) {
   for (const auto name : commands_that_need_settings()) {
     const auto space = name.find(' ');

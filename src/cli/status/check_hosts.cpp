@@ -33,35 +33,16 @@ namespace {
 using nlohmann::json;
 using startup::Progress;
 
-std::string without_endpoints(std::string flags) {
-  if (const auto begin = flags.find(" --endpoints="); begin != std::string::npos)
-    flags.erase(begin, flags.find(" --", begin + 1) - begin);
-  return flags;
-}
-
-// Flags for a cluster are accepted only if the configuration has just one.
 startup::OwnCommands commands_like(const StartUp& start, const app::ClusterSettings& cluster,
                                    const HostsRequest& request) {
   std::error_code unknown;
-  const auto usual = app::invocations_of(start.request, start.loaded,
-                                         {std::filesystem::current_path(unknown).string()});
-  const bool is_only = start.loaded.settings.clusters.size() == 1;
-  const auto run = [usual, is_only, name = cluster.name](std::string_view command,
-                                                         std::span<const std::string> endpoints) {
-    auto invocations = std::make_shared<alert::Invocations>(usual);
-    for (auto* const each : {&invocations->cluster, &invocations->ctl}) {
-      if (is_only && !endpoints.empty())
-        each->flags = without_endpoints(each->flags) +
-                      " --endpoints=" + shell_word(fmt::to_string(fmt::join(endpoints, ",")));
-    }
-    auto line =
-        alert::own_command({.cluster = name, .invocations = std::move(invocations)}, command);
-    for (const auto* const flag : {" --cluster=", " --cluster-name="}) {
-      const auto at = line.rfind(flag + shell_word(name));
-      if (is_only && name == app::ClusterSettings().name && at != std::string::npos)
-        line.erase(at, std::string_view(flag).size() + name.size());
-    }
-    return line;
+  const alert::EtcdAccess access{
+      .cluster = cluster.name,
+      .invocations = std::make_shared<const alert::Invocations>(app::invocations_of(
+          start.request, start.loaded, {std::filesystem::current_path(unknown).string()}))};
+  const auto run = [access](std::string_view command, std::span<const std::string> endpoints) {
+    return alert::own_command(access, command,
+                              alert::endpoints_flag({endpoints.begin(), endpoints.end()}));
   };
   return {run, request.run_with, !cluster.tls.cert_file.empty()};
 }

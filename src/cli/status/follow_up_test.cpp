@@ -73,8 +73,8 @@ TEST(FollowUp, WithoutAMonitorDependsOnTheMembers) {
     std::string command;
   } table[] = {{{serving}, "run --endpoints=e:1"},
                {{serving, {.kind = State::kOutOfReach}}, "run --endpoints=e:1"},
-               {{serving, {.kind = State::kDown}}, "check --hosts --endpoints=e:1 --cluster=prod"},
-               {{{.kind = State::kStarting}}, "check --hosts --endpoints=e:1 --cluster=prod"},
+               {{serving, {.kind = State::kDown}}, "check --hosts --endpoints=e:1"},
+               {{{.kind = State::kStarting}}, "check --hosts --endpoints=e:1"},
                {{{.kind = State::kUnknown}}, "help flags"}};
   for (const auto& [members, command] : table) {
     model::ClusterView view;

@@ -91,6 +91,8 @@ TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {
                   "- {name: b, endpoints: ['b:1'], tls: {ca_file: ca}}\n"
                   "- {name: c, endpoints: ['c:1'], tls: {server_name: x}}\n"},
                  {"p", "secret"},
+                 {"/etc/etcd-monitor/config.yaml",
+                  "clusters: [{name: prod, endpoints: ['p:1']}, {name: only, endpoints: ['p:2']}]"},
                  {"no-key", "clusters: [{name: a, endpoints: ['a:1'], tls: {cert_file: c}}]"},
                  {"config.yaml", "clusters: [{name: only, endpoints: ['o:1']}]"}});
   const struct {
@@ -111,6 +113,9 @@ TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {
       {{"--config=two", "get", "k"},
        "choose a cluster with --cluster-name; known clusters: a, b, c"},
       {{"--cluster-name=x", "get", "k"}, "unknown cluster \"x\"; known clusters: only"},
+      {{"--cluster-name=prod", "get", "k"}, "get k|ENDPOINTS=p:1 "},
+      {{"--config=two", "--cluster-name=prod", "get", "k"},
+       "unknown cluster \"prod\"; known clusters: a, b, c"},
       {{"--config=no-key", "--key=k", "get", "k"}, "--key=k get k|CERT=c ENDPOINTS=a:1 "},
       {{"--cluster-name=only", "--user=u", "--password-file=p", "get", "k"},
        "get k|ENDPOINTS=o:1 PASSWORD=secret USER=u "},

@@ -41,7 +41,8 @@ Task<Exit> run_compaction(CommandContext& context, const Request& request, Print
   }
   etcd::Kv kv(context.cluster());
   const etcd::CompactOptions options{*revision, request.flags.on("physical")};
-  const auto reply = co_await kv.compact(options, context.deadline());
+  const auto deadline = options.physical ? context.long_deadline() : context.deadline();
+  const auto reply = co_await kv.compact(options, deadline);
   if (!reply) co_return failed(reply.error());
   printer.line(fmt::format("compacted revision {}", *revision));
   co_return Exit{};

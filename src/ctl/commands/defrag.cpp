@@ -85,8 +85,7 @@ Task<Exit> defragment(CommandContext& context, const FlagValues& flags, std::vec
     const auto& target = targets[i];
     const auto left = targets.size() - i - 1;
     const auto begun = steady_clock::now();
-    const auto deadline =
-        context.timeout_was_given() ? context.deadline() : begun + etcd::kMaxDefragmentation;
+    const auto deadline = context.long_deadline();
     const etcd::ConnectedMember member{target.id, target.endpoint.connection};
     // No other member waits for the recovery of the last one.
     const auto recovery = left > 0 ? std::optional(voters_up) : std::nullopt;

@@ -80,7 +80,7 @@ Task<Exit> run_endpoint_hashkv(CommandContext& context, const Request& request, 
   // One member after the other, because each one scans its database.
   for (const auto& endpoint : all.endpoints) {
     etcd::Maintenance maintenance(*endpoint.connection);
-    auto reply = co_await maintenance.hash_kv(request.flags.number("rev"), context.deadline());
+    auto reply = co_await maintenance.hash_kv(request.flags.number("rev"), context.long_deadline());
     all.replies.push_back(std::move(reply));
   }
   auto exit = all.note_failures("hash");

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "ctl/command_line/command_table.hpp"
+#include "etcd/defragmentation.hpp"
 #include "etcd/membership.hpp"
 #include "wire/rpc.pb.h"
 
@@ -62,6 +63,11 @@ Task<> CommandContext::close() {
     *kept_ = {global_flags_of(flags_), target_, std::move(cluster_),
               std::chrono::steady_clock::now()};
   }
+}
+
+Deadline CommandContext::long_deadline() const {
+  if (timeout_was_given()) return deadline();
+  return std::chrono::steady_clock::now() + etcd::kMaxDefragmentation;
 }
 
 etcd::LeaseSession& CommandContext::lease() {

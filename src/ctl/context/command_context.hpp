@@ -52,6 +52,9 @@ class CommandContext final : public etcd::MemberConnections {
   /// Now plus --command-timeout.
   Deadline deadline() const override { return command_deadline(flags_); }
   bool timeout_was_given() const { return flags_.is_set("command-timeout"); }
+  /// For a request that works through the whole database. Without --command-timeout, it gets as
+  /// long as a defragmentation may take.
+  Deadline long_deadline() const;
   Terminal& terminal() { return terminal_; }
   /// The signal that cancelled the command; 0: none.
   int signal() const { return signal_; }

@@ -43,7 +43,10 @@ Json advice_json(const model::Advice& next) {
   return Json{{"text", next.text},
               {"host", next.host},
               {"command", next.command},
-              {"touches", next.touches}};
+              {"touches", next.touches},
+              {"where", next.lead_in()},
+              {"then", next.then},
+              {"then_command", next.then_command}};
 }
 
 Json alert_json(const NotifiedAlert& alert, std::string_view external_url) {

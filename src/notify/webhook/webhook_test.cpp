@@ -38,7 +38,8 @@ TEST(Webhook, AlertsHaveTheirIncidentAndTheNextStep) {
   EXPECT_EQ(body.at("alerts").at(1).at("incident_key"), "id-MemberUnreachable");
   EXPECT_EQ(body.at("alerts").at(0).at("next"), json::parse(R"({
     "text": "Start s3, and do not restart anything else.", "host": "10.20.3.14",
-    "command": "sudo systemctl start etcd", "touches": "s3 only"})"));
+    "command": "sudo systemctl start etcd", "touches": "s3 only",
+    "where": "Run on 10.20.3.14", "then": "", "then_command": ""})"));
 }
 
 TEST(Webhook, AlertmanagerBodyHasAllFields) {

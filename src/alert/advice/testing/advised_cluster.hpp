@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -9,11 +10,12 @@
 
 #include "alert/advice/advice.hpp"
 #include "alert/advice/command.hpp"
+#include "alert/advice/own_command.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {
 
-/// Healthy voters s1, s2 and so on, of which s1 leads.
+/// Healthy voters s1, s2 and so on, of which s1 leads. The monitor's file, /c, names all of them.
 struct AdvisedCluster {
   AdviceFacts facts;
   EtcdAccess access{.monitor_host = "mon", .cluster = "shop"};
@@ -32,7 +34,12 @@ struct AdvisedCluster {
       member.runs = true;
       member.leader = i == 1;
       facts.members.push_back(member);
+      facts.endpoints.push_back(member.url);
     }
+    const Invocation with_file{.flags = " --config=/c"};
+    access.has_distribution = true;
+    access.invocations = std::make_shared<const Invocations>(
+        Invocations{.cluster = with_file, .backup = with_file, .ctl = with_file});
     facts.cluster = "shop";
     facts.run_by = &distribution::find("systemd");
     facts.voters = voters;
@@ -61,11 +68,13 @@ struct AdvisedCluster {
                    .member = member.empty() ? MemberId{} : (*this)[member].id,
                    .revision = 480'000});
   }
-  /// As a page of text: what to do, where, the command, and what it changes.
+  /// As a page of text: what to do, where, the command, what it changes, and what follows.
   std::string about(std::string_view rule, std::string_view member = {},
                     std::string_view subject = {}) {
     const auto found = advice(rule, member, subject);
-    return fmt::format("{}\n{}$ {}\n({})", found.text, found.host, found.command, found.touches);
+    return fmt::format("{}\n{}$ {}\n({}){}{}", found.text, found.host, found.command, found.touches,
+                       found.then.empty() ? "" : "\n" + found.then,
+                       found.then_command.empty() ? "" : " " + found.then_command);
   }
 };
 
