@@ -42,7 +42,7 @@ class RecordedCauses(MonitorCase):
         self.cluster.kill(victim)
         self.wait("the cause of the incident", incident)
         self.assertIsNone(incident()["likely_cause"]["ended_at"])
-        self.assertIn(f"Most likely cause: {stopped}", self.printed("explain").splitlines()[0])
+        self.assertIn(f"Most likely cause: {stopped}", self.printed("explain").splitlines()[1])
         began = findings()[0]["at"]
         self.wait("the saved record", lambda: any(b"open_causes/" in file.read_bytes() for file in (self.folder / "state").glob("state.db*")))
 
@@ -55,7 +55,7 @@ class RecordedCauses(MonitorCase):
         self.cluster.start(victim)
         self.wait("the end of the cause", lambda: findings()[0]["ended_at"] and incident()["likely_cause"]["ended_at"])
         self.assertRegex(findings()[0]["text"], rf"diagnosed: {stopped}.*\(ended after ")
-        self.assertRegex(self.printed("explain"), rf"(?s)Earlier problems.* to .*{victim}.*Most likely cause: {stopped}")
+        self.assertRegex(self.printed("explain", "--all"), rf"(?s)Earlier.* to .*{victim}.*Most likely cause: {stopped}")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"\n  \S+ to \S+ +{victim} ")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"Most likely cause \(until .*\): {stopped}")
         self.assertIn(stopped, json.dumps(self.api("report?format=json")["incidents"]))

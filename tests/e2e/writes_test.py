@@ -243,7 +243,7 @@ class ClientsNightly(WritesCase):
         time.sleep(45)
         everything = {"key": encoded("/catalog/"), "range_end": encoded("/catalog0")}
         self.wait("the rise", lambda: self.repeat("kv/range", everything, 5, clients=1, pause=0.1) and self.api("explain")["next"])
-        self.assertRegex(self.printed("explain"), r"(?s)data sent to clients rose from .*\(read-only\):\n.*ss -")
+        self.assertRegex(self.printed("explain"), r"(?s)data sent to clients rose from .*Run.*:\n.*ss -")
 
 
 if __name__ == "__main__":

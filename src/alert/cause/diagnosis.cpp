@@ -98,8 +98,8 @@ Diagnosis cause_of_status(const model::ClusterView& view) {
   auto found = diagnose(symptoms_of(view));
   const auto& problem = view.next;
   const auto* const rule = problem ? find_rule(problem->rule) : nullptr;
-  const bool is_growth = rule != nullptr && kinds::kGrowing.has(rule->problem);
-  if (!is_growth && (!found.is_known() || is_mere_slowness(found))) return {};
+  const bool is_filling = rule != nullptr && kinds::kFilling.has(rule->problem);
+  if (!is_filling && (!found.is_known() || is_mere_slowness(found))) return {};
   if (!problem || (problem->rule == rule_for_cause(found) && problem->subject == found.member))
     return found;
   return diagnose(symptoms_of(view), problem->rule, problem->subject);

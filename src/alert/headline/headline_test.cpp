@@ -297,7 +297,7 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{
             "TheDatabaseHasSpaceAgainAndItsAlertStillFires",
             [](ClusterState& c) { c.has_size(84).fires("QuotaSteps", kCritical, "infra1"); },
-            "The database was nearly full.", "Applications work.", Tone::kNotice},
+            "Healthy.", "Tolerates the loss of 2 members.", Tone::kOk},
         ClusterCase{
             "OneProblemIsOverAndAnotherContinues",
             [](ClusterState& c) {
@@ -572,6 +572,12 @@ TEST(IncidentHeadline, OfRelease020UsesTheTitle) {
   const auto found = headline_of(incident, {}, nullptr);
   EXPECT_EQ(found.text, "s3 of prod is down.");
   EXPECT_EQ(found.impact, "It lasted 1 h.");
+}
+
+TEST(HeadlineOfAlert, IsNotNearlyFullAboveTheQuota) {
+  auto alert = ClusterState(3).alert_of("QuotaSteps", kCritical, "infra1");
+  alert.value = 107;
+  EXPECT_EQ(headline_of(alert, nullptr).text, "The database is over its quota.");
 }
 
 }  // namespace

@@ -30,6 +30,10 @@ using model::Severity;
 // Elections take less time.
 constexpr std::chrono::seconds kLongElection{5};
 
+const Meaning kOverQuota{.headline = "The database is over its quota.",
+                         .impact = "etcd refuses writes while it is this large.",
+                         .past = {"The database was over its quota."}};
+
 // One or two voters can never lose one, so that it is no problem of theirs.
 bool is_at_risk(const ClusterView& cluster) {
   const auto& quorum = cluster.assessment.quorum;
@@ -332,6 +336,7 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   problem.limit = alert.threshold;
   problem.paused = alert.paused;
   problem.summary = alert.summary;
+  if (alert.value > 100 && chart_of(alert.rule).value_or(Chart{}).whole == model::Metric::kDbQuota && ref_of(problem).kind == ProblemKind::kLittleSpace) problem.meaning = &kOverQuota;
   problem.fires = alert.state != AlertState::kPending;
   problem.is_hidden = alert.evidence == Evidence::kHidden;
   const auto kind = ref_of(problem).kind;

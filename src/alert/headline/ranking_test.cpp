@@ -157,7 +157,7 @@ TEST(HeadlineAndNextStep, NameTheSameProblem) {
        "The database is growing very fast.", "PrefixGrowth"},
       {"a restart alone",
        [](Scene& scene) { scene.verdict(model::Check::kMemberRestarted, Severity::kInfo); }, 10s,
-       nothing, "Healthy.", "MemberRestarted"},
+       nothing, "Healthy.", ""},
   };
   for (const auto& row : table) {
     SCOPED_TRACE(row.name);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
+#include "api/rest/entries.hpp"
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
@@ -33,8 +35,31 @@ std::string link_to(const std::string& cluster, const insight::Occurrence& occur
                      to_rfc3339(occurrence.at + kShownAround));
 }
 
+// Whether it adds nothing to the problems: it is an alert or a diagnosis, the monitor's own work, a
+// part of a problem, or an observation that the first lines state.
+bool is_minor(const insight::Occurrence& finding, const insight::Explanation& explanation,
+              WallTime at) {
+  using model::CauseKind;
+  constexpr std::chrono::seconds kNoticedWithin{5};
+  if (finding.is_of_problem || finding.certainty || !finding.alerts.empty() ||
+      finding.cause == CauseKind::kBackup || finding.cause == CauseKind::kBenchmark)
+    return true;
+  const auto& problems = explanation.problems;
+  if (finding.event_type.ends_with("_rose")) {
+    return !problems.empty() && (!problems.front().observations.empty() ||
+           problems.front().cause.kind == CauseKind::kDatabase);
+  }
+  const auto is_part_of = [&](const insight::ExplainedProblem& problem) {
+    return alert::kinds::kFailures.has(alert::ref_of(problem.rule, {}).kind) &&
+           finding.at >= problem.since && finding.at <= problem.until.value_or(at) + kNoticedWithin;
+  };
+  return (finding.cause == CauseKind::kMember || finding.event_type == "leader_lost") &&
+         (std::ranges::any_of(problems, is_part_of) ||
+          std::ranges::any_of(explanation.earlier, is_part_of));
+}
+
 void write_occurrence(JsonWriter& json, const std::string& cluster,
-                      const insight::Occurrence& occurrence) {
+                      const insight::Occurrence& occurrence, bool is_minor) {
   json.begin_object().member("rank", occurrence.rank);
   rest::write_time(json, "at", occurrence.at);
   json.member("cause", name_of(occurrence.cause)).member("kind", "event");
@@ -46,21 +71,54 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   json.member_or_null("certainty", occurrence.certainty ? name_of(*occurrence.certainty) : "");
   const bool is_record = occurrence.certainty || occurrence.event_type.ends_with("_rose");
   rest::write_time(json, "ended_at", is_record ? occurrence.until : std::nullopt);
-  json.member("of_problem", occurrence.is_of_problem);
+  json.member("of_problem", occurrence.is_of_problem).member("is_minor", is_minor);
   json.member("is_to_the_minute", occurrence.event_type == "writes_rose");
   json.member("link", link_to(cluster, occurrence)).end_object();
 }
 
+std::vector<alert::Problem> as_problems(const std::vector<insight::ExplainedProblem>& problems) {
+  std::vector<alert::Problem> all;
+  for (const auto& one : problems) {
+    auto& problem = all.emplace_back(alert::problem_of(one.rule, one.subject, one.severity, one.since));
+    problem.until = one.until;
+    if (one.cause.is_confident()) problem.confirmed_cause = one.cause.key();
+    if (one.rule.empty()) problem.cause = std::make_shared<const model::Diagnosis>(one.cause);
+  }
+  return all;
+}
+
+// As rest::leaders_of(), for problems in any order.
+std::vector<std::size_t> leaders_among(const std::vector<alert::Problem>& all) {
+  std::vector<std::size_t> order(all.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, {}, [&all](std::size_t i) { return rank_of(all[i]); });
+  std::vector<alert::Problem> ranked;
+  for (const auto i : order) ranked.push_back(all[i]);
+  const auto of_ranked = rest::leaders_of(ranked);
+  std::vector<std::size_t> leaders(all.size());
+  for (std::size_t i = 0; i < order.size(); ++i) leaders[order[i]] = order[of_ranked[i]];
+  return leaders;
+}
+
 void write_problems(JsonWriter& json, std::string_view name,
-                    const std::vector<insight::ExplainedProblem>& problems) {
+                    const std::vector<insight::ExplainedProblem>& problems, const std::vector<std::size_t>& leaders) {
   json.key(name).begin_array();
-  for (const auto& problem : problems) {
+  for (std::size_t i = 0; i < problems.size(); ++i) {
+    const auto& problem = problems[i];
     json.begin_object().member("text", problem.text).member_or_null("rule", problem.rule);
     json.member_or_null("subject", problem.subject).member("severity", name_of(problem.severity));
     rest::write_time(json, "since", problem.since);
     rest::write_time(json, "until", problem.until);
-    json.key("cause");
-    if (const auto& cause = problem.cause; cause.is_known()) {
+    json.member_or_null("past_text", problem.past_text).member("is_folded", leaders[i] != i);
+    json.key("effects").begin_array();
+    for (std::size_t other = 0; other < problems.size(); ++other) {
+      const auto kind = alert::ref_of(problems[other].rule, {}).kind;
+      if (other != i && leaders[other] == i && alert::kinds::kSymptoms.has(kind))
+        json.value(problems[other].text);
+    }
+    json.end_array().key("cause");
+    const auto& cause = problem.cause.is_known() ? problem.cause : problems[leaders[i]].cause;
+    if (cause.is_known()) {
       json.begin_object().member("kind", name_of(cause.kind)).member("text", cause.text);
       json.member_or_null("member", cause.member).member("certainty", name_of(cause.certainty));
       json.end_object();
@@ -107,11 +165,11 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   rest::write_time(json, "to", past.at + insight::kReadAfter);
   rest::write_time(json, "history_since", explanation.history_begins);
   json.member_or_null("missing", missing).member("summary", explanation.summary);
-  write_problems(json, "problems", explanation.problems);
-  write_problems(json, "earlier", explanation.earlier);
+  write_problems(json, "problems", explanation.problems, rest::leaders_of(as_problems(explanation.problems)));
+  write_problems(json, "earlier", explanation.earlier, leaders_among(as_problems(explanation.earlier)));
   json.key("findings").begin_array();
   for (const auto& occurrence : explanation.occurrences)
-    write_occurrence(json, cluster, occurrence);
+    write_occurrence(json, cluster, occurrence, is_minor(occurrence, explanation, past.at));
   json.end_array().key("next");
   if (const auto step = find_reader(past, view)) {
     rest::write_advice(json.begin_object(), *step);

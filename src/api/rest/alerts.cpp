@@ -56,9 +56,9 @@ std::string_view metric_of(std::string_view rule) {
 }
 
 void write_entry(JsonWriter& json, const model::Alert& alert,
-                 const std::map<std::string, alert::AlertEntry>& entries) {
+                 const std::map<std::string, AlertEntry>& entries) {
   const auto found = entries.find(alert.id);
-  const auto entry = found == entries.end() ? alert::AlertEntry() : found->second;
+  const auto entry = found == entries.end() ? AlertEntry() : found->second;
   json.member_or_null("folded_into", entry.leader).member("related", entry.related);
   write_time(json, "problem_ended_at", entry.problem_ended_at);
 }
@@ -110,7 +110,7 @@ std::string alerts_page(const model::ClusterView& view) {
   json.begin_object();
   write_heading(json, view);
   json.key("alerts").begin_array();
-  const auto add_entry = [entries = alert::alert_entries(view)](JsonWriter& out,
+  const auto add_entry = [entries = alert_entries(view)](JsonWriter& out,
                                                                 const model::Alert& alert) {
     write_entry(out, alert, entries);
   };

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "alert/headline/entries.hpp"
 #include "alert/rule.hpp"
+#include "api/rest/entries.hpp"
 #include "api/http/json_writer.hpp"
 #include "model/cluster_view.hpp"
 
@@ -21,9 +21,9 @@ std::string_view metric_of(std::string_view rule);
 /// Adds members to the object of an alert. May be empty.
 using MoreMembers = std::function<void(JsonWriter&, const model::Alert&)>;
 
-/// The members that say how a list shows the alert. `entries`: of alert::alert_entries().
+/// The members that say how a list shows the alert. `entries`: of alert_entries().
 void write_entry(JsonWriter& json, const model::Alert& alert,
-                 const std::map<std::string, alert::AlertEntry>& entries);
+                 const std::map<std::string, AlertEntry>& entries);
 
 /// `view` is the alert's cluster, from which some thresholds follow. Without it they are null.
 void write_alert(JsonWriter& json, const model::Alert& alert,

@@ -1,6 +1,6 @@
-#include "alert/headline/entries.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
+#include "api/rest/entries.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/maintenance.hpp"
 #include "api/rest/pages.hpp"
@@ -77,12 +77,12 @@ void write_verdicts(JsonWriter& json, const ClusterView& view) {
 
 void write_entries(JsonWriter& json, const ClusterView& view) {
   json.key("findings").begin_array();
-  for (const auto& entry : alert::status_entries(view)) {
+  for (const auto& entry : status_entries(view)) {
     json.begin_object().member("rule", entry.rule).member("subject", entry.subject);
     json.member("severity", name_of(entry.severity)).member("text", entry.text).end_object();
   }
   json.end_array().key("ended");
-  if (const auto ended = alert::ended_problem(view)) {
+  if (const auto ended = ended_problem(view)) {
     json.begin_object().member("rule", ended->rule).member("text", ended->text);
     write_time(json, "at", ended->at);
     json.end_object();

@@ -12,7 +12,6 @@
 
 #include "base/units.hpp"
 #include "cli/output/style.hpp"
-#include "model/diagnosis.hpp"
 #include "model/headline.hpp"
 #include "openapi/incident_facts.hpp"
 
@@ -127,7 +126,7 @@ class IncidentPage {
     }
     // The text of a cause is in the present tense.
     const auto until = cause.ended_at ? fmt::format(" (until {})", times_.of(*cause.ended_at)) : "";
-    const auto label = model::label_of(model::parse_certainty(cause.certainty));
+    const auto label = cause_label(cause.certainty);
     out_ += prose(fmt::format("  {}{}: ", label, until), cause.text, 4);
     if (detail_ == Detail::kBrief) return;
     for (const auto& evidence : cause.evidence) out_ += prose("    ", evidence_text(evidence), 4);

@@ -76,8 +76,12 @@ std::string timed_lines(const std::vector<std::pair<std::string, std::string>>& 
   return out;
 }
 
+std::string_view cause_label(std::string_view certainty) {
+  return model::label_of(model::parse_certainty(certainty));
+}
+
 std::string cause_lines(std::string_view certainty, std::string_view text) {
-  return prose(fmt::format("  {}: ", model::label_of(model::parse_certainty(certainty))), text, 4);
+  return prose(fmt::format("  {}: ", cause_label(certainty)), text, 4);
 }
 
 std::string next_step_lines(const openapi::NextStep& next, std::string_view cause, Detail detail) {

@@ -33,6 +33,8 @@ std::string prose(std::string_view first, std::string_view text, std::size_t ind
 /// Rows of a time and a text, whose further lines begin below the first.
 std::string timed_lines(const std::vector<std::pair<std::string, std::string>>& rows);
 
+/// "Most likely cause"
+std::string_view cause_label(std::string_view certainty);
 /// "  Most likely cause: The disk of m1 is slow."
 std::string cause_lines(std::string_view certainty, std::string_view text);
 /// With an empty line before it, and each command on its own line. Empty if there is no step.

@@ -124,10 +124,11 @@ std::string findings_text(const openapi::ClusterStatus& status, WallTime now) {
 
 std::string cause_and_next_step_text(const openapi::ClusterStatus& status, Detail detail) {
   auto out = cause_lines(status.cause.certainty, status.cause.text);
-  for (const auto& evidence : status.cause.evidence) {
-    out += prose("    ", evidence + ".", 4);
-    if (detail == Detail::kBrief) break;
-  }
+  // A second sentence of the cause is its best evidence.
+  auto evidence = status.cause.evidence;
+  const bool has_own = status.cause.text.find(". ") != std::string::npos;
+  if (detail == Detail::kBrief) evidence.resize(has_own || evidence.empty() ? 0 : 1);
+  for (const auto& each : evidence) out += prose("    ", each + ".", 4);
   if (const auto& trouble = status.backup.trouble; !trouble.empty())
     out += prose("  Warning: ", trouble + ".", 4);
   return out + next_step_lines(status.next, status.cause.text, detail);

@@ -197,6 +197,7 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   // The view has changed during the read, but only the next one contains the keys.
   co_await wait_for_next_view(cluster);
   result.next = cluster.view()->next;
+  result.circumstances = cluster.view()->circumstances;
 }
 
 // It is never destroyed, since calls may still be in progress when the process ends. That must

@@ -41,10 +41,6 @@ std::vector<RecordedCause> records_around(const RecordedPast& past) {
   return records;
 }
 
-std::string rough_duration(Duration duration) {
-  return human_duration(std::max<Duration>(duration, std::chrono::seconds(1)));
-}
-
 // Without times of day: each client shows them in its own time zone.
 std::string summary_of(const ExplainedProblem& problem) {
   const auto& cause = problem.cause;
@@ -62,12 +58,9 @@ Occurrence occurrence_of(const Listed& listed) {
     text += " (a first guess that was corrected later)";
   else if (times > 1)
     text += fmt::format(" ({} times{})", times, record.until ? ", now ended" : "");
-  else if (record.until && record.is_end_known && !record.is_cause())
-    text += fmt::format(" (ended within {})",
-                        rough_duration(std::chrono::ceil<minutes>(*record.until - record.since)));
-  else if (record.until && record.is_end_known)
-    text += fmt::format(" (ended after {})", rough_duration(*record.until - record.since));
-  else if (record.until)
+  else if (record.until && record.is_end_known && record.is_cause())
+    text += fmt::format(" (ended after {})", human_duration(*record.until - record.since));
+  else if (record.until && !record.is_end_known)
     text += " (its end was not recorded)";
   return {.at = record.since,
           .cause = record.is_cause()                         ? cause.kind
@@ -177,14 +170,6 @@ void link_alerts(std::vector<Occurrence>& ranked) {
   }
 }
 
-std::string summary_without_problem(const std::vector<Occurrence>& ranked, WallTime at) {
-  std::string text = "No problem was recorded at this time.";
-  const auto rise = std::ranges::find_if(ranked, [at](const Occurrence& each) {
-    return each.until.value_or(at) >= at && each.event_type.ends_with("_rose");
-  });
-  return rise == ranked.end() ? text : fmt::format("{} Meanwhile, {}.", text, rise->text);
-}
-
 std::string nothing_found(const RecordedPast& past, const Explanation& explanation) {
   if (!past.first_value || past.at - *past.first_value < kLeastHistory) {
     return explanation.history_begins
@@ -224,7 +209,7 @@ Explanation explain(const RecordedPast& past) {
   else if (all.empty() && out.earlier.empty())
     out.summary = nothing_found(past, out);
   else
-    out.summary = summary_without_problem(all, past.at);
+    out.summary = "No problem was recorded at this time.";
   std::ranges::stable_sort(all, {}, &Occurrence::at);
   return out;
 }

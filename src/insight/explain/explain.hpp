@@ -72,6 +72,7 @@ struct ExplainedProblem {
   model::Diagnosis cause{};                ///< may be unknown
   std::vector<std::string> alerts{};       ///< ids of those that report it
   alert::SideObservations observations{};  ///< if the cause is not known
+  std::string past_text{};                 ///< "m2 was down for 40 s."; empty: it lasts
 };
 
 struct Explanation {

@@ -109,13 +109,14 @@ TEST(Explain, ShowsAStoredCauseOfAKindThatIsNoLongerDiagnosed) {
   EXPECT_EQ(explain(quiet.past()).problems.at(0).cause.kind, CauseKind::kLargeReads);
 }
 
-TEST(Explain, WithoutAProblemNamesTheNearestRise) {
+TEST(Explain, WithoutAProblemRanksTheNearestRiseFirst) {
   QuietPast quiet;
   quiet.record(CauseKind::kUnknown, "Writes rose to 600.", seconds(600), seconds(400));
   quiet.record(CauseKind::kUnknown, "Data sent to clients rose to 75 MB.", seconds(60)).load =
       model::RisenLoad::kSentBytes;
   const auto found = explain(quiet.past());
-  EXPECT_THAT(found.summary, testing::EndsWith("Meanwhile, data sent to clients rose to 75 MB."));
+  EXPECT_EQ(found.summary, "No problem was recorded at this time.");
+  EXPECT_EQ(first_ranked(found).text, "data sent to clients rose to 75 MB");
   EXPECT_EQ(first_ranked(found).event_type, "reads_rose");
 }
 
@@ -318,11 +319,7 @@ TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
   quiet.record(CauseKind::kUnknown, "Writes rose to 610 a second. Most go to widgets.", minutes(20),
                minutes(8));
   const auto found = explain(quiet.past());
-  EXPECT_THAT(found.summary, testing::Not(testing::HasSubstr("widgets"))) << "that rise has ended";
-  auto during = quiet.past();
-  during.at = kAsked - minutes(10);
-  EXPECT_THAT(explain(during).summary,
-              testing::HasSubstr("Meanwhile, writes rose to 610 a second. Most go to widgets"));
+  EXPECT_EQ(first_ranked(found).text, "writes rose to 610 a second. Most go to widgets");
   EXPECT_FALSE(first_ranked(found).certainty);
 }
 

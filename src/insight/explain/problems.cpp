@@ -88,6 +88,7 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
                         .since = problem.since.value_or(past.at),
                         .until = alert::is_loss(problem) ? problem.since : problem.until});
       same = std::prev(listed.end());
+      if (problem.until) same->past_text = alert::describe_past(problem);
     }
     if (!problem.alert_id.empty()) same->alerts.push_back(problem.alert_id);
     if (same->cause.is_known()) continue;

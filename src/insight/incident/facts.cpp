@@ -44,7 +44,6 @@ struct FactEvent {
 constexpr auto kFactEvents = std::to_array<FactEvent>({
     {"alarm_raised", "alarm_cleared", kinds::kAnyAlarm},
     {"auth_required"},
-    {"benchmark_ended"},
     {"clock_stepped"},
     {"cluster_restored"},
     {"defrag_started", "defrag_ended"},

@@ -1,4 +1,4 @@
-#include "alert/headline/entries.hpp"
+#include "api/rest/entries.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -7,9 +7,10 @@
 #include "alert/headline/headline.hpp"
 #include "alert/testing/cluster_state.hpp"
 
-namespace etcdmon::alert {
+namespace etcdmon::api::rest {
 namespace {
 
+using alert::ClusterState;
 using model::Check;
 using model::Severity;
 
@@ -76,7 +77,7 @@ TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
         std::pair("MemberUnreachable", "infra3 was down for 10 min.")}) {
     ClusterState cluster(3);
     cluster.fires(rule, Severity::kCritical, "infra3");
-    EXPECT_EQ(headline_of(cluster.view).text, "Healthy.");
+    EXPECT_EQ(alert::headline_of(cluster.view).text, "Healthy.");
     EXPECT_EQ(ended_problem(cluster.view).value().text, text);
     EXPECT_THAT(status_entries(cluster.view), testing::IsEmpty());
     EXPECT_TRUE(alert_entries(cluster.view).begin()->second.problem_ended_at);
@@ -100,4 +101,4 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
 }
 
 }  // namespace
-}  // namespace etcdmon::alert
+}  // namespace etcdmon::api::rest

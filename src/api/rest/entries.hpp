@@ -1,4 +1,4 @@
-// alert/headline/entries.hpp: one entry for each problem, however many alerts report it. Pure.
+// api/rest/entries.hpp: one entry for each problem, however many alerts report it. Pure.
 #pragma once
 
 #include <map>
@@ -10,11 +10,11 @@
 #include "alert/headline/problem.hpp"
 #include "model/cluster_view.hpp"
 
-namespace etcdmon::alert {
+namespace etcdmon::api::rest {
 
-/// For each problem, the position of the one whose entry covers it: the worst of those that are the
-/// same, share a cause or produce each other.
-std::vector<std::size_t> leaders_of(std::span<const Problem> ranked);
+/// For each problem, the position of the worst one with the same root or the same cause. The lost
+/// members belong to a lost quorum.
+std::vector<std::size_t> leaders_of(std::span<const alert::Problem> ranked);
 
 /// A line below the headline.
 struct StatusEntry {
@@ -44,4 +44,4 @@ struct AlertEntry {
 /// By the id of the alert. Those of users' rules have none: nothing is known about their problems.
 std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluster);
 
-}  // namespace etcdmon::alert
+}  // namespace etcdmon::api::rest

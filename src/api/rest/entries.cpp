@@ -1,4 +1,4 @@
-#include "alert/headline/entries.hpp"
+#include "api/rest/entries.hpp"
 
 #include <algorithm>
 
@@ -7,9 +7,12 @@
 #include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
-namespace etcdmon::alert {
+namespace etcdmon::api::rest {
 
 namespace {
+
+using alert::HeadlineKind;
+using alert::Problem;
 
 const model::Verdict* verdict_about(const Problem& problem, const model::ClusterView& cluster) {
   for (const auto& verdict : cluster.assessment.verdicts) {
@@ -23,15 +26,15 @@ const model::Verdict* verdict_about(const Problem& problem, const model::Cluster
 bool is_told_by_headline(const Problem& problem) {
   using enum HeadlineKind;
   const bool is_down = problem.kind == kMemberDown || problem.kind == kOneMoreFailure;
-  return problem.kind == kDatabaseFull || (is_down && problem.start == StartProgress::kNone);
+  return problem.kind == kDatabaseFull || (is_down && problem.start == alert::StartProgress::kNone);
 }
 
 // Verdicts that are no problem: notices, and those whose alerts are pending while all is healthy.
-void add_other_verdicts(const model::ClusterView& cluster, const Problems& problems,
+void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems& problems,
                         std::vector<Problem>& listed) {
   const auto now = cluster.assessment.at.wall;
   for (const auto& verdict : cluster.assessment.verdicts) {
-    auto other = problem_of(name_of(verdict.check), verdict.subject, verdict.severity, now);
+    auto other = alert::problem_of(name_of(verdict.check), verdict.subject, verdict.severity, now);
     const auto is_same = [&other](const Problem& known) {
       return known.rule == other.rule && known.subject == other.subject;
     };
@@ -39,7 +42,7 @@ void add_other_verdicts(const model::ClusterView& cluster, const Problems& probl
         verdict.check == model::Check::kMemberRestarted ||
         (verdict.severity == model::Severity::kInfo && !problems.present.empty() &&
          cluster.assessment.healthy) ||
-        (cluster.maintenance && is_expected(*cluster.maintenance, other.rule, other.subject, now));
+        (cluster.maintenance && alert::is_expected(*cluster.maintenance, other.rule, other.subject, now));
     if (is_minor || std::ranges::any_of(problems.present, is_same) ||
         std::ranges::any_of(problems.aftermaths, is_same))
       continue;
@@ -48,33 +51,43 @@ void add_other_verdicts(const model::ClusterView& cluster, const Problems& probl
   }
 }
 
-bool are_related(const Problem& one, const Problem& other) {
-  if (one.cause && other.cause && one.cause->key().agrees_with(other.cause->key())) return true;
-  const auto a = ref_of(one);
+std::optional<model::CauseKey> known_cause_of(const Problem& problem) {
+  return problem.cause ? problem.cause->key() : problem.confirmed_cause;
+}
+
+// Whether the entry of `worse` says enough about `other`, even if it does not explain it.
+bool covers(const Problem& worse, const Problem& other) {
+  namespace kinds = alert::kinds;
+  const auto a = ref_of(worse);
   const auto b = ref_of(other);
-  // Each lost member has a line, unless the line of a lost quorum names it.
-  if (kinds::kLostMember.has(b.kind) && a.kind == kinds::kNoQuorum) return true;
-  const bool are_alike =
-      kinds::kLostMember.has(b.kind) ? is_same_problem(a, b) : is_same_kind(a, b);
-  return b.kind != kinds::kOther && (are_alike || explains(a, b));
+  if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
+  if (kinds::kLostMember.has(b.kind)) return a.kind == kinds::kNoQuorum || is_same_problem(a, b);
+  const auto cause = known_cause_of(worse);
+  const auto own = known_cause_of(other);
+  if (cause && own) return is_same_problem(a, b) || cause->agrees_with(*own);
+  return kinds::kSymptoms.has(b.kind) ? is_same_kind(a, b) : is_same_problem(a, b);
 }
 
 }  // namespace
 
 std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
+  std::vector<const Problem*> roots;
   std::vector<std::size_t> leaders;
-  for (std::size_t i = 0; i < ranked.size(); ++i) {
+  for (const auto& problem : ranked) {
+    const auto* const root = roots.emplace_back(&root_of(problem, ranked));
     std::size_t first = 0;
-    while (first < i && !are_related(ranked[first], ranked[i])) ++first;
-    leaders.push_back(first == i ? i : leaders[first]);
+    while (first < leaders.size() && roots[first] != root && !covers(ranked[first], problem) &&
+           !covers(ranked[first], *root))
+      ++first;
+    leaders.push_back(first < leaders.size() ? leaders[first] : first);
   }
   return leaders;
 }
 
 std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
-  const auto cause = diagnose(symptoms_of(cluster));
-  const auto problems = problems_of(cluster, cause);
-  const auto named = headline_problem(cluster, cause);
+  const auto cause = alert::diagnose(alert::symptoms_of(cluster));
+  const auto problems = alert::problems_of(cluster, cause);
+  const auto named = alert::headline_problem(cluster, cause);
   auto listed = problems.present;
   add_other_verdicts(cluster, problems, listed);
   const auto leaders = leaders_of(listed);
@@ -98,10 +111,10 @@ std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
 }
 
 std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
-  const auto [present, ended] = problems_of(cluster);
+  const auto [present, ended] = alert::problems_of(cluster);
   // The headline names a loss, and a problem from which the cluster has not recovered.
   if (ended.empty() || cluster.assessment.healthy != true ||
-      (present.empty() && is_loss(ended.front())) || !std::ranges::all_of(present, is_standing))
+      (present.empty() && is_loss(ended.front())) || !std::ranges::all_of(present, alert::is_standing))
     return std::nullopt;
   return EndedProblem{ended.front().rule, describe_past(ended.front()), *ended.front().until};
 }
@@ -109,9 +122,7 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
 std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluster) {
   std::vector<Problem> all;
   for (const auto& alert : *cluster.alerts) {
-    if (find_rule(alert->rule) == nullptr) continue;
-    all.push_back(problem_of(*alert, &cluster));
-    all.back().cause = alert->cause;
+    if (alert::find_rule(alert->rule) != nullptr) all.push_back(alert::problem_of(*alert, &cluster));
   }
   auto [ranked, ended] = rank_problems(std::move(all), cluster.assessment.at.wall);
   ranked.insert(ranked.end(), ended.begin(), ended.end());
@@ -127,4 +138,4 @@ std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluste
   return entries;
 }
 
-}  // namespace etcdmon::alert
+}  // namespace etcdmon::api::rest
