@@ -18,7 +18,7 @@ ANSWERS = """
 
 # Texts that are parsed, compared or copied, and so keep their line breaks and control characters.
 VERBATIM = {"Configuration.text", "KeyUsagePrefix.prefix", "KeyUsagePrefix.resource", "ListedAlert.labels", "MaintenanceStep.command",
-            "NextStep.command", "Silence.matchers", "WriteHistoryOtherLoad.command"}
+            "NextStep.command", "NextStep.then_command", "Silence.matchers", "WriteHistoryOtherLoad.command"}
 
 # Schemas and fields for which the usual type would lose a distinction.
 SPECIAL_TYPES = {

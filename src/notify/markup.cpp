@@ -35,11 +35,13 @@ std::string step_text(const MessagePart& part, const Markup& markup) {
   const auto& next = part.next;
   auto text = markup.text(next.text);
   if (const auto code = markup.code(next.command); !next.command.empty() && !code.empty()) {
-    add_line(text, next.host.empty() ? "Run:" : fmt::format("On {}:", markup.text(next.host)));
+    add_line(text, markup.text(next.lead_in()) + ":");
     add_line(text, code);
     if (!next.touches.empty())
       add_line(text, fmt::format("This changes {}.", markup.text(next.touches)));
   }
+  add_line(text, markup.text(next.then));
+  if (!next.then_command.empty()) add_line(text, markup.code(next.then_command));
   std::string links;
   for (const auto& [name, url] : links_of(part))
     links += fmt::format("{}{}", links.empty() ? "" : markup.between_links, markup.link(name, url));

@@ -196,15 +196,18 @@ model::Advice shortened(model::Advice next) {
   next.touches = truncated(std::move(next.touches), kMaxName);
   // Part of a command could do something else.
   if (next.command.size() > kMaxCommand) next.command.clear();
+  next.where = truncated(std::move(next.where), kMaxStep);
+  next.then = truncated(std::move(next.then), kMaxStep);
+  if (next.then_command.size() > kMaxCommand) drop_then(next);
   return next;
 }
 
 std::size_t size_of(const MessagePart& part) {
   const auto& next = part.next;
   std::size_t size = 0;
-  for (const auto* text :
-       {&part.headline, &next.text, &next.host, &next.command, &next.touches, &part.dashboard,
-        &part.runbook, &part.list_title, &part.detail, &part.rules})
+  for (const auto* text : {&part.headline, &next.text, &next.host, &next.command, &next.touches,
+                           &next.where, &next.then, &next.then_command, &part.dashboard,
+                           &part.runbook, &part.list_title, &part.detail, &part.rules})
     size += text->size();
   for (const auto& text : part.list) size += text.size();
   return size;
@@ -350,12 +353,19 @@ std::vector<Link> links_of(const MessagePart& part) {
   return links;
 }
 
+void drop_then(model::Advice& next) {
+  next.then.clear();
+  next.then_command.clear();
+}
+
 bool shorten(MessagePart& part) {
   if (!part.detail.empty()) {
     part.detail.clear();
   } else if (!part.list.empty()) {
     part.list.clear();
     part.list_title.clear();
+  } else if (!part.next.then.empty()) {
+    drop_then(part.next);
   } else if (!part.next.command.empty()) {
     part.next.command.clear();
   } else {
@@ -441,22 +451,25 @@ std::map<std::string, std::string> annotations_of(const NotifiedAlert& alert,
   annotations.try_emplace("summary", alert.summary);
   add("description", alert.detail);
   add("runbook_url", runbook_link(alert, external_url));
-  auto step = alert.next.text;
-  if (!alert.next.command.empty())
-    step +=
-        fmt::format("{}{}: {}", step.empty() ? "" : " ",
-                    alert.next.host.empty() ? "Run" : "On " + alert.next.host, alert.next.command);
+  const auto& next = alert.next;
+  auto step = next.text;
+  if (!next.command.empty())
+    step += fmt::format("{}{}: {}", step.empty() ? "" : " ", next.lead_in(), next.command);
+  if (!next.then.empty()) step += "\n" + next.then;
+  if (!next.then_command.empty()) step += " " + next.then_command;
   add("next_step", step);
   return annotations;
 }
 
 NotifiedAlert with_texts(NotifiedAlert alert, TextChange change) {
   auto& next = alert.next;
-  for (auto* text : {&alert.cluster, &alert.rule, &alert.subject, &alert.summary,
-                     &alert.acknowledged_by, &next.text, &next.host, &next.touches, &next.title})
+  for (auto* text :
+       {&alert.cluster, &alert.rule, &alert.subject, &alert.summary, &alert.acknowledged_by,
+        &next.text, &next.host, &next.touches, &next.title, &next.where, &next.then})
     *text = change(*text);
   for (auto& [name, text] : alert.labels) text = change(text);
-  for (auto* text : {&alert.detail, &next.command}) *text = changed_lines(*text, change);
+  for (auto* text : {&alert.detail, &next.command, &next.then_command})
+    *text = changed_lines(*text, change);
   for (auto& [name, text] : alert.annotations) text = changed_lines(text, change);
   return alert;
 }

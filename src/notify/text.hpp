@@ -56,9 +56,11 @@ std::vector<MessagePart> parts_of(const model::Notification& notification,
 MessagePart part_of(const NotifiedIncident& incident, std::string_view external_url);
 /// The dashboard and the runbook, if they have URLs.
 std::vector<Link> links_of(const MessagePart& part);
-/// Removes the text that matters least: the detail, then the list, then the command. False: none of
-/// them is left.
+/// Removes the text that matters least: the detail, the list, what follows the command, and then
+/// the command. False: none of them is left.
 bool shorten(MessagePart& part);
+/// Removes what follows the command: its sentence means nothing without its own command.
+void drop_then(model::Advice& next);
 
 /// "MemberUnreachable · shop/s3 · since 2026-11-25 11:55 UTC"; "began …" once it is resolved.
 using TimeText = std::string (*)(WallTime);

@@ -126,7 +126,7 @@ TEST(Text, PlainTextHasTheNextStepBeforeTheEvidence) {
             std::string("CRITICAL: ") + kDown + R"(
 
 Start s3, and do not restart anything else.
-On 10.20.3.14:
+Run on 10.20.3.14:
   sudo systemctl start etcd
 This changes s3 only.
 Dashboard: https://mon.example.com/ui/alerts/id-MemberUnreachable
@@ -146,6 +146,17 @@ TEST(Text, WithoutAnExternalUrlTheRunbookIsACommand) {
   EXPECT_NE(plain_text(test::member_down(), "")
                 .find("Runbook: etcd-monitor rules show MemberUnreachable\n"),
             std::string::npos);
+}
+
+TEST(Text, WhatFollowsTheCommandIsCompleteOrMissing) {
+  auto notification = test::member_down();
+  auto& next = notification.alerts.front().next;
+  next.then = "If it does not come up, run:";
+  next.then_command = "etcd-monitor check --hosts";
+  EXPECT_NE(plain_text(notification, "").find("up, run:\n  etcd-monitor check --hosts\n"),
+            std::string::npos);
+  next.then_command += std::string(2'000, 'x');
+  EXPECT_EQ(plain_text(notification, "").find("does not come up"), std::string::npos);
 }
 
 TEST(Text, AResolvedMessageIsShort) {
@@ -240,8 +251,9 @@ TEST(Text, SentencesAreSplitWhereTheyFit) {
 
 TEST(Text, AnnotationsContainTheNextStep) {
   const auto alert = test::member_down().alerts.front();
-  EXPECT_EQ(annotations_of(alert, "").at("next_step"),
-            "Start s3, and do not restart anything else. On 10.20.3.14: sudo systemctl start etcd");
+  EXPECT_EQ(
+      annotations_of(alert, "").at("next_step"),
+      "Start s3, and do not restart anything else. Run on 10.20.3.14: sudo systemctl start etcd");
 }
 
 TEST(Text, OnlyWebAddressesAreLinks) {

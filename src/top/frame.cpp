@@ -162,8 +162,12 @@ void add_command(Rows& out, const Scene& scene, const Size& size) {
     if (rest.starts_with('\n')) rest.remove_prefix(1);
   }
   out.emplace_back(size.width);
-  if (!next.host.empty()) out.emplace_back(size.width).put(1, "Run it on " + next.host + ".");
+  if (!next.where.empty() && next.where != "Run")
+    add_lines(out, size, 1, next.where + ".", Style::kPlain);
+  else if (!next.host.empty())
+    out.emplace_back(size.width).put(1, "Run it on " + next.host + ".");
   if (!next.touches.empty()) add_lines(out, size, 1, "Effect: " + effect_text(next), Style::kPlain);
+  add_then(out, size, next);
 }
 
 struct KeyHelp {

@@ -44,6 +44,9 @@ model::Advice advice_in(const auto& step) {
   model::Advice advice{.text = with_quotes(step.text), .host = step.host, .touches = step.touches};
   // Its line breaks stay, since it is to be copied; the screen shows each line by itself.
   advice.command = step.command;
+  advice.where = step.where;
+  advice.then = with_quotes(step.then);
+  advice.then_command = step.then_command;
   return advice;
 }
 

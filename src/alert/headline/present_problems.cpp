@@ -336,7 +336,10 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   problem.limit = alert.threshold;
   problem.paused = alert.paused;
   problem.summary = alert.summary;
-  if (alert.value > 100 && chart_of(alert.rule).value_or(Chart{}).whole == model::Metric::kDbQuota && ref_of(problem).kind == ProblemKind::kLittleSpace) problem.meaning = &kOverQuota;
+  if (alert.value > 100 &&
+      chart_of(alert.rule).value_or(Chart{}).whole == model::Metric::kDbQuota &&
+      ref_of(problem).kind == ProblemKind::kLittleSpace)
+    problem.meaning = &kOverQuota;
   problem.fires = alert.state != AlertState::kPending;
   problem.is_hidden = alert.evidence == Evidence::kHidden;
   const auto kind = ref_of(problem).kind;

@@ -527,7 +527,8 @@ model::NotifiedAlert to_notified(const model::Alert& alert) {
   out.summary = alert.summary;
   out.detail = alert.detail;
   // The steps for other causes begin with them.
-  if (const auto& cause = alert.cause; cause && cause->kind == CauseKind::kDatabase && !out.resolved)
+  if (const auto& cause = alert.cause;
+      cause && cause->kind == CauseKind::kDatabase && !out.resolved)
     out.detail += fmt::format(" {}: {}", label_of(cause->certainty), cause->text);
   out.value = alert.value;
   out.threshold = alert.threshold;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/clients.hpp"
+#include "alert/headline/ranking.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
@@ -47,7 +48,7 @@ bool is_minor(const insight::Occurrence& finding, const insight::Explanation& ex
   const auto& problems = explanation.problems;
   if (finding.event_type.ends_with("_rose")) {
     return !problems.empty() && (!problems.front().observations.empty() ||
-           problems.front().cause.kind == CauseKind::kDatabase);
+                                 problems.front().cause.kind == CauseKind::kDatabase);
   }
   const auto is_part_of = [&](const insight::ExplainedProblem& problem) {
     return alert::kinds::kFailures.has(alert::ref_of(problem.rule, {}).kind) &&
@@ -79,7 +80,8 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
 std::vector<alert::Problem> as_problems(const std::vector<insight::ExplainedProblem>& problems) {
   std::vector<alert::Problem> all;
   for (const auto& one : problems) {
-    auto& problem = all.emplace_back(alert::problem_of(one.rule, one.subject, one.severity, one.since));
+    auto& problem =
+        all.emplace_back(alert::problem_of(one.rule, one.subject, one.severity, one.since));
     problem.until = one.until;
     if (one.cause.is_confident()) problem.confirmed_cause = one.cause.key();
     if (one.rule.empty()) problem.cause = std::make_shared<const model::Diagnosis>(one.cause);
@@ -101,7 +103,8 @@ std::vector<std::size_t> leaders_among(const std::vector<alert::Problem>& all) {
 }
 
 void write_problems(JsonWriter& json, std::string_view name,
-                    const std::vector<insight::ExplainedProblem>& problems, const std::vector<std::size_t>& leaders) {
+                    const std::vector<insight::ExplainedProblem>& problems,
+                    const std::vector<std::size_t>& leaders) {
   json.key(name).begin_array();
   for (std::size_t i = 0; i < problems.size(); ++i) {
     const auto& problem = problems[i];
@@ -165,8 +168,10 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   rest::write_time(json, "to", past.at + insight::kReadAfter);
   rest::write_time(json, "history_since", explanation.history_begins);
   json.member_or_null("missing", missing).member("summary", explanation.summary);
-  write_problems(json, "problems", explanation.problems, rest::leaders_of(as_problems(explanation.problems)));
-  write_problems(json, "earlier", explanation.earlier, leaders_among(as_problems(explanation.earlier)));
+  write_problems(json, "problems", explanation.problems,
+                 rest::leaders_of(as_problems(explanation.problems)));
+  write_problems(json, "earlier", explanation.earlier,
+                 leaders_among(as_problems(explanation.earlier)));
   json.key("findings").begin_array();
   for (const auto& occurrence : explanation.occurrences)
     write_occurrence(json, cluster, occurrence, is_minor(occurrence, explanation, past.at));

@@ -111,7 +111,7 @@ std::string alerts_page(const model::ClusterView& view) {
   write_heading(json, view);
   json.key("alerts").begin_array();
   const auto add_entry = [entries = alert_entries(view)](JsonWriter& out,
-                                                                const model::Alert& alert) {
+                                                         const model::Alert& alert) {
     write_entry(out, alert, entries);
   };
   for (const auto& alert : *view.alerts) write_alert(json, *alert, &view, std::ref(add_entry));

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "alert/rule.hpp"
-#include "api/rest/entries.hpp"
 #include "api/http/json_writer.hpp"
+#include "api/rest/entries.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::api::rest {

@@ -42,7 +42,8 @@ void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems
         verdict.check == model::Check::kMemberRestarted ||
         (verdict.severity == model::Severity::kInfo && !problems.present.empty() &&
          cluster.assessment.healthy) ||
-        (cluster.maintenance && alert::is_expected(*cluster.maintenance, other.rule, other.subject, now));
+        (cluster.maintenance &&
+         alert::is_expected(*cluster.maintenance, other.rule, other.subject, now));
     if (is_minor || std::ranges::any_of(problems.present, is_same) ||
         std::ranges::any_of(problems.aftermaths, is_same))
       continue;
@@ -55,31 +56,33 @@ std::optional<model::CauseKey> known_cause_of(const Problem& problem) {
   return problem.cause ? problem.cause->key() : problem.confirmed_cause;
 }
 
-// Whether the entry of `worse` says enough about `other`, even if it does not explain it.
+// Whether the entry of `worse` says enough about `other`.
 bool covers(const Problem& worse, const Problem& other) {
   namespace kinds = alert::kinds;
   const auto a = ref_of(worse);
   const auto b = ref_of(other);
+  if (explains(a, b)) return true;
   if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
-  if (kinds::kLostMember.has(b.kind)) return a.kind == kinds::kNoQuorum || is_same_problem(a, b);
+  if (is_same_problem(a, b)) return true;
+  // These entries name the members that are missing.
+  if (kinds::kLostMember.has(b.kind)) return (kinds::kNoQuorum | kinds::kFewerMembers).has(a.kind);
   const auto cause = known_cause_of(worse);
   const auto own = known_cause_of(other);
-  if (cause && own) return is_same_problem(a, b) || cause->agrees_with(*own);
-  return kinds::kSymptoms.has(b.kind) ? is_same_kind(a, b) : is_same_problem(a, b);
+  if (cause && own) return cause->agrees_with(*own);
+  if (cause && alert::can_produce(*cause, other.rule, other.subject))
+    return kinds::kSymptoms.has(b.kind);
+  return is_same_kind(a, b) &&
+         (kinds::kSymptoms | kinds::kFilling | kinds::kFewerMembers).has(b.kind);
 }
 
 }  // namespace
 
 std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
-  std::vector<const Problem*> roots;
   std::vector<std::size_t> leaders;
-  for (const auto& problem : ranked) {
-    const auto* const root = roots.emplace_back(&root_of(problem, ranked));
+  for (std::size_t i = 0; i < ranked.size(); ++i) {
     std::size_t first = 0;
-    while (first < leaders.size() && roots[first] != root && !covers(ranked[first], problem) &&
-           !covers(ranked[first], *root))
-      ++first;
-    leaders.push_back(first < leaders.size() ? leaders[first] : first);
+    while (first < i && !covers(ranked[first], ranked[i])) ++first;
+    leaders.push_back(first == i ? i : leaders[first]);
   }
   return leaders;
 }
@@ -114,7 +117,8 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
   const auto [present, ended] = alert::problems_of(cluster);
   // The headline names a loss, and a problem from which the cluster has not recovered.
   if (ended.empty() || cluster.assessment.healthy != true ||
-      (present.empty() && is_loss(ended.front())) || !std::ranges::all_of(present, alert::is_standing))
+      (present.empty() && is_loss(ended.front())) ||
+      !std::ranges::all_of(present, alert::is_standing))
     return std::nullopt;
   return EndedProblem{ended.front().rule, describe_past(ended.front()), *ended.front().until};
 }
@@ -122,7 +126,8 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
 std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluster) {
   std::vector<Problem> all;
   for (const auto& alert : *cluster.alerts) {
-    if (alert::find_rule(alert->rule) != nullptr) all.push_back(alert::problem_of(*alert, &cluster));
+    if (alert::find_rule(alert->rule) != nullptr)
+      all.push_back(alert::problem_of(*alert, &cluster));
   }
   auto [ranked, ended] = rank_problems(std::move(all), cluster.assessment.at.wall);
   ranked.insert(ranked.end(), ended.begin(), ended.end());

@@ -12,8 +12,8 @@
 
 namespace etcdmon::api::rest {
 
-/// For each problem, the position of the worst one with the same root or the same cause. The lost
-/// members belong to a lost quorum.
+/// For each problem, the position of the one that leads its entry: the worst one that is the same,
+/// has the same cause, or explains it.
 std::vector<std::size_t> leaders_of(std::span<const alert::Problem> ranked);
 
 /// A line below the headline.

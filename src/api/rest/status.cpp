@@ -1,7 +1,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
-#include "api/rest/entries.hpp"
 #include "api/rest/common.hpp"
+#include "api/rest/entries.hpp"
 #include "api/rest/maintenance.hpp"
 #include "api/rest/pages.hpp"
 

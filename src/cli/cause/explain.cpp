@@ -20,7 +20,8 @@ Result<Exit> explain(const MonitorClient& monitor, const ExplainOptions& options
   const auto path = with_parameter("/api/v1/explain", "at", options.at.value_or("0s"));
   ETCDMON_TRY(const auto page,
               monitor.get<openapi::Explanation>(with_parameters(path, {&options.cluster})));
-  return print_answer(options.output, page.document(), explanation_text(page, options.all.detail()));
+  return print_answer(options.output, page.document(),
+                      explanation_text(page, options.all.detail()));
 }
 
 }  // namespace

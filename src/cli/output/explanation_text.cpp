@@ -49,9 +49,10 @@ class ExplanationPage {
   void add_problem(const openapi::ExplainedProblem& problem) {
     const bool is_first = out_.empty();
     const auto since = is_first ? times_.stated() : times_.of(problem.since.value_or(WallTime()));
-    const auto period = !problem.until                  ? "Since " + since
-                        : problem.until == problem.since ? "At " + since
-                                 : fmt::format("From {} to {}", since, times_.of(*problem.until));
+    const auto period = !problem.until ? "Since " + since
+                        : problem.until == problem.since
+                            ? "At " + since
+                            : fmt::format("From {} to {}", since, times_.of(*problem.until));
     // Like a headline, the first line stays whole.
     out_ += is_first ? fmt::format("{}: {}\n", period, problem.text)
                      : "\n" + prose(period + ": ", problem.text, 2);

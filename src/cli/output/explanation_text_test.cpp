@@ -43,17 +43,19 @@ TEST(ExplanationText, HasEverythingOnRequest) {
   auto page = explained_full_database();
   for (int i = 0; i < 5; ++i)
     page["findings"].push_back({{"at", "2026-03-02T14:30:30Z"}, {"text", "more"}});
-  EXPECT_THAT(explanation_text(page, Detail::kBrief), testing::EndsWith("Add --all for the older entries.\n"));
+  EXPECT_THAT(explanation_text(page, Detail::kBrief),
+              testing::EndsWith("Add --all for the older entries.\n"));
   const auto text = explanation_text(page, Detail::kAll);
-  for (const auto* const part : {"Since 14:30:20: Writes fail.", "a backup was made", "m4 was added",
-                                 "14:28:54 to 14:30:05  m3 is down."})
+  for (const auto* const part : {"Since 14:30:20: Writes fail.", "a backup was made",
+                                 "m4 was added", "14:28:54 to 14:30:05  m3 is down."})
     EXPECT_THAT(text, testing::HasSubstr(part));
 }
 
 TEST(ExplanationText, WithoutAProblemHasTheTimeThatWasAskedFor) {
   auto page = explained_full_database();
   page.erase("problems");
-  EXPECT_THAT(explanation_text(page, Detail::kBrief), testing::StartsWith("2026-03-02 14:31:00 UTC: Nothing.\n"));
+  EXPECT_THAT(explanation_text(page, Detail::kBrief),
+              testing::StartsWith("2026-03-02 14:31:00 UTC: Nothing.\n"));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "base/printable_text.hpp"
 #include "cli/output/style.hpp"
 #include "ctl/text/table.hpp"
+#include "model/advice.hpp"
 #include "model/diagnosis.hpp"
 #include "top/row.hpp"
 
@@ -90,12 +91,16 @@ std::string next_step_lines(const openapi::NextStep& next, std::string_view caus
   if (const auto at = text.find(fmt::format("{} ", cause));
       !cause.empty() && at != text.npos && text.find(". ") >= at)
     text.remove_prefix(at + cause.size() + 1);
-  const auto out = "\n" + prose("  Next: ", text, 2);
-  if (next.command.empty()) return out;
-  const bool says_changes = detail == Detail::kAll && !next.touches.empty();
-  return fmt::format("{}  {}{}:\n{}", out, next.host.empty() ? "Run" : "Run on " + next.host,
-                     says_changes ? fmt::format(" (changes {})", next.touches) : "",
-                     command_lines(next.command));
+  auto out = "\n" + prose("  Next: ", text, 2);
+  if (!next.command.empty()) {
+    // Monitors up to 0.8.0 send only the host.
+    const model::Advice step{.host = next.host, .command = next.command, .where = next.where};
+    const bool says_changes = detail == Detail::kAll && !next.touches.empty();
+    out += fmt::format("  {}{}:\n{}", step.lead_in(),
+                       says_changes ? fmt::format(" (changes {})", next.touches) : "",
+                       command_lines(next.command));
+  }
+  return out + prose("  ", next.then, 2) + command_lines(next.then_command);
 }
 
 ScreenTimes::ScreenTimes(WallTime stated, const TimeZone& zone)

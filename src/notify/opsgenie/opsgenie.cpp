@@ -107,6 +107,7 @@ std::string opsgenie_body(const NotifiedIncident& incident, std::string_view ext
   auto part = part_of(incident, external_url);
   // A copy with an invisible character would do something else.
   if (without_mentions(part.next.command) != part.next.command) part.next.command.clear();
+  if (without_mentions(part.next.then_command) != part.next.then_command) drop_then(part.next);
   const auto text = without_mentions(plain_text({part}));
   Json details;
   const auto add = [&details](const char* name, std::string_view value) {

@@ -42,10 +42,9 @@ Json details_of(const NotifiedIncident& incident, const MessagePart& part) {
   };
   const auto& next = part.next;
   add("Next step", next.text);
-  if (!next.command.empty())
-    add("Command",
-        next.host.empty() ? next.command : fmt::format("on {}:\n{}", next.host, next.command));
+  if (!next.command.empty()) add("Command", fmt::format("{}:\n{}", next.lead_in(), next.command));
   add("Command changes", next.touches);
+  add("Then", next.then_command.empty() ? next.then : next.then + "\n" + next.then_command);
   add("Runbook", part.runbook);
   add("Also", fmt::format("{}", fmt::join(part.list, "\n")));
   add("Detail", part.detail);

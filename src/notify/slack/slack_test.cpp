@@ -41,11 +41,12 @@ TEST(Slack, TheTextIsTheTitleAndTheAttachmentSaysWhatToDo) {
   ASSERT_EQ(firing.at("attachments").size(), 1U) << "one for each incident";
   const auto& attachment = firing.at("attachments").at(0);
   EXPECT_EQ(attachment.at("color"), "#b4200e");
-  EXPECT_THAT(attachment.at("blocks").at(0).at("text").at("text").get<std::string>(),
-              testing::StartsWith("Start s3, and do not restart anything else.\nOn 10.20.3.14:\n"
-                                  "```\nsudo systemctl start etcd\n```\nThis changes s3 only.\n"
-                                  "<https://mon.example.com/ui/alerts/id-MemberUnreachable|"
-                                  "Dashboard> · <https://mon.example.com/docs/runbooks/"));
+  EXPECT_THAT(
+      attachment.at("blocks").at(0).at("text").at("text").get<std::string>(),
+      testing::StartsWith("Start s3, and do not restart anything else.\nRun on 10.20.3.14:\n"
+                          "```\nsudo systemctl start etcd\n```\nThis changes s3 only.\n"
+                          "<https://mon.example.com/ui/alerts/id-MemberUnreachable|"
+                          "Dashboard> · <https://mon.example.com/docs/runbooks/"));
   EXPECT_THAT(firing.dump(), HasSubstr("MemberUnreachable, QuorumAtRisk and HighLatency"));
   expect_within_limits(firing);
   EXPECT_EQ(message(test::resolved()).at("attachments").at(0).at("color"), "#13733a");

@@ -69,14 +69,19 @@ Json container(std::string_view style, Json items) {
 
 void add_step(Elements& elements, const MessagePart& part) {
   const auto& next = part.next;
+  const auto add_command = [&elements](const std::string& text) {
+    Elements command;
+    command.add_text(text, Json{{"fontType", "Monospace"}});
+    elements.add_element(container("emphasis", command.take()));
+  };
   elements.add_text(next.text);
   if (!next.command.empty()) {
-    elements.add_text(next.host.empty() ? "Run:" : fmt::format("On {}:", next.host));
-    Elements command;
-    command.add_text(next.command, Json{{"fontType", "Monospace"}});
-    elements.add_element(container("emphasis", command.take()));
+    elements.add_text(next.lead_in() + ":");
+    add_command(next.command);
     if (!next.touches.empty()) elements.add_text(fmt::format("This changes {}.", next.touches));
   }
+  elements.add_text(next.then);
+  if (!next.then_command.empty()) add_command(next.then_command);
   std::string links;
   for (const auto& [name, url] : links_of(part))
     links += (links.empty() ? "" : " · ") + markdown_link(name, url);
