@@ -354,7 +354,7 @@ TEST(AlertsPage, HasEveryField) {
     "threshold": 0.1, "unit": "seconds", "metric": "probe_read_p50_seconds",
     "metric_threshold": 0.1, "labels": {"team": "ops"}, "runbook": "docs/runbooks/HighLatency.md",
     "incident_id": "0123456789abcdef-1760186580",
-    "maintenance_id": null,
+    "maintenance_id": null, "folded_into": null, "related": 0, "problem_ended_at": null,
     "next": {"text": "Check the disk of infra1.", "host": "10.0.0.1", "command": "iostat -x 1 5",
              "where": "Run on 10.0.0.1", "then": null, "then_command": null,
              "touches": "nothing", "runbook": "docs/runbooks/HighLatency.md"},

@@ -47,13 +47,14 @@ std::string command_with_settings(const alert::Invocations& invocations, const s
       command);
 }
 
-// Empty: no member is known to need it.
+// Empty: no member is known to need it, or the next step has it.
 std::string command_to_read_hosts(const model::ClusterView& view,
                                   const alert::Invocations& invocations) {
   constexpr std::string_view kCommand = "check --hosts";
-  // The next step also names the distribution that was detected.
-  if (view.next && view.next->advice.command.find(kCommand) != std::string::npos)
-    return view.next->advice.command;
+  if (const auto& next = view.next;
+      next &&
+      (next->advice.command + next->advice.then_command).find(kCommand) != std::string::npos)
+    return {};
   const bool has_stopped_member =
       std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
         return member.state == model::State::kDown || member.state == model::State::kStarting;
