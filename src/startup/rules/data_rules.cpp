@@ -144,8 +144,10 @@ MaybeFinding removed(const Situation& situation, const Subject& subject) {
                         subject.name()));
   finding.fix = get_data_back(situation, subject, Remains::kNothing);
   const auto* const keeper = situation.quorum_for(subject);
-  if (keeper != nullptr && situation.has_unshared_writes(subject, *keeper).is_yes())
+  if (keeper != nullptr && situation.has_unshared_writes(subject, *keeper).is_yes()) {
     finding.evidence.push_back(describe_revisions(situation, subject, *keeper));
+    return finding;
+  }
   if (has_unknown_id) {
     finding.fix.summary += " To prevent this, set removeMemberOnContainerTermination=false.";
     return finding;
