@@ -247,8 +247,11 @@ void mark_duplicates(std::vector<Site>& sites) {
           std::tie(report.hostname, report.addresses, report.service, report.data) ==
               std::tie(other.report.hostname, other.report.addresses, other.report.service,
                        other.report.data);
-      return &other != &site && !other.is_only_address && is_same_installation &&
-             other.client.port >= site.client.port &&
+      // With its default peer URL, nothing else links a published port to its service.
+      const bool is_same_container = !report.container_addresses.empty() &&
+                                     report.container_addresses == other.report.container_addresses;
+      return &other != &site && !other.is_only_address &&
+             (is_same_installation || is_same_container) && other.client.port >= site.client.port &&
              (site.peer_url.empty() || site.peer_url == other.peer_url);
     };
     if (std::ranges::any_of(sites, is_better)) site.is_only_address = true;

@@ -418,6 +418,13 @@ TEST(Census, AsksAboutANamedAddressThatDoesNotAnswer) {
   EXPECT_THAT(diagnose_start(facts).questions.at(0).text, HasSubstr("No etcd answers at old"));
 }
 
+TEST(Census, CountsAContainerOnceThatIsAlsoReachedAtItsPublishedPort) {
+  std::vector sites{serving_site(1, 0xc, {1}, 5), serving_site(1, 0xc, {1}, 5)};
+  for (auto& site : sites) site.report.container_addresses = {"172.18.0.2"};
+  mark_duplicates(sites);
+  EXPECT_EQ(advice_for(sites), "");
+}
+
 TEST(Census, FindsTheOthersInTheSettingsIfNoMemberAnswers) {
   std::vector sites{failed_site(1, "x")};
   add_listed_members(sites, {});
