@@ -80,6 +80,27 @@ class Pair(FleetCase):
         self.assertEqual(json.loads(self.postgres.sql("SELECT json_agg(beat > 0) FROM etcd_monitor.fleet_owner")), [True])
 
 
+class NamedChannels(FleetCase):
+    rules = [{"alert": "Key1", "expr": "etcd_debugging_mvcc_keys_total > 0"}]
+
+    def test_the_standby_sends_what_was_queued(self) -> None:
+        gate = Gate(self.receiver.port)
+        self.addCleanup(gate.close)
+        gate.shut()
+        settings = json.loads(self.config.read_text())
+        del settings["alerts"]["webhook"]
+        settings["alerts"]["channels"] = [{"name": "late", "type": "webhook", "url": f"http://127.0.0.1:{gate.port}/late", "timeout": "1s"},
+                                          {"name": "prompt", "type": "webhook", "url": f"{self.receiver.url}/prompt"}]
+        self.config.write_text(json.dumps(settings))
+        self.start_pair()
+        self.put(0, 1)
+        self.wait("a failed attempt", lambda: self.a.get("/api/v1/alerts/channels")["channels"][0]["failing_since"])
+        self.a.program.stop()
+        gate.open()
+        self.wait("the queued message", lambda: len(self.receiver.pages().get("Key1", [])) == 2, 60)
+        self.assertEqual([body["channel"] for _, body in self.receiver.messages], ["prompt", "late"])
+
+
 class Answers(FleetCase):
     """The address of a standby shows and does the same as that of the active monitor."""
     rules = [{"alert": "Key1", "expr": "etcd_debugging_mvcc_keys_total > 0"}]

@@ -103,7 +103,7 @@ class Teams(MonitorCase):
         self.command("silence", "add", "--cluster=search", "--for=1h", "--comment=new disks")
         self.wait("the change event", lambda: any("new disks" in each.text for each in self.receiver.requests))
         self.assertIn("delivered", self.command("alerts", "test", "shop-chat"))
-        self.assertEqual([each.path.split("/")[1] for each in self.receiver.requests if "new disks" in each.text], ["search-pager"])
+        self.assertEqual([each.body["routing_key"] for each in self.receiver.requests if "new disks" in each.text], ["key-of-search-pager"])
         self.assertEqual([each.path for each in self.receiver.requests if "can send to" in each.text], ["/shop-chat"])
 
     def test_the_log_counts_the_messages_of_a_renamed_channel(self):
