@@ -356,8 +356,9 @@ Advice find_why_connections_fail(const AdviceCase& about) {
   if (member->new_connection == Cause::kTls) {
     return look_on(about.access.monitor_host,
                    fmt::format("Correct the certificate that the TLS error names. This command "
-                               "shows the one that {} presents now. etcd reads a new file without "
-                               "a restart, which would end the connections that still work.",
+                               "shows the one that {} presents now. "
+                               "Restart members only for a renewed CA, one at a time: etcd reads "
+                               "other files without a restart.",
                                member->name),
                    certificate_command(member->url));
   }
