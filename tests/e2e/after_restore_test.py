@@ -168,7 +168,7 @@ class Gap(OwnCluster):
         last = self.put({f"/orders/{number}": "paid" for number in range(5)})
         self.wait("the capture", lambda: self.monitor.api.json("/api/v1/backups")["changes"]["revision"] == last)
         self.cluster.kill("m1")
-        self.wait("the status", lambda: f"has stalled after revision {stored}" in (self.monitor.api.json("/api/v1/cluster/status")["backup"]["trouble"] or ""))
+        self.await_status(f"the change log has stalled after revision {stored}")
         left_out = f"leaves out the changes up to revision {last}"
         plan = self.run_program("backup", "restore-plan", CONFIG, "--at=latest", "--scripts=restore")
         self.assertRegex(plan, rf"Restore prod .*{left_out}(?s:.*)The bucket is full")

@@ -510,7 +510,8 @@ class Scripts(PlanCase):
             self.assertIn(f"refuses the password of {user}, because a restore", self.output)
             self.assertNotIn("rollback.sh", self.output)
             if user == "root":
-                wait_for(lambda: "backups have stopped" in (self.page("cluster/status", "backup")["trouble"] or ""), 60, "the status")
+                status = [MONITOR, "status", f"--config={self.config}", "--cluster=prod"]
+                wait_for(lambda: "backups have stopped" in subprocess.run(status, capture_output=True, text=True, env=self.environment).stdout, 60, "the status", pause=1)
             set_password(user, of_root)
         self.finish(script)
 
