@@ -829,7 +829,7 @@ class Secured(SecuredCase):
         partial.write_text(json.dumps(settings))
         self.execute(["etcd-monitor", "backup", "restore-plan", f"--config={partial}", f"--key={files[2]}", f"--scripts={tls}/completed"])
         script = (tls / "completed/restore.sh").read_text()
-        self.assertIn("healthy", self.execute(["bash", "-c", re.findall(r"(etcd-monitor check restore .*?) --cluster-id", script)[0]]))
+        self.assertIn("Healthy", self.execute(["bash", "-c", re.findall(r"(etcd-monitor check restore .*?) --cluster-id", script)[0]]))
         silence = re.findall(r"etcd-monitor silence add .* -o json", script)[0]
         self.assertIn("id", json.loads(self.execute(["bash", "-c", silence, "bash", "1s"])))
         with_password = self.execute(["etcd-monitor", "backup", "restore-plan", f"--endpoints={self.members[0].client_url()}", *self.login,

@@ -351,6 +351,8 @@ Result<Exit> check_restored_cluster(const CheckRestoreOptions& options) {
   }
   const auto result = check_restore(*cluster, expected, *options.timeout);
   if (!options.output.is_json()) fmt::print("{}: {}\n", cluster->name, printable_line(result.text));
+  // Without a login, newer releases of etcd report no status, so the health check would time out.
+  if (result.refuses_login && !options.output.is_json()) return result.exit;
   if (result.exit != Exit::kFailed) {
     ETCDMON_TRY(const auto health, check_clusters(settings, options, {.restore = &result}));
     return health == Exit::kOk ? result.exit : health;

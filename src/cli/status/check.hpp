@@ -45,6 +45,7 @@ struct CheckOptions : Options {
 struct RestoreResult {
   Exit exit = Exit::kOk;
   std::string text{};  ///< a sentence
+  bool refuses_login = false;
 };
 /// `check restore`: waits until all voters answer, and compares the cluster with `expected`.
 RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredState& expected,

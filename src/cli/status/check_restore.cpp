@@ -164,21 +164,22 @@ RestoreResult check_restore(const app::ClusterSettings& cluster, const RestoredS
       loop, wait_and_compare(connections, expected, std::chrono::steady_clock::now() + timeout));
   const auto root = root_login(cluster).user;
   if (!compared && backup::is_wrong_password(compared.error()))
-    return {Exit::kUnknown, backup::judge_wrong_password(root).text};
+    return {Exit::kUnknown, backup::judge_wrong_password(root).text, true};
   auto verdict = compared ? *compared : backup::judge_last_error(compared.error());
+  bool refuses_login = false;
   // The health check that follows logs in as the monitor's own user.
   if (!verdict.has_failed() && !cluster.user.empty() && cluster.user != root) {
     options->tokens = etcd::make_token_source({cluster.user, cluster.password});
     etcd::ClusterConnections own(loop.get_executor(), resolver, {.connection = *options}, Logger{});
-    if (run_on(loop, has_wrong_password(own)))
-      verdict.add(backup::judge_wrong_password(cluster.user));
+    refuses_login = run_on(loop, has_wrong_password(own));
+    if (refuses_login) verdict.add(backup::judge_wrong_password(cluster.user));
   }
   if (!verdict.has_failed()) {
     const auto v2 = ask_v2_store(cluster);
     if (v2 == membership::V2Store::kEmpty || v2 == membership::V2Store::kHasData)
       verdict.add(backup::v2_not_restored());
   }
-  return {exit_code_of(verdict), verdict.text};
+  return {exit_code_of(verdict), verdict.text, refuses_login};
 }
 
 }  // namespace etcdmon::cli
