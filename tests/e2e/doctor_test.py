@@ -12,8 +12,10 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import MonitorCase, Receiver  # noqa: E402
+from harness import MonitorCase, Program, Receiver, free_port  # noqa: E402
 from harness.certificates import Authority, openssl  # noqa: E402
+from harness.postgres import Postgres  # noqa: E402
+from harness.s3_service import REGION, S3Service  # noqa: E402
 
 
 class Doctor(MonitorCase):
@@ -82,6 +84,21 @@ class Doctor(MonitorCase):
         self.expect(1, "answers only with TLS", flags=[f"--config={other}"])
         other.write_text(json.dumps(settings | {"api": {"port": self.webhook.port}}))
         self.expect(1, "Another program holds", flags=[f"--config={other}"])
+
+    def test_servers_that_work(self):
+        self.folder.chmod(0o755)
+        postgres, bucket, port = Postgres(self.folder / "postgres"), S3Service(), free_port()
+        self.addCleanup(postgres.stop)
+        self.addCleanup(bucket.server.server_close)
+        self.addCleanup(bucket.server.shutdown)
+        self.addCleanup(Program(["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""], self.folder / "redis.log").stop)
+        self.wait("Redis", lambda: "Ready to accept" in (self.folder / "redis.log").read_text())
+        self.configure(alerts=self.alerts, storage={"type": "postgres", "directory": str(self.folder / "state"), "postgres": {"url": postgres.url}},
+                       queue={"type": "redis", "redis": {"url": f"redis://127.0.0.1:{port}"}},
+                       backup={"verify": self.backup["verify"],
+                               "s3": {"bucket": "backups", "endpoint": bucket.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"}})
+        self.start_answering_monitor()
+        self.expect(0, "ok +postgres", "ok +redis", "ok +bucket", "is verified")
 
     def test_servers_that_do_not_work(self):
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
