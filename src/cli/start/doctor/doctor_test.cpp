@@ -187,7 +187,7 @@ TEST(Doctor, NoticesACertificateThatTheMonitorHasNotLoaded) {
 TEST(Doctor, WarnsAboutASilenceOfAWholeCluster) {
   const struct {
     const char* state;
-    Words matchers;
+    std::vector<std::string> matchers;
     std::size_t warnings;
   } table[] = {{"active", {"cluster=prod"}, 1},
                {"active", {"cluster=~pr.*", "severity=~.*"}, 1},
@@ -235,6 +235,9 @@ TEST(Doctor, AcceptsOnlyAVerifiedBackupOfTheRunningMonitor) {
         R"({{"backups": [{{"name": "b.db", "taken_at": "1970-01-01T00:{}:00Z", "verification": {}}}]}})",
         minute, verification);
   };
+  const auto stalled = [](std::string page, const char* why) {
+    return page.insert(1, fmt::format(R"("changes": {{"state": "stalled", "why": "{}"}}, )", why));
+  };
   const char* const restored = R"({"state": "restored"})";
   const struct {
     std::string page;
@@ -243,6 +246,10 @@ TEST(Doctor, AcceptsOnlyAVerifiedBackupOfTheRunningMonitor) {
   } table[] = {
       {"{}", R"({"backups": "off"})", {kOk, "Backups are off"}},
       {backup("11", restored), "{}", {kOk, "b.db is verified"}},
+      {stalled(backup("11", restored), "Permission denied"), "{}", {kFailed, "backup.directory"}},
+      {stalled(backup("11", restored), "etcdserver: permission denied"),
+       "{}",
+       {kUnknown, "not being stored", true}},
       {backup("09", restored), "{}", {kUnknown, "since it started"}},
       {"{}", "{}", {kUnknown, "first backup", true}},
       {"{}", R"({"backups": "on_request"})", {kUnknown, "since it started"}},

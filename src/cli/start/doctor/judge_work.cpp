@@ -259,9 +259,12 @@ Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
                   fix_for_backups(verification.why));
   }
   if (page.changes.state == "stalled") {
-    return failed(fmt::format("{} is verified, but later changes are not being stored: {}.",
-                              newest->name, page.changes.why),
-                  fix_for_backups(page.changes.why));
+    const auto& why = page.changes.why;
+    const auto summary = fmt::format("{} is verified, but later changes are not being stored: {}.",
+                                     newest->name, why);
+    // The backup shows that etcd accepts the login now, and the capture retries it every minute.
+    if (mentions(why, "etcdserver: permission denied")) return waiting(summary);
+    return failed(summary, fix_for_backups(why));
   }
   return passed(fmt::format("{} is verified: it was restored as a test.", newest->name));
 }
