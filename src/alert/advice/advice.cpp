@@ -89,10 +89,8 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   if (reads_log || next.command.empty()) return {.text = std::move(text)};
   if (next.place == Place::kCluster)
     return own_step(about, std::move(text), {for_cluster(about, std::string(next.command))});
-  return {.text = std::move(text),
-          .host = host_of(next.place, about),
-          .command = fill_placeholders(next.command, about),
-          .touches = "nothing"};
+  return look_on(host_of(next.place, about), std::move(text),
+                 fill_placeholders(next.command, about));
 }
 
 // On a monitor with several clusters, these commands would fail or show all of them.

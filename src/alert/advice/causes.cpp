@@ -82,10 +82,7 @@ Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const Advised
 
 Advice step_on(const AdvisedMember& member, std::string text, std::string command) {
   if (command.empty()) return {.text = std::move(text)};
-  return {.text = std::move(text),
-          .host = member.host,
-          .command = std::move(command),
-          .touches = "nothing"};
+  return look_on(member.host, std::move(text), std::move(command));
 }
 
 Advice look_in_log(const AdviceCase& about, const std::string& finding) {
@@ -112,12 +109,11 @@ const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
 
 Advice test_monitors_link(const AdviceCase& about, const model::Diagnosis& cause,
                           const AdvisedMember& member) {
-  return {.text = fmt::format("{} Check the network of the monitor's host, and do not restart any "
-                              "member.",
-                              cause.text),
-          .host = about.access.monitor_host,
-          .command = "ping -q -c 50 -i 0.2 " + shell_word(address_of(member.url).host),
-          .touches = "nothing"};
+  return look_on(about.access.monitor_host,
+                 fmt::format("{} Check the network of the monitor's host, and do not restart any "
+                             "member.",
+                             cause.text),
+                 "ping -q -c 50 -i 0.2 " + shell_word(address_of(member.url).host));
 }
 
 SideObservations observations_of(const AdviceCase& about) {

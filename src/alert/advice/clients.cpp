@@ -94,10 +94,7 @@ model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
       command += '\n' + log.command;
     }
   }
-  return {.text = std::move(text),
-          .host = member->host,
-          .command = std::move(command),
-          .touches = "nothing"};
+  return look_on(member->host, std::move(text), std::move(command));
 }
 
 }  // namespace etcdmon::alert

@@ -11,6 +11,9 @@ using model::Advice;
 
 namespace {
 
+constexpr std::string_view kSpaceTouches =
+    "old revisions; each member in turn is unavailable while it is defragmented";
+
 // Only the alarm is left: space was freed, or the quota was raised.
 bool all_have_room(const AdviceFacts& facts) {
   const auto is_full = [](const AdvisedMember& member) { return member.runs && !member.has_room; };

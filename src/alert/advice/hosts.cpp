@@ -31,13 +31,11 @@ std::string certificate_command(std::string_view url) {
 
 Advice renew_certificate(const AdviceCase& about) {
   if (about.subject == model::CertificateFacts::kOwn) {
-    return {
-        .text =
-            "Renew the client certificate of this monitor. It picks up the new files within two "
-            "minutes.",
-        .host = about.access.monitor_host,
-        .command = "openssl x509 -noout -subject -dates -in " + shell_word(about.access.cert_file),
-        .touches = "nothing"};
+    return look_on(
+        about.access.monitor_host,
+        "Renew the client certificate of this monitor. It picks up the new files within two "
+        "minutes.",
+        "openssl x509 -noout -subject -dates -in " + shell_word(about.access.cert_file));
   }
   if (about.subject == model::CertificateFacts::kAuthority) {
     const auto& file = about.access.ca_file;
@@ -58,12 +56,11 @@ Advice renew_certificate(const AdviceCase& about) {
                             name.empty() ? "" : " of " + printable_line(name))};
   }
   const bool of_metrics = about.subject.ends_with(model::CertificateFacts::kMetricsUrl);
-  return {
-      .text = fmt::format("Renew the certificate of {}. etcd reads the new file without a restart.",
-                          member->name),
-      .host = {},
-      .command = certificate_command(of_metrics ? member->metrics_url : member->url),
-      .touches = "nothing"};
+  return look_on(
+      {},
+      fmt::format("Renew the certificate of {}. etcd reads the new file without a restart.",
+                  member->name),
+      certificate_command(of_metrics ? member->metrics_url : member->url));
 }
 
 Advice read_metrics_page(const AdviceCase& about) {
@@ -83,10 +80,8 @@ Advice read_metrics_page(const AdviceCase& about) {
                 ? "."
                 : fmt::format(", and set `--metrics-url='{}'`.", pattern);
   }
-  return {.text = std::move(text),
-          .host = about.access.monitor_host,
-          .command = curl(about.access, url) + " | head -n 3",
-          .touches = "nothing"};
+  return look_on(about.access.monitor_host, std::move(text),
+                 curl(about.access, url) + " | head -n 3");
 }
 
 Advice test_monitors_network(const AdviceCase& about) {
@@ -117,25 +112,22 @@ Advice correct_rule(const AdviceCase& about) {
                 "This is not urgent: this version of etcd does not report what the rule needs. "
                 "Disable the rule if you do not need it."};
   }
-  return {.text = fmt::format(
-              "Correct the expression of {} in the monitor's configuration: the list of "
-              "rules shows what is missing.",
-              printable_line(about.subject)),
-          .host = about.access.monitor_host,
-          .command = "etcd-monitor rules list",
-          .touches = "nothing"};
+  return look_on(
+      about.access.monitor_host,
+      fmt::format("Correct the expression of {} in the monitor's configuration: the list of "
+                  "rules shows what is missing.",
+                  printable_line(about.subject)),
+      "etcd-monitor rules list");
 }
 
 Advice test_endpoint(const AdviceCase& about) {
   const auto& proxies = about.facts.grpc_proxies;
   if (std::ranges::find(proxies, about.subject) != proxies.end()) {
-    return {
-        .text =
-            "Configure the client URLs of the members as endpoints, instead of this proxy. This "
-            "command shows them after `--endpoints`.",
-        .host = address_of(about.subject).host,
-        .command = "ps -ww -o args -C etcd | grep grpc-proxy",
-        .touches = "nothing"};
+    return look_on(
+        address_of(about.subject).host,
+        "Configure the client URLs of the members as endpoints, instead of this proxy. This "
+        "command shows them after `--endpoints`.",
+        "ps -ww -o args -C etcd | grep grpc-proxy");
   }
   for (const auto& [endpoint, fix] : about.facts.endpoint_fixes) {
     if (endpoint == about.subject) return {.text = fix};
@@ -143,17 +135,15 @@ Advice test_endpoint(const AdviceCase& about) {
   const auto& faults = about.facts.tls_faults;
   if (std::ranges::find(faults, about.subject) != faults.end()) {
     const auto& own = about.access.cert_file;
-    return {
-        .text =
-            own.empty()
-                ? "Check whether the certificate at this endpoint has expired or is for a "
-                  "different host name, and renew it. etcd reads the new file without a restart."
-                : fmt::format("Renew the certificate named in the alert. This command shows the "
-                              "endpoint's certificate; the monitor's own is {}.",
-                              own),
-        .host = about.access.monitor_host,
-        .command = certificate_command(about.subject),
-        .touches = "nothing"};
+    return look_on(
+        about.access.monitor_host,
+        own.empty()
+            ? "Check whether the certificate at this endpoint has expired or is for a "
+              "different host name, and renew it. etcd reads the new file without a restart."
+            : fmt::format("Renew the certificate named in the alert. This command shows the "
+                          "endpoint's certificate; the monitor's own is {}.",
+                          own),
+        certificate_command(about.subject));
   }
   if (std::ranges::count(about.facts.dead_endpoints, about.subject) > 0)
     return revive_endpoint(about);

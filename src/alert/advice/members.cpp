@@ -41,11 +41,6 @@ std::vector<std::string> names_in(const Members& members) {
   return names;
 }
 
-// A step whose command only reads.
-Advice look_on(std::string host, std::string text, std::string command) {
-  return {std::move(text), std::move(host), std::move(command), "nothing"};
-}
-
 Address peer_address(const AdvisedMember& member) {
   auto address = member.peer_urls.empty() ? Address{} : address_of(member.peer_urls.front());
   if (address.host.empty()) address.host = member.host;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "alert/advice/advice.hpp"
@@ -19,9 +20,6 @@ inline constexpr std::string_view kDiskCommand = "vmstat 1 5; ps -eo stat,pid,ar
 inline constexpr std::string_view kConnectionsCommand =
     "ss -tn state established '( sport = :{client_port} )' | awk '{print $4}' | sed 's/:[0-9]*$//' "
     "| sort | uniq -c | sort -n | tail";
-/// Of a step that compacts and defragments.
-inline constexpr std::string_view kSpaceTouches =
-    "old revisions; each member in turn is unavailable while it is defragmented";
 
 /// The member that a case concerns; nullptr: none, or it has left the cluster.
 const AdvisedMember* member_in(const AdviceCase& about);
@@ -30,6 +28,10 @@ const AdvisedMember* member_in(const AdviceCase& about);
 std::vector<std::string> answering_urls(const AdviceFacts& facts);
 /// `command` of this program, with the URLs of members if the configured endpoints will not do.
 OwnCommand for_cluster(const AdviceCase& about, std::string command);
+/// A step whose command only reads.
+inline model::Advice look_on(std::string host, std::string text, std::string command) {
+  return {std::move(text), std::move(host), std::move(command), "nothing"};
+}
 /// A step whose `commands` are those of own_commands().
 model::Advice own_step(const AdviceCase& about, std::string text,
                        const std::vector<OwnCommand>& commands,

@@ -36,8 +36,7 @@ void active_alarms(const RuleInput& input, std::vector<Finding>& findings) {
         {.subject = subject,
          .member = alarm.member,
          .severity = model::Severity::kCritical,
-         .summary = fmt::format("{} is active on {} of {}.", kind, subject, input.seen.cluster),
-         .detail = "etcdctl alarm list shows it."});
+         .summary = fmt::format("{} is active on {} of {}.", kind, subject, input.seen.cluster)});
   }
 }
 
