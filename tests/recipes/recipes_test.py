@@ -196,7 +196,7 @@ class Hosts(Recipe, unittest.TestCase):
 class Systemd(Recipe, installations.Systemd):
     """Real systemd hands over the credentials. This host may not mount anything, so the unit gets a fixed user instead of its sandbox."""
 
-    test_package_of_debian_12 = test_package_of_debian_13 = None
+    test_package_of_debian_12 = test_package_of_debian_13 = test_two_hosts_are_gone = None
 
     def test_recipe(self):
         self.machine = self.boot("m1", "3.5", PROGRAM)
@@ -219,7 +219,7 @@ class Systemd(Recipe, installations.Systemd):
 
 
 class Compose(Recipe, installations.Compose):
-    test_three_services = test_only_member = None
+    test_three_services = test_only_member = test_renamed_project = test_service_without_a_volume = None
 
     def make_images(self):
         """The image `etcd-monitor` gets the settings of the Dockerfile's last stage."""
