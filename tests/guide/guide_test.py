@@ -217,8 +217,7 @@ def incident(stage, reader):
     alert = first_id(reader.type(eventually("etcd-monitor incident list", "Quorum is lost")))
     reader.show("troubleshooting.md", eventually(f"etcd-monitor alerts show {alert}", "delivered"))
     reader.show("incidents.md", "etcd-monitor incident list", f"etcd-monitor incident ack {alert} --comment='starting etcd2 and etcd3'")
-    reader.show("incidents.md", eventually("etcd-monitor explain", "(?s)prod is down.*Most likely cause.*no leader"),
-                varies=[r"the cluster (?:has no leader|prod is down.*)"])  # in either order
+    reader.show("incidents.md", eventually("etcd-monitor explain", "(?s)prod is down.*Cause: etcd2"))
 
     second.start()
     third.run("chown -R root: /var/lib/etcd/member")

@@ -368,6 +368,12 @@ Headline describe_end(const Problem& problem, WallTime ended) {
 }
 
 std::string describe_past(const Problem& problem) {
+  if (const auto& cause = problem.cause; cause && slows_requests(*cause)) {
+    const bool is_disk = cause->kind == CauseKind::kDisk && cause->is_confident();
+    return fit(is_disk ? "The disk of {members} was slow for {lasted}."
+                       : "Some requests were slow for {lasted}.",
+               problem, kLongestImpact, *problem.until - problem.since.value_or(*problem.until));
+  }
   auto alone = problem;
   alone.otherwise = {};
   const auto end = describe_end(alone, problem.until.value_or(WallTime()));

@@ -43,20 +43,25 @@ bool is_minor(const insight::Occurrence& finding, const insight::Explanation& ex
   using model::CauseKind;
   constexpr std::chrono::seconds kNoticedWithin{5};
   if (finding.is_of_problem || finding.certainty || !finding.alerts.empty() ||
-      finding.cause == CauseKind::kBackup || finding.cause == CauseKind::kBenchmark)
+      finding.cause == CauseKind::kBackup || finding.cause == CauseKind::kBenchmark ||
+      finding.event_type == "repair_step" || finding.event_type == "value_rose")
     return true;
   const auto& problems = explanation.problems;
   if (finding.event_type.ends_with("_rose")) {
     return !problems.empty() && (!problems.front().observations.empty() ||
                                  problems.front().cause.kind == CauseKind::kDatabase);
   }
+  // Members go and return during a failure, and an outage ends with an election.
   const auto is_part_of = [&](const insight::ExplainedProblem& problem) {
-    return alert::kinds::kFailures.has(alert::ref_of(problem.rule, {}).kind) &&
-           finding.at >= problem.since && finding.at <= problem.until.value_or(at) + kNoticedWithin;
+    const auto kind = alert::ref_of(problem.rule, {}).kind;
+    const bool fits = finding.cause == CauseKind::kMember
+                          ? alert::kinds::kFailures.has(kind)
+                          : finding.cause == CauseKind::kLeader && kind == alert::kinds::kNoQuorum;
+    return fits && finding.at >= problem.since &&
+           finding.at <= problem.until.value_or(at) + kNoticedWithin;
   };
-  return (finding.cause == CauseKind::kMember || finding.event_type == "leader_lost") &&
-         (std::ranges::any_of(problems, is_part_of) ||
-          std::ranges::any_of(explanation.earlier, is_part_of));
+  return std::ranges::any_of(problems, is_part_of) ||
+         std::ranges::any_of(explanation.earlier, is_part_of);
 }
 
 void write_occurrence(JsonWriter& json, const std::string& cluster,

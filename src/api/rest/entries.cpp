@@ -64,6 +64,7 @@ bool covers(const Problem& worse, const Problem& other) {
   if (explains(a, b)) return true;
   if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
   if (is_same_problem(a, b)) return true;
+  if (other.severity == model::Severity::kInfo && a.rule == b.rule) return true;
   // These entries name the members that are missing.
   if (kinds::kLostMember.has(b.kind)) return (kinds::kNoQuorum | kinds::kFewerMembers).has(a.kind);
   const auto cause = known_cause_of(worse);

@@ -90,6 +90,8 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
   ClusterState cluster(3);
   fill_database(cluster);
   cluster.fires("KnownBadVersion", Severity::kInfo).fires("PaymentQueue", Severity::kCritical);
+  cluster.fires("CommitSlow", Severity::kInfo, "infra1")
+      .fires("CommitSlow", Severity::kInfo, "infra2");
   const auto entries = alert_entries(cluster.view);
   std::vector<std::string> leaders;
   for (const auto& alert : cluster.alerts) {
@@ -97,7 +99,7 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
     if (found != entries.end() && found->second.leader.empty())
       leaders.push_back(fmt::format("{} {}", alert->rule, found->second.related));
   }
-  EXPECT_THAT(leaders, testing::ElementsAre("AlarmNospace 7", "KnownBadVersion 0"));
+  EXPECT_THAT(leaders, testing::ElementsAre("AlarmNospace 7", "KnownBadVersion 0", "CommitSlow 1"));
 }
 
 }  // namespace

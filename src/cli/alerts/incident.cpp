@@ -26,9 +26,12 @@ Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOpti
   ETCDMON_TRY(const auto answer, monitor.get<openapi::Incidents>(path));
   std::vector<std::vector<std::string>> rows = {{"ID", "BEGAN", "ENDED", "CLUSTER", "INCIDENT"}};
   for (const auto& each : answer.incidents) {
+    // The impact of a notice would be that of another problem.
+    auto headline = each.headline;
+    if (each.severity == "info" && !each.ended_at) headline.impact.clear();
     // Monitors up to 0.3.0 send only `started_at`.
     rows.push_back({each.id, relative_time(each.began_at ? each.began_at : each.started_at),
-                    relative_time(each.ended_at), each.cluster, headline_text(each.headline)});
+                    relative_time(each.ended_at), each.cluster, headline_text(headline)});
   }
   return print_table(options, answer.document(), rows, "no matching incidents");
 }

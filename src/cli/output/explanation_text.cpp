@@ -30,7 +30,8 @@ class ExplanationPage {
     out_ += next_step_lines(page_.next, {}, detail_);
     add_changes();
     add_earlier();
-    if (const auto& begins = page_.history_since; begins && (is_all() || page_.problems.empty()))
+    const bool found_nothing = page_.problems.empty() && page_.earlier.empty();
+    if (const auto& begins = page_.history_since; begins && (is_all() || found_nothing))
       out_ += fmt::format("\nThe history begins at {}.\n", times_.of(*begins));
     if (!page_.missing.empty())
       out_ += "\n" + prose("Only events were searched: ", page_.missing + ".", 2);

@@ -144,7 +144,12 @@ class IncidentPage {
   void add_timeline() {
     std::vector<std::pair<std::string, std::string>> rows;
     for (const auto& fact : openapi::facts_in(story_)) {
-      if (fact.kind == "cause" && story_.likely_cause && detail_ == Detail::kBrief) continue;
+      // The cause of a full database may state the rise of writes.
+      const auto& cause = story_.likely_cause;
+      const bool is_in_cause =
+          fact.kind == "cause" ||
+          (fact.kind == "event" && cause.text.find(fact.text) != std::string::npos);
+      if (cause && is_in_cause && detail_ == Detail::kBrief) continue;
       const auto& by = fact.by;
       auto text = fact.text;
       if (fact.kind == "acknowledgement")

@@ -29,6 +29,29 @@ std::string_view take_sentence(std::string_view& text) {
   return sentence;
 }
 
+std::string lines_of_prose(std::string_view first, std::string_view text, std::size_t indent,
+                           bool breaks_sentences) {
+  const auto width = std::min(prose_width.value_or(kLongestLine), kLongestLine);
+  std::string out;
+  std::string start(first);
+  while (!text.empty()) {
+    const auto used = ctl::display_width(start);
+    const auto room = std::max(width, used + kNarrowestColumn) - used;
+    std::string line(take_sentence(text));
+    auto rest = text;
+    const auto second = take_sentence(rest);
+    if (!second.empty() && ctl::display_width(line) + ctl::display_width(second) < room) {
+      line += fmt::format(" {}", second);
+      text = rest;
+    }
+    for (const auto& part : breaks_sentences ? top::wrap(line, room) : std::vector{line}) {
+      out += start + part + "\n";
+      start.assign(indent, ' ');
+    }
+  }
+  return out;
+}
+
 std::string command_lines(const std::string& command) {
   std::string out;
   std::istringstream lines(command);
@@ -47,25 +70,7 @@ void wrap_prose_at(std::optional<std::size_t> terminal_width) {
 }
 
 std::string prose(std::string_view first, std::string_view text, std::size_t indent) {
-  const auto width = std::min(prose_width.value_or(kLongestLine), kLongestLine);
-  std::string out;
-  std::string start(first);
-  while (!text.empty()) {
-    const auto used = ctl::display_width(start);
-    const auto room = std::max(width, used + kNarrowestColumn) - used;
-    std::string line(take_sentence(text));
-    auto rest = text;
-    const auto second = take_sentence(rest);
-    if (!second.empty() && ctl::display_width(line) + ctl::display_width(second) < room) {
-      line += fmt::format(" {}", second);
-      text = rest;
-    }
-    for (const auto& part : prose_width ? top::wrap(line, room) : std::vector{line}) {
-      out += start + part + "\n";
-      start.assign(indent, ' ');
-    }
-  }
-  return out;
+  return lines_of_prose(first, text, indent, prose_width.has_value());
 }
 
 std::string timed_lines(const std::vector<std::pair<std::string, std::string>>& rows) {
@@ -73,7 +78,7 @@ std::string timed_lines(const std::vector<std::pair<std::string, std::string>>& 
   for (const auto& [time, text] : rows) width = std::max(width, time.size());
   std::string out;
   for (const auto& [time, text] : rows)
-    out += prose(fmt::format("  {:<{}}  ", time, width), text, width + 4);
+    out += lines_of_prose(fmt::format("  {:<{}}  ", time, width), text, width + 4, true);
   return out;
 }
 

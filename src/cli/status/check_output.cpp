@@ -15,6 +15,7 @@
 #include "cli/status/check_result.hpp"
 #include "model/peer_finding.hpp"
 #include "model/texts.hpp"
+#include "top/row.hpp"
 
 namespace etcdmon::cli {
 
@@ -72,11 +73,12 @@ std::vector<UncheckedPart> unchecked_parts(const CheckResult& result) {
 }
 
 std::string not_checked_lines(const CheckResult& result) {
+  constexpr std::size_t kRoom = 105;
   std::vector<std::string> texts;
   for (auto& part : unchecked_parts(result)) texts.push_back(std::move(part.text));
   if (texts.empty()) return {};
-  return "\n" +
-         prose("Not checked: ", printable_line(fmt::format("{}.", fmt::join(texts, "; "))), 2);
+  const auto list = printable_line(fmt::format("{}.", fmt::join(texts, "; ")));
+  return fmt::format("\nNot checked: {}\n", fmt::join(top::wrap(list, kRoom), "\n  "));
 }
 
 json verdict_json(const model::Verdict& verdict) {

@@ -18,7 +18,7 @@ namespace {
 int urgency_of_status(const openapi::ClusterStatus& status) {
   if (status.state == "unhealthy") return 3;
   if (status.state != "healthy") return 2;
-  return status.headline.tone == "warning" || status.headline.tone == "critical" ? 1 : 0;
+  return status.headline.tone == "ok" || !status.headline ? 0 : 1;
 }
 
 // Info alerts also fire on healthy clusters.

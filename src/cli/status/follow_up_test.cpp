@@ -26,6 +26,7 @@ TEST(FollowUp, WithAMonitorIsForTheWorstCluster) {
       {{good}, {incident("1", "a", "info"), incident("2", "other", "critical")}, "incident list"},
       {{good}, {incident("1", "a", "warning")}, "incident show 1"},
       {{cluster("a", "healthy", "warning")}, {}, "explain --cluster=a"},
+      {{cluster("a", "healthy", "notice")}, {}, "explain --cluster=a"},
       {{cluster("a", "unknown", "unknown")}, {}, "explain --cluster=a"},
       {{good, lost}, {incident("1", "a", "warning")}, "explain --cluster='b c'"},
       {{good, lost},
