@@ -6,7 +6,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/entries.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rules/reported.hpp"
 #include "alert/testing/scene.hpp"
@@ -77,32 +76,6 @@ TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheAftermaths) {
     for (const auto& problem : problems.present) ranked += " " + problem.rule;
     for (const auto& problem : problems.aftermaths) ranked += " -" + problem.rule;
     EXPECT_EQ(ranked, row.ranked) << row.name;
-  }
-}
-
-TEST(LeadersOf, AreTheProblemsThatExplainTheOthers) {
-  const auto on = [](const char* rule, const char* member, Duration since) {
-    return problem_of(rule, member, Severity::kWarning, kStart + since);
-  };
-  constexpr const char* kFailing = "etcdHighNumberOfFailedGRPCRequests";
-  const struct {
-    std::vector<Problem> problems;
-    const char* leaders;  ///< for each of them, the position of its leader
-  } table[] = {
-      {{on("AlarmNospace", "a", 0s), on("AlarmNospace", "b", 0s), on(kFailing, "c", 5s),
-        on("QuotaSteps", "c", -1h), on("PrefixGrowth", "/p/", -2h), on("BackupAge", "", 0s)},
-       "000005"},
-      {{on("AlarmNospace", "a", 0s), on(kFailing, "c", -5min)}, "01"},
-      {{on("QuorumLost", "", 1s), on("MemberUnreachable", "a", 0s), on("ReadFailing", "c", 2s)},
-       "000"},
-      {{on("HighLatency", "a", 0s), on("HighLatency", "b", 0s),
-        on("etcdHighFsyncDurations", "a", 9s)},
-       "002"},
-      {{on("MemberUnreachable", "a", 0s), on("MemberUnreachable", "b", 0s)}, "01"}};
-  for (const auto& row : table) {
-    std::string leaders;
-    for (const auto leader : leaders_of(row.problems)) leaders += std::to_string(leader);
-    EXPECT_EQ(leaders, row.leaders);
   }
 }
 

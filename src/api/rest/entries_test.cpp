@@ -10,6 +10,7 @@
 namespace etcdmon::api::rest {
 namespace {
 
+using namespace std::chrono_literals;
 using alert::ClusterState;
 using model::Check;
 using model::Severity;
@@ -24,6 +25,32 @@ void fill_database(ClusterState& c) {
        {"AlarmActive", "QuotaSteps", "DatabaseSize", "etcdHighNumberOfFailedGRPCRequests"})
     c.fires(rule, Severity::kCritical, "infra1");
   c.fires("PrefixGrowth", Severity::kWarning, "/shop/").fires("RepairProposed", Severity::kWarning);
+}
+
+TEST(LeadersOf, AreTheProblemsThatExplainTheOthers) {
+  const auto on = [](const char* rule, const char* member, Duration since) {
+    return alert::problem_of(rule, member, Severity::kWarning, WallTime(24h) + since);
+  };
+  constexpr const char* kFailing = "etcdHighNumberOfFailedGRPCRequests";
+  const struct {
+    std::vector<alert::Problem> problems;
+    const char* leaders;  ///< for each of them, the position of its leader
+  } table[] = {
+      {{on("AlarmNospace", "a", 0s), on("AlarmNospace", "b", 0s), on(kFailing, "c", 5s),
+        on("QuotaSteps", "c", -1h), on("PrefixGrowth", "/p/", -2h), on("BackupAge", "", 0s)},
+       "000005"},
+      {{on("AlarmNospace", "a", 0s), on(kFailing, "c", -5min)}, "01"},
+      {{on("QuorumLost", "", 1s), on("MemberUnreachable", "a", 0s), on("ReadFailing", "c", 2s)},
+       "000"},
+      {{on("HighLatency", "a", 0s), on("HighLatency", "b", 0s),
+        on("etcdHighFsyncDurations", "a", 9s)},
+       "002"},
+      {{on("MemberUnreachable", "a", 0s), on("MemberUnreachable", "b", 0s)}, "01"}};
+  for (const auto& row : table) {
+    std::string leaders;
+    for (const auto leader : leaders_of(row.problems)) leaders += std::to_string(leader);
+    EXPECT_EQ(leaders, row.leaders);
+  }
 }
 
 TEST(StatusEntries, HaveOneLineForEachProblem) {
