@@ -73,12 +73,9 @@ check:
 
 # A message of the simulated week is false, missing or superfluous (tests/week).
 week:
-  - mistake: 'nothing new: The disk of {s1} of {shop} is fast again'
-    seeds: [19491]
-    user_sees: &extra_end When faults overlap, a resolved notification may repeat an earlier one, or name a problem that was not notified by itself.
   - mistake: an end without a start
     seeds: [3909, 4475, 6884, 9608, 12837, 15051, 20153, 21171, 22339, 22566]
-    user_sees: *extra_end
+    user_sees: When faults overlap, a resolved notification may name a problem that was not notified by itself.
 
   - mistake: 'nothing new: {s3} of {shop} [is|are] down'
     seeds: [4617, 19645, 24305, 25928, 28323]
@@ -87,7 +84,7 @@ week:
     seeds: [8776]
     user_sees: *repeated
   - mistake: 'nothing new: {20} % of the requests to {s1} of {shop} are failing'
-    seeds: [2550, 7501, 24836]
+    seeds: [7501, 24836]
     user_sees: *repeated
 
   - mistake: 'untrue: [The partition lasted|A partition was suspected for] {10 min}'

@@ -138,14 +138,12 @@ Task<> ClusterMonitor::stop() {
 }
 
 ClusterMonitor::State ClusterMonitor::take_state() {
-  return {std::move(judged_), engine_.state(),     std::move(reports_), view_,
-          std::move(causes_), std::move(problems_)};
+  return {std::move(judged_), engine_.state(), std::move(reports_), view_, std::move(recorders_)};
 }
 
 void ClusterMonitor::restore(State state) {
   reports_ = std::move(state.reports);
-  causes_ = std::move(state.causes);
-  problems_ = std::move(state.problems);
+  recorders_ = std::move(state.recorders);
   const auto& endpoints = options_.collect.endpoints;
   const bool keeps_an_endpoint =
       endpoints.empty() ||
@@ -261,18 +259,18 @@ void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
 }
 
 void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
-  causes_.restore(std::move(causes), SystemClock{}.now());
+  recorders_.causes.restore(std::move(causes), SystemClock{}.now());
 }
 
 void ClusterMonitor::save_causes() {
   if (!listener_.save_causes) return;
-  if (const auto open = causes_.take_unsaved(std::chrono::steady_clock::now()))
+  if (const auto open = recorders_.causes.take_unsaved(std::chrono::steady_clock::now()))
     listener_.save_causes(*open);
 }
 
 void ClusterMonitor::end_alerts() {
   std::vector<model::Event> ends;
-  causes_.end_all(name(), ends);
+  recorders_.causes.end_all(name(), ends);
   for (const auto& event : ends) {
     if (listener_.on_event) listener_.on_event(event);
   }
@@ -358,8 +356,8 @@ void ClusterMonitor::step() {
   if (view->assessment.has_verdict(model::Check::kAlarmNospace)) view->forecasts.db_full.reset();
   view->version = std::max(view_->version, versions_above_) + 1;
   view->cluster = name();
-  causes_.note(*view, cause, judgement.events);
-  view->causes = causes_.current();
+  recorders_.causes.note(*view, cause, judgement.events);
+  view->causes = recorders_.causes.current();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
   view->next = engine_.next_step(*view, input, cause);
   record_problems(*view);
@@ -385,8 +383,8 @@ void ClusterMonitor::step() {
 
 void ClusterMonitor::record_problems(model::ClusterView& view) {
   if (!listener_.on_problem) return;
-  for (const auto& record : problems_.note(view)) listener_.on_problem(record);
-  view.problems = problems_.current();
+  for (const auto& record : recorders_.problems.note(view)) listener_.on_problem(record);
+  view.problems = recorders_.problems.current();
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.

@@ -74,14 +74,19 @@ class ClusterMonitor {
     std::shared_ptr<const alert::Circumstances> circumstances;  ///< null: nothing was set
   };
 
+  /// They follow what is wrong now, and produce the records for the event log.
+  struct Recorders {
+    alert::CauseRecorder causes;
+    alert::ProblemRecorder problems;
+  };
+
   /// State for a successor, so that no notification is repeated and no `for` starts again.
   struct State {
     collect::JudgeStatePtr judged;
     alert::EngineState alerts;
     Reports reports;
     model::ClusterViewPtr view;
-    alert::CauseRecorder causes;
-    alert::ProblemRecorder problems;
+    Recorders recorders;
   };
 
   void start(Listener listener);
@@ -172,8 +177,7 @@ class ClusterMonitor {
   collect::Collector collector_;
   collect::JudgeStatePtr judged_;
   alert::Engine engine_;
-  alert::CauseRecorder causes_;
-  alert::ProblemRecorder problems_;
+  Recorders recorders_;
   alert::LiveSource wanted_;  ///< the series that user rules need
   Listener listener_;
   model::ClusterViewPtr view_;

@@ -399,9 +399,9 @@ const FaultCase kFaultCases[] = {
       "shop is down.",
       "Warning: s2 of shop is slow: median read latency is 0.18 s (limit 0.1 s). The diagnosis has "
       "changed since the last notification.",
+      "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: s3 of "
+      "shop is down.",
       "CRITICAL: the disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
-      "Resolved: the disk of s1 of shop is fast again. It was slow for 23 min. Not resolved: The "
-      "disk of s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: s3 of shop is responding again. It was down for 20 min. Not resolved: The disk of "
       "s2 of shop is slow: p99 fsync latency is 1.9 s (limit 1 s).",
       "Resolved: the disk of s2 of shop is fast again. It was slow for 9 min 40 s."}},
@@ -501,7 +501,7 @@ const FaultCase kFaultCases[] = {
       {5032s, kStart, 2},
       {5065s, kStart, 3}},
      {"Warning: s2 of shop is down. The cluster still works, but stops if one more member fails.",
-      "Now firing: 97 % of the requests to s1 of shop are failing. Now firing: s3 of shop is down. "
+      "Now firing: s3 of shop is down. Now firing: 97 % of the requests to s1 of shop are failing. "
       "Resolved: s2 of shop is responding again. It was down for 1 h 16 min."}},
     {"CertificateExpiresDuringAReplacement",
      {{2400s, kStop, 3},

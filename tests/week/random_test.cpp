@@ -112,6 +112,9 @@ TEST(FixedFailures, StayFixed) {
       random_steps(29882),
       // Another disk is slow now.
       random_steps(23137),
+      random_steps(19491),
+      // Failing requests are notified once.
+      random_steps(2550),
       // The duration of failing requests beside another fault.
       random_steps(10387),
       // The duration of a problem whose member has left.

@@ -210,8 +210,12 @@ bool is_same_problem(const ProblemRef& one, const ProblemRef& other) {
 bool explains(const ProblemRef& cause, const ProblemRef& effect) {
   // Symptoms have so many causes that one which began earlier must have another. Any other problem
   // may be an earlier stage of its cause: a database is nearly full before it is full.
+  // A member, too, may be slow long before a rule finds its slow disk or its late heartbeats.
+  const bool is_first_sign = effect.kind == ProblemKind::kSlowRequests && !effect.subject.empty() &&
+                             effect.subject == cause.subject &&
+                             (kinds::kSlowDisk | kinds::kEarlySign).has(cause.kind);
   std::optional<Duration> lead;
-  if (kinds::kSymptoms.has(effect.kind))
+  if (kinds::kSymptoms.has(effect.kind) && !is_first_sign)
     lead = table::kMeasuredLate.has(cause.kind) ? kDiagnosedWithin : kScrapedWithin;
   return times_fit(fit_of(cause, effect), cause.since, cause.until, effect, lead);
 }
@@ -219,6 +223,11 @@ bool explains(const ProblemRef& cause, const ProblemRef& effect) {
 bool explains(const model::RecordedCause& cause, const ProblemRef& effect) {
   const auto key = cause.diagnosis.key();
   auto fit = fit_of(key, effect.kind, effect.subject);
+  // A lost member slows requests only briefly. What is still slow after its return has another
+  // cause.
+  if (effect.kind == ProblemKind::kSlowRequests && fit.can_produce && !fit.sustains &&
+      cause.until && effect.until.value_or(WallTime::max()) > *cause.until + kMeasuredWithin)
+    return false;
   const bool is_diagnosed = std::ranges::count(cause.alerts, effect.alert) > 0;
   // Which member a cause of the whole cluster hits, only a diagnosis can say.
   if (key.members.empty() && !is_diagnosed) fit = Fit(products_of(key), false, effect.kind);

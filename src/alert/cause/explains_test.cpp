@@ -59,6 +59,7 @@ TEST(Explains, NeedsKindMembersAndTimes) {
       {"unless it was diagnosed", recorded(disk, 5min, {}, {"0a"}), "HighLatency", "m1", true},
       {"a member has just stopped", recorded(down, -20s), "LeaderChanges", "", true},
       {"it stopped an hour ago", recorded(down, -1h), "HighLatency", "m2", false},
+      {"it is back", recorded(down, -3s, 30s, {"0a"}), "etcdGRPCRequestsSlow", "m2", false},
       {"it is still down", recorded(down, -1h), "QuorumAtRisk", "", true},
       {"another one is down", recorded(down, 0s), "MemberUnreachable", "m2", false},
       {"a member hangs under load", recorded(load, -1min), "MemberHung", "m2", false},
@@ -69,6 +70,12 @@ TEST(Explains, NeedsKindMembersAndTimes) {
     const auto effect = ref_of(row.rule, row.subject, kProblemBegan, {}, "0a");
     EXPECT_EQ(explains(row.cause, effect), row.expected) << row.name;
   }
+}
+
+TEST(Explains, ASlowDiskThatIsFoundLateExplainsOnlyItsOwnMember) {
+  const auto disk = ref_of("etcdHighFsyncDurations", "m1", kProblemBegan + 10min);
+  EXPECT_TRUE(explains(disk, ref_of("HighLatency", "m1", kProblemBegan)));
+  EXPECT_FALSE(explains(disk, ref_of("HighLatency", "m2", kProblemBegan)));
 }
 
 TEST(Explains, AnswersTheSameForAProblemAndForItsDiagnosis) {
@@ -82,7 +89,9 @@ TEST(Explains, AnswersTheSameForAProblemAndForItsDiagnosis) {
          {"HighLatency", "LeaderChanges", "MemberFlapping", "QuotaSteps"}) {
       for (const auto* const member : {"m1", "m2"}) {
         for (const Duration before : {-10min, 0min, 1min, 10min}) {
-          if (before < 0min && !kinds::kSymptoms.has(ref_of(effect, {}).kind)) continue;
+          // An earlier stage of a problem belongs to it, but to a cause only by its diagnosis.
+          const auto kind = ref_of(effect, {}).kind;
+          if (before < 0min && kind != ProblemKind::kElections) continue;
           const auto problem = ref_of(effect, member, kProblemBegan);
           EXPECT_EQ(explains(ref_of(rule, "m1", kProblemBegan - before), problem),
                     explains(recorded(key, -before), problem))

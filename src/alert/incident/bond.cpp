@@ -65,7 +65,12 @@ bool occur_together(const Problem& added, const Problem& known) {
 // Both alerts fire, and they report different problems. `overlap`: so do the problems.
 Bond causal_bond(const Problem& added, const Problem& known, bool overlap) {
   const bool may_hide = would_hide(known, added);
-  if (!may_hide && explains_problem(known, added)) return Bond::kIsExplained;
+  if (!may_hide && explains_problem(known, added)) {
+    // A member that fails disturbs the others only briefly, so any other explanation is better.
+    const bool is_brief = kinds::kLostMember.has(ref_of(known).kind) && is_symptom(added) &&
+                          added.subject != known.subject;
+    return is_brief ? Bond::kSharesCause : Bond::kIsExplained;
+  }
   if (!overlap || (may_hide && is_symptom(added))) return Bond::kNone;
   if (joins_its_effect(ref_of(added), ref_of(known)) && explains_problem(added, known))
     return Bond::kExplains;

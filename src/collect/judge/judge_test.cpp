@@ -134,8 +134,7 @@ TEST(Judge, IfAllAreSilentTheMonitorSuspectsItself) {
   EXPECT_EQ(cluster.assessment.quorum.has_quorum, std::nullopt);
   cluster.run(30);
   EXPECT_THAT(cluster.problems(), HasSubstr("MemberHung(a) MemberHung(b) MemberHung(c)"));
-  EXPECT_TRUE(cluster.has(Check::kQuorumLost));
-  EXPECT_FALSE(cluster.has(Check::kMonitorIsolated)) << "the state is known now";
+  EXPECT_TRUE(cluster.has(Check::kQuorumLost) && !cluster.has(Check::kMonitorIsolated));
   for (const auto* name : {"a", "b", "c"}) cluster[name].mode = Mode::kUp;
   cluster.run(5);
   expect_healthy(cluster);
