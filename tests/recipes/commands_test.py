@@ -17,11 +17,12 @@ from recipes_test import PROGRAM, ROOT, installations
 CONFIG = "--config=/etc/etcd-monitor/config.yaml"
 ADDRESSES_CLUSTER = r"etcd-monitor (?:backup|bench|check|ctl|member)\b.* --(?:config|cluster|cluster-name)=|^curl .*(?:\$MEMBER_URL|https://[\d.]+:2379)"
 # The other commands need these three members. With --dry-run, these still log in and read the cluster.
-CHANGES_MEMBERS = r"\bmember (?:add|remove|replace|update)\b"
+CHANGES_MEMBERS = r"\bmember (?:add|remove|replace)\b"
 # Commands that cannot succeed on this cluster, each with the answer which shows that it got there.
 REFUSALS = {
     r"member promote": "can only promote a learner member",
     r"^etcd-monitor member replace": "is running|is up",
+    r"^curl .*\| head": r"# HELP",
     r"check --hosts": "3 members",
     r"check upgrade": "3 members",
     r"diff --file": "differ",
@@ -65,6 +66,7 @@ class Commands(recipes.Hosts):
         values = {
             r"\$ALL": ",".join(self.urls), r"\$(?:ONE|THAT_ONE|GOOD|BAD|KEEP|OTHER|A|B|MEMBER_URL)\b": url,
             r"(?:\$MEMBER_PEER_URL|(?<=--peer-urls=)(?:URL|https?://[A-Z_]+:2380))": "http://127.0.0.1:2390",
+            r"(member update .*=)\S+": rf"\g<1>{url.replace('https', 'http').replace(':2379', ':2380')}",
             r"(?<=member add )(?:\$MEMBER|NAME)": "new", r"\$?\b(?:\w+_)?(?:MEMBER|LEARNER)_ID\b|\$MEMBER\b": member,
             r"(?<=grant-role )NAME": "monitor", r" --user=root": " --user=root:of-root", "RELEASE": "3.7.0", r"\bPREFIX\b": "/kept",
             r"(?<=timetolive )ID": "1", r"(?<=--file=)\S+\.db|\./db": "./saved.db", r"(?<=--duration=)\d+s": "1s",
@@ -77,12 +79,13 @@ class Commands(recipes.Hosts):
 
     def paste(self, command: str) -> None:
         output = self.type(f"bash -o pipefail -c {shlex.quote(self.filled_in(command))} 2>&1 </dev/null && echo 'exit code 0' || echo \"exit code $?\"")
+        print(f"$ {command}", *output.splitlines()[-4:], sep="\n  ", flush=True)
         refusal = next((answer for pattern, answer in REFUSALS.items() if re.search(pattern, command)), r"exit code 0\n\Z")
         self.assertRegex(output, refusal)
 
     def test_pasted(self) -> None:
         self.install()
-        self.ctl("snapshot save saved.db")
+        self.ctl(f"snapshot save saved.db --endpoints={self.urls[0]}")
         self.machine.install(PROGRAM.with_name("print_next_steps"))
         steps = json.loads(self.type(f"print_next_steps {CONFIG}"))
         pages = [self.type(f"curl -fsS localhost:8080/docs/runbooks/{page.name}?cluster=prod") for page in sorted(ROOT.glob("docs/runbooks/*.md"))]
