@@ -127,9 +127,9 @@ constexpr std::string_view kDown120 =
  status leader infra2 since 14 Dec · 38 % of quota · backup 3 h ago · TLS 212 d left
 
    MEMBER  ID               ROLE      STATE          VERSION DB GB  USED     LAG  READ  FSYNC  COMMIT  PEER   CPU   MEM
- ● infra1  8211f1d0f64f3269 follower  up 41 d        3.6.12   3.28  72 %       0   3.9    2.6     5.8   1.1  0.31  1.92
- ● infra2  91bc3c398fb3c146 LEADER    up 41 d        3.6.12   3.30  71 %       0   3.4    2.9     6.4   1.2  0.47  2.08
- ✗ infra3  fd422379fda50e48 follower  refused 17 min 3.6.12   2.57  92 %       —     —      —       —     —     —     —
+ ● infra1  8211f1d0f64f3269 follower  up 41 d        3.6.12   3.28  38 %       0   3.9    2.6     5.8   1.1  0.31  1.92
+ ● infra2  91bc3c398fb3c146 LEADER    up 41 d        3.6.12   3.30  38 %       0   3.4    2.9     6.4   1.2  0.47  2.08
+ ✗ infra3  fd422379fda50e48 follower  refused 17 min 3.6.12   2.57  30 %       —     —      —       —     —     —     —
 
  LAST HOUR           02:25                                          infra3 went down 03:08 ▼                      03:25
  infra1              ──────────────────────────────────────────────────────────────────────┼───────────────────────────
