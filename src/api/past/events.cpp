@@ -15,6 +15,7 @@
 #include "api/rest/common.hpp"
 #include "base/rfc3339.hpp"
 #include "config/suggest.hpp"
+#include "insight/distinct_events.hpp"
 #include "insight/recorded_problems.hpp"
 #include "model/event.hpp"
 
@@ -173,6 +174,8 @@ Task<Response> Events::answer(const Request& request, const Caller& caller) {
   if (!query) co_return refusal(request, query.error());
   const auto csv = csv_parameter(request);
   if (!csv) co_return refusal(request, csv.error());
+  const auto distinct = boolean_parameter(request, "distinct");
+  if (!distinct) co_return refusal(request, distinct.error());
   if (request.parameter("cluster")) {
     if (auto refused = choose_cluster(request, views_, caller, query->clusters.emplace_back()))
       co_return *std::move(refused);
@@ -187,6 +190,7 @@ Task<Response> Events::answer(const Request& request, const Caller& caller) {
                           !is_unauthenticated_remote(request, caller) && !is_cross_site(request);
   auto page = co_await log_.events(*query);
   if (with_audit) co_await add_audit_entries(*query, page);
+  if (*distinct) page.events = insight::distinct_events(std::move(page.events));
   Response response;
   response.headers.push_back({"Cache-Control", "no-cache"});
   if (*csv) {
