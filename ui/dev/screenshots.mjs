@@ -1,4 +1,4 @@
-// Retakes the pictures in docs/guide/images from `etcd-monitor demo`, in about three minutes.
+// Retakes the pictures in docs/guide/images from `etcd-monitor demo`, in about six minutes.
 // Usage: node dev/screenshots.mjs. ETCD_MONITOR and ETCD_BIN name the programs, as for cluster.mjs.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -45,15 +45,17 @@ async function takeHealthyPages(browser) {
   await sleep(20_000);
   await take(browser, "metrics.png", "c/demo/metrics?from=2m", "Latency", 900);
   await take(browser, "keys.png", "c/demo/keys?prefix=/shop/", "/shop/carts/", 800);
-  await take(browser, "backups.png", "c/demo/backups", "Point-in-time recovery");
+  await take(browser, "backups.png", "c/demo/backups", "Change log", 520);
 }
 
-async function takeOutage(browser) {
+async function takeOutage(browser, started) {
+  // The charts of the Overview span five minutes at first, and fifteen once there is more data.
+  await sleep(started + 245_000 - Date.now());
   await control("kill", "m3");
   await sleep(10_000);
   await control("kill", "m2");
   await sleep(20_000);
-  await take(browser, "overview.png", "c/demo", "Quorum is lost");
+  await take(browser, "overview.png", "c/demo", "Quorum is lost", 1240);
   const { id } = (await api("incidents")).incidents.find((incident) => incident.severity === "critical");
   await api(`incidents/${id}/ack`, { by: "on-call", comment: "Starting m2 and m3." });
   await control("start", "m2");
@@ -72,8 +74,9 @@ const browser = await chromium.launch({
 const demo = new Program(Monitor.binary, ["demo", "--api-host=127.0.0.1", `--api-port=${port}`], log);
 try {
   await waitFor(async () => (await fetch(`${url}/health?ready`)).ok, `the demo is ready (see ${log})`, 60);
+  const started = Date.now();
   await takeHealthyPages(browser);
-  await takeOutage(browser);
+  await takeOutage(browser, started);
 } finally {
   await demo.stop("SIGINT");
   await browser.close();
