@@ -330,6 +330,13 @@ function status(each) {
       cut_off: split ? sides[1] : [],
     },
     verdicts: verdicts(each),
+    findings: verdicts(each).map(({ check, subject, severity, summary, detail }) => ({
+      rule: check,
+      subject,
+      severity,
+      text: detail || summary,
+    })),
+    ended: null,
     backup: {
       state: "known",
       last: ago(3 * HOUR),

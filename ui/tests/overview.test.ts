@@ -81,6 +81,15 @@ test("rejected requests are shown beside the failed ones, with their method and 
   await page.getByRole("button", { name: /^0 % failed 21 % rejected/ }).waitFor();
 });
 
+test("a share of too few rejected requests is not shown", async () => {
+  await open<CurrentMetrics>("edge-010", "metrics/current", (metrics) => {
+    Object.assign(metrics, { rejected_ratio: 0.38, rejections_matter: false });
+    metrics.totals.rejected_ratio = 0.38;
+  });
+  await page.locator(".facts > div", { hasText: "Failed requests0 %" }).waitFor();
+  expect(await page.locator("main").innerText()).not.toContain("rejected");
+});
+
 test("on a phone, each chart has two numbers or more on both axes", async () => {
   const usual = page.viewportSize();
   await page.setViewportSize({ width: 320, height: 800 });

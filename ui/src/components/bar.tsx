@@ -52,10 +52,18 @@ function Live() {
   );
 }
 
+/** The stream also has alerts that only wait to resolve. Their cluster is healthy again. */
+function useUrgentAlerts() {
+  const { data = [], problem } = useAllAlerts();
+  const clusters = useClusters().data?.clusters ?? [];
+  const healthy = new Set(clusters.flatMap(({ name, headline }) => (headline.tone === "ok" ? name : [])));
+  return { urgent: seriousOf(data).filter((alert) => !healthy.has(alert.cluster)), problem };
+}
+
 function Pages({ shown }: { shown: string | null }) {
   const { page: current } = useView();
-  const { data, problem } = useAllAlerts();
-  const own = seriousOf(data ?? []).filter((alert) => shown === null || alert.cluster === shown);
+  const { urgent, problem } = useUrgentAlerts();
+  const own = urgent.filter((alert) => shown === null || alert.cluster === shown);
   const pages = PAGES.filter((each) => shown !== null || !each.onlyCluster);
   const more = [
     ...pages.flatMap(({ page, text, width }) => (width ? [{ href: address(shown, page), text, width }] : [])),
@@ -89,7 +97,7 @@ export function Bar({ shown }: { shown: string | null }) {
   const { page } = useView();
   const clusters = useClusters().data?.clusters ?? [];
   const { name } = useRights();
-  const { data, problem } = useAllAlerts();
+  const { urgent, problem } = useUrgentAlerts();
   const areKnown = useAlertsAreKnown();
   const current = clusters.find((each) => each.name === shown);
   const tone = current ? shownTone(current, areKnown) : "unknown";
@@ -106,7 +114,7 @@ export function Bar({ shown }: { shown: string | null }) {
               <Link className="all" href={address(null)}>
                 Clusters
                 <IncidentCount
-                  alerts={seriousOf(data ?? []).filter((alert) => alert.cluster !== shown)}
+                  alerts={urgent.filter((alert) => alert.cluster !== shown)}
                   isOld={problem !== undefined}
                 />
               </Link>

@@ -2,7 +2,7 @@
 import { memo } from "react";
 import { alertAddress } from "../address";
 import type { Event } from "../data/types";
-import { rowsOf } from "../judge/events";
+import { type Row, rowsOf } from "../judge/events";
 import { Link } from "./link";
 import { Moment } from "./moment";
 import { Prose } from "./prose";
@@ -14,21 +14,25 @@ export const EventList = memo(function EventList({
   limit,
   empty,
   withCluster = false,
+  isOver = false,
 }: {
   events: readonly Event[];
   now: number;
   limit?: number;
   empty: string;
   withCluster?: boolean;
+  /** All problems have ended, so their events are grey. */
+  isOver?: boolean;
 }) {
   const rows = rowsOf(events).slice(0, limit);
   if (rows.length === 0) return <p className="second">{empty}</p>;
+  const isGrey = ({ tone }: Row) => isOver && tone !== "ok";
   return (
     <ol className="tape">
       {rows.map((row) => (
-        <li key={row.key}>
+        <li key={row.key} className={isGrey(row) ? "second" : undefined}>
           <Moment at={row.at} now={now} />
-          <Sign tone={row.tone} />
+          <Sign tone={isGrey(row) ? "info" : row.tone} />
           <span>
             {withCluster && row.cluster !== null && <b>{row.cluster}: </b>}
             {row.alert ? (

@@ -47,7 +47,8 @@ interface ProblemsProps {
   more: (problem: ExplainedProblem) => string;
 }
 
-function Problems({ title, problems, now, more }: ProblemsProps) {
+function Problems({ title, problems: all, now, more }: ProblemsProps) {
+  const problems = all.filter((problem) => !problem.is_folded);
   if (problems.length === 0) return null;
   return (
     <>
@@ -56,9 +57,9 @@ function Problems({ title, problems, now, more }: ProblemsProps) {
         {problems.map((problem) => (
           <li key={`${problem.since} ${problem.rule} ${problem.subject}`}>
             <Moment at={problem.since} now={now} />
-            <Sign tone={toneOf(problem.severity)} />
+            <Sign tone={problem.past_text ? "info" : toneOf(problem.severity)} />
             <span>
-              {problem.text} <span className="muted">{more(problem)}</span>
+              {problem.past_text ?? problem.text} <span className="muted">{more(problem)}</span>
             </span>
           </li>
         ))}
@@ -66,6 +67,8 @@ function Problems({ title, problems, now, more }: ProblemsProps) {
     </>
   );
 }
+
+const isChange = (finding: ExplainedFinding) => !finding.of_problem && !finding.is_minor;
 
 const causeText = ({ cause }: ExplainedProblem) =>
   cause ? `${causeLabel(cause)}: ${cause.text}` : "The cause is not known.";
@@ -94,14 +97,19 @@ export function Explanation({ cluster, at, now }: Props) {
         {({ summary, problems = [], earlier = [], findings, missing, history_since: since }) => (
           <>
             <p className="summary">{summary}</p>
+            {problems[0]?.effects?.map((effect) => (
+              <p key={effect} className="second">
+                Effect: {effect}
+              </p>
+            ))}
             <Problems title="Other problems at that time" problems={problems.slice(1)} now={now} more={causeText} />
-            {findings.some((finding) => !finding.of_problem) && (
+            {findings.some(isChange) && (
               <>
                 <h3>What changed</h3>
                 <ol className="tape">
-                  {findings.map(
-                    (finding) => !finding.of_problem && <Finding key={finding.rank} {...{ cluster, finding, now }} />,
-                  )}
+                  {findings.filter(isChange).map((finding) => (
+                    <Finding key={finding.rank} {...{ cluster, finding, now }} />
+                  ))}
                 </ol>
               </>
             )}

@@ -6,7 +6,7 @@ import { failedRatio, failedShare, failingText, rejectedRates, rejectedText } fr
 import { datesOf, nextLimit } from "../judge/forecast";
 import { type Latency, latencyOf } from "../judge/latency";
 import { parse, sameDay, secondsSince, since } from "../text/time";
-import { age, milliseconds, percent, UNKNOWN } from "../text/units";
+import { age, milliseconds, percent, size, UNKNOWN } from "../text/units";
 import { windowText } from "../text/window";
 import { Wait } from "./block";
 import { Link } from "./link";
@@ -19,6 +19,8 @@ export interface FactSources {
   now: number;
 }
 interface Fact {
+  /** Replaces the usual one. */
+  name?: string;
   value: string;
   more: string;
   title?: string;
@@ -48,7 +50,7 @@ function databaseFact({ metrics }: FactSources): Fact | null {
   const limit = nextLimit(metrics);
   return {
     value: `${share} of quota`,
-    more: limit ? limit.name + limit.forecast.text : "no forecast yet",
+    more: limit ? limit.name + limit.forecast.text : `${size(metrics?.db_size)} of ${size(metrics?.db_quota, 2)}`,
     title: datesOf(limit?.forecast),
   };
 }
@@ -60,11 +62,11 @@ function latencyFact({ metrics }: FactSources): Fact | null {
   if (known.length === 0) return null;
   const both = (text: (latency: Latency) => string) => [...new Set(known.map(text))].join(" / ");
   const quantiles = both(({ name }) => name);
-  const value = `${milliseconds(read?.seconds)} / ${milliseconds(write?.seconds)} ms`;
   const why = known.some(({ name }) => name === "median") ? "; too few samples for p99" : "";
   const { sources, windows } = metrics;
   return {
-    value,
+    name: !write ? "Read latency" : !read ? "Write latency" : undefined,
+    value: `${known.map(({ seconds }) => milliseconds(seconds)).join(" / ")} ms`,
     more: [quantiles, both(({ source }) => source), both(({ metric }) => windowText(metric, windows))].join(", "),
     title: `reads: ${sources.read_latency ?? "unknown"}; writes: ${sources.write_latency ?? "unknown"}${why}`,
   };
@@ -73,6 +75,10 @@ function latencyFact({ metrics }: FactSources): Fact | null {
 function failuresFact({ metrics }: FactSources): Fact | null {
   if (!metrics) return null;
   const [failed, rejected] = [failedShare(failedRatio(metrics)), failedShare(metrics.rejected_ratio)];
+  if (metrics.rejections_matter === false) {
+    const more = [failingText(metrics), windowText("error_ratio", metrics.windows)].filter(Boolean).join(", ");
+    return failed === UNKNOWN ? null : { name: "Failed requests", value: failed, more };
+  }
   if (failed === UNKNOWN && rejected === UNKNOWN) return null;
   const which = metrics.error_ratio ? failingText(metrics) : rejectedText(metrics) || failingText(metrics);
   return {
@@ -149,7 +155,7 @@ export function Facts(sources: FactSources) {
         const { value, more, title, href } = fact;
         return (
           <div key={name} title={title}>
-            <dt>{name}</dt>
+            <dt>{fact.name ?? name}</dt>
             <dd>
               {href ? (
                 <Link className="quiet" href={href}>

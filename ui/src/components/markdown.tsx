@@ -27,14 +27,15 @@ const Page = createContext<Omit<Props, "tokens"> & { anchors: Map<Token, string>
 
 // Unlike the name of a command, these can be run as they are.
 const IS_COMMAND =
-  /^(etcdctl --endpoints|etcd-monitor .*\$|curl |nc |ip |journalctl |dmesg |openssl |kubectl |docker )/;
+  /^((?:cd |\(read ).*etcd-monitor |etcd-monitor .*(?:\$|--config=|--cluster|--endpoints=)|curl |nc |ip |journalctl |dmesg |openssl |kubectl |docker )/;
 const EXPLAINS_VARIABLES = /^`\$ALL`.* explained in /;
 
-function InlineCode({ text }: { text: string }) {
+/** `isExample`: it is in emphasis, which marks a command that the reader is not meant to run. */
+function InlineCode({ text, isExample = false }: { text: string; isExample?: boolean }) {
   const { file, target } = useContext(Page);
   // A variable by itself is the subject of its sentence.
   const shown = target && !/^\$\w+$/.test(text) ? filledIn(text, target) : text;
-  const isCommand = file.startsWith("runbooks/") && (shown !== text || IS_COMMAND.test(text));
+  const isCommand = !isExample && file.startsWith("runbooks/") && (shown !== text || IS_COMMAND.test(text));
   return isCommand ? (
     <InlineCommand text={shown} />
   ) : (
@@ -160,8 +161,11 @@ function Part({ token }: { token: Token }): ReactNode {
       return <Picture from={token.href} text={unescaped(token.text)} />;
     case "strong":
       return <b>{draw(token.tokens)}</b>;
-    case "em":
-      return <i>{draw(token.tokens)}</i>;
+    case "em": {
+      const [only, ...others] = token.tokens;
+      const isCode = only?.type === "codespan" && others.length === 0;
+      return isCode ? <InlineCode text={unescaped(only.text)} isExample /> : <i>{draw(token.tokens)}</i>;
+    }
     case "del":
       return <del>{draw(token.tokens)}</del>;
     case "br":

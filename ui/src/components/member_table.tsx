@@ -115,7 +115,10 @@ type RowProps = Omit<Props, "members" | "cut"> & {
 /** For values that are no metric: the limit of the worst pending or firing alert of these rules. */
 function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: string) {
   const [worst] = (alerts ?? [])
-    .filter(({ rule, subject }) => rules.test(rule) && `${subject} `.startsWith(`${member} `))
+    .filter(
+      ({ rule, subject, problem_ended_at: ended }) =>
+        !ended && rules.test(rule) && `${subject} `.startsWith(`${member} `),
+    )
     .sort(bySeverity);
   return worst && { severity: worst.severity, text: `${worst.severity} threshold` };
 }
@@ -148,7 +151,9 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
         <span className="muted mono">{member.id_hex}</span>
       </td>
       <td>{member.role === "leader" ? <b>leader</b> : member.role}</td>
-      <td>{state.fault ? <b className={state.tone}>{state.text}</b> : state.text}</td>
+      <td className={state.isPast ? "muted" : undefined}>
+        {state.fault ? <b className={state.tone}>{state.text}</b> : state.text}
+      </td>
       <td>{member.version ?? UNKNOWN}</td>
       <td>
         <DatabaseBar {...database} />

@@ -1,4 +1,4 @@
-// What to do next: the command with its host, and what it changes.
+// What to do next: the command, where to run it, and what follows.
 import { useContext } from "react";
 import { runbookAddress } from "../address";
 import type { Advice, Verdict } from "../data/types";
@@ -16,6 +16,8 @@ interface Props {
 export function NextStep({ advice, finding, title = "Next step" }: Props) {
   const cluster = useContext(ShownCluster);
   const runbook = finding && runbookAddress(finding.check, { cluster, member: finding.member_id_hex });
+  // The active monitor of a fleet may be a release without `where`.
+  const where = advice?.where ?? (advice?.host && `Run on ${advice.host}`);
   if (!advice?.text && !advice?.command) {
     return (
       <div>
@@ -38,19 +40,21 @@ export function NextStep({ advice, finding, title = "Next step" }: Props) {
       </p>
       {advice.command && (
         <>
-          {advice.host && <p className="second">Run on {advice.host}:</p>}
+          {where && <p className="second">{where}:</p>}
           <Command text={advice.command} />
         </>
       )}
-      <p className="second">
-        {advice.touches === "nothing" && "Read-only. "}
-        {advice.touches && advice.touches !== "nothing" && (
-          <>
-            <b>Changes:</b> {advice.touches}.{" "}
-          </>
-        )}
-        {runbook && <Link href={runbook}>Open the runbook</Link>}
-      </p>
+      {advice.then && (
+        <p className="second">
+          <Prose text={advice.then} />
+        </p>
+      )}
+      {advice.then_command && <Command text={advice.then_command} />}
+      {runbook && (
+        <p>
+          <Link href={runbook}>Open the runbook</Link>
+        </p>
+      )}
     </div>
   );
 }

@@ -54,6 +54,11 @@ export function useListedAlerts(cluster: string | null): Resource<readonly Alert
   return useMemo(() => {
     if (cluster !== null) return { data: own.data?.alerts, problem: own.problem };
     const details = new Map(listed.map((alert) => [alert.id, alert]));
-    return { data: all.data?.map((alert) => ({ ...details.get(alert.id), ...alert })), problem: all.problem };
+    const merge = (alert: Alert) => {
+      const detail = details.get(alert.id);
+      // The stream does not say when the problem of an alert ends.
+      return detail?.problem_ended_at ? detail : { ...detail, ...alert };
+    };
+    return { data: all.data?.map(merge), problem: all.problem };
   }, [cluster, own, all, listed]);
 }

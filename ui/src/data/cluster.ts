@@ -57,8 +57,9 @@ export const useCurrentMetrics = (cluster: string | null) =>
 const NO_LIMITS: readonly MetricLimit[] = [];
 export const useLimits = (cluster: string): readonly MetricLimit[] =>
   useResource<{ limits: MetricLimit[] }>(of("metrics/limits", cluster), { every: 300_000 }).data?.limits ?? NO_LIMITS;
+// When a problem ends, the status changes, but its alerts do not.
 export const useAlerts = (cluster: string | null) =>
-  useResource<Alerts>(of("alerts", cluster), { every: 15_000, topics: ["alert"], urgent: true });
+  useResource<Alerts>(of("alerts", cluster), { every: 15_000, topics: ["alert", "status"], urgent: true });
 export const useAlertStory = (id: string | null) =>
   useResource<AlertStory>(id === null ? null : `/api/v1/alerts/${encodeURIComponent(id)}`, {
     every: 15_000,

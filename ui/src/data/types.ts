@@ -46,7 +46,10 @@ export type Advice = NonNullable<ClusterStatus["next"]>;
 // Alerts in the history of an older version do not have these fields.
 type NewInAlerts = "next" | "incident_id" | "metric" | "metric_threshold" | "unit" | "maintenance_id";
 /** What only the list of a cluster's alerts has. */
-type Listed = Pick<Schemas["ListedAlert"], "acknowledgement" | "muted_by" | "notified">;
+type Listed = Pick<
+  Schemas["ListedAlert"],
+  "acknowledgement" | "muted_by" | "notified" | "folded_into" | "problem_ended_at"
+>;
 export type Alert = Omit<Schemas["Alert"], NewInAlerts> & {
   next?: Advice | null;
   incident_id?: string | null;

@@ -43,6 +43,18 @@ export function openIncidents(alerts: readonly Alert[], known: readonly Incident
   );
 }
 
+/** Its alerts only wait to resolve. */
+export const hasEnded = ({ alerts }: OpenIncident) => alerts.every((alert) => alert.problem_ended_at);
+
+/** The pending alerts that have a row of their own, and for any alert those that the monitor folds into it. */
+export function pendingOf(alerts: readonly Alert[]) {
+  const folded = new Map(alerts.map((alert): [string, Alert[]] => [alert.id, []]));
+  const pending: Alert[] = [];
+  for (const alert of alerts.filter(({ state }) => state === "pending").sort(byRank))
+    (folded.get(alert.folded_into ?? "") ?? pending).push(alert);
+  return { pending, foldedInto: ({ id }: Alert) => folded.get(id) ?? [] };
+}
+
 /** The incidents to which the alerts belong. */
 export const countIncidents = (alerts: readonly Alert[]): number =>
   new Set(alerts.map((alert) => alert.incident_id ?? alert.id)).size;

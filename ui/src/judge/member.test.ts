@@ -14,6 +14,16 @@ test.each<[string, Partial<Member>, Partial<MemberContext>, string]>([
   ["is slow", {}, { alerts: [slow] }, "warn: A disk is slow, 12 min"],
   ["is not concerned by the alert of another", {}, { alerts: [{ ...slow, subject: "infra1" }] }, "ok: up for 41 d"],
   ["is not concerned by a pending alert", {}, { alerts: [{ ...slow, state: "pending" }] }, "ok: up for 41 d"],
+  [
+    "was slow",
+    {},
+    {
+      alerts: [
+        { ...slow, problem_ended_at: "2026-12-08T14:31:00Z", headline: { ...headline, text: "A disk was slow." } },
+      ],
+    },
+    "ok: A disk was slow",
+  ],
   ["is out of reach", { state: "out_of_reach", reach: "hung" }, {}, "warn: up, but out of reach, 60 s"],
   ["is starting", { state: "starting", reach: "unreachable" }, {}, "warn: starting"],
   ["has no witness", { state: "unknown", reach: "unreachable", cause: "timeout" }, {}, "unknown: timeout, 60 s"],

@@ -12,6 +12,8 @@ export interface MemberState {
   text: string;
   /** The state is a fault, and is printed bold in its colour. */
   fault: boolean;
+  /** The text is about a problem that has ended, and is printed in grey. */
+  isPast?: boolean;
 }
 
 const CAUSES: Record<string, string> = {
@@ -97,6 +99,12 @@ export function memberState(member: Member, context: MemberContext, now: number)
   if (member.state === "unknown") return { tone: "unknown", text: "unknown", fault: false };
   if (member.state !== "serving") return { tone: "warn", text: member.state, fault: true };
   if (member.healthy === false) return { tone: "warn", text: "unhealthy", fault: true };
+  const [ended] = (alerts ?? [])
+    .filter((alert) => alert.subject === member.name && alert.problem_ended_at)
+    .filter((alert) => alert.state === "firing" && alert.severity !== "info")
+    .sort(bySeverity);
+  if (ended)
+    return { tone: "ok", text: wordsOf(ended.headline, now).text.replace(/\.$/, ""), fault: false, isPast: true };
   const up = startedAt ? now / 1000 - startedAt : member.since_seconds;
   const text = startedAt ? `up for ${age(up)}` : `reachable for ${age(up)}`;
   return { tone: alerts ? "ok" : "unknown", text, fault: false };

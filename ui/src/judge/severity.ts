@@ -7,9 +7,12 @@ const RANKS: Record<Severity, number> = { info: 0, warning: 1, critical: 2 };
 export const bySeverity = (a: { severity: Severity }, b: { severity: Severity }) =>
   RANKS[b.severity] - RANKS[a.severity];
 
-/** Firing alerts with the severity warning or critical, without those that planned work expects. */
+/** Firing alerts with the severity warning or critical, whose problem lasts and is not expected by planned work. */
 export const seriousOf = (alerts: readonly Alert[]): Alert[] =>
-  alerts.filter((alert) => alert.state === "firing" && alert.severity !== "info" && !alert.maintenance_id);
+  alerts.filter(
+    (alert) =>
+      alert.state === "firing" && alert.severity !== "info" && !alert.maintenance_id && !alert.problem_ended_at,
+  );
 
 /** Whether the next step is for a problem whose alerts are all pending, so that nobody knows of it yet. */
 export function isStillPending(next: ClusterStatus["next"], alerts: readonly Alert[]): boolean {

@@ -1,9 +1,11 @@
 // One alert: what it means, what to do, and what has happened.
 import { useMemo, useState } from "react";
+import { alertAddress } from "../address";
 import { AcknowledgeButton } from "../components/acknowledge";
 import { Block } from "../components/block";
 import { CopyLink } from "../components/copy_link";
 import { Explanation } from "../components/explanation";
+import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { NextStep } from "../components/next_step";
 import { Prose } from "../components/prose";
@@ -29,6 +31,7 @@ import { useRules } from "./alerts/rules";
 import { SilenceForm } from "./alerts/silence_form";
 
 const LAST_DAY = { length: 24 * HOUR, end: null };
+const WAITS_TO_RESOLVE = "The alert resolves by itself if the problem does not return.";
 
 interface Step {
   at: string;
@@ -88,31 +91,35 @@ function Content({ story }: { story: AlertStory }) {
   const alerts = useAlerts(alert.cluster).data?.alerts;
   const rule = useRules(alert.cluster).data?.rules.find((each) => each.name === alert.rule);
   const fresh = alerts?.find((each) => each.id === alert.id) ?? alert;
+  const leader = alerts?.find((each) => each.id === fresh.folded_into);
   const steps = useMemo(() => stepsOf(story), [story]);
   const subject = alert.subject && alert.subject !== alert.cluster ? ` · ${alert.subject}` : "";
   const begun = alert.firing_since ?? alert.pending_since;
-  const state = { pending: "Pending", firing: "Firing", resolved: "Resolved" }[alert.state];
   const title = wordsOf(fresh.headline, now).text;
-  const lasted =
-    alert.state === "resolved"
-      ? `at ${since(Date.parse(alert.resolved_at ?? ""), now)}`
-      : `for ${age(secondsSince(begun, now))}`;
+  const ended = alert.state === "resolved" ? alert.resolved_at : fresh.problem_ended_at;
+  const state = ended
+    ? `${alert.state === "resolved" ? "Resolved" : "Ended"} at ${since(Date.parse(ended), now)}`
+    : `${alert.state === "pending" ? "Pending" : "Firing"} for ${age(secondsSince(begun, now))}`;
+  const text =
+    ended && alert.state !== "resolved" ? WAITS_TO_RESOLVE : `${sentence(fresh.summary)} ${sentence(fresh.detail)}`;
   usePageTitle(`${alert.rule}${subject} · ${alert.cluster}`);
   return (
     <>
       <div className="title">
         <div>
           <h1>
-            <Sign tone={alert.state === "resolved" ? "ok" : toneOf(alert.severity)} />
-            {title}{" "}
-            <span>
-              {state} {lasted}.
-            </span>
+            <Sign tone={ended ? "ok" : toneOf(alert.severity)} />
+            {title} <span>{state}.</span>
           </h1>
           <p>
-            <Prose text={`${sentence(fresh.summary)} ${sentence(fresh.detail)}`} />{" "}
-            <span className="chip">{alert.rule}</span>
+            <Prose text={text} /> <span className="chip">{alert.rule}</span>
           </p>
+          {leader && !ended && (
+            <p>
+              This is part of another problem, which has the next step:{" "}
+              <Link href={alertAddress(leader.id)}>{wordsOf(leader.headline, now).text}</Link>
+            </p>
+          )}
           {story.acknowledgement && (
             <p>
               {story.acknowledgement.by} acknowledged it
@@ -122,7 +129,7 @@ function Content({ story }: { story: AlertStory }) {
           {story.muted_by && <p>Not notified: {story.muted_by}</p>}
         </div>
         <div className="push">
-          {alert.state === "firing" && !story.acknowledgement && (
+          {alert.state === "firing" && !ended && !story.acknowledgement && (
             <AcknowledgeButton alerts={[alert]} className="first">
               Acknowledge
             </AcknowledgeButton>
@@ -142,7 +149,7 @@ function Content({ story }: { story: AlertStory }) {
       <div className="with-aside wide">
         <div>
           {explaining && begun && <Explanation cluster={alert.cluster} at={begun} now={now} />}
-          {fresh.next?.text && alert.state !== "resolved" && <NextStep advice={fresh.next} finding={undefined} />}
+          {fresh.next?.text && !ended && !leader && <NextStep advice={fresh.next} finding={undefined} />}
           {alert.rule === "Anomaly" && <UnusualSeries cluster={alert.cluster} window={LAST_DAY} />}
           {alert.rule.startsWith("Repair") && <CurrentRepair cluster={alert.cluster} />}
           <Runbook rule={alert.rule} subject={{ cluster: alert.cluster, member: alert.labels.member_id }} />

@@ -42,7 +42,8 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
   const type = parameters.get("type") ?? "notable";
   // A link may also name the types of the API.
   const kind = KINDS.find((each) => each.value === type) ?? { types: type };
-  const pages = usePages<Event>("/api/v1/events", "events", { cluster, type: kind.types, limit: 100 });
+  const distinct = type === "notable" ? "true" : null;
+  const pages = usePages<Event>("/api/v1/events", "events", { cluster, type: kind.types, distinct, limit: 100 });
   const before = parameters.get("before");
   const rows = useMemo(() => rowsOf(pages.rows), [pages.rows]);
   usePageTitle(`Events${cluster ? ` · ${cluster}` : ""}`);

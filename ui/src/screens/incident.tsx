@@ -10,6 +10,7 @@ import { usePageTitle } from "../components/title";
 import { WhatChanged } from "../components/what_changed";
 import { WritesSection } from "../components/writes/writes";
 import { Problem } from "../data/client";
+import { useAlerts } from "../data/cluster";
 import { useIncident } from "../data/incidents";
 import { MINUTE, useConnection, useNow } from "../data/page";
 import type { IncidentStory } from "../data/types";
@@ -56,7 +57,7 @@ function End({ story }: { story: IncidentStory }) {
   return (
     <div>
       <h2>Resolution</h2>
-      <p>{story.ended_by ?? "Unknown."}</p>
+      <p>{story.ended_by ?? (story.ended_at ? "Unknown." : "The incident closes when its alerts resolve.")}</p>
       {tasks.length > 0 && (
         <>
           <h2 className="section">To do</h2>
@@ -89,6 +90,8 @@ function Incident({ story }: { story: IncidentStory }) {
   const member = others.length === 0 ? alert?.labels.member_id : undefined;
   const finding = rule === undefined ? undefined : { check: rule, member_id_hex: member ?? null };
   const firing = story.alerts.filter((alert) => alert.state === "firing");
+  const listed = useAlerts(hasEnded ? null : story.cluster).data?.alerts ?? [];
+  const isOver = firing.length > 0 && firing.every(({ id }) => listed.find((each) => each.id === id)?.problem_ended_at);
   const [silencing, setSilencing] = useState(false);
   const marks = useMemo(() => turningMarks(factsOf(story)), [story]);
   usePageTitle(firstLine(story, now));
@@ -101,13 +104,13 @@ function Incident({ story }: { story: IncidentStory }) {
       {hasEnded ? (
         <EndedTop story={story} />
       ) : (
-        <OpenTop story={story} silencing={silencing} onSilence={() => setSilencing(!silencing)} />
+        <OpenTop story={story} isOver={isOver} silencing={silencing} onSilence={() => setSilencing(!silencing)} />
       )}
       {hasEnded && <Times story={story} />}
       <div className="next">
-        {!hasEnded && <NextStep advice={story.next} finding={finding} />}
+        {!hasEnded && !isOver && <NextStep advice={story.next} finding={finding} />}
         <Cause story={story} />
-        {hasEnded && <End story={story} />}
+        {(hasEnded || isOver) && <End story={story} />}
       </div>
       <div className={story.charts.length > 0 ? "split section grow" : "section grow"}>
         {story.charts.length > 0 && (

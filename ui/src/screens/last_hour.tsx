@@ -245,7 +245,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
         </Load>
         <Failures {...common} cluster={cluster} series={failures} rejected={rejected}>
           <b>{marked("error_ratio", failedShare(metrics ? failedRatio(metrics) : totals.error_ratio))} failed</b>
-          {Boolean(totals.rejected_ratio) && (
+          {Boolean(totals.rejected_ratio) && metrics?.rejections_matter !== false && (
             <b className="m2" title={metrics && rejectedRates(metrics).join("\n")}>
               {failedShare(totals.rejected_ratio)} rejected
             </b>

@@ -295,7 +295,9 @@ function Content({ members, id }: { members: Members; id: string }) {
       (subject === member.id_hex || name === member.name) && severity !== "info",
   );
   const own = (alerts ?? []).filter((alert) => alert.subject === member.name);
-  const firing = own.filter((alert) => alert.state === "firing" && alert.severity !== "info");
+  const firing = own.filter(
+    (alert) => alert.state === "firing" && alert.severity !== "info" && !alert.problem_ended_at,
+  );
   const role =
     member.role === "leader"
       ? "is the leader"

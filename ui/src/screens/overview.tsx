@@ -12,7 +12,6 @@ import { Link } from "../components/link";
 import { MemberTable, NoMembers } from "../components/member_table";
 import { NextStep } from "../components/next_step";
 import { PeerMatrix } from "../components/peer_matrix";
-import { problemsOf } from "../components/problems";
 import { quorumOf } from "../components/quorum_bar";
 import { CurrentRepair } from "../components/repair";
 import { usePageTitle } from "../components/title";
@@ -94,6 +93,10 @@ function workText({ maintenance }: ClusterStatus, now: number): string {
   return `Maintenance by ${by} until ${since(parse(until) ?? now, now)}${reason ? `: “${reason}”` : "."}`;
 }
 
+/** "Ended at 14:33: The database was full for 2 min 41 s." */
+const endedText = ({ ended }: ClusterStatus, now: number) =>
+  ended ? `Ended at ${since(parse(ended.at) ?? now, now)}: ${ended.text}` : "";
+
 // Who was notified of other alerts says nothing about the problem in the headline.
 const STILL_PENDING = "The alert for this problem is still pending.";
 
@@ -108,7 +111,7 @@ function Content({ status }: { status: ClusterStatus }) {
   const leader = useLeader(cluster).data;
   const peers = usePeers(cluster);
   const alerts = useAlerts(cluster);
-  const events = useEvents({ cluster, type: NOTABLE, limit: 40 });
+  const events = useEvents({ cluster, type: NOTABLE, distinct: "true", limit: 100 });
   const listed = alerts.data?.alerts ?? [];
   const serious = seriousOf(listed);
   const areKnown = alerts.data !== undefined && !alerts.problem;
@@ -119,7 +122,6 @@ function Content({ status }: { status: ClusterStatus }) {
   usePageTitle(pageTitle(status, headline, now), quorum, headline.tone);
   const facts = { status, members: answer.data?.members, leader, metrics, now };
   const isSplit = cut.size > 0;
-  const problems = problemsOf(status.verdicts, listed).filter((row) => row.severity !== "info");
   const isPending = isStillPending(status.next, listed);
   const incident = isPending ? null : incidentOf(serious);
   const people = isPending && serious.length > 0 ? STILL_PENDING : peopleText(serious);
@@ -130,7 +132,7 @@ function Content({ status }: { status: ClusterStatus }) {
         headline={headline}
         at={status.timestamp}
         quorum={quorum}
-        note={areKnown ? people || workText(status, now) : undefined}
+        note={areKnown ? people || workText(status, now) || endedText(status, now) : undefined}
       >
         {alerts.problem ? <TryAgain /> : <AcknowledgeAll alerts={serious} />}
         {incident && (
@@ -150,7 +152,7 @@ function Content({ status }: { status: ClusterStatus }) {
         status.headline.tone !== "ok" && (
           <div className="next">
             <NextStep advice={status.next} finding={status.verdicts[0]} />
-            <Why {...{ facts, problems, incident }} alerts={serious} links={isSplit && links} />
+            <Why {...{ status, members, incident }} alerts={listed} links={isSplit && links} />
           </div>
         )
       )}
@@ -182,7 +184,15 @@ function Content({ status }: { status: ClusterStatus }) {
               </Link>
             </div>
             <Block of={events} name="The events">
-              {(data) => <EventList events={data.events} now={now} limit={7} empty="No recent events." />}
+              {(data) => (
+                <EventList
+                  events={data.events}
+                  now={now}
+                  limit={7}
+                  isOver={headline.tone === "ok"}
+                  empty="No recent events."
+                />
+              )}
             </Block>
           </section>
         </div>

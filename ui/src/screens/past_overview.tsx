@@ -116,7 +116,7 @@ export function PastOverview({ cluster, at }: { cluster: string; at: number }) {
   const now = useNow(MINUTE);
   const columns = useColumns(useMembers(cluster).data?.members);
   const time = new Date(at).toISOString();
-  const events = useEvents({ cluster, type: NOTABLE, to: time, limit: 20 });
+  const events = useEvents({ cluster, type: NOTABLE, distinct: "true", to: time, limit: 100 });
   const shown = `${sameDay(at, now) ? clock(at) : since(at, now)} ${zone(at)}`;
   usePageTitle(`${cluster} at ${shown}`);
   return (

@@ -83,6 +83,7 @@ test.each([
   ["ctl endpoint status --cluster", "ctl --cluster-name=prod endpoint status --cluster"],
   ["ctl --endpoints=m1:2379 du", null],
   ["repair list --cluster=test", null],
+  ["backup now --config=/etc/etcd-monitor/config.yaml", null],
   ["repair approve 5f3b", null],
   ["explain-log FILE", null],
   ["bench compare a b", null],

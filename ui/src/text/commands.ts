@@ -98,7 +98,7 @@ const FOR_CLUSTER = new RegExp(
     "bundle|ctl|explain|report|status|top",
   ].join("|")})(?= |$)`,
 );
-const HAS_TARGET = / --(?:cluster=|cluster-name|endpoints|discovery-srv)/;
+const HAS_TARGET = / --(?:config=|cluster=|cluster-name|endpoints|discovery-srv)/;
 
 /** A command of etcd-monitor, so that it works on this cluster. Any other text is unchanged. */
 export function forCluster(command: string, cluster: string | null | undefined): string {

@@ -17,7 +17,7 @@ import { MINUTE, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
-import { byRank, type OpenIncident, openIncidents } from "../../judge/incidents";
+import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
 import { againstLimit } from "../../judge/values";
 import { currentCause } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
@@ -39,14 +39,18 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
   const withInfo = useView().parameters.has("info");
   const known = useIncidents({ cluster, state: "open", severity: "warning" }).data?.incidents ?? NO_INCIDENTS;
   const shown = useMemo(() => alerts.filter((alert) => withInfo || alert.severity !== "info"), [alerts, withInfo]);
-  const incidents = useMemo(() => openIncidents(shown, known), [shown, known]);
-  const pending = useMemo(() => shown.filter((alert) => alert.state === "pending").sort(byRank), [shown]);
+  const all = useMemo(() => openIncidents(shown, known), [shown, known]);
+  const incidents = useMemo(() => all.filter((each) => !hasEnded(each)), [all]);
+  const ended = all.filter(hasEnded);
+  const { pending, foldedInto } = useMemo(() => pendingOf(shown), [shown]);
   const order = useHeldOrder(incidents, idOf);
+  const rowsOf = (incident: OpenIncident) => (
+    <IncidentRows {...{ incident, selected, onSilence }} related={incident.alerts.flatMap(foldedInto)} />
+  );
   const infos = alerts.length - alerts.filter((alert) => alert.severity !== "info").length;
-  const firing = shown.length - pending.length;
   return (
     <div>
-      {incidents.length === 0 && (
+      {all.length === 0 && (
         <p className="section">
           {infos > 0 && !withInfo ? "No warning or critical alerts are firing." : "No alerts are firing."}
         </p>
@@ -63,13 +67,9 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
           </thead>
           {incidents.length > 0 && (
             <>
-              <Title
-                text="Firing"
-                number={incidents.length}
-                note={`${count(firing, "alert")} in ${count(incidents.length, "incident")}`}
-              />
+              <Title text="Firing" number={incidents.length} />
               <Rows rows={order.shown} columns={4} height={54} keyOf={idOf}>
-                {(incident) => <IncidentRows {...{ incident, selected, onSilence }} />}
+                {rowsOf}
               </Rows>
             </>
           )}
@@ -77,7 +77,21 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
             <>
               <Title text="Pending" number={pending.length} />
               <Rows rows={pending} columns={4} height={54} keyOf={idOfAlert}>
-                {(alert) => <Pending {...{ alert, onSilence }} rule={rules.find((rule) => rule.name === alert.rule)} />}
+                {(alert) => (
+                  <Pending
+                    {...{ alert, onSilence }}
+                    related={foldedInto(alert)}
+                    rule={rules.find((rule) => rule.name === alert.rule)}
+                  />
+                )}
+              </Rows>
+            </>
+          )}
+          {ended.length > 0 && (
+            <>
+              <Title text="Ended" number={ended.length} note="the alerts resolve if the problem does not return" />
+              <Rows rows={ended} columns={4} height={54} keyOf={idOf}>
+                {rowsOf}
               </Rows>
             </>
           )}
@@ -140,34 +154,37 @@ function Handling({ incident }: { incident: OpenIncident }) {
 
 interface RowProps {
   incident: OpenIncident;
+  /** Pending alerts of the same problems. */
+  related: readonly Alert[];
   selected: string | undefined;
   onSilence: (alert: Alert) => void;
 }
 
-function IncidentRows({ incident, selected, onSilence }: RowProps) {
+function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
   const { may } = useRights();
   const [open, setOpen] = useState(false);
   const { alerts, headline, known } = incident;
   const [first] = alerts;
   if (!first) return null;
   const channels = namesOf(alerts);
-  const unacknowledged = known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
+  const isOver = hasEnded(incident);
+  const unacknowledged = isOver || known?.acknowledgement ? [] : alerts.filter((alert) => !alert.acknowledgement);
   const marked = alerts.some((alert) => alert.id === selected) ? "selected" : "";
-  const current = known && currentCause(known);
+  const current = known && !isOver ? currentCause(known) : null;
   const label = current?.certainty === "possible" ? "possible cause" : "cause";
   const cause = current ? `${label}: ${current.text}` : <code>{first.rule}</code>;
   return (
     <>
-      <tr className={`row ${marked}`}>
+      <tr className={`row ${marked} ${isOver ? "muted" : ""}`}>
         <td>
-          <Sign tone={toneOf(headline.tone)} />
+          <Sign tone={isOver ? "info" : toneOf(headline.tone)} />
           <Name text={first.cluster} />
         </td>
         <td className="wrap">
           <Words headline={headline} href={known ? incidentAddress(incident.id) : alertAddress(first.id)} />
         </td>
         <td className="num">
-          <Age since={known?.began_at ?? first.firing_since ?? first.pending_since} />
+          {isOver ? UNKNOWN : <Age since={known?.began_at ?? first.firing_since ?? first.pending_since} />}
         </td>
         <td className="num">{channels.length > 0 ? channels.join(", ") : "not sent"}</td>
       </tr>
@@ -175,7 +192,7 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
         <td />
         <td className="wrap">
           <Fold open={open} onToggle={() => setOpen(!open)}>
-            {count(alerts.length, "alert")} · {cause}
+            {count(alerts.length + related.length, "alert")} · {cause}
           </Fold>
         </td>
         <td colSpan={2} className="num">
@@ -185,31 +202,33 @@ function IncidentRows({ incident, selected, onSilence }: RowProps) {
               Acknowledge
             </AcknowledgeButton>
           )}
-          {may("alert", first.cluster) && !first.muted_by && (
+          {may("alert", first.cluster) && !isOver && !first.muted_by && (
             <button type="button" className="plain" onClick={() => onSilence(first)}>
               Silence
             </button>
           )}
         </td>
       </tr>
-      {open && alerts.map((alert) => <Symptom key={alert.id} alert={alert} />)}
+      {open && [...alerts, ...related].map((alert) => <Symptom key={alert.id} alert={alert} />)}
     </>
   );
 }
 
+/** After the end of its problem, the summary of an alert is outdated. */
+const textOf = ({ problem_ended_at: ended, headline, summary }: Alert) =>
+  ended ? wordsOf(headline, Date.parse(ended)).text : summary;
+
 function Symptom({ alert }: { alert: Alert }) {
-  const { cluster, subject, value, threshold, unit } = alert;
-  const measured = value !== null && threshold !== null ? ` · ${againstLimit(value, threshold, unit)}` : "";
+  const { cluster, subject, value, threshold, unit, problem_ended_at: ended } = alert;
+  const measured = !ended && value !== null && threshold !== null ? ` · ${againstLimit(value, threshold, unit)}` : "";
   return (
     <tr className="symptom">
       <td>{subject !== cluster && <Name text={subject} />}</td>
       <td className="wrap">
-        <Prose text={alert.summary} cluster={alert.cluster} /> <RuleTag alert={alert} />
+        <Prose text={textOf(alert)} cluster={cluster} /> <RuleTag alert={alert} />
         {measured}
       </td>
-      <td className="num">
-        <Age since={alert.firing_since ?? alert.pending_since} />
-      </td>
+      <td className="num">{ended ? "ended" : alert.firing_since ? <Age since={alert.firing_since} /> : "pending"}</td>
       <td className="num">{alert.notified?.length ? alert.notified.join(", ") : "not sent"}</td>
     </tr>
   );
@@ -217,25 +236,28 @@ function Symptom({ alert }: { alert: Alert }) {
 
 function Pending({
   alert,
+  related,
   rule,
   onSilence,
 }: {
   alert: Alert;
+  related: readonly Alert[];
   rule: Rule | undefined;
   onSilence: RowProps["onSilence"];
 }) {
   const { may } = useRights();
+  const [open, setOpen] = useState(false);
   const waited = secondsSince(alert.pending_since, useNow()) ?? 0;
   const wait = rule?.for_seconds ?? 0;
   return (
     <>
       <tr className="row waits">
         <td>
-          <Sign tone={toneOf(alert.severity)} />
+          <Sign tone={alert.problem_ended_at ? "info" : toneOf(alert.severity)} />
           <Name text={alert.cluster} />
         </td>
         <td className="wrap">
-          <Prose text={alert.summary} cluster={alert.cluster} /> <RuleTag alert={alert} isRow />
+          <Prose text={textOf(alert)} cluster={alert.cluster} /> <RuleTag alert={alert} isRow />
         </td>
         <td className="num">{age(waited)}</td>
         <td className="num">{UNKNOWN}</td>
@@ -244,7 +266,12 @@ function Pending({
         <td />
         <td>
           {wait > 0 && <Progress part={waited / wait} />}{" "}
-          {wait > waited ? `fires in ${age(wait - waited)}` : "fires soon"}
+          {wait > waited ? `fires in ${age(wait - waited)}` : "fires soon"}{" "}
+          {related.length > 0 && (
+            <Fold open={open} onToggle={() => setOpen(!open)}>
+              {count(related.length, "related alert")}
+            </Fold>
+          )}
         </td>
         <td colSpan={2} className="num">
           {may("alert", alert.cluster) && !alert.muted_by && (
@@ -254,6 +281,7 @@ function Pending({
           )}
         </td>
       </tr>
+      {open && related.map((each) => <Symptom key={each.id} alert={each} />)}
     </>
   );
 }

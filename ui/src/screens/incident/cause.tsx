@@ -1,4 +1,4 @@
-// The cause with the values that show it, or else the values that changed most.
+// The cause with the values that show it, or else what was measured at the same time.
 import { useState } from "react";
 import { Explanation } from "../../components/explanation";
 import { MINUTE, useNow } from "../../data/page";
@@ -53,7 +53,7 @@ export function Cause({ story }: { story: IncidentStory }) {
         {causeLabel(cause)}
         {ended !== undefined && <small> ended {moment(ended, now)}</small>}
       </h2>
-      <p>{cause ? cause.text : `${none}${evidence.length > 0 ? " What changed most:" : ""}`}</p>
+      <p>{cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`}</p>
       {evidence.length > 0 && (
         <table className="evidence">
           <tbody>

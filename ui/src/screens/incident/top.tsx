@@ -38,20 +38,22 @@ function peopleText({ acknowledgement: known, notified, notified_at: at }: Incid
 }
 
 interface OpenProps extends Props {
+  /** Its problems have ended, and its alerts only wait to resolve. */
+  isOver: boolean;
   silencing: boolean;
   onSilence: () => void;
 }
 
-export function OpenTop({ story, silencing, onSilence }: OpenProps) {
+export function OpenTop({ story, isOver, silencing, onSilence }: OpenProps) {
   const { may } = useRights();
   const now = useNow(MINUTE);
   const started = parse(story.began_at) ?? now;
-  const firing = story.alerts.filter((alert) => alert.state === "firing");
+  const firing = isOver ? [] : story.alerts.filter((alert) => alert.state === "firing");
   return (
     <HeadlineSection
-      headline={story.headline}
+      headline={isOver ? { ...story.headline, tone: "ok" } : story.headline}
       quorum={quorumOf(useStatus(story.cluster).data)}
-      note={peopleText(story, now)}
+      note={isOver ? undefined : peopleText(story, now)}
     >
       <div className="buttons">
         {firing.length > 0 && !story.acknowledgement && (
