@@ -76,7 +76,7 @@ void ExpiredKeys::add(const ExpiryRevisions& revisions, const wire::WatchRespons
     if (event.type() != wire::Event::DELETE) with_puts.insert(event.kv().mod_revision());
   }
   std::vector<std::string_view> keys;
-  std::int64_t counted = 0;
+  std::vector<std::int64_t> revisions_of_keys;
   for (const auto& event : read.events()) {
     const auto& kv = event.kv();
     if (kv.mod_revision() > revisions.last) break;
@@ -87,13 +87,17 @@ void ExpiredKeys::add(const ExpiryRevisions& revisions, const wire::WatchRespons
     if (event.type() != wire::Event::DELETE && kv.version() == 1) created.insert(kv.key());
     if (with_puts.contains(kv.mod_revision()) || created.contains(kv.key())) continue;
     keys.emplace_back(kv.key());
-    if (std::exchange(counted, kv.mod_revision()) != kv.mod_revision()) ++revisions_;
+    if (revisions_of_keys.empty() || revisions_of_keys.back() != kv.mod_revision()) ++revisions_;
+    revisions_of_keys.push_back(kv.mod_revision());
   }
   const KeySet all(keys);
-  for (const auto key : keys) {
-    const auto shared = all.shared_length(key);
-    deleted_.count(
-        {.key = key, .group = write_group_of(key, shared), .is_delete = true, .shared = shared});
+  std::set<std::pair<std::string_view, std::int64_t>> counted;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const auto shared = all.shared_length(keys[i]);
+    const auto group = write_group_of(keys[i], shared);
+    deleted_.count({.key = keys[i], .group = group, .is_delete = true, .shared = shared});
+    if (counted.emplace(group, revisions_of_keys[i]).second)
+      ++revisions_of_groups_[std::string(group)];
   }
 }
 
@@ -102,14 +106,20 @@ std::string ExpiredKeys::describe(double expired_leases) const {
   CountedPrefixes groups;
   std::map<std::string, double> all;
   const auto largest = deleted_.largest({.keys = 0, .writers = 0});
+  double total = deleted_.total.writes;
   for (const auto& [prefix, group] : largest.groups) {
+    const auto own = revisions_of_groups_.find(prefix);
+    if (own != revisions_of_groups_.end() && own->second <= revisions_ - expired_leases) {
+      total -= group.load.writes;
+      continue;
+    }
     if (prefix.size() < 2) continue;
     groups.emplace_back(group.load.writes, prefix);
     all[prefix] = group.load.writes;
     for (const auto& [name, part] : group.parts) all[prefix + name] = part.load.writes;
   }
-  auto named = leading_prefixes(most_specific_of(all), deleted_.total.writes);
-  if (named.empty()) named = leading_prefixes(std::move(groups), deleted_.total.writes);
+  auto named = leading_prefixes(most_specific_of(all), total);
+  if (named.empty()) named = leading_prefixes(std::move(groups), total);
   if (named.empty()) return {};
   double keys = 0;
   std::vector<std::string> names;

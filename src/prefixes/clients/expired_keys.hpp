@@ -2,6 +2,7 @@
 // said about an expiry. Pure.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -20,7 +21,8 @@ namespace etcdmon::prefixes {
 bool is_cheap_to_read(const ExpiryRevisions& revisions);
 
 /// etcd does not say why it has deleted a key. An expired lease is one revision that only deletes,
-/// so such revisions are taken for the leases, unless there are too many of them.
+/// so such revisions are taken for the leases, unless there are too many of them. If there are more
+/// revisions than leases, a group of keys that the surplus could account for is left out.
 class ExpiredKeys {
  public:
   /// `read` has the events from `revisions.first` on.
@@ -34,6 +36,7 @@ class ExpiredKeys {
  private:
   WriteTally deleted_{};
   double revisions_ = 0;
+  std::map<std::string, double> revisions_of_groups_{};
   bool has_gap_ = false;
 };
 

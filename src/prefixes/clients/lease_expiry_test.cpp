@@ -226,6 +226,7 @@ TEST(ExpiredKeys, AreNamedByTheirPrefixes) {
       {{{"secret", 30, 1}}, ""},
       {{{"/services/a/", 30, 1}, {"/locks/x/", 200, 1, true}}, "30 keys under /services/a/"},
       {{{"/services/a/", 30, 1}, {"/queue/x/", 200, 1}}, ""},
+      {{{"/services/a/", 30, 1}, {"/config/", 1, 30}}, "30 keys under /services/a/"},
       {{}, ""},
   };
   for (const auto& row : table) {
