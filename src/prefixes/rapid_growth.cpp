@@ -61,6 +61,8 @@ void DatabaseSizes::add_content(SteadyTime at, double file_bytes, std::optional<
       keys && keys_ && *keys < kMuchLess * *keys_ && *keys_ - *keys >= kManyKeys;
   if (were_deleted || file_bytes < kMuchLess * file_bytes_) undone_at_ = at;
   file_bytes_ = file_bytes;
+  // The first page of metrics arrives a moment after the first size.
+  if (!keys_ && !sizes_.empty() && at - sizes_.back().at < kBetweenSizes) sizes_.back().keys = keys;
   keys_ = keys;
   if (counted_at != counted_.at) counted_ = {counted_at, last_.bytes};
 }

@@ -103,7 +103,8 @@ TEST(GrowthCulprit, TellsRewrittenKeysFromNewOnesOnceTheyAreCounted) {
     DatabaseSizes sizes;
     for (auto at = 0s; at <= 1min; at += 1s) {
       const bool is_counted = at >= row.counted_after;
-      sizes.add_content(kStart + at, 30e6, is_counted || !row.new_keys ? row.new_keys : 0.0,
+      const auto keys = is_counted || !row.new_keys ? row.new_keys : 0.0;
+      sizes.add_content(kStart + at, 30e6, at == 0s ? std::nullopt : keys,
                         is_counted ? kStart + row.counted_after : kStart);
       sizes.add(kStart + at, 5e5 * static_cast<double>(at.count()));
     }
