@@ -33,6 +33,11 @@ const AdvisedMember* member_named(const AdviceFacts& facts, const std::string& n
   return found == facts.members.end() ? nullptr : &*found;
 }
 
+// Two slow disks are one cause, whose step names only the first member.
+bool is_about(const model::Diagnosis& cause, const AdvisedMember& member) {
+  return cause.member == member.name || std::ranges::count(cause.members, member.name) > 0;
+}
+
 // Of the case, else the leader, else any that runs; nullptr: none does.
 const AdvisedMember* member_to_inspect(const AdviceCase& about, bool prefers_leader) {
   const auto& members = about.facts.members;
@@ -174,7 +179,7 @@ std::optional<Advice> end_cause(const AdviceCase& about) {
     return std::nullopt;
   const auto kind = rule->problem;
   const auto* const member = member_in(about);
-  const bool is_same = member != nullptr && member->name == cause.member && member->runs;
+  const bool is_same = member != nullptr && is_about(cause, *member) && member->runs;
   const bool is_blocked =
       (kinds::kSideEffects | kinds::kTrends | kNoQuorum | kPartition | kCutOffMember).has(kind) ||
       (kinds::kLostMember.has(kind) && is_same);
@@ -209,7 +214,7 @@ Advice find_why_slow(const AdviceCase& about) {
 
 Advice find_why_member_fails(const AdviceCase& about) {
   const auto* const member = member_in(about);
-  const bool has_own = member != nullptr && member->name != about.facts.cause.member;
+  const bool has_own = member != nullptr && !is_about(about.facts.cause, *member);
   auto step = step_for_cause(about, has_own ? member->flaps_because : about.facts.cause);
   step.text += " Do not restart any other member.";
   return step;

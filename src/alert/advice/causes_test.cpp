@@ -82,6 +82,14 @@ TEST(Advice, StatesTheObservationsIfTheCauseIsNotKnown) {
   }
 }
 
+TEST(Advice, NamesTwoSlowDisksForEitherMember) {
+  AdvisedCluster cluster;
+  cluster.facts.cause = likely(model::CauseKind::kDisk, "s2", "The disks of s2 and s3 are slow.");
+  cluster.facts.cause.members = {"s2", "s3"};
+  for (const auto* const member : {"s2", "s3"})
+    EXPECT_THAT(cluster.advice("MemberFlapping", member).text, testing::StartsWith("The disks"));
+}
+
 TEST(Advice, IsToCompactIfKeysAreOnlyRewritten) {
   AdvisedCluster cluster;
   cluster.facts.growing = {{"/app/", "", "old revisions /app/"}, {"/new/", "", "writes /new/"}};

@@ -58,6 +58,13 @@ TEST(Diagnosis, TellsDisksFromCpu) {
          s.assessment.verdicts.back().member = s.assessment.members[1].id;
        },
        "disk possible infra2", "stalls at times", "MemberFlapping", "infra2"},
+      {"for such a member, an election timeout suffices", kWell,
+       [](Scene& s) {
+         s.members[1].recent.syncs->p99 = 1.2;
+         s.verdict(model::Check::kMemberFlapping, model::Severity::kWarning, "infra2",
+                   s.assessment.members[1].id);
+       },
+       "disk possible infra2", "stalls at times", "MemberFlapping", "infra2"},
       {"two disks that stall take the quorum with them", kWell,
        [](Scene& s) {
          pause_disk_of_second(s);

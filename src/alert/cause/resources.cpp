@@ -289,8 +289,11 @@ Diagnosis find_disk_pauses(const Measurements& cluster) {
   std::vector<std::string> evidence;
   for (std::size_t i = 0; i < cluster.size(); ++i) {
     const auto& syncs = cluster.recent(i).syncs;
+    const bool drops_out =
+        cluster.assessment().has_verdict(model::Check::kMemberFlapping, cluster.judged(i).id);
     // Without CPU, everything takes about as long as a sync.
-    if (!cluster.judged(i).state.is_up() || !syncs || syncs->p99 < kPausedSync ||
+    if (!cluster.judged(i).state.is_up() || !syncs ||
+        syncs->p99 < (drops_out ? kBlockingSync : kPausedSync) ||
         cluster.slow_answer(i) > syncs->p99 / 2)
       continue;
     names.push_back(cluster.name(i));
@@ -326,8 +329,10 @@ Diagnosis find_slow_member(const Measurements& cluster) {
     if (!median || cluster.judged(i).has_lossy_link) return std::nullopt;
     return *median / 1e3 - std::chrono::duration<double>(cluster.judged(i).distance).count();
   });
-  const bool lasts = read && cluster.is_comparable(*read) && cluster.reads_slowly(read->member);
-  return lasts ? slow("The median time of a read", *read) : Diagnosis();
+  if (!read || !cluster.is_comparable(*read) || !cluster.reads_slowly(read->member)) return {};
+  if (read->stands_out(kAnswerStandsOut)) return slow("The median time of a read", *read);
+  return make_cause({CauseKind::kLatency}, "Reads are slow.",
+                    {cluster.compare("The median time of a read", *read)});
 }
 
 // A compaction or defragmentation makes a disk slow, unless the disk was slow before it began.

@@ -96,8 +96,8 @@ TEST(Explain, StatesObservationsWithoutCallingThemACause) {
   const auto found = explain(quiet.past());
   EXPECT_EQ(found.summary,
             "Reads are slow. The cause is not known. Meanwhile, round trips take 0.4 s.");
-  EXPECT_EQ(first_ranked(found).event_type, "value_rose");
-  EXPECT_FALSE(first_ranked(found).certainty);
+  EXPECT_EQ(found.occurrences.at(1).event_type, "value_rose");
+  EXPECT_FALSE(found.occurrences.at(1).certainty);
   quiet.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(50));
   EXPECT_TRUE(explain(quiet.past()).problems.at(0).observations.empty());
 }
