@@ -170,7 +170,8 @@ def setup(stage, reader):
     reader.type(f"cp ca.crt client.crt client.key {folder}")
     Authority.create(terminal.file("/var/tmp")).issue(terminal.file(f"{folder}/api"))
     for name, text in {"etcd-password": "secret", "etcd-root-password": "secret", "s3-secret-key": "secret", "postgres-password": "secret",
-                       "slack-webhook": SLACK_URL, "pagerduty-key": "0" * 32, "heartbeat-url": SLACK_URL}.items():
+                       "slack-webhook": SLACK_URL, "pagerduty-key": "0" * 32, "heartbeat-url": SLACK_URL,
+                       "platform-slack": SLACK_URL, "shop-slack": SLACK_URL, "search-slack": SLACK_URL, "shop-key": "0" * 32, "search-key": "0" * 32}.items():
         terminal.write(f"{folder}/{name}", f"{text}\n")
     reader.show("production.md", f"etcd-monitor config check --config={CONFIG}")
     reader.show("security.md", Command("etcd-monitor user add ann --role=admin", answers=["a long password"] * 2))
