@@ -140,7 +140,8 @@ class Recipe(unittest.TestCase):
         self.type(f"while {write}; do :; done", prints="space exceeded")
         self.wait_until("etcd-monitor status >status || true; grep -q 'alarm disarm' status")
         commands = re.findall(r"(?m)^ *Run\b.*:\n((?: {4}.*\n)+)", self.type("cat status"))[0]
-        self.type(commands)
+        # Under emulation, a TLS handshake can take longer than the default of 2 s.
+        self.type(f"export ETCDCTL_DIAL_TIMEOUT=60s\n{commands}")
         self.type(f"{write}; {ETCDCTL} --user=root:secret get /kept", prints="(?s)OK.*value")
         self.wait_until("etcd-monitor status >/dev/null")
 
