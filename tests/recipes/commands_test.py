@@ -21,12 +21,11 @@ CHANGES_MEMBERS = r"\bmember (?:add|remove|replace)\b"
 # Commands that cannot succeed on this cluster, each with the answer which shows that it got there.
 REFUSALS = {
     r"member promote": "can only promote a learner member",
-    r"^etcd-monitor member replace": "is running|is up",
+    r"^etcd-monitor member replace": "is up",
     r"^curl .*\| head": r"# HELP",
-    r"check --hosts": "3 members",
-    r"check upgrade": "3 members",
-    r"diff --file": "differ",
-    r"downgrade validate": "downgrade",
+    r"check upgrade": r"prod: from etcd 3\.",
+    r"diff --file": "keys differ",
+    r"downgrade validate": "invalid downgrade target|validate success",
 }
 
 
@@ -46,7 +45,8 @@ class Commands(recipes.Hosts):
         self.urls = [f"https://{address}:2379" for address in self.ADDRESSES]
         connection = f"--endpoints={self.urls[0]} --cacert={files[0]} --cert={files[1]} --key={files[2]}"
         for command in ("user add root:of-root", "role add root", "user grant-role root root", "user add monitor:of-monitor", "role add monitor",
-                        "role grant-permission monitor read health", "user grant-role monitor monitor", "auth enable"):
+                        "role grant-permission monitor read health", "role grant-permission --prefix monitor readwrite /etcd-monitor/bench/",
+                        "user grant-role monitor monitor", "auth enable"):
             self.type(f"etcd-monitor ctl {connection} {command}")
         self.type("umask 077; echo of-root >/etc/pki/root; echo of-monitor >/etc/pki/monitor")
         self.follow_recipe("Wrote /etc/etcd-monitor/config.yaml", has_programs=True,

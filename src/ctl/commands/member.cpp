@@ -180,7 +180,12 @@ Task<Exit> run_member_update(CommandContext& context, const Request& request, Pr
 Task<Exit> run_member_promote(CommandContext& context, const Request& request, Printer& printer) {
   const auto id = member_argument(request);
   if (!id) co_return id.error();
-  etcd::Membership membership(context.cluster());
+  // With authentication, older releases do not answer if a follower has to forward the request.
+  auto* connection = &context.cluster();
+  const auto state = co_await read_cluster_state(context);
+  if (const auto* const leader = state ? state->leader() : nullptr)
+    connection = context.connect_to_member(leader->endpoint).value_or(connection);
+  etcd::Membership membership(*connection);
   const auto reply = co_await membership.promote(*id, context.deadline());
   if (!reply) co_return failed(reply.error());
   printer.member_promote(id->value, *reply);
