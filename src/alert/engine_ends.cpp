@@ -141,6 +141,10 @@ bool Engine::has_pending_cause(const Alert& alert) const {
           record->last_true < last_step_)
         continue;
       const auto cause = ref_of(other.rule, other.subject);
+      // An early sign that must last for minutes is pending long after most faults, and never
+      // fires.
+      const auto wait = slot.active.tuning.wait[static_cast<std::size_t>(other.severity)];
+      if (cause.kind == ProblemKind::kEarlySign && wait > std::chrono::minutes(5)) continue;
       const bool continues = other.rule == alert.rule ? is_same_problem(cause, effect)
                                                       : joins_its_effect(cause, effect);
       if (continues && !yields(slot, other)) return true;
