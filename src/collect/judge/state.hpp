@@ -15,6 +15,7 @@
 #include "collect/judge/link_memory.hpp"
 #include "collect/judge/pending_verdicts.hpp"
 #include "collect/judge/reach_memory.hpp"
+#include "collect/judge/rejection_memory.hpp"
 #include "collect/judge/stability_memory.hpp"
 #include "model/event.hpp"
 #include "model/observation.hpp"
@@ -216,16 +217,6 @@ struct WatchMemory {
   SteadyTime usual_at;                   ///< when there were last so many
   std::optional<SteadyTime> gone_since;  ///< since then there are none, or hardly any
   std::string summary{};                 ///< of the verdict; empty: there is none
-};
-
-/// How many requests etcd usually rejects, and since when it rejects more (rejections.cpp).
-struct RejectionMemory {
-  std::optional<SteadyTime> first_at{};  ///< nullopt: there is no baseline yet
-  SteadyTime last_at{};
-  double usual_rate = 0;  ///< per second
-  double usual_share = 0;
-  std::optional<SteadyTime> risen_since{};
-  std::optional<model::Severity> reported{};  ///< of the verdict; nullopt: there is none
 };
 
 using MemberLabels = std::map<MemberId, std::string>;
