@@ -62,6 +62,13 @@ bool occur_together(const Problem& added, const Problem& known) {
   return is_same_kind(ref_of(added), ref_of(known));
 }
 
+// A slow member may show one sign after the other: its reads are fast while nothing is written, but
+// its heartbeats are late once it leads.
+bool is_still_slow(const Problem& added, const Problem& known) {
+  return added.subject == known.subject && ref_of(added).kind == ProblemKind::kEarlySign &&
+         ref_of(known).kind == ProblemKind::kSlowRequests && !causes_differ(added, known);
+}
+
 // Both alerts fire, and they report different problems. `overlap`: so do the problems.
 Bond causal_bond(const Problem& added, const Problem& known, bool overlap) {
   const bool may_hide = would_hide(known, added);
@@ -71,7 +78,8 @@ Bond causal_bond(const Problem& added, const Problem& known, bool overlap) {
                           added.subject != known.subject;
     return is_brief ? Bond::kSharesCause : Bond::kIsExplained;
   }
-  if (!overlap || (may_hide && is_symptom(added))) return Bond::kNone;
+  if (may_hide && is_symptom(added)) return Bond::kNone;
+  if (!overlap) return is_still_slow(added, known) ? Bond::kSharesCause : Bond::kNone;
   if (joins_its_effect(ref_of(added), ref_of(known)) && explains_problem(added, known))
     return Bond::kExplains;
   const bool are_alike = shares_cause(added, known) || occur_together(added, known);
