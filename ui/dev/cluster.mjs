@@ -112,7 +112,7 @@ export class EtcdCluster {
   }
 }
 
-/** Alerts that fire within seconds, and a channel that accepts them. */
+/** Alerts whose timing suits the tests, and a channel that accepts them. */
 export async function quickAlerts() {
   const receiver = createReceiver((_, response) => response.end("ok"));
   await new Promise((resolve) => receiver.listen(0, "127.0.0.1", resolve));
@@ -122,6 +122,7 @@ export async function quickAlerts() {
       rules: [
         { name: "MemberUnreachable", for: "1m" },
         { name: "QuorumAtRisk", for: "3s" },
+        { name: "AlarmNospace", keep_firing_for: "10m" },
       ],
       webhook: { enabled: true, url: `http://127.0.0.1:${receiver.address().port}/` },
     },

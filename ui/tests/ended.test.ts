@@ -63,5 +63,14 @@ test("a full database is one event, and after its end nothing looks like a prese
   await page.getByRole("link", { name: "The database was full." }).click();
   await page.getByRole("heading", { name: "Resolution" }).waitFor();
   expect(await page.getByRole("button", { name: "Acknowledge" }).count()).toBe(0);
+
+  await page.setViewportSize({ width: 390, height: 900 });
+  for (const tab of ["History", "Rules"]) {
+    await page.getByRole("link", { name: "Alerts", exact: true }).click();
+    await page.getByRole("button", { name: tab }).click();
+    const table = page.locator(`table.${tab.toLowerCase()}`, { hasText: "AlarmNospace" });
+    expect(await table.evaluate((each) => each.scrollWidth - each.clientWidth), `${tab} on a phone`).toBe(0);
+    await saveScreenshot(page, `alerts-${tab.toLowerCase()}-390`);
+  }
   expect(errors()).toEqual([]);
 }, 120_000);

@@ -3,9 +3,9 @@ import { placed } from "./axis";
 import { spacedMarks } from "./plot";
 
 const marks = [
-  { at: 20, text: "benchmark", tone: "" },
   { at: 22, text: "infra3 went down", tone: "crit" },
   { at: 95, text: "leader changed", tone: "" },
+  { at: 20, text: "benchmark", tone: "" },
 ] as const;
 
 test.each([

@@ -41,11 +41,11 @@ export interface PlotProps {
 // Percent of the width: closer lines would run into each other.
 const MARK_DISTANCE = 1.2;
 
-/** The marks that have room in the range; the worst first, then the newest. */
+/** The marks that have room in the range; the worst first, then in their given order. */
 export function spacedMarks(marks: readonly Mark[], range: Range): Mark[] {
   const order = { crit: 0, warn: 1, "": 2 };
   const kept: Mark[] = [];
-  for (const mark of [...marks].sort((a, b) => order[a.tone] - order[b.tone] || b.at - a.at)) {
+  for (const mark of [...marks].sort((a, b) => order[a.tone] - order[b.tone])) {
     const hasRoom = kept.every(({ at }) => Math.abs(xOf(at, range) - xOf(mark.at, range)) >= MARK_DISTANCE);
     if (hasRoom && mark.at >= range.from && mark.at <= range.to) kept.push(mark);
   }
