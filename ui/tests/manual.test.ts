@@ -173,7 +173,7 @@ test("the runbook of an alert has the monitor's settings and the member, whose n
   await page.getByLabel("Member", { exact: false }).last().selectOption({ label: "infra2" });
   await page.getByText("kubectl logs infra2").waitFor();
   await page.getByRole("link", { name: "replace the member" }).click();
-  await page.getByText("member replace --cluster=prod infra2").waitFor();
+  await page.getByText(/member replace infra2 --config=\S+ --cluster=prod/).waitFor();
   const heading = await page.getByRole("heading", { name: "Replacing a member" }).boundingBox();
   expect(heading?.y).toBeLessThan(100);
   expect(errors()).toEqual([]);
