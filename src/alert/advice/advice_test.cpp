@@ -537,11 +537,8 @@ TEST(Advice, HasCommandsThatWorkWhereTheyAreRun) {
 TEST(Advice, SaysHowToKeepADatabaseFromFillingUpAgain) {
   AdvisedCluster cluster;
   cluster.facts.never_compacted = true;
-  cluster.facts.filling.last_writes = "Most of the recent writes went to /a.";
-  for (const auto* rule : {"AlarmNospace", "QuotaSteps"}) {
-    EXPECT_THAT(cluster.advice(rule, "s1").text, testing::EndsWith("went to /a."));
+  for (const auto* rule : {"AlarmNospace", "QuotaSteps"})
     EXPECT_THAT(cluster.advice(rule, "s1").then, HasSubstr("--auto-compaction-retention=1h"));
-  }
   uses_kubeadm(cluster);
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").then, HasSubstr("delete its RoleBinding"));
 }

@@ -87,9 +87,6 @@ constexpr std::string_view kSaves = "nothing in etcd; writes files to the curren
 
 // `step`, followed by how to keep the database from filling up again.
 Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
-  // A message has no other line that names the keys.
-  if (facts.filling.prefix.empty() && !facts.filling.last_writes.empty())
-    step.text += " " + facts.filling.last_writes;
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
     step.then =

@@ -96,9 +96,6 @@ std::string next_step_lines(const openapi::NextStep& next, std::string_view caus
   if (const auto at = text.find(fmt::format("{} ", cause));
       !cause.empty() && at != text.npos && text.find(". ") >= at)
     text.remove_prefix(at + cause.size() + 1);
-  // The step for a full database ends with the keys that its cause names.
-  if (const auto end = text.rfind(". "); end != text.npos && cause.ends_with(text.substr(end + 1)))
-    text = text.substr(0, end + 1);
   auto out = "\n" + prose("  Next: ", text, 2);
   if (!next.command.empty()) {
     // Monitors up to 0.8.0 send only the host.

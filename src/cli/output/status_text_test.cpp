@@ -26,14 +26,6 @@ TEST(StatusText, HasTheTextsOfTheApi) {
             "  Next: Look at it.\n  Run on h2 (changes nothing):\n    iostat\n    df\n");
 }
 
-TEST(StatusText, NamesTheKeysOfAFullDatabaseOnce) {
-  const auto status = nlohmann::json::parse(R"({
-    "cause": {"certainty": "likely", "text": "Old revisions fill it. Most went to /a."},
-    "next": {"text": "Discard them. Most went to /a."}})");
-  EXPECT_THAT(cluster_status_text(status, {}, Detail::kAll),
-              testing::EndsWith("  Next: Discard them.\n"));
-}
-
 TEST(StatusText, OmitsFieldsOfAnotherType) {
   const auto status = nlohmann::json::parse(R"({
     "cluster": "prod", "voters": 3, "available": "all", "leader": 7, "verdicts": {"check": "x"},
