@@ -141,15 +141,19 @@ class IncidentPage {
     return until == since ? since : fmt::format("{} to {}", since, until);
   }
 
+  // What ended before the incident began only helps to find an unknown cause. The cause of a full
+  // database may state the rise of writes.
+  bool is_covered_by_cause(const openapi::IncidentFact& fact) const {
+    const auto& cause = story_.likely_cause;
+    if (!cause || fact.kind != "event") return cause && fact.kind == "cause";
+    const auto ended = fact.end == "none" ? fact.since : fact.until;
+    return (ended && *ended < started_) || cause.text.find(fact.text) != std::string::npos;
+  }
+
   void add_timeline() {
     std::vector<std::pair<std::string, std::string>> rows;
     for (const auto& fact : openapi::facts_in(story_)) {
-      // The cause of a full database may state the rise of writes.
-      const auto& cause = story_.likely_cause;
-      const bool is_in_cause =
-          fact.kind == "cause" ||
-          (fact.kind == "event" && cause.text.find(fact.text) != std::string::npos);
-      if (cause && is_in_cause && detail_ == Detail::kBrief) continue;
+      if (detail_ == Detail::kBrief && is_covered_by_cause(fact)) continue;
       const auto& by = fact.by;
       auto text = fact.text;
       if (fact.kind == "acknowledgement")

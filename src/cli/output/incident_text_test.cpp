@@ -68,6 +68,19 @@ TEST(IncidentText, HasOneLineForEachFactWithTheKnownPrecision) {
 )"));
 }
 
+TEST(IncidentText, LeavesOutWhatAKnownCauseCovers) {
+  auto story = open_incident();
+  story["facts"] = json::parse(R"([
+    {"since": "2026-12-22T00:45:00Z", "end": "none", "kind": "event", "text": "m2 was elected."},
+    {"since": "2026-12-22T00:48:07Z", "end": "ongoing", "kind": "cause", "text": "No space."},
+    {"since": "2026-12-22T00:48:07Z", "end": "ongoing", "kind": "impact", "text": "It is full."}])");
+  EXPECT_THAT(printed(story, Detail::kBrief),
+              testing::EndsWith("Timeline\n  00:48:07 to now  It is full.\n"));
+  EXPECT_THAT(printed(story), testing::HasSubstr("m2 was elected."));
+  story["likely_cause"] = nullptr;
+  EXPECT_THAT(printed(story, Detail::kBrief), testing::HasSubstr("m2 was elected."));
+}
+
 TEST(IncidentText, OfAnOlderMonitorOmitsTheEventsOfOtherIncidents) {
   auto story = open_incident();
   story["timeline"][0]["of_other_incident"] = true;

@@ -310,7 +310,7 @@ bool is_implied(const FactLine& part, const FactLine& whole) {
                                  part.last() <= whole.last() + kNoticedWithin;
   const bool is_minor = kinds::kSymptoms.has(kind)
                             ? is_slow_in_outage
-                            : (kinds::kConsequences | kinds::kAnyAlarm).has(kind);
+                            : (kinds::kConsequences | kinds::kAnyAlarm | kinds::kGrowing).has(kind);
   return is_minor && can_produce(whole.topic, part.topic);
 }
 

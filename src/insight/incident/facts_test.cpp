@@ -96,6 +96,13 @@ TEST(IncidentFacts, StateEachPartOfAnOutageOnce) {
                   "90 note: on it", "152 event: m1 was re-elected leader (term 3)."));
 }
 
+TEST(IncidentFacts, FoldTheGrowthThatHasFilledADatabase) {
+  Story story("AlarmNospace");
+  story.alert(0s, {}, "PrefixGrowth", "/p/", "It grows.")
+      .alert(10s, {}, "AlarmNospace", "m1", "It is full.");
+  EXPECT_THAT(story.lines(), ElementsAre("10..ongoing impact: It is full."));
+}
+
 TEST(IncidentFacts, ShowFailuresThatOutlastTheProblem) {
   Story story("MemberHung");
   story.alert(0s, 80s, "MemberHung", "m2", "m2 hangs.")
