@@ -266,7 +266,7 @@ TEST(TopFrame, HasTheTextsOfTheDashboardInTheirOrder) {
   const auto rows = frame(scene, {}, {80, 24});
   const std::array expected{
       " ██│░ prod-eu  Quorum is lost. All writes have failed since 03:08.     03:25:12",
-      " ann is working on it: “Starting infra3 again.”                        2 alerts",
+      " ann is working on it: “Starting infra3 again.”",
       " next  Start infra3, and restart nothing else.",
       "       sudo systemctl start etcd   on 10.20.3.14 · changes infra3 only",
       " cause The disk of infra2 is full, so etcd stopped there."};

@@ -177,7 +177,7 @@ TEST(Installations, AFullDatabaseNamesTheKeyThatWasRewritten) {
   const auto check =
       kit::run_command({kit::monitor_binary(), "check", "--endpoints=" + cluster.endpoint(0)});
   EXPECT_THAT(check.out, HasSubstr("Nearly all of the recently written data went to /app/"));
-  EXPECT_THAT(check.out, HasSubstr("never been compacted"));
+  EXPECT_THAT(check.out, HasSubstr("--auto-compaction-retention"));
 }
 
 }  // namespace

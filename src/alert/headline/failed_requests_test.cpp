@@ -91,7 +91,8 @@ TEST_F(FailedRequests, AreANewProblemAfterAMinuteWithoutAny) {
 TEST_F(FailedRequests, AreInThePastOnceTheyHaveEnded) {
   EXPECT_EQ(after(6min, 0.22, 0.22).text, "Requests are failing.");
   EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kFiring);
-  EXPECT_EQ(after(20s, 0.15, 0).text, "Requests failed.");
+  EXPECT_EQ(after(20s, 0.15, 0).text, "Healthy.");
+  EXPECT_EQ(headline_of(*view_.alerts->at(0), &view_).text, "Requests failed.");
 }
 
 }  // namespace

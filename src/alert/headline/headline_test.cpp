@@ -297,7 +297,7 @@ INSTANTIATE_TEST_SUITE_P(
         ClusterCase{
             "TheDatabaseHasSpaceAgainAndItsAlertStillFires",
             [](ClusterState& c) { c.has_size(84).fires("QuotaSteps", kCritical, "infra1"); },
-            "Healthy.", "Tolerates the loss of 2 members.", Tone::kOk},
+            "Healthy.", "Tolerates the loss of 2 members.", Tone::kOk, Impact::kNone, std::nullopt},
         ClusterCase{
             "OneProblemIsOverAndAnotherContinues",
             [](ClusterState& c) {

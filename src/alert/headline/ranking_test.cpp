@@ -116,8 +116,7 @@ TEST(HeadlineAndNextStep, NameTheSameProblem) {
   } table[] = {
       {"elections", &elect_often, 30s, nothing, "The leader is changing frequently.",
        "LeaderChanges"},
-      {"only their count remains", &elect_often, 90s, nothing, "The leader changed frequently.",
-       "LeaderChanges"},
+      {"only their count remains", &elect_often, 90s, nothing, "Healthy.", ""},
       {"a deletion after elections", &elect_often, 90s, &delete_keys,
        "Many keys have been deleted.", "KeysDeleted"},
       {"a deletion between elections", &elect_often, 10s, &delete_keys,
