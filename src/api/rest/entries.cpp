@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/present_problems.hpp"
@@ -27,6 +29,16 @@ bool is_told_by_headline(const Problem& problem) {
   using enum HeadlineKind;
   const bool is_down = problem.kind == kMemberDown || problem.kind == kOneMoreFailure;
   return problem.kind == kDatabaseFull || (is_down && problem.start == alert::StartProgress::kNone);
+}
+
+// nullopt: enough members are up, so the summary of the verdict says what is wrong.
+std::optional<std::string> evidence_of_lost_quorum(const model::Assessment& assessment) {
+  const auto& quorum = assessment.quorum;
+  if (quorum.available >= quorum.quorum_size) return std::nullopt;
+  return fmt::format("{} of {} members {} up, and {} {} needed.{}", quorum.available, quorum.voters,
+                     quorum.available == 1 ? "is" : "are", quorum.quorum_size,
+                     quorum.quorum_size == 1 ? "is" : "are",
+                     assessment.service.reads == false ? " Linearizable reads fail too." : "");
 }
 
 // Verdicts that are no problem: notices, and those whose alerts are pending while all is healthy.
@@ -103,7 +115,9 @@ std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
     auto text = leaders[i] == i && !problem.cause ? problem.summary : std::string();
     if (named && have_same_text(problem, *named) && is_told_by_headline(problem))
       text = i == 0 || problem.kind != HeadlineKind::kDatabaseFull ? detail : std::string();
-    else if (!text.empty() && !detail.empty() && problem.kind != HeadlineKind::kQuorumLost)
+    else if (!text.empty() && problem.kind == HeadlineKind::kQuorumLost)
+      text = evidence_of_lost_quorum(cluster.assessment).value_or(text);
+    else if (!text.empty() && !detail.empty())
       text += " " + detail;
     const bool is_said = std::ranges::any_of(entries, [&](const StatusEntry& entry) {
       return entry.rule == problem.rule && entry.text.starts_with(problem.summary);

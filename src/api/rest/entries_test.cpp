@@ -78,6 +78,12 @@ TEST(StatusEntries, HaveOneLineForEachProblem) {
              .finds(Check::kMemberUnreachable, Severity::kWarning, "infra3");
        },
        {"QuorumLost: It is wrong."}},
+      {"too few members",
+       [](ClusterState& c) {
+         c.finds(Check::kQuorumLost, Severity::kCritical).view.assessment.quorum.available = 1;
+         c.view.assessment.service.reads = false;
+       },
+       {"QuorumLost: 1 of 3 members is up, and 2 are needed. Linearizable reads fail too."}},
       {"a notice",
        [](ClusterState& c) { c.finds(Check::kGatewayOff, Severity::kInfo); },
        {"GatewayOff: It is wrong. Evidence."}},

@@ -82,11 +82,14 @@ model::Advice recovery_advice(const std::string& cluster,
                         ? "The monitor is repairing the database."
                         : "The monitor will repair the database as soon as all members are ready."),
         "list", cluster);
+  if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
+    return approve_repair(
+        "Approve the repair. It discards old revisions, defragments each member and disarms the "
+        "alarm.",
+        *plan);
   auto text = fmt::format("The monitor's repair is waiting: {}.", wait->text);
   if (const auto fix = definition_of(wait->reason).fix; !fix.empty())
     text += fmt::format(" {}", fix);
-  if (wait->reason == Wait::kApproval && plan != nullptr && !runs)
-    return approve_repair(std::move(text), *plan);
   // Manual steps could overlap with those of a repair that is about to continue.
   if (runs || wait->reason == Wait::kApproval || wait->reason == Wait::kOtherMonitor ||
       wait->reason == Wait::kOtherWork)

@@ -68,8 +68,8 @@ TEST(RepairAlerts, SayWhatTheMonitorDoesAboutAFullDatabase) {
        "The monitor's repair is waiting: it is so. Set the cluster's `privi",
        ""},
       {kAuto, Plan::State::kRunning, Wait::kNoRoom, "The monitor's repair is waiting", kList},
-      {kAuto, Plan::State::kProposed, Wait::kApproval, "The monitor's repair is waiting",
-       "etcd-monitor repair approve 5f"},
+      {kAuto, Plan::State::kProposed, Wait::kApproval,
+       "Approve the repair. It discards old revisions", "etcd-monitor repair approve 5f"},
   };
   for (const auto& row : table) {
     repair::RemediationSettings settings;

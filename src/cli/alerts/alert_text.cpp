@@ -39,7 +39,9 @@ std::string alerts_text(const std::vector<HandledAlert>& alerts, WallTime now, D
     const auto more = related[alert.id];
     rows.push_back({alert.id, alert.severity, has_ended ? "ended" : alert.state,
                     relative_time(since, now), alert.cluster,
-                    more == 0 ? alert.rule : fmt::format("{} and {} related", alert.rule, more)});
+                    more == 0 ? alert.rule
+                              : fmt::format("{} and {} related alert{}", alert.rule, more,
+                                            more == 1 ? "" : "s")});
   }
   std::istringstream lines(columns(rows));
   std::string line;

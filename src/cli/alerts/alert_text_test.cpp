@@ -102,7 +102,7 @@ TEST(AlertsText, HasOneRowForEachProblem) {
   auto all = unhandled(alerts);
   EXPECT_EQ(alerts_text(all, kAlertsNow, Detail::kBrief),
             "ID  SEVERITY  STATE  SINCE    CLUSTER  RULE\n"
-            "1   critical  ended  7 s ago  prod     AlarmNospace and 1 related\n"
+            "1   critical  ended  7 s ago  prod     AlarmNospace and 1 related alert\n"
             "    It was full.\n\nAdd --all to list every alert.\n");
   EXPECT_THAT(alerts_text(all, kAlertsNow, Detail::kAll),
               testing::AllOf(HasSubstr("QuotaSteps"), HasSubstr("FsyncSlow"),

@@ -236,7 +236,7 @@ TEST(Explain, NeverOffersAnEarlierProblemAsTheCause) {
                [](QuietPast& past) {
                  past.past().failures = {{kAsked - seconds(30), {}, 0.22, seconds(10)}};
                },
-               "Up to 22 % of the requests fail, measured over 10 s. The cause is not known."},
+               "Up to 22 % of all requests fail. The cause is not known."},
               {"only a diagnosis",
                [](QuietPast& past) {
                  past.record(CauseKind::kDisk, "The disk of m1 is slow.", seconds(30));

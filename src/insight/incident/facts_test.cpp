@@ -110,7 +110,7 @@ TEST(IncidentFacts, ShowFailuresThatOutlastTheProblem) {
   story.records.failures = {{kFirstSign - 4min, kFirstSign - 3min, 0.1, 10s},
                             {kFirstSign + 10s, kFirstSign + 130s, 0.59, 10s}};
   EXPECT_THAT(story.lines(), ElementsAre("0..80 impact: m2 hangs.",
-                                         "10..130 problem: Up to 59 % of the requests failed."));
+                                         "10..130 problem: Up to 59 % of all requests failed."));
 }
 
 TEST(IncidentFacts, HaveOneLineForARiseAndOnlyTheirOwnCauses) {

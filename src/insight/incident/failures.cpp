@@ -11,7 +11,7 @@
 namespace etcdmon::insight {
 
 std::string FailedRequests::text() const {
-  return fmt::format("Up to {} of the requests fail{}.", human_percent(100 * highest_share),
+  return fmt::format("Up to {} of all requests fail{}.", human_percent(100 * highest_share),
                      until ? "ed" : "");
 }
 

@@ -18,7 +18,7 @@ struct FailedRequests {
   Duration interval{0};             ///< of the values, and so the precision of the times
   double count = 0;
 
-  /// "Up to 59 % of the requests fail."
+  /// "Up to 59 % of all requests fail."
   std::string text() const;
 };
 
