@@ -37,8 +37,9 @@ function electionsFact({ leader, now }: FactSources): Fact | null {
   if (!leader) return null;
   const today = leader.history.filter((each) => sameDay(parse(each.at) ?? 0, now)).length;
   const last = leader.history.at(-1);
-  const reason = last?.reason ? `, ${last.reason}` : "";
-  const more = last ? `last ${age(secondsSince(last.at, now))} ago${reason}` : "none since monitoring started";
+  if (!last) return { value: "none", more: "since monitoring started" };
+  const reason = last.reason ? `, ${last.reason}` : "";
+  const more = `last ${age(secondsSince(last.at, now))} ago${reason}`;
   // The monitor may have started today, and it keeps only the last elections.
   const isCut = today > 0 && today === leader.history.length && leader.changes > today;
   return { value: `${today}${isCut ? "+" : ""} seen today`, more };

@@ -53,7 +53,7 @@ export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }:
   const rest =
     takes === null ? "Restore time was not measured." : `A test restore of one member took ${duration(takes)}.`;
   return [
-    `A restore would lose the last ${age(Math.max(1, lost))} of writes.`,
+    `A restore would lose ${lost < 1 ? "less than 1 s" : `the last ${age(lost)}`} of writes.`,
     isVerified ? rest : `${rest} The newest backup is not verified.`,
   ];
 }

@@ -16,6 +16,7 @@ export const NOTABLE = [
   "alarm_raised",
   "alarm_cleared",
   "defrag_ended",
+  "repair_ended",
   "version_changed",
   "configuration_changed",
   "cluster_restored",

@@ -22,7 +22,7 @@ test.each<[string, Partial<Member>, Partial<MemberContext>, string]>([
         { ...slow, problem_ended_at: "2026-12-08T14:31:00Z", headline: { ...headline, text: "A disk was slow." } },
       ],
     },
-    "ok: A disk was slow",
+    "ok: up. A disk was slow.",
   ],
   ["is out of reach", { state: "out_of_reach", reach: "hung" }, {}, "warn: up, but out of reach, 60 s"],
   ["is starting", { state: "starting", reach: "unreachable" }, {}, "warn: starting"],

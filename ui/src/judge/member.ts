@@ -103,8 +103,7 @@ export function memberState(member: Member, context: MemberContext, now: number)
     .filter((alert) => alert.subject === member.name && alert.problem_ended_at)
     .filter((alert) => alert.state === "firing" && alert.severity !== "info")
     .sort(bySeverity);
-  if (ended)
-    return { tone: "ok", text: wordsOf(ended.headline, now).text.replace(/\.$/, ""), fault: false, isPast: true };
+  if (ended) return { tone: "ok", text: `up. ${wordsOf(ended.headline, now).text}`, fault: false, isPast: true };
   const up = startedAt ? now / 1000 - startedAt : member.since_seconds;
   const text = startedAt ? `up for ${age(up)}` : `reachable for ${age(up)}`;
   return { tone: alerts ? "ok" : "unknown", text, fault: false };

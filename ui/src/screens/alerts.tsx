@@ -89,9 +89,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
           </button>
         )}
         {withoutData > 0 && <span className="second">{count(withoutData, "rule")} without data</span>}
-        <span className="push">
-          <ChannelState />
-        </span>
+        <span className="push">{tab !== "channels" && <ChannelState />}</span>
       </div>
       {(tab === "now" || tab === "silences") && <ReadOnly action="alert" cluster={cluster} />}
       <div className={draft ? "with-aside" : undefined}>

@@ -234,7 +234,7 @@ function Charts({
     <div className="grow member-charts">
       <div className="head">
         <h2>Last {length < 2 * HOUR ? `${length / 60_000} minutes` : "6 hours"}</h2>
-        <ChartState of={up}>{`dark: ${common.name} · grey: other members`}</ChartState>
+        <ChartState of={up}>{`highlighted: ${common.name} · grey: other members`}</ChartState>
         <Link className="push" href={`${address(common.cluster, "metrics")}?from=${length / 1000}s`}>
           Compare members
         </Link>

@@ -156,6 +156,7 @@ function Content({ status }: { status: ClusterStatus }) {
           </div>
         )
       )}
+      <CurrentRepair cluster={cluster} />
       <Facts {...facts} />
       <section className="section">
         <Block of={answer} name="The members" quiet unknown={(problem) => (problem ? null : <NoMembers />)}>
@@ -169,7 +170,6 @@ function Content({ status }: { status: ClusterStatus }) {
         </Block>
         <InfoAlerts cluster={cluster} alerts={listed} />
       </section>
-      <CurrentRepair cluster={cluster} />
       <div className="split section grow">
         <section>
           <LastHour cluster={cluster} members={columns} metrics={metrics} />

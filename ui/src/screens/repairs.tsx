@@ -31,8 +31,10 @@ function Ended({ repair, now }: { repair: Repair; now: number }) {
       </td>
       <td>{repair.state}</td>
       <td className="wrap">
-        <Prose text={[repair.reason, resultOf(repair)].filter(Boolean).join(" ")} />{" "}
-        <span className="second">{decisionOf(repair)}</span>
+        <Prose text={resultOf(repair)} /> {decisionOf(repair)}
+        <p className="muted">
+          Reason at the time: <Prose text={repair.reason} />
+        </p>
         {repair.steps.length > 0 && (
           <details>
             <summary data-row>{count(repair.steps.length, "step")}</summary>
@@ -65,7 +67,7 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
                 {plan?.repaired_by && (
                   <p>The monitor {plan.repaired_by} runs this cluster’s repairs. Your decisions are forwarded to it.</p>
                 )}
-                {plan?.waiting_for && (
+                {plan?.waiting_for && !own.some(isOpen) && (
                   <p>
                     The next repair is on hold: <Prose text={plan.waiting_for} />.
                   </p>
@@ -84,7 +86,7 @@ export function RepairsScreen({ cluster }: { cluster: string }) {
                     <th>Ended</th>
                     <th>Repair</th>
                     <th>State</th>
-                    <th>Reason and result</th>
+                    <th>Result</th>
                   </tr>
                 </thead>
                 <tbody>

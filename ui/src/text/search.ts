@@ -15,7 +15,11 @@ export interface Section {
 
 function textOf(token: Token): string {
   if (token.type === "list") return token.items.flatMap((item) => item.tokens.map(textOf)).join(" ");
-  if (token.type === "table") return token.rows.flatMap((row) => row.map((cell) => plainText(cell.tokens))).join(" · ");
+  if (token.type === "table")
+    return token.rows
+      .flatMap((row) => row.map((cell) => plainText(cell.tokens)))
+      .filter(Boolean)
+      .join(" · ");
   return token.type === "html" ? "" : plainText([token]);
 }
 

@@ -26,7 +26,7 @@ export function AlertHistory({ cluster }: { cluster: string | null }) {
             <th>Time</th>
             <th>Rule</th>
             {cluster === null && <th>Cluster</th>}
-            <th>Member</th>
+            <th>Subject</th>
             <th>What happened</th>
           </tr>
         </thead>
@@ -45,7 +45,8 @@ export function AlertHistory({ cluster }: { cluster: string | null }) {
               {cluster === null && <td>{alert.cluster}</td>}
               <td>{alert.subject === alert.cluster ? "" : alert.subject}</td>
               <td className="wrap">
-                {what}: <Prose text={alert.summary} cluster={alert.cluster} />
+                {what !== "resolved" && `${what}: `}
+                <Prose text={alert.summary} cluster={alert.cluster} />
               </td>
             </tr>
           )}

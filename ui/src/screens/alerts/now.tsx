@@ -18,6 +18,7 @@ import { useRights } from "../../data/rights";
 import type { Alert, Headline, Incident, Rule } from "../../data/types";
 import { wordsOf } from "../../judge/headline";
 import { hasEnded, type OpenIncident, openIncidents, pendingOf } from "../../judge/incidents";
+import { informationalOf } from "../../judge/severity";
 import { againstLimit } from "../../judge/values";
 import { currentCause } from "../../text/incident";
 import { parse, secondsSince, since } from "../../text/time";
@@ -47,6 +48,7 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
   const rowsOf = (incident: OpenIncident) => (
     <IncidentRows {...{ incident, selected, onSilence }} related={incident.alerts.flatMap(foldedInto)} />
   );
+  const firingInfos = informationalOf(alerts).length;
   const infos = alerts.length - alerts.filter((alert) => alert.severity !== "info").length;
   return (
     <div>
@@ -100,7 +102,9 @@ export function Now({ cluster, alerts, rules, selected, onSilence }: Props) {
       {infos > 0 && (
         <p className="section">
           <button type="button" className="plain" onClick={() => setParameters({ info: withInfo ? null : "1" }, true)}>
-            {withInfo ? "Hide informational alerts" : `Show ${count(infos, "informational alert")}`}
+            {withInfo
+              ? "Hide informational alerts"
+              : `Show informational alerts (${firingInfos} firing, ${infos - firingInfos} pending)`}
           </button>
         </p>
       )}

@@ -18,7 +18,7 @@ export const useRules = (cluster: string | null) =>
 
 function toneOf(rule: Rule): Tone {
   if (rule.fault) return "crit";
-  if (rule.state === "firing") return "warn";
+  if (rule.state === "firing") return rule.severity === "info" && !limitsOf(rule) ? "info" : "warn";
   if (rule.state === "pending") return "info";
   return rule.has_data && rule.state !== "off" ? "ok" : "unknown";
 }

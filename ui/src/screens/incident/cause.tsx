@@ -53,7 +53,10 @@ export function Cause({ story }: { story: IncidentStory }) {
         {causeLabel(cause)}
         {ended !== undefined && <small> ended {moment(ended, now)}</small>}
       </h2>
-      <p>{cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`}</p>
+      <p className={ended === undefined ? undefined : "second"}>
+        {ended !== undefined && "At the time: "}
+        {cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`}
+      </p>
       {evidence.length > 0 && (
         <table className="evidence">
           <tbody>

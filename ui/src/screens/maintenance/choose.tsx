@@ -111,7 +111,7 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
   return (
     <>
       <section className="section">
-        <h2>Suppressed until {end}</h2>
+        <h2>Will be suppressed until {end}</h2>
         <ul className="lines">
           {plan.not_sent.map(({ rule, text }) => (
             <li key={rule} title={rule}>
