@@ -26,7 +26,8 @@ Depth depth_of(const model::Diagnosis& cause) {
   // Each step of a repair changes what the database contains, so a later diagnosis is no deeper.
   if (cause.kind == CauseKind::kDatabase) return Depth::kRoot;
   if (model::is_symptom(cause.kind)) return Depth::kSymptom;
-  if (!cause.is_confident()) return Depth::kGuess;
+  // A host that returns refuses connections until etcd has started, which does not explain more.
+  if (!cause.is_confident() && cause.culprit != model::culprits::kHost) return Depth::kGuess;
   // These say that a member was lost or is returning, but not why.
   const bool is_event = cause.kind == CauseKind::kMemberDown || cause.kind == CauseKind::kSnapshot;
   return is_event ? Depth::kEvent : Depth::kRoot;

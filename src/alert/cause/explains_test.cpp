@@ -111,6 +111,14 @@ TEST(Explains, KnowsCausesForTheRulesThatAreDiagnosed) {
     EXPECT_TRUE(has_causes(rule)) << rule;
 }
 
+TEST(CauseOf, ALostHostIsNotTheProcessThatStartsAfterItsReturn) {
+  std::vector records{recorded({CauseKind::kMemberDown, {"m1"}, "host"}, 0s, 80s, {"0a"}),
+                      recorded({CauseKind::kMemberDown, {"m1"}, "process"}, 81s, 95s, {"0a"})};
+  records[0].diagnosis.certainty = model::Certainty::kPossible;
+  const auto down = ref_of("MemberUnreachable", "m1", kProblemBegan, kProblemBegan + 95s, "0a");
+  EXPECT_EQ(cause_of(down, records), &records.at(0));
+}
+
 TEST(CauseOf, FollowsTheMomentThatIsAskedAbout) {
   const std::vector records{recorded({CauseKind::kDisk, {"m1"}}, 0s, 5min, {"0a"}),
                             recorded({CauseKind::kCpu, {"m2"}}, 10min, 15min, {"0a"}),

@@ -70,16 +70,18 @@ TEST(LookAlikes, OfAMemberThatKeepsDroppingOut) {
 }
 
 TEST(LookAlikes, OfSlowProbes) {
-  const auto lossy = [](float seconds) {
-    return [seconds](Scene& s) {
+  const auto lossy = [](float seconds, Duration ago = 5s) {
+    return [seconds, ago](Scene& s) {
       for (std::size_t i = 0; i < 3; ++i) {
         s.assessment.members[i].has_lossy_link = true;
+        s.seen.members[i].path.lost_at = s.assessment.at.steady - ago;
         set_pulses(s, i, seconds);
       }
     };
   };
   expect_causes({
       {"the monitor's own link", kWell, lossy(0.7F), "network likely ", "[network : monitor]"},
+      {"its losses have ended", kWell, lossy(0.7F, 90s), ""},
       {"its losses delay nothing", kWell, lossy(0.002F), ""},
       {"a slow disk beside it", {{.sync = 480}, {}, {}}, lossy(0.7F), "disk likely infra1"},
       {"what etcd measures itself", kWell, lossy(0.7F), "", "", "etcdGRPCRequestsSlow", "infra1"},

@@ -1,5 +1,6 @@
 // The network as a cause: links that are cut, and packets that the monitor's own link loses.
 #include <algorithm>
+#include <chrono>
 
 #include <fmt/format.h>
 
@@ -71,7 +72,11 @@ Diagnosis find_lossy_monitor_link(const Measurements& cluster) {
                ? last_minute(cluster.view(i), model::Timed::kProbeStatus, 0.99)
                : std::nullopt;
   });
-  if (!slowest) return {};
+  // The probes of an idle cluster cover more than a minute, and so outlast the losses.
+  bool has_recent_loss = false;
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    has_recent_loss |= cluster.facts(i).path.lost_at >= cluster.now() - std::chrono::minutes(1);
+  if (!slowest || !has_recent_loss) return {};
   std::vector<std::string> evidence{"The monitor's own connections needed TCP retransmissions"};
   // Otherwise the network of the members may lose packets too.
   const auto link = cluster.highest(0, [&](std::size_t i) { return cluster.fastest_link(i); });

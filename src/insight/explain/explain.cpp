@@ -85,12 +85,14 @@ std::size_t problem_caused_by(const RecordedCause& record,
 
 // In the order of the problems that they explain.
 std::vector<Occurrence> list_causes(const std::vector<RecordedCause>& records,
-                                    const std::vector<ExplainedProblem>& problems) {
+                                    const std::vector<ExplainedProblem>& problems, WallTime at) {
   std::vector<Listed> listed;
   for (const auto& record : records) {
     if (!record.is_cause()) continue;
-    const auto same = std::ranges::find_if(listed, [&record](const Listed& one) {
-      return one.record.diagnosis.key() == record.diagnosis.key();
+    const auto same = std::ranges::find_if(listed, [&](const Listed& one) {
+      // Joined, they would seem to hold at the time in question.
+      const bool has_gap = one.record.until.value_or(at) < at && record.since > at;
+      return !has_gap && one.record.diagnosis.key() == record.diagnosis.key();
     });
     const bool was_corrected = alert::correction_of(record, records) != nullptr;
     if (same == listed.end()) {
@@ -192,7 +194,7 @@ Explanation explain(const RecordedPast& past) {
     out.history_begins = begins ? begins : past.history_begins;
   add_problems(past, out);
   const auto records = records_around(past);
-  auto& all = out.occurrences = list_causes(records, out.problems);
+  auto& all = out.occurrences = list_causes(records, out.problems, past.at);
   const auto changes = list_rises(records, past.at);
   all.insert(std::ranges::find(all, false, &Occurrence::is_of_problem), changes.begin(),
              changes.end());

@@ -311,6 +311,8 @@ TEST(Explain, ListsACauseThatComesAndGoesOnce) {
   const auto found = explain(quiet.past());
   ASSERT_EQ(found.occurrences.size(), 1U);
   EXPECT_EQ(found.occurrences[0].text, "diagnosed: a link is slow (3 times, now ended)");
+  quiet.record(CauseKind::kNetwork, "A link is slow.", minutes(-1), minutes(-2));
+  EXPECT_EQ(explain(quiet.past()).occurrences.size(), 2U) << "it did not hold in between";
 }
 
 TEST(Explain, NamesTheWriterOfAStormThatCausedNoProblem) {
