@@ -168,7 +168,7 @@ TEST(Witnesses, AnOpenConnectionToAPublishedPortProvesNothing) {
     EXPECT_EQ(cluster.has(model::Check::kQuorumLost), !is_forwarded);
     EXPECT_EQ(cluster.assessment.members[0].state.kind,
               is_forwarded ? State::kUnknown : State::kDown);
-    EXPECT_TRUE(cluster.has(model::Check::kMonitorIsolated));
+    EXPECT_EQ(cluster.has(model::Check::kMonitorIsolated), is_forwarded);
   }
 }
 
