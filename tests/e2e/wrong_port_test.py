@@ -44,11 +44,11 @@ class WrongPort(unittest.TestCase):
         at_metrics, at_peer = check(metrics), check(peer)
         self.assertEqual(at_metrics.returncode, 2)
         self.assertIn(f"{metrics} is etcd's metrics port", at_metrics.stdout)
-        self.assertRegex(at_metrics.stdout, "Next: .*client port.*2379")
+        self.assertRegex(at_metrics.stdout, r"Next: .*client port\.\s+That is 2379")
         # etcd 3.4 and 3.5 also serve clients at a peer port without TLS.
         if scheme == "https" or at_peer.returncode != 0:
             self.assertIn(f"{peer} is etcd's peer port", at_peer.stdout)
-            self.assertRegex(at_peer.stdout, f"Next: .*{client}")
+            self.assertRegex(at_peer.stdout, rf"Next: .*\s*.*{client}")
 
     def test_plain(self) -> None:
         self.play("http")
