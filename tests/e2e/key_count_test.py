@@ -63,7 +63,8 @@ class KeyCount(MonitorCase):
                 break
         self.wait("a count of the full database", lambda: not self.api("cluster/status")["healthy"] and not self.usage()["outdated"])
         self.assertEqual(self.prefixes(), ["/shop/cache/", "/shop/orders/"])
-        self.assertEqual(self.usage()["keys"], number + 1, "the refused write is missing")
+        # etcd applies the write that exceeds the quota if it has already proposed it, although it returns an error.
+        self.assertEqual(self.usage()["keys"], len(self.ctl("get", "--prefix", "/", "--keys-only").split()))
 
     def test_a_count_is_refused_and_marked_while_the_cluster_cannot_bear_it(self) -> None:
         self.start_cluster(members=2)
