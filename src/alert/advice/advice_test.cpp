@@ -543,6 +543,14 @@ TEST(Advice, SaysHowToKeepADatabaseFromFillingUpAgain) {
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").then, HasSubstr("delete its RoleBinding"));
 }
 
+TEST(Advice, NamesTheWrittenKeysOnlyIfNoCauseDoes) {
+  AdvisedCluster cluster;
+  cluster.facts.filling.last_writes = "Most of the recent writes went to /a.";
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::Not(HasSubstr("/a.")));
+  for (auto& member : cluster.facts.members) member.is_fragmented = true;
+  EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::EndsWith("went to /a."));
+}
+
 TEST(Advice, DoesNotReplaceAMemberWhileAnotherIsDown) {
   AdvisedCluster cluster(5);
   s3_is_gone(cluster);

@@ -87,6 +87,10 @@ constexpr std::string_view kSaves = "nothing in etcd; writes files to the curren
 
 // `step`, followed by how to keep the database from filling up again.
 Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
+  // Once most of the database is free space, no cause names the keys that have filled it.
+  if (std::ranges::any_of(facts.members, &AdvisedMember::is_fragmented) &&
+      facts.filling.prefix.empty() && !facts.filling.last_writes.empty())
+    step.text += " " + facts.filling.last_writes;
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
     step.then =
