@@ -176,7 +176,7 @@ TEST_F(AlertStories, AReloadChangesChannelsAndRoutes) {
   hook_ = "/moved";
   config("  routing: {routes: [{name: page, channels: [pager]}]}\n");
   monitor.program().signal(SIGHUP);
-  ASSERT_TRUE(monitor.program().await_text("is not enabled", 5s))
+  ASSERT_TRUE(monitor.program().await_text("there is no channel", 5s))
       << monitor.with_output("the invalid route was accepted");
   config("  routing: {repeat_interval: 1h}\n");
   monitor.program().signal(SIGHUP);

@@ -353,9 +353,9 @@ class ReleasedLedger : public ReleasedData {
 TEST_P(ReleasedLedger, AMonitorContinuesFromItsOwnFiles) {
   const auto monitor = start_in_fleet(database_);
   expect_what_people_changed(monitor);
-  // The events of the timeline were in PostgreSQL.
+  // The events of the timeline and of its facts were in PostgreSQL.
   auto incident = incident_in("postgres/incident.json");
-  incident.ignored.insert("timeline");
+  incident.ignored.insert({"timeline", "facts"});
   expect_kept(monitor, incident);
 }
 

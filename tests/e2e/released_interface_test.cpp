@@ -159,7 +159,7 @@ using Flags = std::map<std::string, std::string>;
 Flags flags_in(const std::string& help) {
   Flags flags;
   for (const auto& flag : found_in(help, "^  (--[a-z-]+)$")) {
-    if (flag != "--help" && flag != "--version") flags[flag] = flag;
+    if (!flag.starts_with("--help") && flag != "--version") flags[flag] = flag;
   }
   for (const auto& flag : found_in(help, "^  (--[a-z-]+) <.*>$"))
     flags[flag] = flag + (flag == "--config" ? "=/dev/null" : "=x");
