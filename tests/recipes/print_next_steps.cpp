@@ -40,7 +40,7 @@ std::set<std::string> commands_for(const app::ClusterMonitor& monitor) {
   std::set<std::string_view> rules;
   for (const auto& rule : alert::catalogue()) rules.insert(rule.name);
   for (const auto& check : model::check_definitions()) rules.insert(check.name);
-  const auto view = monitor.view();
+  const auto& view = monitor.view();
   std::set<std::string> commands;
   for (const auto& facts : with_faults(alert::advice_facts(view->observation, view->assessment))) {
     for (const auto rule : rules) {
