@@ -7,6 +7,8 @@ LONGEST_LINE = 120
 # So many equal words in a row are a repetition.
 REPEATED_WORDS = 7
 BOOKKEEPING = r"not currently detected|No longer true|alerts? (is|are) firing|Rates cover|is not shown|measured over"
+# A busy machine makes alerts about the disk or the latency of each member pending for minutes.
+PENDING_ALERT = r"(?m)^[0-9a-f]{16} +\w+ +pending .*\n(?: .*\n)*"
 
 
 def is_prose(line: str) -> bool:
@@ -15,7 +17,7 @@ def is_prose(line: str) -> bool:
 
 
 def faults_of(screen: str, most_words: int) -> list[str]:
-    prose = [line.strip() for line in screen.splitlines() if is_prose(line)]
+    prose = [line.strip() for line in re.sub(PENDING_ALERT, "", screen).splitlines() if is_prose(line)]
     words = [re.findall(r"[\w/%:.-]*\w", line.lower()) for line in prose]
     runs = Counter(" ".join(line[i:i + REPEATED_WORDS]) for line in words for i in range(len(line) - REPEATED_WORDS + 1))
     faults = [f"says twice: {run}" for run, count in runs.items() if count > 1]
