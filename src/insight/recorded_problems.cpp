@@ -127,7 +127,7 @@ class Reconstruction {
     if (is_new) problems_.push_back(std::move(logged));
   }
 
-  void read_end(const EventLogEntry& event, Problem logged) {
+  void read_end(const EventLogEntry& event, const Problem& logged) {
     if (event.severity == Severity::kInfo) return end_at_last_event(logged.alert_id);
     const auto open = firing_.extract(logged.alert_id);
     if (open.empty() && !logged.since) return;
