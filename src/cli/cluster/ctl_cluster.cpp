@@ -134,6 +134,8 @@ void set_ctl_variables(CtlCall& call, const app::ClusterSettings& cluster,
   set("tls-server-name", "ETCDCTL_TLS_SERVER_NAME", cluster.tls.server_name);
   set("insecure-skip-tls-verify", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY",
       cluster.tls.insecure_skip_verify ? "true" : "");
+  if (!call.environment.contains("ETCDCTL_DIAL_TIMEOUT"))
+    set("dial-timeout", "ETCDCTL_DIAL_TIMEOUT", fmt::format("{}ms", cluster.dial_timeout.count()));
   if (given.is_set("user") || given.is_set("auth-jwt-token")) return;
   const auto login = root_login(cluster);
   set("auth-jwt-token", "ETCDCTL_AUTH_JWT_TOKEN", "");

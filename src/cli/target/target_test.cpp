@@ -127,10 +127,25 @@ TEST(CtlCluster, ReplacesTheVariablesButNotTheFlags) {
     const auto call = with_configured_cluster(
         {arguments, {{"ETCDCTL_ENDPOINTS", "old"}, {"ETCDCTL_USER", "old"}}}, read);
     auto text = call ? fmt::format("{}|", fmt::join(call->arguments, " ")) : call.error().message;
-    for (const auto& [name, value] : call ? call->environment : config::Environment())
+    auto variables = call ? call->environment : config::Environment();
+    variables.erase("ETCDCTL_DIAL_TIMEOUT");
+    for (const auto& [name, value] : variables)
       text += fmt::format("{}={} ", name.substr(name.find('_') + 1), value);
     EXPECT_EQ(text, expected);
   }
+}
+
+TEST(CtlCluster, HasItsDialTimeoutUnlessTheUserSetsOne) {
+  const auto read =
+      reader_of({{"c", "clusters: [{name: a, endpoints: ['a:1'], dial_timeout: 9s}]"}});
+  const auto variable_after = [&read](const Words& words, const config::Environment& variables) {
+    return with_configured_cluster({words, variables}, read)
+        .value()
+        .environment["ETCDCTL_DIAL_TIMEOUT"];
+  };
+  EXPECT_EQ(variable_after({"--config=c", "get", "k"}, {}), "9000ms");
+  EXPECT_EQ(variable_after({"--config=c", "get", "k", "--dial-timeout=1s"}, {}), "");
+  EXPECT_EQ(variable_after({"--config=c", "get", "k"}, {{"ETCDCTL_DIAL_TIMEOUT", "1s"}}), "1s");
 }
 
 TEST(CtlCluster, IsTheDemoOnlyIfNothingNamesAnother) {
