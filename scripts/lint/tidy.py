@@ -85,8 +85,9 @@ def cpp_files() -> set[str]:
 
 
 def changed_since(commit: str) -> set[str]:
-    """Includes changes that are not committed, and new files."""
-    return {*git("diff", "-z", "--name-only", commit, "--").split("\0"), *git("ls-files", "-z", "--others", "--exclude-standard").split("\0")}
+    """Includes changes that are not committed, and new files. A file that was only renamed has not changed."""
+    changed = git("diff", "-z", "--name-only", "--find-renames=100%", "--diff-filter=r", commit, "--")
+    return {*changed.split("\0"), *git("ls-files", "-z", "--others", "--exclude-standard").split("\0")}
 
 
 def find_commit(name: str) -> Optional[str]:

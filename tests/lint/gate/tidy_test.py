@@ -133,6 +133,14 @@ class Tidy(unittest.TestCase):
         self.tidy("--changed")
         self.assertIn("ok (no files)", self.output)
 
+    def test_a_file_that_was_only_renamed_has_not_changed(self):
+        self.append("src/a/unused.hpp", FINDING)
+        base = self.commit()
+        self.git("mv", "src/a/unused.hpp", "src/a/renamed.hpp")
+        self.assertEqual(self.tidy("--changed", TIDY_BASE=base), (0, set()))
+        self.append("src/a/renamed.hpp", "int good_name();\n")
+        self.assertEqual(self.tidy("--changed", TIDY_BASE=base)[0], 1)
+
     def test_without_the_newest_release_everything_is_read(self):
         (self.root / RELEASE).write_text("1" * 40)
         self.assertEqual(self.tidy("--changed"), (0, ALL_UNITS))
