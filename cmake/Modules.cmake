@@ -1,11 +1,24 @@
 # etcdmon_module(NAME [COLD] [FUZZED] [EXCEPT REGEX] [GENERATED ...] [LIBS ...] [TEST_LIBS ...]): one static library and one test program for
-# each folder of src/. It finds its sources by itself: x.cpp belongs to the library, x_test.cpp and testing/x.cpp to the test program.
+# each module of src/. It finds its sources by itself: x.cpp belongs to the library, x_test.cpp and testing/x.cpp to the test program.
 # EXCEPT: sources that other targets compile. GENERATED: sources outside the folder. TEST_LIBS: what only the tests link.
 # COLD: code that waits for people, files or networks gains nothing from -O2, which costs a fifth of its build.
 # FUZZED: fuzzers feed it and need its coverage counters, which cost a quarter of a build.
 # What a module links is read from src/layers.txt, so that a forbidden dependency does not even link.
-file(STRINGS ${PROJECT_SOURCE_DIR}/src/layers.txt ETCDMON_LAYERS REGEX "^[a-z]+:")
+file(STRINGS ${PROJECT_SOURCE_DIR}/src/layers.txt ETCDMON_LAYERS REGEX "^[a-z]+[:/]")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/layers.txt)
+
+# ETCDMON_MODULES lists the modules in that order, ETCDMON_FOLDER_name is the folder of each, and ETCDMON_INCLUDE_ROOTS has those of the groups.
+set(ETCDMON_MODULES)
+set(ETCDMON_INCLUDE_ROOTS)
+foreach(line IN LISTS ETCDMON_LAYERS)
+  if(line MATCHES "^([a-z]+)/")
+    set(group ${PROJECT_SOURCE_DIR}/src/${CMAKE_MATCH_1})
+    list(APPEND ETCDMON_INCLUDE_ROOTS ${group})
+  elseif(line MATCHES "^([a-z]+):")
+    list(APPEND ETCDMON_MODULES ${CMAKE_MATCH_1})
+    set(ETCDMON_FOLDER_${CMAKE_MATCH_1} ${group}/${CMAKE_MATCH_1})
+  endif()
+endforeach()
 
 function(etcdmon_allowed_modules name out)
   set(found FALSE)
@@ -48,14 +61,14 @@ function(etcdmon_module name)
     target_compile_options(${target} PRIVATE ${ETCDMON_FUZZ_COUNTERS})
   endif()
   etcdmon_unity(${target})
-  target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/src)
+  target_include_directories(${target} PUBLIC ${ETCDMON_INCLUDE_ROOTS})
   target_precompile_headers(${target} REUSE_FROM etcdmon_pch)
   target_link_libraries(${target} PUBLIC etcdmon_pch Boost::headers fmt::fmt tl::expected Threads::Threads)
   target_link_libraries(${target} PRIVATE ${arg_LIBS})
 
   etcdmon_allowed_modules(${name} deps)
   foreach(dep IN LISTS deps)
-    if(EXISTS ${PROJECT_SOURCE_DIR}/src/${dep}/CMakeLists.txt)
+    if(EXISTS ${ETCDMON_FOLDER_${dep}}/CMakeLists.txt)
       target_link_libraries(${target} PUBLIC etcdmon_${dep})
     endif()
   endforeach()
@@ -105,7 +118,7 @@ endfunction()
 # etcdmon_contains_time_zones(TARGET): TARGET contains the time zone database of the build machine.
 function(etcdmon_contains_time_zones target)
   set(ETCDMON_ZONEINFO /usr/share/zoneinfo CACHE PATH "The time zone database for the programs that contain one")
-  set(folder ${PROJECT_SOURCE_DIR}/src/os/static)
+  set(folder ${PROJECT_SOURCE_DIR}/src/foundations/os/static)
   set(zones ${CMAKE_CURRENT_BINARY_DIR}/zones.cpp)
   # It runs in every build, and writes the file only if a zone has changed.
   add_custom_target(${target}_zones BYPRODUCTS ${zones} VERBATIM

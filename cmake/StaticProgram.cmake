@@ -21,9 +21,9 @@ set(ETCDMON_STATIC_NOTICES ${built}/notices CACHE INTERNAL "For scripts/package/
 
 # Here, the sources that load a library on demand link it instead. The linker prefers their objects to those in the modules.
 get_property(loading GLOBAL PROPERTY ETCDMON_LOADING_SOURCES)
-add_executable(etcd-monitor-static EXCLUDE_FROM_ALL src/cli/main.cpp src/os/static/host.cpp cmake/fmt_library.cpp ${loading})
+add_executable(etcd-monitor-static EXCLUDE_FROM_ALL src/program/cli/main.cpp src/foundations/os/static/host.cpp cmake/fmt_library.cpp ${loading})
 etcdmon_contains_time_zones(etcd-monitor-static)
-target_include_directories(etcd-monitor-static PRIVATE src)
+target_include_directories(etcd-monitor-static PRIVATE ${ETCDMON_INCLUDE_ROOTS})
 
 # The modules' targets name shared libraries, so only their files are linked.
 set(modules)
@@ -41,6 +41,6 @@ list(TRANSFORM modules REPLACE ".+" "$<TARGET_FILE:\\0>")
 list(TRANSFORM archives PREPEND -l)
 target_link_libraries(etcd-monitor-static PRIVATE -Wl,--start-group ${modules} ${built_archives} ${archives} -Wl,--end-group)
 
-set(wrapped getaddrinfo dlopen __libc_dlopen_mode X509_get_default_cert_file X509_get_default_cert_dir) # see src/os/static/host.cpp
+set(wrapped getaddrinfo dlopen __libc_dlopen_mode X509_get_default_cert_file X509_get_default_cert_dir) # see src/foundations/os/static/host.cpp
 list(TRANSFORM wrapped PREPEND -Wl,--wrap=)
 target_link_options(etcd-monitor-static PRIVATE -static-pie ${wrapped})

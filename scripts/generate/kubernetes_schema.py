@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""kubernetes_schema.py API APIMACHINERY: prints src/snapshot/detail/kubernetes_schema.inc: what Kubernetes' stored objects are made of.
+"""kubernetes_schema.py API APIMACHINERY: prints src/operations/snapshot/detail/kubernetes_schema.inc: what Kubernetes' stored objects are made of.
 
 Both are git checkouts (or bare copies) of the repositories of these names; a release of Kubernetes is a tag of them. What is read is the
 names, numbers and types that the struct tags of types.go give to the fields.

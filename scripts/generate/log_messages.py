@@ -2,7 +2,7 @@
 """log_messages.py PROGRAM [ETCD_CLONE RAFT_CLONE]: writes the log messages that `explain-log` knows into their runbooks.
 
 With clones of etcd-io/etcd and etcd-io/raft, also prints each text that a version of etcd does not write although
-src/etcdlog/messages/ says so, and each version that writes it and is not named there.
+src/monitoring/etcdlog/messages/ says so, and each version that writes it and is not named there.
 """
 import json
 import re

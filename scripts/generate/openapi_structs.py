@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """openapi_structs.py CONTRACT FOLDER: writes answers.hpp and answers.cpp, the C++ structs of the API's answers and their readers.
 
-The build runs it on src/api/openapi.json. src/openapi/fields.hpp describes the types of the fields."""
+The build runs it on src/services/api/openapi.json. src/program/openapi/fields.hpp describes the types of the fields."""
 
 import json
 import re
@@ -29,7 +29,7 @@ SPECIAL_TYPES = {
 }
 
 SCALARS = {"string": "std::string", "date-time": "Time", "integer": "Integer", "number": "Number", "boolean": "Boolean"}
-NOTICE = "// Generated from src/api/openapi.json by scripts/generate/openapi_structs.py.\n"
+NOTICE = "// Generated from src/services/api/openapi.json by scripts/generate/openapi_structs.py.\n"
 
 Schema = dict[str, Any]
 

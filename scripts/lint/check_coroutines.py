@@ -22,7 +22,7 @@ from typing import List, NamedTuple, Optional
 import cpp_source
 from cpp_source import Finding, Token
 
-NO_TIMER_MODULES = ("rpc", "etcd", "bench")
+NO_TIMER_MODULES = {"rpc", "etcd", "bench"}
 SLEEPS = {"sleep_for", "sleep_until", "sleep", "usleep", "nanosleep"}
 TIMERS = {"sleep_for", "sleep_until", "async_wait", "wait_until"}
 CONTROL = {"if", "while", "for", "switch", "catch", "constexpr"}
@@ -222,7 +222,7 @@ def check_habits(source: Source, index: int, relative: Path) -> Optional[str]:
     text = source.text(index)
     parts = relative.parts
     test = relative.name.endswith("_test.cpp")
-    in_async = parts[:2] == ("src", "async")
+    in_async = parts[:3] == ("src", "foundations", "async")
     if text == "detached" and not (in_async and relative.stem == "task_scope"):
         return "detached"
     if text == "catch" and [source.text(index + i) for i in (1, 2, 3)] == ["(", "...", ")"]:
@@ -234,7 +234,7 @@ def check_habits(source: Source, index: int, relative: Path) -> Optional[str]:
         return None
     if text == "||" and any(source.text(i) in TIMERS for i in source.segment(index)):
         return "timer-race"
-    if text in ("with_deadline", "awaitable_operators") and not test and parts[0] == "src" and parts[1] in NO_TIMER_MODULES:
+    if text in ("with_deadline", "awaitable_operators") and not test and parts[0] == "src" and not NO_TIMER_MODULES.isdisjoint(parts[2:3]):
         return "timer-race"
     return None
 

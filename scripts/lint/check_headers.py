@@ -17,8 +17,8 @@ def flags_by_module(build: Path, src: Path) -> Dict[str, Tuple[List[str], str]]:
     flags = {}
     for entry in compile_commands.commands(build):
         path = Path(entry["file"])
-        if src in path.parents and not path.name.endswith("_test.cpp"):
-            module = path.relative_to(src).parts[0]
+        if src in path.parents and path.parent != src and not path.name.endswith("_test.cpp"):
+            module = path.relative_to(src).parts[1]
             flags.setdefault(module, (compile_commands.plain_arguments(entry, keep_gcc=True), entry["directory"]))
     return flags
 
@@ -28,18 +28,17 @@ def main() -> int:
     flags = flags_by_module(build, src)
 
     def compile_alone(header: Path) -> Tuple[Path, str]:
-        module = header.relative_to(src).parts[0]
+        module = header.relative_to(src).parts[1]
         if module not in flags:
             return header, f"no source of {module} in {build.name}: nothing gives its flags\n"
         arguments, directory = flags[module]
         done = subprocess.run(arguments + ["-fsyntax-only", "-x", "c++", "-"], cwd=directory, capture_output=True, text=True,
-                              input=f'#include "{header.relative_to(src)}"\n')
+                              input=f'#include "{header}"\n')
         return header, done.stderr if done.returncode else ""
 
     headers = [path for path in cpp_source.cpp_files(cpp_source.REPOSITORY, "src") if path.suffix == ".hpp"]
     headers = [path for path in headers if not compile_commands.OTHER_PLATFORM.match(str(path.relative_to(src.parent)))]
-    headers.remove(src / "pch.hpp")
-    headers.remove(src / "pch_test.hpp")
+    headers = [path for path in headers if path.parent != src]  # the precompiled headers
     failed = 0
     with ThreadPoolExecutor(2) as pool:
         for header, errors in pool.map(compile_alone, headers):

@@ -4,11 +4,11 @@
 Rules: layer           a module includes only what its line in layers.txt names; tests beside the code obey the same line
        detail          x/detail/ is included from x only
        heavy-header    a public header includes no protocol, TLS or format library
-       relative        includes of our own are "module/file.hpp" from src/, never "../x" or "x"
-       system-header   only src/os includes system headers; so may tests in a platform's folder, such as x/linux/
-       platform        only src/os has platform conditionals, and only a platform's folder includes os/posix/ or os/windows/;
+       relative        includes of our own are "module/file.hpp" from the folder of a group, never "../x" or "x"
+       system-header   only src/foundations/os includes system headers; so may tests in a platform's folder, such as x/linux/
+       platform        only src/foundations/os has platform conditionals, and only a platform's folder includes os/posix/ or os/windows/;
                        unit tests do not use GoogleTest's regular expressions
-       layers-file     layers.txt names each folder of src/, its modules have no cycle, and each permission is used
+       layers-file     layers.txt names each module of src/ in its group, its modules have no cycle, and each permission is used
 """
 
 import re
@@ -38,32 +38,37 @@ GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
 class LayerLine(NamedTuple):
     number: int
+    folder: str  # of the module, below the repository
     allowed: Set[str]
 
 
 def read_layers(path: Path, findings: List[Finding]) -> Dict[str, LayerLine]:
     layers: Dict[str, LayerLine] = {}
+    group = ""
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
         line = line.split("#", 1)[0].split("(", 1)[0]
         if not line.strip():
+            continue
+        if line.strip().endswith("/"):
+            group = line.strip()
             continue
         name, _, rest = line.partition(":")
         allowed = set(rest.split())
         # Each line may name only modules above it: that is what rules cycles out.
         for module in sorted(allowed - {"*"} - set(layers)):
             findings.append(Finding(path, number, "layers-file", f"{name.strip()} names {module}, which is not above it"))
-        layers[name.strip()] = LayerLine(number, allowed)
+        layers[name.strip()] = LayerLine(number, f"src/{group}{name.strip()}", allowed)
     return layers
 
 
 def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
     findings = []
-    for module, (number, allowed) in layers.items():
-        if not (root / "src" / module).is_dir():
-            findings.append(Finding(layers_file, number, "layers-file", f"there is no src/{module}"))
+    for module, (number, folder, allowed) in layers.items():
+        if not (root / folder).is_dir():
+            findings.append(Finding(layers_file, number, "layers-file", f"there is no {folder}"))
             continue
         used = set()
-        for path in cpp_source.cpp_files(root, f"src/{module}"):
+        for path in cpp_source.cpp_files(root, folder):
             for line in path.read_text(encoding="utf-8").splitlines():
                 match = INCLUDE.match(line)
                 if match:
@@ -77,7 +82,7 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
     findings = []
     parts = path.relative_to(root).parts
     in_src = parts[0] == "src"
-    module = parts[1] if in_src and len(parts) > 2 else None
+    module = parts[2] if in_src and len(parts) > 3 else None
     allowed = layers[module].allowed if module in layers else {"*"}
     # No other module includes the headers of the program.
     public_header = module is not None and module != "cli" and path.suffix == ".hpp" and "detail" not in parts
@@ -105,12 +110,12 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
 
 def check_portability(root: Path, path: Path) -> List[Finding]:
     parts = path.relative_to(root).parts
-    in_os, in_platform = parts[1] == "os", not PLATFORMS.isdisjoint(parts)
+    in_os, in_platform = parts[2:3] == ("os",), not PLATFORMS.isdisjoint(parts)
     may_call_system = (in_os and (in_platform or "detail" in parts or path.suffix == ".cpp")) or (in_platform and path.name.endswith("_test.cpp"))
     findings = []
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
         if PLATFORM_CONDITION.match(line) and not in_os:
-            findings.append(Finding(path, number, "platform", "move what differs between platforms to src/os"))
+            findings.append(Finding(path, number, "platform", "move what differs between platforms to src/foundations/os"))
         if GTEST_REGEX.search(line):
             findings.append(Finding(path, number, "platform", "its syntax differs on Windows: use base/testing/patterns.hpp"))
         match = INCLUDE.match(line)
@@ -118,7 +123,7 @@ def check_portability(root: Path, path: Path) -> List[Finding]:
             continue
         target = match.group(2)
         if SYSTEM.search(target) and not LIBRARY.search(target) and not may_call_system:
-            findings.append(Finding(path, number, "system-header", f"use an interface of src/os instead of <{target}>"))
+            findings.append(Finding(path, number, "system-header", f"use an interface of src/foundations/os instead of <{target}>"))
         if target.startswith("os/") and target.split("/")[1] in PLATFORMS and not in_platform:
             findings.append(Finding(path, number, "platform", f"{target} is not available on every platform"))
     return findings
@@ -129,9 +134,9 @@ def main() -> int:
     findings: List[Finding] = []
     layers_file = root / "src" / "layers.txt"
     layers = read_layers(layers_file, findings)
-    for folder in sorted(path for path in (root / "src").iterdir() if path.is_dir()):
-        if folder.name not in layers:
-            findings.append(Finding(layers_file, 1, "layers-file", f"src/{folder.name} has no line"))
+    listed = {root / line.folder for line in layers.values()}
+    for folder in sorted(path for path in root.glob("src/*/*") if path.is_dir() and path not in listed):
+        findings.append(Finding(layers_file, 1, "layers-file", f"{folder.relative_to(root)} has no line"))
     for path in cpp_source.cpp_files(root, "src", "tests", "examples"):
         findings += check_file(root, path, layers)
     for path in cpp_source.cpp_files(root, "src"):

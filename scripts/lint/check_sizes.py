@@ -35,7 +35,8 @@ def check_header(path: Path, lines: List[str], relative: Path) -> List[Finding]:
     findings = []
     if len(lines) > HEADER_LINES:
         findings.append(Finding(path, 1, "header-size", f"{len(lines)} lines, at most {HEADER_LINES}"))
-    name = relative.relative_to(relative.parts[0]).as_posix()
+    is_in_group = relative.parts[0] == "src" and len(relative.parts) > 2
+    name = "/".join(relative.parts[2 if is_in_group else 1:])  # as it is included
     first = lines[0] if lines else ""
     if not first.startswith("// ") or f"{name}: " not in first:
         findings.append(Finding(path, 1, "opening-line", f"the first line is `// {name}: what for.`"))

@@ -8,7 +8,7 @@ from typing import Dict, List
 
 GCC_ONLY = {"-Winvalid-pch", "-fpch-preprocess", "-fcoroutines", "-fno-ipa-modref", "-freorder-functions", "-Werror"}
 # Sources that the Linux build does not compile. The nightly parts `windows` and `macos` check them.
-OTHER_PLATFORM = re.compile(r"^(src/\w+/(windows|macos|portable)|tests/windows)/")
+OTHER_PLATFORM = re.compile(r"^(src/\w+/\w+/(windows|macos|portable)|tests/windows)/")
 
 
 def sources(entry: Dict[str, str]) -> List[str]:

@@ -151,10 +151,10 @@ def units_of(build: Path) -> list[Unit]:
     for name in [] if is_other_platform else sorted(cpp_files()):
         path = REPOSITORY / name
         if name.startswith(STANDALONE) and path.suffix == ".cpp" and path not in compiled:
-            folders = [f"-I{REPOSITORY / folder}" for folder in ("include", "src", "tests")]
+            folders = [f"-I{folder}" for folder in (REPOSITORY / "include", REPOSITORY / "tests", *sorted(REPOSITORY.glob("src/*/")))]
             units[str(path)] = Unit(str(path), library.directory, library.arguments + folders)
     # A unit of etcd has the folders that this header needs, also in a build that does not precompile it.
-    if etcd := next((unit for unit in units.values() if "/src/etcd/" in unit.source), None):
+    if etcd := next((unit for unit in units.values() if "/src/operations/etcd/" in unit.source), None):
         path = REPOSITORY / "src/pch_shared.hpp"
         units[str(path)] = Unit(str(path), etcd.directory, [*etcd.arguments, "-xc++-header"])
     return list(units.values())

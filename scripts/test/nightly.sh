@@ -244,18 +244,18 @@ run_part() {
       build_for windows unit_tests
       tests/e2e/self_contained_test.py build/windows/bin/etcd-monitor.exe
       tests/windows/run.sh build/windows
-      TIDY_BUILD=build/windows scripts/lint/tidy.sh src/*/windows/*.?pp
+      TIDY_BUILD=build/windows scripts/lint/tidy.sh src/*/*/windows/*.?pp
       ;;
     macos)
       build_for macos
       tests/e2e/self_contained_test.py build/macos/bin/etcd-monitor
       # This preset builds no tests: the part `portable` checks them.
-      TIDY_BUILD=build/macos find src/os/{macos,portable} -name '*.?pp' ! -name '*_test.cpp' -exec scripts/lint/tidy.sh {} +
+      TIDY_BUILD=build/macos find src/foundations/os/{macos,portable} -name '*.?pp' ! -name '*_test.cpp' -exec scripts/lint/tidy.sh {} +
       ;;
     portable)
       build_for portable
       scripts/test/quick-test.sh portable
-      TIDY_BUILD=build/portable scripts/lint/tidy.sh src/os/macos/*_test.cpp
+      TIDY_BUILD=build/portable scripts/lint/tidy.sh src/foundations/os/macos/*_test.cpp
       ;;
     conda) make test PACKAGES=conda ;;
     headers)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The scripts of src/distribution/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
+"""The scripts of src/operations/distribution/inspect on stopped installations. restore_plan_test.py and tests/hosts have running ones."""
 
 import os
 import subprocess
@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SCRIPTS = Path(__file__).parents[2] / "src/distribution/inspect"
+SCRIPTS = Path(__file__).parents[2] / "src/operations/distribution/inspect"
 # A function, so that the machine's own systemctl is never called.
 SYSTEMCTL = 'systemctl() { printenv "${2#--property=}"; }'
 MANIFEST = """spec:

@@ -6,7 +6,7 @@ etcdmon_test(integration_test
                      snapshot_directory_test.cpp
                      postgres_history_test.cpp email_test.cpp alertmanager_test.cpp channels_test.cpp worker_test.cpp
                      push_test.cpp client_library_test.cpp repair_steps_test.cpp
-                     ${PROJECT_SOURCE_DIR}/src/net/testing/tls_peer.cpp
+                     ${PROJECT_SOURCE_DIR}/src/foundations/net/testing/tls_peer.cpp
              LIBS etcdmon_kit etcdmon_client etcdmon_repair etcdmon_backup etcdmon_api etcdmon_notify etcdmon_store etcdmon_config etcdmon_etcd etcdmon_wire
                   etcdmon_rpc etcdmon_net etcdmon_model nlohmann_json::nlohmann_json OpenSSL::SSL OpenSSL::Crypto
              LABEL integration)

@@ -74,7 +74,7 @@ class Samples(unittest.TestCase):
 class Limits(unittest.TestCase):
     def sizes_of(self, name, text):
         with tempfile.TemporaryDirectory() as folder:
-            path = Path(folder, "src", "base", name)
+            path = Path(folder, "src", "foundations", "base", name)
             path.parent.mkdir(parents=True)
             path.write_text(text)
             return {(line, rule) for _, line, rule in run("sizes", folder)[1]}

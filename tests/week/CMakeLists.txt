@@ -1,7 +1,7 @@
 # A week on call: simulated clusters and a manual clock, from observations to the texts that channels show. Takes seconds.
 # The simulation is optimised, unlike other tests: it repeats hours thousands of times.
 add_library(etcdmon_week STATIC claims_data.cpp claims_members.cpp claims_periods.cpp cluster.cpp faults.cpp generator.cpp inbox.cpp message_check.cpp past.cpp
-            problems.cpp sentences.cpp services.cpp simulation.cpp truth.cpp ${PROJECT_SOURCE_DIR}/src/collect/testing/test_cluster.cpp)
+            problems.cpp sentences.cpp services.cpp simulation.cpp truth.cpp ${PROJECT_SOURCE_DIR}/src/monitoring/collect/testing/test_cluster.cpp)
 etcdmon_unity(etcdmon_week)
 target_include_directories(etcdmon_week PUBLIC ${PROJECT_SOURCE_DIR}/tests)
 target_precompile_headers(etcdmon_week REUSE_FROM etcdmon_pch)

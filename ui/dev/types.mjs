@@ -1,8 +1,8 @@
-// Writes generated/api.ts: the types of the API, from the contract in src/api/openapi.json.
+// Writes generated/api.ts: the types of the API, from the contract in src/services/api/openapi.json.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import openapiTS, { astToString } from "openapi-typescript";
 
-const contract = JSON.parse(readFileSync(new URL("../../src/api/openapi.json", import.meta.url), "utf8"));
+const contract = JSON.parse(readFileSync(new URL("../../src/services/api/openapi.json", import.meta.url), "utf8"));
 
 // The server adds the same when it serves the contract: all fields of an object are required, unless it lists them.
 function requireAll(schema) {

@@ -49,7 +49,7 @@ const hex = (number) => {
   return Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join("");
 };
 /** The contract's answer with null wherever it allows null. */
-const contract = JSON.parse(readFileSync(new URL("../../src/api/openapi.json", import.meta.url), "utf8"));
+const contract = JSON.parse(readFileSync(new URL("../../src/services/api/openapi.json", import.meta.url), "utf8"));
 function withNulls(value, schema) {
   const known = schema?.$ref ? contract.components.schemas[schema.$ref.split("/").at(-1)] : schema;
   const types = [known?.type, ...(known?.oneOf ?? []).map((each) => each.type)].flat();

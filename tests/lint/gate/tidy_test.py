@@ -16,11 +16,11 @@ RELEASE = "tests/data/released/0.10.0/commit.txt"
 FILES = {
     ".gitignore": "/build/\n__pycache__/\n",
     "include/etcdmon/api.hpp": "#pragma once\n",
-    "src/a/a.cpp": '#include "etcdmon/api.hpp"\n#include "a/rows.def"\n',
-    "src/a/rows.def": "",
-    "src/a/a.hpp": "#pragma once\n",  # the source beside it does not include it
-    "src/a/second.cpp": "",
-    "src/os/windows/file.cpp": "#include <windows.h>\n",  # no unit reads it
+    "src/group/a/a.cpp": '#include "etcdmon/api.hpp"\n#include "a/rows.def"\n',
+    "src/group/a/rows.def": "",
+    "src/group/a/a.hpp": "#pragma once\n",  # the source beside it does not include it
+    "src/group/a/second.cpp": "",
+    "src/foundations/os/windows/file.cpp": "#include <windows.h>\n",  # no unit reads it
     "tests/b_test.cpp": '#include "a/a.hpp"\n#include "fixture.hpp"\n#ifdef ETCDMON_BAD\n' + FINDING + "#endif\n",
     "tests/fixture.hpp": "#pragma once\n",
     "tests/fuzz/c_fuzz.cpp": "",
@@ -38,7 +38,7 @@ class Tidy(unittest.TestCase):
         for name in ("lint/tidy.sh", "lint/tidy.py", "lint/compile_commands.py", "lint/cpp_source.py", "with-large-heap.sh"):
             shutil.copy(ROOT / "scripts" / name, self.root / "scripts" / name)
         shutil.copy(ROOT / ".clang-tidy", self.root)
-        self.append("build/release/unity_a.cxx", f'#include "{self.root}/src/a/a.cpp"\n#include "{self.root}/src/a/second.cpp"\n')
+        self.append("build/release/unity_a.cxx", f'#include "{self.root}/src/group/a/a.cpp"\n#include "{self.root}/src/group/a/second.cpp"\n')
         self.configure()
         self.git("init", "-q")
         self.append("tests/data/released/0.9.0/commit.txt", "2" * 40)
@@ -47,7 +47,7 @@ class Tidy(unittest.TestCase):
 
     def configure(self, *flags):
         entries = [{"directory": f"{self.root}/build/release", "file": f"{self.root}/{source}",
-                    "command": shlex.join(["/usr/bin/clang++-19", f"-I{self.root}/src", f"-I{self.root}/include", *flags, "-c", f"{self.root}/{source}"])}
+                    "command": shlex.join(["/usr/bin/clang++-19", f"-I{self.root}/src/group", f"-I{self.root}/include", *flags, "-c", f"{self.root}/{source}"])}
                    for source in ("build/release/unity_a.cxx", "tests/b_test.cpp")]
         (self.root / "build/release/compile_commands.json").write_text(json.dumps(entries))
 
@@ -74,7 +74,7 @@ class Tidy(unittest.TestCase):
         return done.returncode, set(re.findall(r"^tidy: (\S+) (?:passed|failed)", self.output, re.MULTILINE))
 
     def test_a_finding_fails_in_every_kind_of_file(self):
-        for name in FILES.keys() - {".gitignore", "src/os/windows/file.cpp"}:
+        for name in FILES.keys() - {".gitignore", "src/foundations/os/windows/file.cpp"}:
             with self.subTest(name):
                 self.append(name, FINDING)
                 code, units = self.tidy("--changed")
@@ -86,7 +86,7 @@ class Tidy(unittest.TestCase):
         self.append("tests/lint/samples/sample.cpp", FINDING)
         (self.root / "examples/example.cpp").unlink()
         self.assertEqual(self.tidy("--changed"), (0, set()))
-        for name in ("src/a/unused.hpp", "src/a/not_compiled.cpp"):
+        for name in ("src/group/a/unused.hpp", "src/group/a/not_compiled.cpp"):
             self.append(name, "")
             for argument in ("--changed", "--all", name):
                 self.assertEqual(self.tidy(argument)[0], 1)
@@ -94,7 +94,7 @@ class Tidy(unittest.TestCase):
 
     def test_a_pass_is_cached_until_an_input_changes(self):
         self.assertEqual(self.tidy("--all"), (0, ALL_UNITS))
-        (self.root / "src/a/a.hpp").touch()
+        (self.root / "src/group/a/a.hpp").touch()
         self.assertEqual(self.tidy("--all"), (0, set()))
         self.append("include/etcdmon/api.hpp", "int good_name();\n")
         self.assertEqual(self.tidy("--all"), (0, {"unity_a.cxx", "example.cpp"}))
@@ -113,7 +113,7 @@ class Tidy(unittest.TestCase):
         self.assertEqual(self.tidy("--all", PATH=f"{self.root}/build/bin:{os.environ['PATH']}"), (0, ALL_UNITS))
 
     def test_the_base(self):
-        self.append("src/a/second.cpp", FINDING)
+        self.append("src/group/a/second.cpp", FINDING)
         bad = self.commit()
         self.git("update-ref", "refs/remotes/origin/main", self.commit())
         self.assertEqual(self.tidy("--changed"), (1, {"unity_a.cxx"}), "a fresh clone of main uses the newest release")
@@ -124,7 +124,7 @@ class Tidy(unittest.TestCase):
         self.assertEqual(self.tidy("--changed"), (0, {"b_test.cpp"}), "a branch uses its merge base")
 
     def test_a_commit_that_has_passed_counts_until_the_next_release(self):
-        self.append("src/a/second.cpp", "int one_name();\n")
+        self.append("src/group/a/second.cpp", "int one_name();\n")
         self.append(".ci/tidy-passed", self.commit())
         self.append("tests/fixture.hpp", "int good_name();\n")
         release = self.commit()
@@ -134,11 +134,11 @@ class Tidy(unittest.TestCase):
         self.assertIn("ok (no files)", self.output)
 
     def test_a_file_that_was_only_renamed_has_not_changed(self):
-        self.append("src/a/unused.hpp", FINDING)
+        self.append("src/group/a/unused.hpp", FINDING)
         base = self.commit()
-        self.git("mv", "src/a/unused.hpp", "src/a/renamed.hpp")
+        self.git("mv", "src/group/a/unused.hpp", "src/group/a/renamed.hpp")
         self.assertEqual(self.tidy("--changed", TIDY_BASE=base), (0, set()))
-        self.append("src/a/renamed.hpp", "int good_name();\n")
+        self.append("src/group/a/renamed.hpp", "int good_name();\n")
         self.assertEqual(self.tidy("--changed", TIDY_BASE=base)[0], 1)
 
     def test_without_the_newest_release_everything_is_read(self):
@@ -146,5 +146,5 @@ class Tidy(unittest.TestCase):
         self.assertEqual(self.tidy("--changed"), (0, ALL_UNITS))
 
     def test_a_missing_header_fails(self):
-        (self.root / "src/a/rows.def").unlink()
+        (self.root / "src/group/a/rows.def").unlink()
         self.assertEqual(self.tidy("--all"), (2, set()))

@@ -1,5 +1,5 @@
 # Rules on judgements: what is found here is what the judgement would find; how it comes to that has tests of its own
-# (src/collect/judge) and real clusters (tests/chaos). Each alert waits for its `for`, and outlives its finding for a while.
+# (src/monitoring/collect/judge) and real clusters (tests/chaos). Each alert waits for its `for`, and outlives its finding for a while.
 evaluation_interval: 1s
 
 tests:

@@ -1,4 +1,4 @@
-# Generated from src/distribution/presets.cpp. Do not edit.
+# Generated from src/operations/distribution/presets.cpp. Do not edit.
 kubeadm:
   etcdPods: {component: etcd}
   endpoints: {host: ["https://127.0.0.1:2379"]}

@@ -23,10 +23,10 @@ std::string text_of(const fs::path& path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-// Folders in src/notify with a channel: NAME/NAME.hpp declares make_NAME().
+// Folders in src/monitoring/notify with a channel: NAME/NAME.hpp declares make_NAME().
 std::set<std::string> channel_folders() {
   std::set<std::string> names;
-  for (const auto& entry : fs::directory_iterator(kRoot / "src/notify")) {
+  for (const auto& entry : fs::directory_iterator(kRoot / "src/monitoring/notify")) {
     const auto name = entry.path().filename().string();
     const auto header = text_of(entry.path() / (name + ".hpp"));
     if (header.find(fmt::format("std::unique_ptr<Channel> make_{}(", name)) != std::string::npos)
@@ -41,7 +41,7 @@ TEST(Registry, HasARowForEachChannelFolder) {
     EXPECT_TRUE(names.emplace(row.name).second) << row.name << " has two rows";
   for (const auto& folder : channel_folders()) {
     EXPECT_TRUE(names.contains(folder))
-        << "src/notify/registry.cpp has no row for the channel " << folder;
+        << "src/monitoring/notify/registry.cpp has no row for the channel " << folder;
   }
 }
 
@@ -73,7 +73,7 @@ TEST(Registry, EachChannelHasATestAndDocumentation) {
   const auto docs = text_of("docs/reference/channels.md");
   const auto reference = text_of("docs/reference/configuration.md");
   for (const auto& row : registry()) {
-    const auto test = fmt::format("src/notify/{0}/{0}_test.cpp", row.name);
+    const auto test = fmt::format("src/monitoring/notify/{0}/{0}_test.cpp", row.name);
     EXPECT_TRUE(fs::exists(kRoot / test)) << test << " is missing";
     EXPECT_TRUE(docs.find(fmt::format("\n| `{}` |", row.name)) != std::string::npos)
         << "the table in docs/reference/channels.md has no line for the channel " << row.name;

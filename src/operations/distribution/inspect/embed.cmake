@@ -1,5 +1,5 @@
 # cmake -D OUT=inspect_scripts.cpp -P embed.cmake: the scripts of this folder, without comments and with the files that they include.
-set(source "// Made from src/distribution/inspect.\n#include \"distribution/inspect/scripts.hpp\"\n")
+set(source "// Made from src/operations/distribution/inspect.\n#include \"distribution/inspect/scripts.hpp\"\n")
 foreach(name service static_pod container rancher this_machine report report_host)
   file(READ ${CMAKE_CURRENT_LIST_DIR}/${name}.sh text)
   foreach(included installation report unit manifest paths settings)

@@ -1,6 +1,6 @@
 find_program(ETCDMON_PYTHON python3 REQUIRED)
 set(generator ${PROJECT_SOURCE_DIR}/scripts/generate/openapi_structs.py)
-set(contract ${PROJECT_SOURCE_DIR}/src/api/openapi.json)
+set(contract ${PROJECT_SOURCE_DIR}/src/services/api/openapi.json)
 set(folder ${CMAKE_CURRENT_BINARY_DIR}/openapi)
 add_custom_command(
   OUTPUT ${folder}/answers.hpp ${folder}/answers.cpp

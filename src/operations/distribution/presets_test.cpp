@@ -66,7 +66,7 @@ TEST(Presets, HaveAMetricsUrlWhereTheAdviceIsToExposeMetrics) {
 }
 
 TEST(Presets, AreTheTableOfTheHelmChart) {
-  std::string table = "# Generated from src/distribution/presets.cpp. Do not edit.\n";
+  std::string table = "# Generated from src/operations/distribution/presets.cpp. Do not edit.\n";
   for (const auto& preset : presets()) table += chart_entry(preset);
   table += "none: {}\n";
   const auto path =
