@@ -36,7 +36,6 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 using testing::SizeIs;
-using Verdict = Permission::Verdict;
 
 constexpr std::string_view kAllKeys("\0", 1);
 
@@ -467,8 +466,8 @@ TEST_P(EtcdClient, AWrongPasswordIsTriedOnceAndNotAgainForAWhile) {
 struct Expected {
   const char* user;
   const char* password;
-  Verdict read;
-  Verdict hash;
+  Permission::Answer read;
+  Permission::Answer hash;
 };
 
 std::map<std::string, Permission> ask_permissions(const EtcdCluster& cluster,
@@ -516,20 +515,20 @@ Callers callers_of(const std::string& rpc, const kit::EtcdVersion& etcd) {
 }
 
 // `user` is empty without a successful login.
-Verdict verdict_for(std::string_view user, Callers callers) {
+Permission::Answer answer_for(std::string_view user, Callers callers) {
   const bool allowed = callers == Callers::kWithoutLogin || user == "root" ||
                        (callers == Callers::kAnyUser && !user.empty());
-  return allowed ? Verdict::kAllowed : Verdict::kDenied;
+  return allowed ? Permission::Answer::kAllowed : Permission::Answer::kDenied;
 }
 
 TEST_P(EtcdClient, PermissionsByUser) {
   EtcdCluster cluster(options(1));
   cluster.enable_auth("root-password", {{"no-rights", "n", ""}, {"reader", "r", "read"}});
   const Expected cases[] = {
-      {"", "", Verdict::kDenied, Verdict::kDenied},
-      {"no-rights", "n", Verdict::kDenied, Verdict::kDenied},
-      {"reader", "r", Verdict::kAllowed, Verdict::kDenied},
-      {"root", "root-password", Verdict::kAllowed, Verdict::kAllowed},
+      {"", "", Permission::Answer::kDenied, Permission::Answer::kDenied},
+      {"no-rights", "n", Permission::Answer::kDenied, Permission::Answer::kDenied},
+      {"reader", "r", Permission::Answer::kAllowed, Permission::Answer::kDenied},
+      {"root", "root-password", Permission::Answer::kAllowed, Permission::Answer::kAllowed},
   };
   for (const auto& [user, password, read, hash] : cases) {
     SCOPED_TRACE(user);
@@ -538,12 +537,12 @@ TEST_P(EtcdClient, PermissionsByUser) {
     const auto asked = ask_permissions(cluster, login_used);
     ASSERT_THAT(asked, SizeIs(6));
     for (const char* rpc : {"Maintenance.Status", "Cluster.MemberList", "Maintenance.Alarm"})
-      EXPECT_EQ(asked.at(rpc).verdict, verdict_for(user, callers_of(rpc, GetParam()))) << rpc;
-    EXPECT_EQ(asked.at("KV.Range (linearizable)").verdict, read);
-    EXPECT_EQ(asked.at("KV.Range (serializable)").verdict, read);
-    EXPECT_EQ(asked.at("Maintenance.HashKV").verdict, hash);
+      EXPECT_EQ(asked.at(rpc).answer, answer_for(user, callers_of(rpc, GetParam()))) << rpc;
+    EXPECT_EQ(asked.at("KV.Range (linearizable)").answer, read);
+    EXPECT_EQ(asked.at("KV.Range (serializable)").answer, read);
+    EXPECT_EQ(asked.at("Maintenance.HashKV").answer, hash);
     for (const auto& [rpc, permission] : asked) {
-      const bool allowed = permission.verdict == Verdict::kAllowed;
+      const bool allowed = permission.answer == Permission::Answer::kAllowed;
       EXPECT_EQ(permission.remedy.empty(), allowed) << rpc << ": " << permission.remedy;
       EXPECT_EQ(permission.message.empty(), allowed) << rpc << ": " << permission.message;
     }
@@ -569,12 +568,12 @@ TEST_P(EtcdClient, AWrongPasswordIsNotARoleThatIsMissing) {
   const LoginToCheck wrong{"reader", make_token_source(login("reader", "wrong"))};
   const auto asked = ask_permissions(cluster, wrong);
   const auto& read = asked.at("KV.Range (linearizable)");
-  EXPECT_EQ(read.verdict, Verdict::kDenied);
+  EXPECT_EQ(read.answer, Permission::Answer::kDenied);
   EXPECT_THAT(read.message, HasSubstr("logging in as reader"));
   EXPECT_THAT(read.remedy, HasSubstr("--user=root user passwd reader"));
   const auto& status = asked.at("Maintenance.Status");
-  EXPECT_EQ(status.verdict, verdict_for("", callers_of("Maintenance.Status", GetParam())));
-  if (status.verdict == Verdict::kDenied) {
+  EXPECT_EQ(status.answer, answer_for("", callers_of("Maintenance.Status", GetParam())));
+  if (status.answer == Permission::Answer::kDenied) {
     EXPECT_THAT(status.remedy, HasSubstr("--user=root user passwd reader"));
   }
 }
@@ -585,10 +584,11 @@ TEST_P(EtcdClient, ARemedyFollowedHelps) {
   const LoginToCheck without_rights{"no-rights", make_token_source(login("no-rights", "n")), true,
                                     false};
   const auto denied = ask_permissions(cluster, without_rights).at("KV.Range (linearizable)");
-  ASSERT_EQ(denied.verdict, Verdict::kDenied);
+  ASSERT_EQ(denied.answer, Permission::Answer::kDenied);
   follow(cluster, denied.remedy);
   for (const auto& [rpc, now] : ask_permissions(cluster, without_rights)) {
-    EXPECT_TRUE(!now.needed || now.verdict == Verdict::kAllowed) << rpc << ": " << now.message;
+    EXPECT_TRUE(!now.needed || now.answer == Permission::Answer::kAllowed)
+        << rpc << ": " << now.message;
   }
 }
 

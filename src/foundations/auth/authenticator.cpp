@@ -241,7 +241,7 @@ Authenticator::Outcome Authenticator::log_in(std::string user, Secret password,
   return check;
 }
 
-Authenticator::Verdict Authenticator::finish(const PasswordCheck& check, bool matched, Now now) {
+Authenticator::Resolution Authenticator::finish(const PasswordCheck& check, bool matched, Now now) {
   const auto* user = credentials_.users.find(check.user_);
   // The users may have been replaced since.
   const bool same = user != nullptr && user->password.text() == check.hash_.text();

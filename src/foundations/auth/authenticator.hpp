@@ -113,7 +113,7 @@ class Authenticator {
   Authenticator(Options options, Credentials credentials);
 
   using Outcome = std::variant<Identity, Refusal, PasswordCheck>;
-  using Verdict = std::variant<Identity, Refusal>;
+  using Resolution = std::variant<Identity, Refusal>;
   /// Authenticates a request. A PasswordCheck is no result yet: run it on another thread and pass
   /// it to finish().
   Outcome authenticate(const net::Request& request, Now now);
@@ -121,7 +121,7 @@ class Authenticator {
   Outcome log_in(std::string user, Secret password, std::string_view remote, Now now);
   /// `matched` is the result of matches(). A check that is never finished counts as a failed
   /// attempt.
-  Verdict finish(const PasswordCheck& check, bool matched, Now now);
+  Resolution finish(const PasswordCheck& check, bool matched, Now now);
 
   /// Verifies the token that an issuer returned after a login for `client_id` with this nonce.
   tl::expected<Claims, JwtFault> verify_id_token(std::string_view issuer, std::string_view token,

@@ -9,9 +9,9 @@
 
 #include "os/machine.hpp"
 #include "os/process.hpp"
+#include "store/alert_json.hpp"
 #include "store/detail/redis_client.hpp"
 #include "store/detail/redis_scripts.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::store {
 

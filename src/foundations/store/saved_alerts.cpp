@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "store/alert_json.hpp"
 #include "store/detail/sqlite.hpp"
-#include "store/json.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::store {

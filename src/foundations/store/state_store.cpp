@@ -15,6 +15,7 @@
 #include "async/blocking_pool.hpp"
 #include "async/semaphore.hpp"
 #include "async/timeout.hpp"
+#include "store/alert_json.hpp"
 #include "store/detail/file_lock.hpp"
 #include "store/detail/outbox_tables.hpp"
 #include "store/detail/record_queries.hpp"
@@ -23,7 +24,6 @@
 #include "store/detail/sqlite.hpp"
 #include "store/detail/sqlite_copy.hpp"
 #include "store/fleet/state_copy.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::store {
 

@@ -17,7 +17,7 @@ struct Warning {
   Obstacle obstacle{};
 
   /// False: the repair could run, but only after an approval.
-  bool blocks() const { return effect_of(obstacle.reason, kind) == Effect::kBlocks; }
+  bool blocks() const { return restriction_of(obstacle.reason, kind) == Restriction::kBlocks; }
 };
 
 struct Readiness {

@@ -109,11 +109,11 @@ void Objections::add(const Plan& plan, Obstacle obstacle) {
   // Moving the leader is the cure for a busy one, and part of planned work.
   if (reason == Wait::kBusyLeader && plan.kind == Kind::kMoveLeader) return;
   if (reason == Wait::kMaintenance && plan.requested) return;
-  const auto effect = effect_of(reason, plan.kind);
+  const auto effect = restriction_of(reason, plan.kind);
   const bool is_accepted = plan.state == Plan::State::kRunning &&
                            std::ranges::find(plan.risks, reason) != plan.risks.end();
-  if (effect == Effect::kNone || (effect == Effect::kAsks && is_accepted)) return;
-  auto& list = effect == Effect::kBlocks ? blockers : risks;
+  if (effect == Restriction::kNone || (effect == Restriction::kAsks && is_accepted)) return;
+  auto& list = effect == Restriction::kBlocks ? blockers : risks;
   const auto place = std::ranges::lower_bound(list, reason, {}, &Obstacle::reason);
   if (place == list.end() || place->reason != reason) list.insert(place, std::move(obstacle));
 }

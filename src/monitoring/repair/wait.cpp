@@ -8,7 +8,7 @@ namespace {
 
 constexpr WaitDefinition kWaitDefinitions[] = {
 #define ETCDMON_WAIT(enumerator, name, routine, full, notice, fix) \
-  {Wait::enumerator, name, Effect::routine, Effect::full, Notice::notice, fix},
+  {Wait::enumerator, name, Restriction::routine, Restriction::full, Notice::notice, fix},
 #include "repair/waits.def"
 };
 
@@ -22,7 +22,7 @@ const WaitDefinition& definition_of(Wait reason) {
   return all_waits()[static_cast<std::size_t>(reason)];
 }
 
-Effect effect_of(Wait reason, Kind kind) {
+Restriction restriction_of(Wait reason, Kind kind) {
   const auto& definition = definition_of(reason);
   return ends_nospace(kind) ? definition.full : definition.routine;
 }

@@ -16,7 +16,7 @@ enum class Wait : std::uint8_t {
 #include "repair/waits.def"
 };
 
-enum class Effect : std::uint8_t {
+enum class Restriction : std::uint8_t {
   kNone,
   kAsks,    ///< a judgement call: the repair needs an approval, also in `mode: auto`
   kBlocks,  ///< no step may begin
@@ -34,14 +34,14 @@ enum class Notice : std::uint8_t {
 struct WaitDefinition {
   Wait reason;
   std::string_view name;
-  Effect routine;
-  Effect full;
+  Restriction routine;
+  Restriction full;
   Notice notice;
   std::string_view fix;
 };
 std::span<const WaitDefinition> all_waits();
 const WaitDefinition& definition_of(Wait reason);
-Effect effect_of(Wait reason, Kind kind);
+Restriction restriction_of(Wait reason, Kind kind);
 
 /// A reason to wait that applies now.
 struct Obstacle {

@@ -240,7 +240,7 @@ void expect_notice(const WaitDefinition& row, const WaitCase& c) {
       break;
     case Notice::kProposal:
       EXPECT_TRUE(site.is_proposed() && is_sent("RepairProposed"));
-      EXPECT_TRUE(row.full == Effect::kNone ||
+      EXPECT_TRUE(row.full == Restriction::kNone ||
                   site.monitor.loop().settings().mode == Mode::kApprove)
           << "in `mode: auto`, a proposal for a full database comes too late";
       break;

@@ -18,18 +18,16 @@ namespace etcdmon::backup {
 
 namespace {
 
-using VerdictKind = Verdict::Kind;
-
-void add_doubt(Verdict& verdict, VerdictKind kind, const std::string& sentence) {
+void add_doubt(Recoverability& verdict, Recoverability::Kind kind, const std::string& sentence) {
   verdict.kind = std::max(verdict.kind, kind);
   verdict.text += (verdict.text.empty() ? "" : " ") + sentence;
 }
 
-void add_lateness(Verdict& verdict, std::int64_t earliest, std::int64_t latest,
+void add_lateness(Recoverability& verdict, std::int64_t earliest, std::int64_t latest,
                   const std::string& why) {
   verdict.revision = earliest;
   verdict.latest_revision = latest;
-  add_doubt(verdict, VerdictKind::kLate,
+  add_doubt(verdict, Recoverability::Kind::kLate,
             fmt::format("{} The state at that time is one of the revisions {} to {}.", why,
                         earliest, latest));
 }
@@ -72,14 +70,14 @@ bool Timeline::has(WallTime time) const {
   return from <= time && !is_after_log(time, until);
 }
 
-Error Verdict::error() const {
+Error Recoverability::error() const {
   const auto code = kind == Kind::kMissing   ? ErrorCode::kOutOfRange
                     : kind == Kind::kDamaged ? ErrorCode::kDataLoss
                                              : ErrorCode::kFailedPrecondition;
   return {code, text, Cause::kLocal};
 }
 
-std::string_view name_of(Verdict::Kind kind) {
+std::string_view name_of(Recoverability::Kind kind) {
   constexpr std::array<std::string_view, 6> kNames{"covered", "late",    "unproven",
                                                    "foreign", "missing", "damaged"};
   return kNames.at(static_cast<std::size_t>(kind));
@@ -191,49 +189,50 @@ std::vector<Timeline> Catalogue::earlier_timelines() const {
   return timelines;
 }
 
-Verdict Catalogue::judge_uncovered(const PointInTime& point, const Error& error) const {
+Recoverability Catalogue::judge_uncovered(const PointInTime& point, const Error& error) const {
   if (!faults_.empty()) {
-    return {.kind = VerdictKind::kDamaged,
+    return {.kind = Recoverability::Kind::kDamaged,
             .text = fmt::format("{}\n{}", fmt::join(faults_, "\n"),
                                 describe_usable(coverage_of(files_.segments, files_.backups)))};
   }
   const auto others = coverage_of(foreign_.segments, foreign_.backups);
   const auto other = point.is_latest ? Result<const Stretch*>(error) : find_stretch(others, point);
-  if (!other) return {.kind = VerdictKind::kMissing, .text = error.message};
-  return {.kind = VerdictKind::kForeign,
+  if (!other) return {.kind = Recoverability::Kind::kMissing, .text = error.message};
+  return {.kind = Recoverability::Kind::kForeign,
           .text = fmt::format("{} Only the files of another cluster, with the ID {}, cover it.",
                               error.message, to_hex((*other)->chain.cluster))};
 }
 
-void Catalogue::add_doubts(Verdict& verdict, std::int64_t base, std::int64_t revision) const {
+void Catalogue::add_doubts(Recoverability& verdict, std::int64_t base,
+                           std::int64_t revision) const {
   const auto& stretch = *verdict.stretch;
   verdict.is_before_restore = precedes_restore(stretch);
   for (const auto& backup : stretch.backups) {
     const auto& proof = backup.verification.changes;
     if (!proof.has_failed() || revision <= base || proof.first > revision || proof.last <= base)
       continue;
-    add_doubt(verdict, VerdictKind::kUnproven,
+    add_doubt(verdict, Recoverability::Kind::kUnproven,
               fmt::format("The data may be wrong. The revisions {} to {} of the change log do not "
                           "match the next backup, {}: {}.",
                           proof.first, proof.last, backup.name, proof.why));
   }
   if (std::ranges::count(present_, stretch.chain.cluster) > 0) return;
-  add_doubt(verdict, VerdictKind::kForeign,
+  add_doubt(verdict, Recoverability::Kind::kForeign,
             fmt::format("This state is from the cluster with the ID {}. The cluster now has the ID "
                         "{}, and nothing shows that it was restored from that one.",
                         to_hex(stretch.chain.cluster), to_hex(present_.back())));
 }
 
-Verdict Catalogue::judge(const PointInTime& point) const {
+Recoverability Catalogue::judge(const PointInTime& point) const {
   if (const auto one = require_one_cluster(); !one)
-    return {.kind = VerdictKind::kForeign, .text = one.error().message};
+    return {.kind = Recoverability::Kind::kForeign, .text = one.error().message};
   const auto found = find_stretch(coverage_, point);
   if (!found) return judge_uncovered(point, found.error());
   const auto& stretch = **found;
   if (!point.time)
     return judge(stretch,
                  ResolvedTime{.revision = point.is_latest ? stretch.last : point.revision});
-  Verdict verdict{.kind = VerdictKind::kCovered, .stretch = &stretch};
+  Recoverability verdict{.kind = Recoverability::Kind::kCovered, .stretch = &stretch};
   for (const auto& late : stretch.late) {
     if (*point.time <= late.from || *point.time >= late.until) continue;
     add_lateness(verdict, late.after_revision, late.last_revision,
@@ -250,11 +249,11 @@ Verdict Catalogue::judge(const PointInTime& point) const {
   return verdict;
 }
 
-Verdict Catalogue::judge(const Stretch& stretch, const ResolvedTime& time) const {
-  Verdict verdict{.kind = VerdictKind::kCovered,
-                  .stretch = &stretch,
-                  .revision = time.revision,
-                  .latest_revision = time.revision};
+Recoverability Catalogue::judge(const Stretch& stretch, const ResolvedTime& time) const {
+  Recoverability verdict{.kind = Recoverability::Kind::kCovered,
+                         .stretch = &stretch,
+                         .revision = time.revision,
+                         .latest_revision = time.revision};
   if (!time.doubt.empty()) add_lateness(verdict, time.revision, time.latest_revision, time.doubt);
   const auto* const base = start_.empty() || !stretch.is_restorable()
                                ? stretch.base_of(time.revision)
@@ -263,9 +262,9 @@ Verdict Catalogue::judge(const Stretch& stretch, const ResolvedTime& time) const
   return verdict;
 }
 
-Verdict Catalogue::judge_changes(const Stretch& stretch, std::int64_t first,
-                                 std::int64_t last) const {
-  Verdict verdict{.kind = VerdictKind::kCovered, .stretch = &stretch};
+Recoverability Catalogue::judge_changes(const Stretch& stretch, std::int64_t first,
+                                        std::int64_t last) const {
+  Recoverability verdict{.kind = Recoverability::Kind::kCovered, .stretch = &stretch};
   add_doubts(verdict, first - 1, last);
   return verdict;
 }

@@ -54,7 +54,7 @@ struct Timeline {
 };
 
 /// Whether the state of a moment is known.
-struct Verdict {
+struct Recoverability {
   /// If several apply, the later one is given, and `text` describes them all.
   enum class Kind : std::uint8_t {
     kCovered,
@@ -80,7 +80,7 @@ struct Verdict {
   /// For a moment that is not readable: kOutOfRange, kDataLoss or kFailedPrecondition.
   Error error() const;
 };
-std::string_view name_of(Verdict::Kind kind);  ///< "covered", "late", …
+std::string_view name_of(Recoverability::Kind kind);  ///< "covered", "late", …
 
 /// A segment that a reader has found to be unusable.
 struct SegmentFault {
@@ -109,11 +109,11 @@ class Catalogue {
   /// monitor wrote them, for a cluster with the same ID and another history. Otherwise empty.
   const std::string& doubt_about_writer() const { return doubt_about_writer_; }
 
-  Verdict judge(const PointInTime& point) const;
+  Recoverability judge(const PointInTime& point) const;
   /// For a time whose revision a TimeSearch has found in `stretch`.
-  Verdict judge(const Stretch& stretch, const ResolvedTime& time) const;
+  Recoverability judge(const Stretch& stretch, const ResolvedTime& time) const;
   /// For a reader of the changes from `first` to `last`, rather than of one state.
-  Verdict judge_changes(const Stretch& stretch, std::int64_t first, std::int64_t last) const;
+  Recoverability judge_changes(const Stretch& stretch, std::int64_t first, std::int64_t last) const;
   /// Whether the revisions of `stretch` may now stand for other changes.
   bool precedes_restore(const Stretch& stretch) const;
   /// Those that a restore has ended and that have a backup, the newest first.
@@ -130,9 +130,9 @@ class Catalogue {
  private:
   void separate_same_id(const ClusterIdentity& cluster);
   void update_coverage();
-  Verdict judge_uncovered(const PointInTime& point, const Error& error) const;
+  Recoverability judge_uncovered(const PointInTime& point, const Error& error) const;
   /// `base`: the revision of the backup from which the state is made.
-  void add_doubts(Verdict& verdict, std::int64_t base, std::int64_t revision) const;
+  void add_doubts(Recoverability& verdict, std::int64_t base, std::int64_t revision) const;
 
   std::vector<History> histories_;
   std::vector<ClusterId> present_;  ///< the IDs of the history that runs now

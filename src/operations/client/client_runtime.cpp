@@ -67,7 +67,7 @@ std::optional<Error> ClientRuntime::configure() {
   if (!config_.password.empty() && config_.user.empty())
     return invalid("Config has a password, but no user");
   auto tls = net::TlsContext::client(tls_options(config_));
-  if (!tls) return to_error(tls.error(), Effect::kRead);
+  if (!tls) return to_error(tls.error(), CallKind::kRead);
   options_.tls = *std::move(tls);
   options_.dial_timeout = config_.dial_timeout;
   if (!config_.user.empty())
@@ -86,7 +86,7 @@ std::optional<Error> ClientRuntime::configure() {
 
 Result<net::Endpoint> ClientRuntime::parse(const std::string& endpoint) const {
   auto parsed = net::parse_endpoint(endpoint);
-  if (!parsed) return to_error(parsed.error(), Effect::kRead);
+  if (!parsed) return to_error(parsed.error(), CallKind::kRead);
   if (!parsed->scheme_given) parsed->tls = wants_tls(config_);
   return *std::move(parsed);
 }

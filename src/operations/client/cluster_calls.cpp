@@ -18,8 +18,8 @@ namespace etcdmon::client {
 namespace {
 
 Result<std::vector<Member>> to_members(const etcdmon::Result<wire::MemberListResponse>& response,
-                                       Effect effect) {
-  if (!response) return to_error(response.error(), effect);
+                                       CallKind kind) {
+  if (!response) return to_error(response.error(), kind);
   std::vector<Member> members;
   for (const auto& member : response->members()) members.push_back(to_member(member));
   return members;
@@ -38,7 +38,7 @@ Alarm to_alarm(const wire::AlarmMember& alarm) {
 }
 
 Error to_file_error(const etcdmon::Error& error) {
-  auto out = to_error(error, Effect::kRead);
+  auto out = to_error(error, CallKind::kRead);
   if (error.cause == Cause::kLocal) out.code = ErrorCode::kFileError;
   return out;
 }
@@ -49,14 +49,14 @@ Task<Result<std::vector<Member>>> perform(ClientRuntime& runtime, MemberList /*r
                                           Deadline deadline) {
   etcd::Membership membership(runtime.cluster());
   const auto response = co_await membership.list(etcd::Consistency::kLinearizable, deadline);
-  co_return to_members(response, Effect::kRead);
+  co_return to_members(response, CallKind::kRead);
 }
 
 Task<Result<Member>> perform(ClientRuntime& runtime, MemberAdd request, Deadline deadline) {
   etcd::Membership membership(runtime.cluster());
   etcd::MemberAddOptions options{std::move(request.peer_urls), request.learner};
   const auto response = co_await membership.add(std::move(options), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return to_member(response->member());
 }
 
@@ -65,7 +65,7 @@ Task<Result<std::vector<Member>>> perform(ClientRuntime& runtime, MemberRemove r
   etcd::Membership membership(runtime.cluster());
   const MemberId id{request.id};
   const auto response = co_await membership.remove(id, deadline);
-  co_return to_members(response, Effect::kChange);
+  co_return to_members(response, CallKind::kChange);
 }
 
 Task<Result<std::vector<Member>>> perform(ClientRuntime& runtime, MemberPromote request,
@@ -73,7 +73,7 @@ Task<Result<std::vector<Member>>> perform(ClientRuntime& runtime, MemberPromote 
   etcd::Membership membership(runtime.cluster());
   const MemberId id{request.id};
   const auto response = co_await membership.promote(id, deadline);
-  co_return to_members(response, Effect::kChange);
+  co_return to_members(response, CallKind::kChange);
 }
 
 Task<Result<MemberStatus>> perform(ClientRuntime& runtime, Status request, Deadline deadline) {
@@ -81,7 +81,7 @@ Task<Result<MemberStatus>> perform(ClientRuntime& runtime, Status request, Deadl
   if (!connection) co_return connection.error();
   etcd::Maintenance maintenance(**connection);
   const auto response = co_await maintenance.status(deadline);
-  if (!response) co_return to_error(response.error(), Effect::kRead);
+  if (!response) co_return to_error(response.error(), CallKind::kRead);
   co_return to_status(*response);
 }
 
@@ -89,7 +89,7 @@ Task<Result<std::vector<Alarm>>> perform(ClientRuntime& runtime, AlarmList /*req
                                          Deadline deadline) {
   etcd::Maintenance maintenance(runtime.cluster());
   const auto response = co_await maintenance.alarms(deadline);
-  if (!response) co_return to_error(response.error(), Effect::kRead);
+  if (!response) co_return to_error(response.error(), CallKind::kRead);
   std::vector<Alarm> alarms;
   for (const auto& alarm : response->alarms()) alarms.push_back(to_alarm(alarm));
   co_return alarms;
@@ -108,7 +108,7 @@ Task<Result<std::vector<Alarm>>> perform(ClientRuntime& runtime, DisarmAlarms re
     const model::AlarmEntry entry{MemberId{alarm.member_id}, corrupt ? model::AlarmType::kCorrupt
                                                                      : model::AlarmType::kNospace};
     const auto response = co_await maintenance.disarm(entry, deadline);
-    if (!response) co_return to_error(response.error(), Effect::kChange);
+    if (!response) co_return to_error(response.error(), CallKind::kChange);
     disarmed.push_back(alarm);
   }
   co_return disarmed;
@@ -143,7 +143,7 @@ Task<Result<void>> perform(ClientRuntime& runtime, Defragment request, Deadline 
   if (!connection) co_return connection.error();
   etcd::Maintenance maintenance(**connection);
   const auto response = co_await maintenance.defragment(deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return Result<void>{};
 }
 

@@ -113,9 +113,9 @@ const char* name_of(ErrorCode code) {
   return "Unknown";
 }
 
-Error to_error(const etcdmon::Error& error, Effect effect) {
+Error to_error(const etcdmon::Error& error, CallKind kind) {
   return {code_of(error), error.message,
-          effect == Effect::kChange && etcd::is_outcome_unknown(error)};
+          kind == CallKind::kChange && etcd::is_outcome_unknown(error)};
 }
 
 }  // namespace etcdmon::client

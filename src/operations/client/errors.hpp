@@ -6,9 +6,9 @@
 
 namespace etcdmon::client {
 
-enum class Effect : std::uint8_t { kRead, kChange };
+enum class CallKind : std::uint8_t { kRead, kChange };
 
-/// `effect`: of the failed call. Only a change can have an unknown outcome.
-Error to_error(const etcdmon::Error& error, Effect effect);
+/// `kind`: of the failed call. Only a change can have an unknown outcome.
+Error to_error(const etcdmon::Error& error, CallKind kind);
 
 }  // namespace etcdmon::client

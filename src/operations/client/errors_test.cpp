@@ -42,11 +42,11 @@ TEST(ClientErrors, CodesSayWhatAProgramCanDo) {
   };
   for (const auto& expected : cases) {
     SCOPED_TRACE(expected.from.message);
-    const auto change = to_error(expected.from, Effect::kChange);
+    const auto change = to_error(expected.from, CallKind::kChange);
     EXPECT_STREQ(name_of(change.code), name_of(expected.code));
     EXPECT_EQ(change.message, expected.from.message);
     EXPECT_EQ(change.outcome_unknown, expected.outcome_unknown);
-    EXPECT_FALSE(to_error(expected.from, Effect::kRead).outcome_unknown);
+    EXPECT_FALSE(to_error(expected.from, CallKind::kRead).outcome_unknown);
   }
 }
 

@@ -40,7 +40,7 @@ std::optional<List> next_request(List request, const Page& page) {
 Task<Result<KeyValue>> perform(ClientRuntime& runtime, Get request, Deadline deadline) {
   etcd::Kv kv(runtime.cluster());
   auto response = co_await kv.get(to_options(request), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kRead);
+  if (!response) co_return to_error(response.error(), CallKind::kRead);
   if (response->kvs().empty()) co_return KeyValue{.key = std::move(request.key)};
   co_return take(*response->mutable_kvs(0));
 }
@@ -55,7 +55,7 @@ Task<Result<Page>> perform(ClientRuntime& runtime, List request, Deadline deadli
   Page page{.revision = request.revision};
   while (!parts.done()) {
     auto part = co_await parts.next(deadline);
-    if (!part) co_return to_error(part.error(), Effect::kRead);
+    if (!part) co_return to_error(part.error(), CallKind::kRead);
     if (!*part) break;
     append(page, **part);
   }
@@ -66,7 +66,7 @@ Task<Result<Page>> perform(ClientRuntime& runtime, List request, Deadline deadli
 Task<Result<Page>> perform(ClientRuntime& runtime, SortedList request, Deadline deadline) {
   etcd::Kv kv(runtime.cluster());
   auto response = co_await kv.get(to_options(std::move(request)), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kRead);
+  if (!response) co_return to_error(response.error(), CallKind::kRead);
   Page page;
   append(page, *response);
   co_return page;
@@ -75,21 +75,21 @@ Task<Result<Page>> perform(ClientRuntime& runtime, SortedList request, Deadline 
 Task<Result<PutResponse>> perform(ClientRuntime& runtime, Put request, Deadline deadline) {
   etcd::Kv kv(runtime.cluster());
   auto response = co_await kv.put(to_options(std::move(request)), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return take(*response);
 }
 
 Task<Result<DeleteResponse>> perform(ClientRuntime& runtime, Delete request, Deadline deadline) {
   etcd::Kv kv(runtime.cluster());
   auto response = co_await kv.del(to_options(std::move(request)), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return take(*response);
 }
 
 Task<Result<TxnResponse>> perform(ClientRuntime& runtime, Txn request, Deadline deadline) {
   etcd::Kv kv(runtime.cluster());
   auto response = co_await kv.txn(to_message(std::move(request)), deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return take(*response);
 }
 
@@ -113,7 +113,7 @@ Task<Result<void>> perform(ClientRuntime& runtime, Compact request, Deadline dea
   etcd::Kv kv(runtime.cluster());
   etcd::CompactOptions options{.revision = request.revision, .physical = request.wait};
   const auto response = co_await kv.compact(options, deadline);
-  if (!response) co_return to_error(response.error(), Effect::kChange);
+  if (!response) co_return to_error(response.error(), CallKind::kChange);
   co_return Result<void>{};
 }
 

@@ -134,14 +134,14 @@ Task<Result<std::int64_t>> perform(ClientRuntime& runtime, GrantLease request, D
   etcd::Leases leases(runtime.cluster());
   etcd::GrantOptions options{.ttl = request.ttl};
   const auto granted = co_await leases.grant(options, deadline);
-  if (!granted) co_return to_error(granted.error(), Effect::kRead);
+  if (!granted) co_return to_error(granted.error(), CallKind::kRead);
   co_return granted->id();
 }
 
 Task<Result<void>> perform(ClientRuntime& runtime, RevokeLease request, Deadline deadline) {
   etcd::Leases leases(runtime.cluster());
   const auto revoked = co_await leases.revoke(request.id, deadline);
-  if (!revoked) co_return to_error(revoked.error(), Effect::kChange);
+  if (!revoked) co_return to_error(revoked.error(), CallKind::kChange);
   co_return Result<void>{};
 }
 
@@ -149,7 +149,7 @@ Task<Result<LeaseTime>> perform(ClientRuntime& runtime, LeaseTimeToLive request,
                                 Deadline deadline) {
   etcd::Leases leases(runtime.cluster());
   const auto lease = co_await leases.time_to_live(request.id, request.return_keys, deadline);
-  if (!lease) co_return to_error(lease.error(), Effect::kRead);
+  if (!lease) co_return to_error(lease.error(), CallKind::kRead);
   co_return LeaseTime{.exists = lease->ttl() >= 0,
                       .remaining = std::chrono::seconds(std::max<std::int64_t>(lease->ttl(), 0)),
                       .granted = std::chrono::seconds(lease->granted_ttl()),
@@ -164,7 +164,7 @@ Task<Result<KeyValue>> perform(ClientRuntime& runtime, GetLeader request, Deadli
                           .order = etcd::Order::kAscending,
                           .sort_by = etcd::SortBy::kCreate};
   auto holder = co_await kv.get(std::move(oldest), deadline);
-  if (!holder) co_return to_error(holder.error(), Effect::kRead);
+  if (!holder) co_return to_error(holder.error(), CallKind::kRead);
   if (holder->kvs().empty()) co_return KeyValue{};
   co_return take(*holder->mutable_kvs(0));
 }
@@ -172,7 +172,7 @@ Task<Result<KeyValue>> perform(ClientRuntime& runtime, GetLeader request, Deadli
 Task<Result<Lease>> perform(ClientRuntime& runtime, OpenLease request, Deadline deadline) {
   LeaseGuard guard(runtime);
   const auto opened = co_await guard.lease()->session.open(request.ttl, deadline);
-  if (!opened) co_return to_error(opened.error(), Effect::kRead);
+  if (!opened) co_return to_error(opened.error(), CallKind::kRead);
   auto owner = runtime.weak_from_this().lock();
   if (!owner) co_return stopping();
   co_return Lease(std::make_unique<LeaseState>(std::move(owner), guard.release()));
@@ -183,7 +183,7 @@ Task<Result<Lock>> perform(ClientRuntime& runtime, AcquireLock request, Deadline
     co_return Error{ErrorCode::kInvalidArgument, "the name of the lock is empty"};
   LeaseGuard guard(runtime);
   const auto opened = co_await guard.lease()->session.open(request.ttl, deadline);
-  if (!opened) co_return to_error(opened.error(), Effect::kRead);
+  if (!opened) co_return to_error(opened.error(), CallKind::kRead);
   // The rest of the time is for finding out who holds the lock.
   const auto wait_until = deadline - (deadline - std::chrono::steady_clock::now()) / 10;
   etcd::LockOptions options{.name = request.name, .value = std::move(request.value)};
@@ -191,7 +191,7 @@ Task<Result<Lock>> perform(ClientRuntime& runtime, AcquireLock request, Deadline
   auto lock = co_await async::with_deadline(std::move(locking), wait_until);
   if (!lock) co_return co_await describe_wait(runtime, std::move(request.name), deadline);
   if (!*lock) {
-    auto error = to_error(lock->error(), Effect::kRead);
+    auto error = to_error(lock->error(), CallKind::kRead);
     if (error.code == ErrorCode::kNotFound) error.code = ErrorCode::kLeaseLost;
     co_return error;
   }

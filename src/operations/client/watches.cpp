@@ -97,7 +97,7 @@ class WatchState : public std::enable_shared_from_this<WatchState> {
 Task<Result<void>> WatchState::open(std::int64_t start_revision) {
   // The first response confirms the watch.
   const auto confirmed = co_await watch_.next();
-  if (!confirmed) co_return to_error(confirmed.error(), Effect::kRead);
+  if (!confirmed) co_return to_error(confirmed.error(), CallKind::kRead);
   // The event of this revision may still follow.
   revision_ = (start_revision > 0 ? start_revision : confirmed->header().revision()) - 1;
   co_return Result<void>{};
@@ -113,7 +113,7 @@ Task<> WatchState::receive(ClientRuntime& runtime) {
   for (;;) {
     auto response = co_await watch_.next();
     if (!response) {
-      auto error = to_error(response.error(), Effect::kRead);
+      auto error = to_error(response.error(), CallKind::kRead);
       // Cancelled by the member, not by the program.
       if (error.code == ErrorCode::kCancelled) error.code = ErrorCode::kUnavailable;
       if (error.code == ErrorCode::kCompacted) {

@@ -43,7 +43,7 @@ class PermissionReport {
     auto& row = begin(rpc, used_for);
     row.needed = rpc == kHashKv ? login_.needs_hash : login_.needs_state;
     if (result) {
-      row.verdict = Permission::Verdict::kAllowed;
+      row.answer = Permission::Answer::kAllowed;
     } else {
       judge(row, result.error());
     }
@@ -72,11 +72,11 @@ class PermissionReport {
     if (failed_login && (failed_login->cause != Cause::kNone || is_temporary(*failed_login)))
       return;
     if (denied) {
-      row.verdict = Permission::Verdict::kDenied;
+      row.answer = Permission::Answer::kDenied;
       if (row.needed) row.remedy = failed_login ? login_remedy() : remedy_for(row.rpc, login_.user);
     } else if (row.rpc == kHashKv && error.code == ErrorCode::kOutOfRange) {
       // The revision was rejected after the permission check. No other error proves a permission.
-      row.verdict = Permission::Verdict::kAllowed;
+      row.answer = Permission::Answer::kAllowed;
       row.message.clear();
     }
   }

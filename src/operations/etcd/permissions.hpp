@@ -22,12 +22,12 @@ struct LoginToCheck {
 
 /// Whether one login may call one RPC.
 struct Permission {
-  enum class Verdict : std::uint8_t { kAllowed, kDenied, kUnknown };
+  enum class Answer : std::uint8_t { kAllowed, kDenied, kUnknown };
 
   std::string rpc;       ///< "Maintenance.Status"
   std::string used_for;  ///< "pulse: role, size, raft state"
   bool needed = true;    ///< the monitor makes this call with this login
-  Verdict verdict = Verdict::kUnknown;
+  Answer answer = Answer::kUnknown;
   std::string message;  ///< of the error; empty if allowed
   std::string remedy;   ///< how to grant it; only if denied and needed
 };

@@ -14,7 +14,7 @@ namespace etcdmon::membership {
 
 namespace {
 
-using Effect = UpgradeIssue::Effect;
+using Consequence = UpgradeIssue::Consequence;
 using UpgradeIssues = std::vector<UpgradeIssue>;
 
 constexpr std::chrono::hours kOldBackup{24};
@@ -82,7 +82,7 @@ void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
   if (newer.empty()) return;
   issues.push_back(
-      {Effect::kBlocks,
+      {Consequence::kBlocks,
        fmt::format("{} already run{} {}: {} would be a downgrade.", model::join_names(newer),
                    newer.size() == 1 ? "s" : "", to_string(newest), to_string(target)),
        fmt::format("Choose {} or newer.",
@@ -94,7 +94,7 @@ void check_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
 void check_target_is_known(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (!upgrade_guide(facts.target.minor).empty()) return;
   issues.push_back(
-      {Effect::kEndangers,
+      {Consequence::kEndangers,
        fmt::format(
            "This version of etcd-monitor does not know all requirements and bugs of etcd {}.",
            to_string(facts.target)),
@@ -109,7 +109,7 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto& target = facts.target;
   if (oldest.minor < members.rbegin()->first.minor) {
     issues.push_back(
-        {Effect::kBlocks,
+        {Consequence::kBlocks,
          fmt::format("An earlier upgrade is incomplete: {} still run{} {}.",
                      model::join_names(members.begin()->second),
                      members.begin()->second.size() == 1 ? "s" : "", to_string(oldest)),
@@ -117,7 +117,7 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
   if (target.minor - oldest.minor > 1) {
     issues.push_back(
-        {Effect::kBlocks,
+        {Consequence::kBlocks,
          fmt::format("etcd can only be upgraded one minor version at a time, and the cluster runs "
                      "{}.",
                      to_string(oldest)),
@@ -132,7 +132,7 @@ void check_versions(const UpgradeFacts& facts, UpgradeIssues& issues) {
     if (release < needed->least) old.insert(old.end(), names.begin(), names.end());
   }
   issues.push_back(
-      {Effect::kBlocks,
+      {Consequence::kBlocks,
        fmt::format("{} run{} {}, but {}.{} requires {} or newer on all members: {}.",
                    model::join_names(old), old.size() == 1 ? "s" : "", to_string(oldest),
                    target.major, target.minor, to_string(needed->least), needed->reason),
@@ -153,7 +153,7 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
     if (faults.empty()) continue;
     const auto safest = release_before_upgrade(release.minor, traits);
     issues.push_back(
-        {Effect::kEndangers,
+        {Consequence::kEndangers,
          fmt::format("etcd {} has known bugs: {}.", to_string(release), fmt::join(faults, "; ")),
          safest ? fmt::format("Upgrade to {} first.", to_string(*safest))
                 : "Take a backup, and do not defragment, add or remove members until the upgrade "
@@ -167,13 +167,13 @@ void check_known_faults(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto fix = fmt::format("Install {} or newer.", to_string(*safest));
   if (facts.target.patch < 0) {
     if (!has_safe_release) return;
-    issues.push_back({Effect::kNote,
+    issues.push_back({Consequence::kNote,
                       fmt::format("The first release of {} without known bugs is {}.",
                                   to_string(facts.target), to_string(*safest)),
                       fix, kChangelogs});
   } else if (const auto faults = faults_of(facts.target, traits, has_safe_release);
              !faults.empty()) {
-    issues.push_back({Effect::kEndangers,
+    issues.push_back({Consequence::kEndangers,
                       fmt::format("etcd {} has known bugs: {}.", to_string(facts.target),
                                   fmt::join(faults, "; ")),
                       fix, kChangelogs});
@@ -184,12 +184,12 @@ void check_health(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto& assessment = facts.view.assessment;
   for (const auto& verdict : assessment.verdicts) {
     if (!model::counts_against_health(verdict)) continue;
-    issues.push_back({Effect::kBlocks, verdict.summary,
+    issues.push_back({Consequence::kBlocks, verdict.summary,
                       "Fix this first: every member must be healthy before one is restarted.",
                       upgrade_guide(facts.target.minor)});
   }
   if (!assessment.healthy) {
-    issues.push_back({Effect::kBlocks, "It is not known whether all members are healthy.",
+    issues.push_back({Consequence::kBlocks, "It is not known whether all members are healthy.",
                       "Find the members that this machine cannot reach: etcd-monitor check.",
                       upgrade_guide(facts.target.minor)});
   }
@@ -197,7 +197,7 @@ void check_health(const UpgradeFacts& facts, UpgradeIssues& issues) {
   if (quorum.voters > 0 && quorum.has_quorum != false && quorum.failures_tolerated == 0) {
     issues.push_back(
         // Nothing shows whether an interruption is planned.
-        {quorum.available == quorum.voters ? Effect::kNote : Effect::kEndangers,
+        {quorum.available == quorum.voters ? Consequence::kNote : Consequence::kEndangers,
          fmt::format("The cluster has no redundancy ({} of {} voters are up): it cannot accept "
                      "writes while a member restarts.",
                      quorum.available, quorum.voters),
@@ -214,7 +214,7 @@ void check_learners(const UpgradeFacts& facts, UpgradeIssues& issues) {
     if (!member.learner) continue;
     const auto name = member.name.empty() ? to_hex(member.id) : member.name;
     issues.push_back(
-        {Effect::kBlocks,
+        {Consequence::kBlocks,
          fmt::format("{} is a learner. A cluster with a second one does not start, and earlier "
                      "releases may store voters as learners.",
                      name),
@@ -233,7 +233,7 @@ void check_stored_members(const UpgradeFacts& facts, UpgradeIssues& issues) {
       "a new snapshot.";
   if (!enters_minor(facts, 6)) return;
   if (!facts.stored_members) {
-    issues.push_back({Effect::kNote,
+    issues.push_back({Consequence::kNote,
                       "The check for removed members that are still in the database (\"zombie\" "
                       "members) was skipped: it requires a snapshot.",
                       "etcd-monitor ctl snapshot save FILE, then add --snapshot=FILE.", kSource});
@@ -247,13 +247,13 @@ void check_stored_members(const UpgradeFacts& facts, UpgradeIssues& issues) {
                                          : fmt::format("{} ({})", known.name, to_hex(stored.id));
     if (member == listed.end()) {
       issues.push_back(
-          {Effect::kBlocks,
+          {Consequence::kBlocks,
            fmt::format(
                "{} is not a member, but is still in the database: it would reappear in 3.6.", name),
            std::string(kFix), kSource});
     } else if (stored.learner && !member->learner) {
       issues.push_back(
-          {Effect::kBlocks,
+          {Consequence::kBlocks,
            fmt::format(
                "{} is a voter, but a learner in the database: it would lose its vote in 3.6.",
                name),
@@ -283,7 +283,7 @@ void check_flags(const UpgradeFacts& facts, UpgradeIssues& issues) {
   }
   for (const auto& [flag, use] : removed_flags) {
     issues.push_back(
-        {Effect::kBlocks,
+        {Consequence::kBlocks,
          fmt::format(
              "{} start{} with --{}, which {}.{} does not support: etcd would fail to start.",
              model::join_names(use.members), use.members.size() == 1 ? "s" : "", flag,
@@ -293,7 +293,7 @@ void check_flags(const UpgradeFacts& facts, UpgradeIssues& issues) {
          upgrade_guide(facts.target.minor)});
   }
   issues.push_back(
-      {Effect::kNote,
+      {Consequence::kNote,
        unknown.empty() ? std::string("Settings in environment variables and configuration files "
                                      "cannot be checked remotely.")
                        : fmt::format("The flags of {} cannot be read.", model::join_names(unknown)),
@@ -310,14 +310,15 @@ void check_v2_data(const UpgradeFacts& facts, UpgradeIssues& issues) {
     keys = std::max(keys, member.v2_keys);
   }
   if (keys > 0) {
-    issues.push_back({Effect::kBlocks,
+    issues.push_back({Consequence::kBlocks,
                       fmt::format("The cluster has v2 data ({} keys at the top level), which "
                                   "prevents 3.6 from starting.",
                                   keys),
                       "Migrate or delete it, and check with `etcdutl check v2store`.",
                       upgrade_guide(6)});
   } else if (!is_served) {
-    issues.push_back({Effect::kNote, "Old v2 data cannot be detected while the v2 API is disabled.",
+    issues.push_back({Consequence::kNote,
+                      "Old v2 data cannot be detected while the v2 API is disabled.",
                       "If it was ever enabled (--enable-v2), run `etcdutl check v2store "
                       "--data-dir=DIR` from etcd 3.5.32 or newer on a member.",
                       upgrade_guide(6)});
@@ -329,7 +330,7 @@ void check_authentication(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const bool from_3_4 = !members.empty() && members.begin()->first.minor == 4;
   if (!from_3_4 || !facts.uses_authentication) return;
   issues.push_back(
-      {Effect::kBlocks,
+      {Consequence::kBlocks,
        "With authentication enabled, 3.4 and 3.5 members cannot run in the same cluster.",
        "Stop all members and start them with 3.5, or disable authentication during "
        "the upgrade.",
@@ -342,11 +343,11 @@ void check_backup(const UpgradeFacts& facts, UpgradeIssues& issues) {
       "etcd-monitor ctl snapshot save FILE, then add --snapshot=FILE: a downgrade does not recover "
       "lost data.";
   if (!facts.last_backup) {
-    issues.push_back({Effect::kEndangers, "There is no known backup.", std::string(kFix),
+    issues.push_back({Consequence::kEndangers, "There is no known backup.", std::string(kFix),
                       upgrade_guide(facts.target.minor)});
   } else if (now - *facts.last_backup > kOldBackup) {
     issues.push_back(
-        {Effect::kEndangers,
+        {Consequence::kEndangers,
          fmt::format("The last backup is {} old.", human_duration(now - *facts.last_backup)),
          std::string(kFix), upgrade_guide(facts.target.minor)});
   }
@@ -355,7 +356,7 @@ void check_backup(const UpgradeFacts& facts, UpgradeIssues& issues) {
 void describe_downgrade(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const int minor = facts.target.minor;
   if (!enters_minor(facts, minor) || downgrade_guide(minor).empty()) return;
-  issues.push_back({Effect::kNote,
+  issues.push_back({Consequence::kNote,
                     fmt::format("After the upgrade, the cluster can be downgraded to 3.{}{}.",
                                 minor - 1, minor == 5 ? " if authentication is disabled" : ""),
                     downgrade_steps(minor), downgrade_guide(minor)});
@@ -367,7 +368,7 @@ void check_endpoints(const UpgradeFacts& facts, UpgradeIssues& issues) {
   for (const auto& endpoint : facts.view.observation.endpoints) {
     for (const auto& member : facts.view.observation.membership.members) {
       if (std::ranges::find(member.peer_urls, endpoint.url) == member.peer_urls.end()) continue;
-      issues.push_back({Effect::kEndangers,
+      issues.push_back({Consequence::kEndangers,
                         fmt::format("{} is the peer URL of {}, where 3.6 does not serve clients.",
                                     endpoint.url, member.name),
                         "Use its client URL, both here and in all other clients.",
@@ -378,13 +379,13 @@ void check_endpoints(const UpgradeFacts& facts, UpgradeIssues& issues) {
 
 }  // namespace
 
-std::string_view name_of(Effect effect) {
+std::string_view name_of(Consequence effect) {
   switch (effect) {
-    case Effect::kBlocks:
+    case Consequence::kBlocks:
       return "blocks";
-    case Effect::kEndangers:
+    case Consequence::kEndangers:
       return "endangers";
-    case Effect::kNote:
+    case Consequence::kNote:
       return "note";
   }
   return "unknown";

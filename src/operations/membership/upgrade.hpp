@@ -31,13 +31,13 @@ struct UpgradeFacts {
 };
 
 struct UpgradeIssue {
-  enum class Effect : std::uint8_t { kBlocks, kEndangers, kNote };
-  Effect effect = Effect::kBlocks;
+  enum class Consequence : std::uint8_t { kBlocks, kEndangers, kNote };
+  Consequence effect = Consequence::kBlocks;
   std::string text{};
   std::string fix{};
   std::string_view source{};  ///< document of etcd; empty: it follows from the cluster's state
 };
-std::string_view name_of(UpgradeIssue::Effect effect);  ///< "blocks", "endangers", "note"
+std::string_view name_of(UpgradeIssue::Consequence effect);  ///< "blocks", "endangers", "note"
 
 /// Blocking ones first.
 std::vector<UpgradeIssue> check_upgrade(const UpgradeFacts& facts);

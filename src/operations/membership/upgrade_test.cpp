@@ -52,7 +52,7 @@ struct Cluster {
                                             .uses_authentication = uses_authentication,
                                             .last_backup = last_backup,
                                             .stored_members = stored})) {
-      if (issue.effect == UpgradeIssue::Effect::kNote) continue;
+      if (issue.effect == UpgradeIssue::Consequence::kNote) continue;
       EXPECT_FALSE(issue.fix.empty()) << issue.text;
       text += std::string(name_of(issue.effect)) + ": " + issue.text + "\n";
     }

@@ -15,7 +15,7 @@
 #include "os/machine.hpp"
 #include "standby/fleet_alerts.hpp"
 #include "standby/orphaned_alerts.hpp"
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 namespace etcdmon::app {
 

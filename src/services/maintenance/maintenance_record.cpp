@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/rfc3339.hpp"
+#include "store/alert_json.hpp"
 #include "store/history/events.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::maintenance {
 

@@ -10,7 +10,7 @@
 #include "alert/routing/monitor_routes.hpp"
 #include "async/timeout.hpp"
 #include "notify/sending/alert_records.hpp"
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 namespace etcdmon::standby {
 

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 namespace etcdmon::store::detail {
 

@@ -10,7 +10,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 namespace etcdmon::store::detail {
 namespace {

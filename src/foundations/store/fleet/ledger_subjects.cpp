@@ -11,7 +11,7 @@
 
 #include "base/rfc3339.hpp"
 #include "base/stable_hash.hpp"
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 namespace etcdmon::store {
 

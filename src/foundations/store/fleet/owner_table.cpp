@@ -10,9 +10,9 @@
 
 #include "async/blocking_pool.hpp"
 #include "os/signals.hpp"
+#include "store/alert_json.hpp"
 #include "store/detail/fleet_database.hpp"
 #include "store/fleet/ledger_rows.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::store {
 

@@ -10,9 +10,9 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "store/alert_json.hpp"
 #include "store/detail/record_queries.hpp"
 #include "store/fleet/sqlite_records.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::store {
 namespace {

@@ -13,12 +13,12 @@
 #include "base/clock.hpp"
 #include "os/error.hpp"
 #include "os/temporary_file.hpp"
+#include "store/alert_json.hpp"
 #include "store/detail/file_lock.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
 #include "store/fleet/record_versions.hpp"
 #include "store/fleet/sqlite_records.hpp"
-#include "store/json.hpp"
 
 namespace etcdmon::store {
 

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/text.hpp"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "notify/common_options.hpp"
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 #include "notify/outcome.hpp"
 
 namespace etcdmon::notify {

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/markup.hpp"
 #include "notify/text.hpp"

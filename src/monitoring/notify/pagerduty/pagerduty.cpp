@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/text.hpp"
 

@@ -9,7 +9,7 @@
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "notify/sending/alert_records.hpp"
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 #include "store/run_marks.hpp"
 
 namespace etcdmon::notify {

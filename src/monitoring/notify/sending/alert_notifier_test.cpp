@@ -10,7 +10,7 @@
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 #include "store/run_marks.hpp"
 #include "store/state_writer.hpp"
 

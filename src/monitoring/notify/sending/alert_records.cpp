@@ -7,9 +7,9 @@
 #include "alert/headline/headline.hpp"
 #include "model/keyless_causes.hpp"
 #include "model/verdict.hpp"
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
+#include "store/alert_json.hpp"
 #include "store/history/events.hpp"
-#include "store/json.hpp"
 #include "store/presence.hpp"
 
 namespace etcdmon::notify {

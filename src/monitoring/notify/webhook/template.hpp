@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 
 namespace etcdmon::notify {
 

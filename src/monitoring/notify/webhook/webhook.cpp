@@ -9,7 +9,7 @@
 
 #include "base/base64.hpp"
 #include "base/digest.hpp"
-#include "notify/detail/json.hpp"
+#include "notify/detail/json_text.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/text.hpp"
 #include "notify/webhook/template.hpp"

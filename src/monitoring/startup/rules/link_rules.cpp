@@ -30,7 +30,7 @@ struct Link {
 };
 
 /// What one link says. Links with the same cause become one finding.
-struct Verdict {
+struct LinkCause {
   std::string_view cause;
   std::string_view headline;  ///< {} stands for the names of the members that are not reached
   std::string summary;
@@ -38,7 +38,7 @@ struct Verdict {
   std::string outcome{};
 };
 
-Verdict verdict_of(PeerFault fault) {
+LinkCause cause_of(PeerFault fault) {
   const auto& [cause, headline, remedy] = model::text_of(fault);
   return {cause, headline, fmt::format("Keep all data. {}", remedy)};
 }
@@ -99,9 +99,9 @@ FixStep step_at(const Link& link, std::string text) {
                      : FixStep{.text = std::move(text)});
 }
 
-Verdict unresolved_name(const Link& link) {
+LinkCause unresolved_name(const Link& link) {
   const auto host = host_in(link.url);
-  auto verdict = verdict_of(link.fault);
+  auto verdict = cause_of(link.fault);
   if (link.from->run_by().name == "statefulset") {
     verdict.steps.push_back(by_hand(
         {.text = "The Service in these names must exist, have clusterIP: None and "
@@ -117,8 +117,8 @@ Verdict unresolved_name(const Link& link) {
   return verdict;
 }
 
-Verdict wrong_scheme(const Link& link) {
-  auto verdict = verdict_of(link.fault);
+LinkCause wrong_scheme(const Link& link) {
+  auto verdict = cause_of(link.fault);
   const auto listened = link.to == nullptr ? std::vector<std::string>()
                                            : split_urls(link.to->next_setting("listen-peer-urls"));
   const auto scheme = link.url.substr(0, link.url.find("://"));
@@ -150,8 +150,8 @@ FixStep show_certificate(const Link& link) {
                                  shell_word(address))};
 }
 
-Verdict bad_certificate(const Situation& situation, const Link& link, std::string_view wanted) {
-  auto verdict = verdict_of(link.fault);
+LinkCause bad_certificate(const Situation& situation, const Link& link, std::string_view wanted) {
+  auto verdict = cause_of(link.fault);
   if (!situation.was_asked() && !link.url.empty()) verdict.steps.push_back(show_certificate(link));
   const auto file = link.to == nullptr ? std::string() : link.to->setting("peer-cert-file");
   verdict.steps.push_back(
@@ -166,13 +166,13 @@ Verdict bad_certificate(const Situation& situation, const Link& link, std::strin
   return verdict;
 }
 
-Verdict unknown_authority(const Situation& situation, const Link& link) {
+LinkCause unknown_authority(const Situation& situation, const Link& link) {
   // The others trust that certificate, so it is the member in trouble that has the wrong authority.
   if (link.to != nullptr && !link.to->is_in_trouble() && link.from != nullptr) {
     const auto file = link.from->setting("peer-trusted-ca-file");
-    Verdict verdict{"peer-ca-file-differs",
-                    "A member does not trust the certificate authority of {}.",
-                    "Give it the cluster's CA, and keep its data."};
+    LinkCause verdict{"peer-ca-file-differs",
+                      "A member does not trust the certificate authority of {}.",
+                      "Give it the cluster's CA, and keep its data."};
     verdict.steps =
         change_host(
             {}, *link.from,
@@ -205,7 +205,7 @@ Fix restore_at_new_addresses(const Situation& situation) {
                         "only if the hosts cannot get their old addresses again.");
 }
 
-Verdict outdated_url(const Situation& situation, const Subject& to) {
+LinkCause outdated_url(const Situation& situation, const Subject& to) {
   std::vector<Fix> fixes{{"Correct the member list, and keep the data.",
                           {update_peer_url(situation, to, to.id(), to.peer_url())},
                           "If too many addresses have changed for a quorum, give the hosts their "
@@ -219,10 +219,10 @@ Verdict outdated_url(const Situation& situation, const Subject& to) {
           std::move(fix.summary), std::move(fix.steps), std::move(fix.outcome)};
 }
 
-Verdict closed_port(const Situation& situation, const Link& link) {
+LinkCause closed_port(const Situation& situation, const Link& link) {
   const auto port = port_in(link.url).empty() ? "2380" : port_in(link.url);
   if (link.to == nullptr || !link.to->is_running()) {
-    auto verdict = verdict_of(link.fault);
+    auto verdict = cause_of(link.fault);
     verdict.steps.push_back(
         by_hand({.text = fmt::format("Start {}. If it runs, open TCP port {} between the members.",
                                      link.name, port)}));
@@ -242,7 +242,7 @@ Verdict closed_port(const Situation& situation, const Link& link) {
   const bool has_moved = contains(link.url, "://") && !own.empty() && own != link.url;
   if (has_moved && !to.id().none()) return outdated_url(situation, to);
   if (has_moved || (to.setting("listen-peer-urls").empty() && to.report().settings.empty())) {
-    auto verdict = verdict_of(link.fault);
+    auto verdict = cause_of(link.fault);
     verdict.steps.push_back(ask_members(situation));
     return verdict;
   }
@@ -265,7 +265,7 @@ Verdict closed_port(const Situation& situation, const Link& link) {
                                      port, link.name))}};
 }
 
-Verdict judge(const Situation& situation, const Link& link) {
+LinkCause judge(const Situation& situation, const Link& link) {
   using enum PeerFault;
   switch (link.fault) {
     case kNoSuchHost:
@@ -291,7 +291,7 @@ Verdict judge(const Situation& situation, const Link& link) {
     default:
       break;
   }
-  auto verdict = verdict_of(link.fault);
+  auto verdict = cause_of(link.fault);
   if (link.fault == kRejected)
     verdict.steps.push_back(link.to != nullptr && situation.was_asked()
                                 ? read_log(situation, *link.to)

@@ -125,7 +125,8 @@ class Extractor {
     return result;
   }
 
-  void add_notes(const Verdict& verdict, const PointInTime& point, Extraction& result) const {
+  void add_notes(const Recoverability& verdict, const PointInTime& point,
+                 Extraction& result) const {
     const auto& stretch = *verdict.stretch;
     auto& notes = result.notes;
     result.time = point.time.value_or(result.time);

@@ -23,7 +23,7 @@ struct Extraction {
   std::size_t segments = 0;
   snapshot::WrittenDatabase database{};
   std::optional<MassDeletion> deletion{};  ///< between `base` and `revision`
-  Verdict::Kind verdict = Verdict::Kind::kCovered;
+  Recoverability::Kind verdict = Recoverability::Kind::kCovered;
   std::string doubt{};               ///< the text of that verdict, which is also a note
   std::vector<std::string> notes{};  ///< what the user must know, in sentences
 };
@@ -38,7 +38,7 @@ struct ExtractionOutput {
 /// name of the one to begin with; empty: the newest before `point`.
 ///
 /// Errors: kDataLoss: unusable files, with their names and the times that remain usable;
-///         kNotFound: no such backup; those of Verdict::error(), the files and the output.
+///         kNotFound: no such backup; those of Recoverability::error(), the files and the output.
 Result<Extraction> extract(Catalogue catalogue, HistoryFiles& files, const PointInTime& point,
                            const std::string& backup, const ExtractionOutput& output);
 

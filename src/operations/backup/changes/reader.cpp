@@ -134,8 +134,8 @@ Result<std::vector<SegmentFault>> walk_segments(HistoryFiles& files,
   return faults;
 }
 
-Result<Verdict> resolve(Catalogue& catalogue, HistoryFiles& files, const PointInTime& point,
-                        const decltype(Walk::check)& check) {
+Result<Recoverability> resolve(Catalogue& catalogue, HistoryFiles& files, const PointInTime& point,
+                               const decltype(Walk::check)& check) {
   while (true) {
     auto verdict = catalogue.judge(point);
     if (!verdict.is_readable() || !point.time) return verdict;

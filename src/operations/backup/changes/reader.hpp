@@ -73,7 +73,7 @@ Result<std::vector<SegmentFault>> walk_segments(HistoryFiles& files,
 /// Catalogue::judge(), with the revision of a time. That usually takes one or two segments.
 /// Unusable ones are discarded from the catalogue. `check`: see Walk.
 /// Errors: those of walk_segments().
-Result<Verdict> resolve(Catalogue& catalogue, HistoryFiles& files, const PointInTime& point,
-                        const decltype(Walk::check)& check = {});
+Result<Recoverability> resolve(Catalogue& catalogue, HistoryFiles& files, const PointInTime& point,
+                               const decltype(Walk::check)& check = {});
 
 }  // namespace etcdmon::backup

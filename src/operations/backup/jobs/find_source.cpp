@@ -226,7 +226,7 @@ Result<void> require_known_state(Archive& archive, Catalogue& catalogue, const S
   ArchiveReader reader(archive);
   ETCDMON_TRY(const auto verdict, resolve(catalogue, reader, *order.point));
   const bool is_late = verdict.latest_revision > verdict.revision;
-  if (!is_late && verdict.kind != Verdict::Kind::kUnproven) return {};
+  if (!is_late && verdict.kind != Recoverability::Kind::kUnproven) return {};
   const auto line_for = [&](std::int64_t revision) {
     return fmt::format("\n  {} {}", order.wording.command,
                        revision_arguments(*verdict.stretch, revision));

@@ -31,21 +31,21 @@ class FieldRules {
  public:
   explicit FieldRules(bool trailers) : trailers_(trailers) {}
 
-  enum class Verdict : std::uint8_t { kAccept, kIgnore, kReject };
-  Verdict judge(const nghttp2_nv& nv) {
+  enum class Treatment : std::uint8_t { kAccept, kIgnore, kReject };
+  Treatment judge(const nghttp2_nv& nv) {
     const auto name = text_of(nv.name, nv.namelen);
-    if (name.starts_with(':')) return accept_status(nv) ? Verdict::kAccept : Verdict::kReject;
+    if (name.starts_with(':')) return accept_status(nv) ? Treatment::kAccept : Treatment::kReject;
     regular_seen_ = true;
     if (nghttp2_check_header_name(nv.name, nv.namelen) == 0) {
       const bool upper = std::ranges::any_of(name, [](char c) { return c >= 'A' && c <= 'Z'; });
-      return upper ? Verdict::kReject : Verdict::kIgnore;
+      return upper ? Treatment::kReject : Treatment::kIgnore;
     }
-    if (nghttp2_check_header_value(nv.value, nv.valuelen) == 0) return Verdict::kIgnore;
+    if (nghttp2_check_header_value(nv.value, nv.valuelen) == 0) return Treatment::kIgnore;
     const bool is_http1_field = name == "connection" || name == "keep-alive" ||
                                 name == "proxy-connection" || name == "transfer-encoding" ||
                                 name == "upgrade" ||
                                 (name == "te" && text_of(nv.value, nv.valuelen) != "trailers");
-    return is_http1_field ? Verdict::kReject : Verdict::kAccept;
+    return is_http1_field ? Treatment::kReject : Treatment::kAccept;
   }
   bool complete() const { return trailers_ || status_seen_; }
 
@@ -135,9 +135,9 @@ HeaderDecoder::Outcome HeaderDecoder::inflate(std::span<const std::byte> block, 
     if ((flags & NGHTTP2_HD_INFLATE_EMIT) != 0) {
       listed += nv.namelen + nv.valuelen + kFieldOverhead;
       const auto verdict = rules.judge(nv);
-      if (verdict == FieldRules::Verdict::kReject) outcome = Outcome::kInvalidField;
+      if (verdict == FieldRules::Treatment::kReject) outcome = Outcome::kInvalidField;
       if (outcome == Outcome::kOk && listed > max_header_list_) outcome = Outcome::kTooLarge;
-      if (outcome == Outcome::kOk && verdict == FieldRules::Verdict::kAccept)
+      if (outcome == Outcome::kOk && verdict == FieldRules::Treatment::kAccept)
         head.take(text_of(nv.name, nv.namelen), text_of(nv.value, nv.valuelen));
     }
     if ((flags & NGHTTP2_HD_INFLATE_FINAL) != 0) {

@@ -6,7 +6,7 @@
 #include "cli/alerts/alert_text.hpp"
 #include "cli/alerts/requests.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 

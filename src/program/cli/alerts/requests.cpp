@@ -7,7 +7,7 @@
 #include "alert/rules/about_monitor.hpp"
 #include "base/printable_text.hpp"
 #include "cli/command/login_name.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"

@@ -12,7 +12,7 @@
 #include "alert/runbooks.hpp"
 #include "cli/alerts/rules_test_command.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"

@@ -6,7 +6,7 @@
 #include "base/printable_text.hpp"
 #include "cli/alerts/requests.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "openapi/answers.hpp"

@@ -12,7 +12,7 @@
 #include "cli/cause/anomalies.hpp"
 #include "cli/command/command.hpp"
 #include "cli/command/time_flag.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "openapi/answers.hpp"

@@ -2,7 +2,7 @@
 #include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/explanation_text.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "openapi/answers.hpp"
 

@@ -13,7 +13,7 @@
 #include "cli/cause/history_writes.hpp"
 #include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 

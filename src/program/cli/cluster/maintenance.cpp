@@ -17,7 +17,7 @@
 #include "cli/command/login_name.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/incident_text.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "cli/target/target.hpp"

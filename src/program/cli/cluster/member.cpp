@@ -15,7 +15,7 @@
 #include "cli/cluster/member_output.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/connection_hint.hpp"
 #include "collect/url_pattern.hpp"

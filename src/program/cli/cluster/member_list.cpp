@@ -11,7 +11,7 @@
 #include "base/units.hpp"
 #include "cli/command/command.hpp"
 #include "cli/output/incident_text.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/status_text.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 #include "cli/target/target.hpp"

@@ -13,7 +13,7 @@
 #include "base/units.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "openapi/answers.hpp"

@@ -21,7 +21,7 @@
 #include "cli/command/login_name.hpp"
 #include "cli/commands.hpp"
 #include "cli/monitor/fleet.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "config/suggest.hpp"
 #include "ctl/terminal/terminal.hpp"

@@ -16,7 +16,7 @@
 #include "base/version.hpp"
 #include "cli/command/time_flag.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "config/yaml.hpp"
 #include "model/metric.hpp"

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "openapi/answers.hpp"
 #include "os/platform.hpp"

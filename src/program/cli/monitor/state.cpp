@@ -10,7 +10,7 @@
 #include "app/state_directory.hpp"
 #include "base/shell_word.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "store/fleet/state_copy.hpp"
 #include "store/state_file.hpp"

@@ -8,7 +8,7 @@
 
 #include "base/version.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 
 namespace etcdmon::cli {
 

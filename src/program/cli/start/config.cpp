@@ -12,7 +12,7 @@
 #include "backup/changes/room.hpp"
 #include "cli/command/service_file.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/start/config_init.hpp"
 #include "config/describe.hpp"
 

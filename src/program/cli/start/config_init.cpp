@@ -16,7 +16,7 @@
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/command/command.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/census.hpp"
 #include "cli/target/inspection.hpp"

@@ -9,7 +9,7 @@
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/target/monitor_options.hpp"
 #include "cli/target/target.hpp"
 #include "ctl/terminal/terminal.hpp"

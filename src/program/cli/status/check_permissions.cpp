@@ -20,7 +20,6 @@ namespace {
 
 using etcd::Permission;
 using nlohmann::json;
-using Verdict = Permission::Verdict;
 
 constexpr int kRpcWidth = 26;
 
@@ -45,8 +44,8 @@ struct MemberPermissions {
 };
 
 bool any_member_answered(const std::vector<Permission>& permissions) {
-  return std::ranges::any_of(permissions,
-                             [](const auto& p) { return p.verdict != Verdict::kUnknown; });
+  return std::ranges::any_of(
+      permissions, [](const auto& p) { return p.answer != Permission::Answer::kUnknown; });
 }
 
 // Empty also if the login has failed for another reason, such as a missing quorum.
@@ -120,13 +119,13 @@ Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOpt
   loop.stop();
 }
 
-std::string_view name_of(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kAllowed:
+std::string_view name_of(Permission::Answer answer) {
+  switch (answer) {
+    case Permission::Answer::kAllowed:
       return "allowed";
-    case Verdict::kDenied:
+    case Permission::Answer::kDenied:
       return "denied";
-    case Verdict::kUnknown:
+    case Permission::Answer::kUnknown:
       return "unknown";
   }
   return "unknown";
@@ -134,17 +133,18 @@ std::string_view name_of(Verdict verdict) {
 
 // Capitals, to mark a refusal of something that the monitor needs.
 std::string_view word_of(const Permission& permission) {
-  return permission.verdict == Verdict::kDenied && permission.needed ? "DENIED"
-                                                                     : name_of(permission.verdict);
+  return permission.answer == Permission::Answer::kDenied && permission.needed
+             ? "DENIED"
+             : name_of(permission.answer);
 }
 
 Exit exit_code_of(const MemberPermissions& result) {
   auto code = result.logins.empty() ? Exit::kUnknown : Exit::kOk;
   for (const auto& login : result.logins) {
     for (const auto& permission : login.permissions) {
-      if (!permission.needed || permission.verdict == Verdict::kAllowed) continue;
-      code =
-          std::max(code, permission.verdict == Verdict::kDenied ? Exit::kFailed : Exit::kUnknown);
+      if (!permission.needed || permission.answer == Permission::Answer::kAllowed) continue;
+      code = std::max(
+          code, permission.answer == Permission::Answer::kDenied ? Exit::kFailed : Exit::kUnknown);
     }
   }
   return code;
@@ -158,7 +158,7 @@ void print_row(const MemberPermissions& result, std::size_t row) {
   fmt::print("  {:<{}} {}{}\n", about.rpc, kRpcWidth, words, about.used_for);
   for (const auto& login : result.logins) {
     const auto& permission = login.permissions[row];
-    if (!permission.needed && permission.verdict != Verdict::kUnknown) continue;
+    if (!permission.needed && permission.answer != Permission::Answer::kUnknown) continue;
     const auto whose = result.logins.size() > 1 ? login.title() + ": " : std::string{};
     if (!permission.message.empty())
       fmt::print("  {:<{}} {}{}\n", "", kRpcWidth, whose, permission.message);
@@ -172,7 +172,8 @@ std::string_view fix_for(const MemberPermissions& result) {
   const auto& login = result.logins.front();
   for (const auto& permission : login.permissions) {
     if (!permission.needed) continue;
-    if (permission.verdict == Verdict::kDenied && login.user.empty()) return kLoginRequired;
+    if (permission.answer == Permission::Answer::kDenied && login.user.empty())
+      return kLoginRequired;
     if (const auto fix = connection_fix(permission.message); !fix.empty()) return fix;
   }
   return {};
@@ -187,7 +188,7 @@ void print_unanswered(const MemberPermissions& result) {
 // HashKV needs the root role in every version, and the last login is the one for backups.
 bool is_root_denied(const MemberPermissions& result) {
   return !result.logins.empty() &&
-         result.logins.back().permissions.back().verdict == Verdict::kDenied;
+         result.logins.back().permissions.back().answer == Permission::Answer::kDenied;
 }
 
 void print_features_that_stay_off(const MemberPermissions& result, bool takes_backups) {
@@ -264,7 +265,7 @@ json to_json(const std::string& cluster, const MemberPermissions& result) {
                       {"privileged", login.privileged},
                       {"needed", permission.needed},
                       {"used_for", permission.used_for},
-                      {"verdict", name_of(permission.verdict)},
+                      {"verdict", name_of(permission.answer)},
                       {"message", permission.message},
                       {"remedy", permission.remedy}});
     }

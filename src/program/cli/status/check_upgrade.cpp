@@ -117,7 +117,7 @@ struct UpgradeReport {
 
   bool is_ready() const {
     return std::ranges::all_of(issues, [](const UpgradeIssue& issue) {
-      return issue.effect == UpgradeIssue::Effect::kNote;
+      return issue.effect == UpgradeIssue::Consequence::kNote;
     });
   }
 };
@@ -157,9 +157,9 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
   return report;
 }
 
-std::string word_of(UpgradeIssue::Effect effect) {
+std::string word_of(UpgradeIssue::Consequence effect) {
   std::string word(membership::name_of(effect));
-  if (effect != UpgradeIssue::Effect::kBlocks) return word;
+  if (effect != UpgradeIssue::Consequence::kBlocks) return word;
   std::ranges::transform(word, word.begin(),
                          [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   return word;

@@ -6,7 +6,7 @@
 
 #include "base/shell_word.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/status_text.hpp"
 #include "cli/output/style.hpp"
 #include "cli/status/follow_up.hpp"

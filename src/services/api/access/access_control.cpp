@@ -181,7 +181,7 @@ Task<Response> AccessControl::confirmed(HttpRouter::Match match, const Request& 
   co_return response;
 }
 
-Task<Authenticator::Verdict> AccessControl::authenticate(const Request& request) {
+Task<Authenticator::Resolution> AccessControl::authenticate(const Request& request) {
   const auto credentials = request.header("authorization").value_or("");
   // After a successful check, the authenticator knows the password. A check that was cancelled is
   // repeated by the first request that waited for it.
@@ -198,8 +198,8 @@ Task<Authenticator::Verdict> AccessControl::authenticate(const Request& request)
   co_return verdict;
 }
 
-Task<Authenticator::Verdict> AccessControl::log_in(const Request& request, std::string user,
-                                                   Secret password) {
+Task<Authenticator::Resolution> AccessControl::log_in(const Request& request, std::string user,
+                                                      Secret password) {
   auto outcome = authenticator_->log_in(std::move(user), std::move(password), request.remote,
                                         parts_.clock.now());
   if (auto* identity = std::get_if<auth::Identity>(&outcome)) {
@@ -207,7 +207,7 @@ Task<Authenticator::Verdict> AccessControl::log_in(const Request& request, std::
     co_return std::move(*identity);
   }
   auto* refused = std::get_if<Refusal>(&outcome);
-  Authenticator::Verdict verdict;
+  Authenticator::Resolution verdict;
   if (refused != nullptr) {
     verdict = std::move(*refused);
   } else {
@@ -217,8 +217,8 @@ Task<Authenticator::Verdict> AccessControl::log_in(const Request& request, std::
   co_return verdict;
 }
 
-Task<Authenticator::Verdict> AccessControl::verify(const Request& request,
-                                                   auth::PasswordCheck check) {
+Task<Authenticator::Resolution> AccessControl::verify(const Request& request,
+                                                      auth::PasswordCheck check) {
   const auto shared = std::make_shared<const auth::PasswordCheck>(std::move(check));
   auto job = [shared] { return shared->matches(); };
   const auto matched = co_await passwords_->run(std::move(job));

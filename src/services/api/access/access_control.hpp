@@ -65,8 +65,8 @@ class AccessControl {
   auth::Authenticator* authenticator() { return authenticator_ ? &*authenticator_ : nullptr; }
 
   /// Verifies a name and a password from the login form, and records the login.
-  Task<auth::Authenticator::Verdict> log_in(const net::Request& request, std::string user,
-                                            Secret password);
+  Task<auth::Authenticator::Resolution> log_in(const net::Request& request, std::string user,
+                                               Secret password);
   /// Records a successful or failed login; `status` is that of the response.
   void record_login(const net::Request& request, const std::string& who, auth::Proof how,
                     int status, std::string_view why = {});
@@ -86,8 +86,9 @@ class AccessControl {
   Task<net::Response> with_authentication(const net::Request& request);
   Task<net::Response> handle_as(auth::Identity who, HttpRouter::Match match,
                                 const net::Request& request);
-  Task<auth::Authenticator::Verdict> authenticate(const net::Request& request);
-  Task<auth::Authenticator::Verdict> verify(const net::Request& request, auth::PasswordCheck check);
+  Task<auth::Authenticator::Resolution> authenticate(const net::Request& request);
+  Task<auth::Authenticator::Resolution> verify(const net::Request& request,
+                                               auth::PasswordCheck check);
   /// Runs the handler, and records the request when it has ended, if it is a change or refused.
   Task<net::Response> recorded(HttpRouter::Match match, const net::Request& request,
                                const Caller& caller);

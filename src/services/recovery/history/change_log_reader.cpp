@@ -202,7 +202,7 @@ Result<bool> ChangeLogReader::walk_needed(const std::vector<backup::SegmentPart>
 void ChangeLogReader::report_unproven(const backup::Stretch& stretch,
                                       RevisionRange revisions) const {
   const auto verdict = catalogue_.judge_changes(stretch, revisions.first, revisions.last);
-  if (verdict.kind == backup::Verdict::Kind::kUnproven) reports_.doubt(verdict.text);
+  if (verdict.kind == backup::Recoverability::Kind::kUnproven) reports_.doubt(verdict.text);
 }
 
 void ChangeLogReader::add_times(const backup::Stretch& stretch, const snapshot::Segment& segment,
@@ -427,7 +427,7 @@ Result<PastState> ChangeLogReader::state_at(WallTime time) {
     if (!verdict->text.empty()) reports_.doubt(without_rev_flag(verdict->text));
     return PastState{.file = part->file,
                      .latest_revision = verdict->latest_revision,
-                     .is_foreign = verdict->kind == backup::Verdict::Kind::kForeign,
+                     .is_foreign = verdict->kind == backup::Recoverability::Kind::kForeign,
                      .is_before_restore = verdict->is_before_restore};
   }
   return Error{ErrorCode::kUnavailable, "the state at that time needs the change log"};

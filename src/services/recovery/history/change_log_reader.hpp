@@ -61,7 +61,7 @@ class ChangeLogReader {
   struct Reports {
     Notes note{};
     Notes problem{};  ///< the answer is incomplete; a clause
-    Notes doubt{};    ///< the answer may be wrong; the sentences of a Verdict
+    Notes doubt{};    ///< the answer may be wrong; the sentences of a Recoverability
     /// In stored bytes, and with 0 and 0 afterwards. May be empty.
     std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
   };
@@ -90,7 +90,7 @@ class ChangeLogReader {
   Result<std::vector<KeyHistory::Part>> read(const ChangeQuery& query, const KeyHistory& later);
   /// `revisions`: sorted. An answer is complete without times, so a failure is only noted.
   Result<void> read_times(std::span<const std::int64_t> revisions);
-  /// Errors: also those of Verdict::error(); kUnavailable: the log cannot be read.
+  /// Errors: also those of Recoverability::error(); kUnavailable: the log cannot be read.
   Result<PastState> state_at(WallTime time);
   /// Begins at `search.revisions.last`, which `stretch` must have. Ends early at an unusable
   /// segment, and the stretches are then others.

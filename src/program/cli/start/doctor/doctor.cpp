@@ -11,7 +11,7 @@
 #include "base/printable_text.hpp"
 #include "base/version.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/start/doctor/judge_monitor.hpp"
 #include "cli/start/doctor/judge_work.hpp"
 #include "cli/target/monitor_options.hpp"

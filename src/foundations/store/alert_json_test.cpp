@@ -1,4 +1,4 @@
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// store/json.hpp: alerts and notifications as JSON, for storage.
+// store/alert_json.hpp: alerts and notifications as JSON, for storage.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-#include "store/json.hpp"
+#include "store/alert_json.hpp"
 
 #include <utility>
 

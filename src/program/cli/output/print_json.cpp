@@ -1,4 +1,4 @@
-#include "cli/output/json.hpp"
+#include "cli/output/print_json.hpp"
 
 #include <fmt/format.h>
 

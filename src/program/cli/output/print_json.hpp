@@ -1,4 +1,4 @@
-// cli/output/json.hpp: prints JSON documents.
+// cli/output/print_json.hpp: prints JSON documents.
 #pragma once
 
 #include <string>

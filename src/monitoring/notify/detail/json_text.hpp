@@ -1,4 +1,4 @@
-// notify/detail/json.hpp: JSON as text.
+// notify/detail/json_text.hpp: JSON as text.
 #pragma once
 
 #include <string>
