@@ -77,20 +77,6 @@ class StderrSink final : public Sink {
 
 }  // namespace
 
-std::optional<Level> parse_level(std::string_view text) {
-  if (text == "debug") return Level::kDebug;
-  if (text == "info") return Level::kInfo;
-  if (text == "warn" || text == "warning") return Level::kWarn;
-  if (text == "error") return Level::kError;
-  return std::nullopt;
-}
-
-std::optional<Format> parse_format(std::string_view text) {
-  if (text == "console") return Format::kConsole;
-  if (text == "json") return Format::kJson;
-  return std::nullopt;
-}
-
 std::string_view name_of(Level level) {
   switch (level) {
     case Level::kDebug:

@@ -15,8 +15,6 @@ namespace etcdmon::log {
 enum class Level : std::uint8_t { kDebug, kInfo, kWarn, kError };
 enum class Format : std::uint8_t { kConsole, kJson };
 
-std::optional<Level> parse_level(std::string_view text);    ///< "debug", "info", "warn", "error"
-std::optional<Format> parse_format(std::string_view text);  ///< "console", "json"
 std::string_view name_of(Level level);
 
 /// One named value. Numbers and booleans keep their type in JSON.

@@ -306,10 +306,6 @@ Task<> ClusterMonitor::run() {
   }
 }
 
-Task<bool> ClusterMonitor::first_verdict(Deadline deadline) {
-  return decided_.wait_until(deadline);
-}
-
 void ClusterMonitor::step() {
   const auto now = SystemClock{}.now();
   auto view = std::make_shared<model::ClusterView>();
@@ -366,7 +362,7 @@ void ClusterMonitor::step() {
   if (listener_.notifier != nullptr)
     record_step(*view, monitoring, options_.collect.known, started_);
   const bool settled = is_settled(*view);
-  if (view->assessment.healthy) decided_.set();
+  if (view->assessment.healthy) has_judged_health_ = true;
   if (settled) view_ = std::move(view);
   collector_.set_calm(settled && is_calm(*view_));
 
@@ -395,7 +391,7 @@ bool ClusterMonitor::is_calm(const model::ClusterView& view) const {
 
 // With the state of a predecessor, its last assessment is valid until there is a new one.
 bool ClusterMonitor::is_settled(const model::ClusterView& view) const {
-  const bool awaited = !decided_.is_set() && view_->assessment.healthy.has_value();
+  const bool awaited = !has_judged_health_ && view_->assessment.healthy.has_value();
   return view.assessment.healthy || !awaited ||
          view.assessment.at.steady - started_ >= kFirstAnswersTimeout;
 }

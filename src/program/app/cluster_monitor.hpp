@@ -152,9 +152,6 @@ class ClusterMonitor {
   std::optional<collect::DataLoss> data_loss() const;
   /// Never null; version 0 before the first step.
   const model::ClusterViewPtr& view() const { return view_; }
-  /// Waits until a step has determined whether the cluster is healthy, or until `deadline`; false
-  /// in that case.
-  Task<bool> first_verdict(Deadline deadline);
   /// As of the last step; valid until the next one.
   std::vector<alert::RuleStatus> rules() const;
   /// From the next step on.
@@ -183,7 +180,7 @@ class ClusterMonitor {
   model::ClusterViewPtr view_;
   Reports reports_;
   async::Event changed_;
-  async::Event decided_;
+  bool has_judged_health_ = false;
   SteadyTime step_by_ = SteadyTime::max();
   SteadyTime started_;
   std::uint64_t versions_above_ = 0;
