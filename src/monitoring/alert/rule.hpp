@@ -72,6 +72,17 @@ enum class Scope : std::uint8_t {
   kCluster,
 };
 
+/// Why a single run (`etcd-monitor check`) cannot tell that a rule would not fire.
+enum class Gap : std::uint8_t {
+  kData,     ///< hashes of the members' data
+  kHistory,  ///< what happened before the run
+  kLinks,    ///< several pages of metrics about the peers
+  kTrends,   ///< rates and quantiles over minutes
+  kBackups,
+  kValues,  ///< the members have not reported the values that the rule needs
+  kTime,    ///< the limit is exceeded, but the run ended before that was confirmed
+};
+
 /// Everything that the monitor knows about a rule. Built-in ones are declared in rules/, one file
 /// for each subject; docs/development/architecture.md says how to add one.
 ///
@@ -115,6 +126,9 @@ struct Rule {
   RuleAdvice next{};
   std::optional<Chart> chart{};
   Relations relations{};
+  /// What every single run lacks for this rule: it may fire there, but its silence proves nothing.
+  /// Not needed if it looks back, or if another part of the monitor reports its findings.
+  std::optional<Gap> gap{};
 
   static constexpr std::chrono::seconds kAbsence{60};
 

@@ -5,7 +5,6 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/rules/reported.hpp"
 #include "collect/judge/durations.hpp"
 #include "collect/membership.hpp"
 #include "etcd/errors.hpp"
@@ -15,46 +14,12 @@ namespace etcdmon::app {
 
 namespace {
 
-struct RuleGap {
-  std::string_view rule;
-  Gap gap;
-};
-
-// They may fire in a single run, but their silence proves nothing.
-constexpr auto kRuleGaps = std::to_array<RuleGap>({
-    {"DataDivergence", Gap::kData},
-    {"Partition", Gap::kLinks},
-    {"PartitionSuspected", Gap::kLinks},
-    {"CrashLoop", Gap::kHistory},
-    {"MemberFlapping", Gap::kHistory},
-    {"MajorityRemoved", Gap::kHistory},
-    {"LearnerLagging", Gap::kHistory},
-    {"VersionSkew", Gap::kHistory},
-    {"DataRolledBack", Gap::kHistory},
-    {"WatchesLost", Gap::kHistory},
-    {"RequestsRejected", Gap::kHistory},
-    {"LeaderChanges", Gap::kHistory},
-    {"etcdHighNumberOfLeaderChanges", Gap::kHistory},
-    {"CompactionStalled", Gap::kHistory},
-    {"BenchmarkRegression", Gap::kHistory},
-    {alert::kKeysDeleted, Gap::kHistory},
-    {alert::kLeasesExpired, Gap::kHistory},
-    {alert::kPrefixGrowth, Gap::kTrends},
-    {"BackupAge", Gap::kBackups},
-    {alert::kBackupFailing, Gap::kBackups},
-    {alert::kBackupsMissing, Gap::kBackups},
-    {alert::kBackupsShared, Gap::kBackups},
-    {alert::kChangeLogShort, Gap::kBackups},
-    {alert::kChangeLogStalled, Gap::kBackups},
-});
-
 // What every single run lacks for this rule.
 std::optional<Gap> constant_gap_of(const alert::ActiveRule& active) {
   if (alert::look_back_of(active).count() > 0) return Gap::kTrends;
   if (active.user) return std::nullopt;
   const auto& rule = *active.rule;
-  const auto row = std::ranges::find(kRuleGaps, rule.name, &RuleGap::rule);
-  if (row != kRuleGaps.end()) return row->gap;
+  if (rule.gap) return rule.gap;
   const bool is_reported_by_daemon = !rule.check && rule.find == nullptr && !rule.measures();
   return is_reported_by_daemon ? std::optional(Gap::kHistory) : std::nullopt;
 }

@@ -47,16 +47,7 @@ class SingleRun {
   SteadyTime signs_end_;   ///< when the last unconfirmed sign of a fault no longer counts
 };
 
-/// What a single run lacks to decide a rule.
-enum class Gap : std::uint8_t {
-  kData,     ///< hashes of the members' data
-  kHistory,  ///< what happened before the run
-  kLinks,    ///< several pages of metrics about the peers
-  kTrends,   ///< rates and quantiles over minutes
-  kBackups,
-  kValues,  ///< the members have not reported the values that the rule needs
-  kTime,    ///< the limit is exceeded, but the run ended before that was confirmed
-};
+using alert::Gap;
 std::string_view name_of(Gap gap);  ///< "data", "history", …
 
 struct UncheckedRule {

@@ -38,7 +38,7 @@ void say_backup_age(const RuleInput& input, const Reading& reading, double /*lim
 }  // namespace
 
 std::vector<Rule> backup_rules() {
-  return {
+  std::vector<Rule> rules{
       {.name = "BackupAge",
        .help = "The newest verified backup is old.",
        .tuning = beyond({kOff, 36.0 * 3600, 72.0 * 3600}, 60s),
@@ -46,7 +46,6 @@ std::vector<Rule> backup_rules() {
        .say = &say_backup_age,
        .unit = Unit::kSeconds,
        .values = {.missing_because = "backups unknown"},
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The newest backup is old.", .past = {"The backup was old."}},
        .ended = {Condition::kNone,
                  "The cluster {cluster} has a new backup. It was overdue for {duration}."},
@@ -54,7 +53,6 @@ std::vector<Rule> backup_rules() {
       {.name = kBackupFailing,
        .help = "Two backups or verifications in a row have failed.",
        .tuning = after(0s, 10s),
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Backups are failing.", .past = {"Backups were failing."}},
        .ended = {Condition::kNone,
                  "Backups of {cluster} are no longer failing. They failed for {duration}."},
@@ -64,7 +62,6 @@ std::vector<Rule> backup_rules() {
       {.name = kBackupsMissing,
        .help = "Most of the stored backups have vanished.",
        .tuning = after(0s, 10s),
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Backups have vanished.", .past = {"Backups had vanished."}},
        .ended = {Condition::kNone,
                  "The missing backups of {cluster} are back, or a day has passed. They were "
@@ -74,7 +71,6 @@ std::vector<Rule> backup_rules() {
       {.name = kBackupsShared,
        .help = "Two clusters store their backups in the same folder.",
        .tuning = after(0s, 10s),
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Two clusters share one backup folder.",
                    .past = {"Two clusters shared one backup folder."}},
        .ended = {Condition::kNone,
@@ -84,7 +80,6 @@ std::vector<Rule> backup_rules() {
       {.name = kChangeLogShort,
        .help = "The change log lacks the room to reach back as far as configured.",
        .tuning = after(0s, 10s),
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The change log is shorter than configured.",
                    .past = {"The change log was shorter than configured."}},
        .ended = {Condition::kNone,
@@ -95,13 +90,17 @@ std::vector<Rule> backup_rules() {
       {.name = kChangeLogStalled,
        .help = "Changes are not being stored in the change log.",
        .tuning = after(2min, 30s),
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The change log has stalled.",
                    .past = {"The change log had stalled."}},
        .ended = {Condition::kNone,
                  "The change log of {cluster} is no longer stalled. It stalled for {duration}."},
        .next = without_command("Fix the cause named in the alert before etcd compacts its "
                                "history. The capture then catches up automatically.")}};
+  for (auto& rule : rules) {
+    rule.scope = Scope::kCluster;
+    rule.gap = Gap::kBackups;
+  }
+  return rules;
 }
 
 }  // namespace etcdmon::alert

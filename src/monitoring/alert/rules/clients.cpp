@@ -60,7 +60,8 @@ std::vector<Rule> client_rules() {
                  "Clients are watching {cluster} again. There were no watches for {duration}."},
        .next = {&find_stopped_clients},
        .chart = only(model::Metric::kWatchers),
-       .relations = {.cause = CauseKind::kLoad}},
+       .relations = {.cause = CauseKind::kLoad},
+       .gap = Gap::kHistory},
       {.name = "RequestsRejected",
        .help =
            "Far more requests than usual are rejected, for example because of a wrong password.",
@@ -77,7 +78,8 @@ std::vector<Rule> client_rules() {
                  "high for {duration}."},
        .next = {&find_rejected_client},
        .chart = only(model::Metric::kRejectedRatio),
-       .relations = {.cause = kNoCause}},  // its summary has the reason
+       .relations = {.cause = kNoCause},  // its summary has the reason
+       .gap = Gap::kHistory},
       {.name = kLeasesExpired,
        .help = "A large share of the leases that clients were renewing has expired.",
        .tuning = beyond({kOff, 30.0, kOff}, 0s),
@@ -98,7 +100,8 @@ std::vector<Rule> client_rules() {
                       "registered again. See what else happened at that time.",
                       "etcd-monitor explain"),
        .chart = only(model::Metric::kLeases),
-       .relations = {.cause = kNoCause}}};  // an event reports the same
+       .relations = {.cause = kNoCause},  // an event reports the same
+       .gap = Gap::kHistory}};
 }
 
 }  // namespace etcdmon::alert

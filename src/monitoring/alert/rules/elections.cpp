@@ -71,7 +71,8 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
           .relations = {.muted_by = Muted::kWithoutQuorum,
                         .caused_by_repairs = true,
                         .caused_by_maintenance = true,
-                        .cause = CauseKind::kLeader}};
+                        .cause = CauseKind::kLeader},
+          .gap = Gap::kHistory};
 }
 
 }  // namespace

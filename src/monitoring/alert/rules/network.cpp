@@ -50,7 +50,8 @@ std::vector<Rule> network_rules() {
                  "The members of {cluster} can reach each other again. The partition lasted "
                  "{duration}."},
        .next = {&repair_links},
-       .relations = {.cause = CauseKind::kNetwork}},
+       .relations = {.cause = CauseKind::kNetwork},
+       .gap = Gap::kLinks},
       {.name = "PartitionSuspected",
        .help = "Early signs of a network partition, before the cut links are identified.",
        .tuning = after(30s, 20s),
@@ -65,7 +66,8 @@ std::vector<Rule> network_rules() {
                  "The members of {cluster} are connected again. A partition was suspected for "
                  "{duration}."},
        .next = {&repair_links},
-       .relations = {.yields_to = {"Partition"}, .cause = CauseKind::kNetwork}},
+       .relations = {.yields_to = {"Partition"}, .cause = CauseKind::kNetwork},
+       .gap = Gap::kLinks},
   };
 }
 

@@ -125,7 +125,8 @@ std::vector<Rule> prefix_growth_rules() {
                  "fast for {duration}.",
                  &content_of},
        .next = {&end_growth},
-       .relations = {.cause = CauseKind::kDatabase}}};
+       .relations = {.cause = CauseKind::kDatabase},
+       .gap = Gap::kTrends}};
 }
 
 }  // namespace etcdmon::alert

@@ -43,7 +43,8 @@ std::vector<Rule> trend_rules() {
                  "The benchmark of {cluster} is back to its previous level. It was worse for "
                  "{duration}."},
        .next = without_command("Compare what has changed since the last good run: disk, network, "
-                               "etcd version, other load.")},
+                               "etcd version, other load."),
+       .gap = Gap::kHistory},
       {.name = kAnomaly,
        .help = "Latencies, rates or errors deviate strongly from their history.",
        .tuning = after(0s, 60s),

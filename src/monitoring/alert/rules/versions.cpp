@@ -73,7 +73,8 @@ std::vector<Rule> version_rules() {
        .next = on_cluster("Finish the upgrade: one member at a time, the leader last, and wait "
                           "until each is healthy.",
                           kStatusCommand),
-       .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange}},
+       .relations = {.caused_by_maintenance = true, .cause = CauseKind::kChange},
+       .gap = Gap::kHistory},
       {.name = "KnownBadVersion",
        .help = "A member runs a release with bugs that are fixed in a later one.",
        .tuning = after(60s, 300s),

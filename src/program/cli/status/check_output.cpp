@@ -67,7 +67,7 @@ std::vector<UncheckedPart> unchecked_parts(const CheckResult& result) {
     if (rules.empty()) continue;
     // Without a judgement, most rules have no data.
     const auto subject = result.view.assessment.healthy ? model::join_names(rules) : "some rules";
-    parts.push_back({std::string(name_of(gap)), fmt::format(fmt::runtime(text), subject)});
+    parts.push_back({std::string(app::name_of(gap)), fmt::format(fmt::runtime(text), subject)});
   }
   return parts;
 }
@@ -318,7 +318,7 @@ json check_json(const CheckResult& result) {
   }
   for (const auto& part : unchecked_parts(result)) out["not_checked"].push_back(part.name);
   for (const auto& rule : result.unchecked)
-    out["rules_not_checked"].push_back({{"rule", rule.name}, {"needs", name_of(rule.gap)}});
+    out["rules_not_checked"].push_back({{"rule", rule.name}, {"needs", app::name_of(rule.gap)}});
   return out;
 }
 
