@@ -57,7 +57,7 @@ Task<Exit> run_alarm_list(CommandContext& context, const Request& request, Print
   etcd::Maintenance maintenance(context.cluster());
   const auto reply = co_await maintenance.alarms(context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.alarm(*reply);
+  printer.print(AlarmReply{*reply});
   co_return Exit{};
 }
 
@@ -82,7 +82,7 @@ Task<Exit> run_alarm_disarm(CommandContext& context, const Request& request, Pri
     if (!reply) co_return failed(reply.error());
     disarmed.mutable_alarms()->MergeFrom(reply->alarms());
   }
-  printer.alarm(disarmed);
+  printer.print(AlarmReply{disarmed});
   co_return Exit{};
 }
 

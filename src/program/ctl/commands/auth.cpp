@@ -73,7 +73,7 @@ Task<Exit> run_auth_status(CommandContext& context, const Request& request, Prin
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.status(context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.auth_status(*reply);
+  printer.print(AuthStatusReply{*reply});
   co_return Exit{};
 }
 
@@ -107,7 +107,7 @@ Task<Exit> run_role_add(CommandContext& context, const Request& request, Printer
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_add(request.arguments[0], context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.role_add(request.arguments[0], *reply);
+  printer.print(HeaderReply{*reply, fmt::format("Role {} created", request.arguments[0])});
   co_return Exit{};
 }
 
@@ -117,7 +117,7 @@ Task<Exit> run_role_delete(CommandContext& context, const Request& request, Prin
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_delete(request.arguments[0], context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.role_delete(request.arguments[0], *reply);
+  printer.print(HeaderReply{*reply, fmt::format("Role {} deleted", request.arguments[0])});
   co_return Exit{};
 }
 
@@ -127,7 +127,7 @@ Task<Exit> run_role_get(CommandContext& context, const Request& request, Printer
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_get(request.arguments[0], context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.role_get(request.arguments[0], *reply);
+  printer.print(RoleGetReply{*reply, request.arguments[0]});
   co_return Exit{};
 }
 
@@ -137,7 +137,7 @@ Task<Exit> run_role_list(CommandContext& context, const Request& request, Printe
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_list(context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.role_list(*reply);
+  printer.print(RoleListReply{*reply});
   co_return Exit{};
 }
 
@@ -156,7 +156,7 @@ Task<Exit> run_role_grant_permission(CommandContext& context, const Request& req
   etcd::PermissionOptions options{arguments[0], *std::move(range), *access};
   const auto reply = co_await auth.grant_permission(std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.role_grant_permission(arguments[0], *reply);
+  printer.print(HeaderReply{*reply, fmt::format("Role {} updated", arguments[0])});
   co_return Exit{};
 }
 

@@ -16,7 +16,7 @@ Task<Exit> downgrade(CommandContext& context, etcd::DowngradeOptions options, Do
   etcd::Maintenance maintenance(context.cluster());
   const auto reply = co_await maintenance.downgrade(std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.downgrade(step, *reply);
+  printer.print(DowngradeReply{*reply, step});
   co_return Exit{};
 }
 

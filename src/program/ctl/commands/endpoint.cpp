@@ -51,7 +51,7 @@ Task<Exit> run_endpoint_health(CommandContext& context, const Request& request, 
   for (auto& endpoint : *endpoints)
     requests.push_back(health_of(std::move(endpoint), context.deadline()));
   const auto rows = co_await async::when_all(std::move(requests));
-  printer.endpoint_health(rows);
+  printer.print(HealthReply(rows));
   const bool healthy = std::ranges::all_of(rows, &HealthRow::healthy);
   co_return healthy ? Exit{} : Exit{ExitCode::kError, "unhealthy cluster"};
 }
@@ -69,7 +69,7 @@ Task<Exit> run_endpoint_status(CommandContext& context, const Request& request, 
   for (std::size_t i = 0; i < all.replies.size(); ++i) {
     if (all.replies[i]) rows.push_back({all.endpoints[i].name, &*all.replies[i]});
   }
-  printer.endpoint_status(rows);
+  printer.print(StatusReply(rows));
   co_return exit;
 }
 
@@ -89,7 +89,7 @@ Task<Exit> run_endpoint_hashkv(CommandContext& context, const Request& request, 
     if (all.replies[i]) rows.push_back({all.endpoints[i].name, &*all.replies[i]});
     if (!all.replies[i]) exit.message = all.replies[i].error().message;
   }
-  printer.endpoint_hashkv(rows);
+  printer.print(HashReply(rows));
   co_return exit;
 }
 

@@ -40,7 +40,7 @@ Task<Exit> keep_renewing(CommandContext& context, std::int64_t id, bool simple, 
     const auto renewed = co_await keep_alive.next();
     if (!renewed) co_return bad_connection(renewed.error());
     if (renewed->ttl() <= 0) break;
-    printer.keep_alive(*renewed);
+    printer.print(KeepAliveReply{*renewed});
     if (!printer.flush()) co_return output_closed();
   }
   if (simple)
@@ -61,7 +61,7 @@ Task<Exit> run_lease_grant(CommandContext& context, const Request& request, Prin
   if (!reply)
     co_return Exit{ExitCode::kError,
                    fmt::format("failed to grant lease ({})", reply.error().message)};
-  printer.grant(*reply);
+  printer.print(GrantReply{*reply});
   co_return Exit{};
 }
 
@@ -84,7 +84,7 @@ Task<Exit> run_lease_timetolive(CommandContext& context, const Request& request,
   etcd::Leases leases(context.cluster());
   const auto reply = co_await leases.time_to_live(*id, keys, context.deadline());
   if (!reply) co_return bad_connection(reply.error());
-  printer.time_to_live(*reply, keys);
+  printer.print(TimeToLiveReply{*reply, keys});
   co_return Exit{};
 }
 
@@ -92,7 +92,7 @@ Task<Exit> run_lease_list(CommandContext& context, const Request& /*request*/, P
   etcd::Leases leases(context.cluster());
   const auto reply = co_await leases.list(context.deadline());
   if (!reply) co_return bad_connection(reply.error());
-  printer.leases(*reply);
+  printer.print(LeasesReply{*reply});
   co_return Exit{};
 }
 
@@ -108,7 +108,7 @@ Task<Exit> run_lease_keep_alive(CommandContext& context, const Request& request,
   if (!reply) co_return bad_connection(reply.error());
   if (reply->ttl() <= 0)
     co_return Exit{ExitCode::kBadConnection, "etcdserver: requested lease not found"};
-  printer.keep_alive(*reply);
+  printer.print(KeepAliveReply{*reply});
   co_return Exit{};
 }
 

@@ -127,7 +127,7 @@ Task<Exit> run_member_list(CommandContext& context, const Request& request, Prin
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.list(*consistency, context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.member_list(*reply);
+  printer.print(MemberListReply{*reply});
   co_return Exit{};
 }
 
@@ -143,7 +143,7 @@ Task<Exit> run_member_add(CommandContext& context, const Request& request, Print
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.add(*std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.member_add(*reply);
+  printer.print(MemberAddReply{*reply});
   if (request.flags.text("write-out") == "simple")
     print_environment(*reply, name, request.flags.text("peer-urls"), printer);
   co_return Exit{};
@@ -160,7 +160,7 @@ Task<Exit> run_member_remove(CommandContext& context, const Request& request, Pr
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.remove(*id, context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.member_remove(id->value, *reply);
+  printer.print(MemberChangeReply{*reply, id->value, "removed from"});
   co_return Exit{};
 }
 
@@ -173,7 +173,7 @@ Task<Exit> run_member_update(CommandContext& context, const Request& request, Pr
   etcd::MemberUpdateOptions options{*id, *std::move(urls)};
   const auto reply = co_await membership.update(std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.member_update(id->value, *reply);
+  printer.print(MemberChangeReply{*reply, id->value, "updated in"});
   co_return Exit{};
 }
 
@@ -188,7 +188,7 @@ Task<Exit> run_member_promote(CommandContext& context, const Request& request, P
   etcd::Membership membership(*connection);
   const auto reply = co_await membership.promote(*id, context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.member_promote(id->value, *reply);
+  printer.print(MemberChangeReply{*reply, id->value, "promoted in"});
   co_return Exit{};
 }
 

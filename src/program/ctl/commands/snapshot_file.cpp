@@ -120,7 +120,7 @@ Exit run_snapshot_status(const Request& request, Printer& printer) {
       return {ExitCode::kError, path + ": truncated: the SHA-256 at its end is missing"};
     fmt::print(stderr, "Warning: {} is a member's database file, which has no checksum.\n", path);
   }
-  printer.snapshot_status(as_printed(*contents, *compat));
+  printer.print(as_printed(*contents, *compat));
   return printed(printer);
 }
 

@@ -60,7 +60,7 @@ Task<Exit> print_detail(CommandContext& context, std::string user,
     printer.line("");
     const auto found = co_await auth.role_get(role, context.deadline());
     if (!found) co_return failed(found.error());
-    printer.role_get(role, *found);
+    printer.print(RoleGetReply{*found, role});
   }
   co_return Exit{};
 }
@@ -76,7 +76,7 @@ Task<Exit> run_user_add(CommandContext& context, const Request& request, Printer
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_add(*std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_add(name, *reply);
+  printer.print(HeaderReply{*reply, fmt::format("User {} created", name)});
   co_return Exit{};
 }
 
@@ -86,7 +86,7 @@ Task<Exit> run_user_delete(CommandContext& context, const Request& request, Prin
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_delete(request.arguments[0], context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_delete(request.arguments[0], *reply);
+  printer.print(HeaderReply{*reply, fmt::format("User {} deleted", request.arguments[0])});
   co_return Exit{};
 }
 
@@ -98,7 +98,7 @@ Task<Exit> run_user_get(CommandContext& context, const Request& request, Printer
   const auto reply = co_await auth.user_get(name, context.deadline());
   if (!reply) co_return failed(reply.error());
   if (request.flags.on("detail")) co_return co_await print_detail(context, name, *reply, printer);
-  printer.user_get(name, *reply);
+  printer.print(UserGetReply{*reply, name});
   co_return Exit{};
 }
 
@@ -108,7 +108,7 @@ Task<Exit> run_user_list(CommandContext& context, const Request& request, Printe
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_list(context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_list(*reply);
+  printer.print(UserListReply{*reply});
   co_return Exit{};
 }
 
@@ -121,7 +121,7 @@ Task<Exit> run_user_passwd(CommandContext& context, const Request& request, Prin
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.change_password(name, *password, context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_change_password(*reply);
+  printer.print(HeaderReply{*reply, "Password updated"});
   co_return Exit{};
 }
 
@@ -133,7 +133,8 @@ Task<Exit> run_user_grant_role(CommandContext& context, const Request& request, 
   etcd::UserRole options{arguments[0], arguments[1]};
   const auto reply = co_await auth.grant_role(std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_grant_role(arguments[0], arguments[1], *reply);
+  printer.print(HeaderReply{
+      *reply, fmt::format("Role {} is granted to user {}", arguments[1], arguments[0])});
   co_return Exit{};
 }
 
@@ -145,7 +146,8 @@ Task<Exit> run_user_revoke_role(CommandContext& context, const Request& request,
   etcd::UserRole options{arguments[0], arguments[1]};
   const auto reply = co_await auth.revoke_role(std::move(options), context.deadline());
   if (!reply) co_return failed(reply.error());
-  printer.user_revoke_role(arguments[0], arguments[1], *reply);
+  printer.print(HeaderReply{
+      *reply, fmt::format("Role {} is revoked from user {}", arguments[1], arguments[0])});
   co_return Exit{};
 }
 

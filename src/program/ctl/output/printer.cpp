@@ -109,40 +109,6 @@ void Printer::move_leader(std::uint64_t from, std::uint64_t to, const wire::Head
                     .supports_fields = false});
 }
 
-void Printer::user_add(std::string_view user, const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("User {} created", user)});
-}
-
-void Printer::user_delete(std::string_view user, const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("User {} deleted", user)});
-}
-
-void Printer::user_change_password(const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, "Password updated"});
-}
-
-void Printer::user_grant_role(std::string_view user, std::string_view role,
-                              const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("Role {} is granted to user {}", role, user)});
-}
-
-void Printer::user_revoke_role(std::string_view user, std::string_view role,
-                               const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("Role {} is revoked from user {}", role, user)});
-}
-
-void Printer::role_add(std::string_view role, const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("Role {} created", role)});
-}
-
-void Printer::role_delete(std::string_view role, const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("Role {} deleted", role)});
-}
-
-void Printer::role_grant_permission(std::string_view role, const wire::HeaderResponse& reply) {
-  print(HeaderReply{reply, fmt::format("Role {} updated", role)});
-}
-
 void Printer::role_revoke_permission(std::string_view role, std::string_view key,
                                      std::string_view range_end,
                                      const wire::HeaderResponse& reply) {

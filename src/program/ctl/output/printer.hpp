@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,58 +31,13 @@ class Printer {
   void txn(const wire::TxnResponse& reply);
   void watch(const wire::WatchResponse& reply);
 
-  void grant(const wire::LeaseGrantResponse& reply) { print(GrantReply{reply}); }
   void revoke(std::int64_t lease, const wire::HeaderResponse& reply);
-  void keep_alive(const wire::LeaseKeepAliveResponse& reply) { print(KeepAliveReply{reply}); }
-  void time_to_live(const wire::LeaseTimeToLiveResponse& reply, bool keys) {
-    print(TimeToLiveReply{reply, keys});
-  }
-  void leases(const wire::LeaseLeasesResponse& reply) { print(LeasesReply{reply}); }
-
-  void member_add(const wire::MemberAddResponse& reply) { print(MemberAddReply{reply}); }
-  void member_remove(std::uint64_t id, const wire::MemberListResponse& reply) {
-    print(MemberChangeReply{reply, id, "removed from"});
-  }
-  void member_update(std::uint64_t id, const wire::MemberListResponse& reply) {
-    print(MemberChangeReply{reply, id, "updated in"});
-  }
-  void member_promote(std::uint64_t id, const wire::MemberListResponse& reply) {
-    print(MemberChangeReply{reply, id, "promoted in"});
-  }
-  void member_list(const wire::MemberListResponse& reply) { print(MemberListReply{reply}); }
-
-  void endpoint_health(std::span<const HealthRow> rows) { print(rows); }
-  void endpoint_status(std::span<const StatusRow> rows) { print(rows); }
-  void endpoint_hashkv(std::span<const HashRow> rows) { print(rows); }
-  void alarm(const wire::AlarmResponse& reply) { print(AlarmReply{reply}); }
   void move_leader(std::uint64_t from, std::uint64_t to, const wire::HeaderResponse& reply);
-  void downgrade(DowngradeStep step, const wire::DowngradeResponse& reply) {
-    print(DowngradeReply{reply, step});
-  }
-  void snapshot_status(const SnapshotFile& file) { print(file); }
-
-  void auth_status(const wire::AuthStatusResponse& reply) { print(AuthStatusReply{reply}); }
-  void user_add(std::string_view user, const wire::HeaderResponse& reply);
-  void user_get(std::string_view user, const wire::AuthUserGetResponse& reply) {
-    print(UserGetReply{reply, std::string(user)});
-  }
-  void user_list(const wire::AuthUserListResponse& reply) { print(UserListReply{reply}); }
-  void user_delete(std::string_view user, const wire::HeaderResponse& reply);
-  void user_change_password(const wire::HeaderResponse& reply);
-  void user_grant_role(std::string_view user, std::string_view role,
-                       const wire::HeaderResponse& reply);
-  void user_revoke_role(std::string_view user, std::string_view role,
-                        const wire::HeaderResponse& reply);
-  void role_add(std::string_view role, const wire::HeaderResponse& reply);
-  void role_get(std::string_view role, const wire::AuthRoleGetResponse& reply) {
-    print(RoleGetReply{reply, std::string(role)});
-  }
-  void role_list(const wire::AuthRoleListResponse& reply) { print(RoleListReply{reply}); }
-  void role_delete(std::string_view role, const wire::HeaderResponse& reply);
-  void role_grant_permission(std::string_view role, const wire::HeaderResponse& reply);
   void role_revoke_permission(std::string_view role, std::string_view key,
                               std::string_view range_end, const wire::HeaderResponse& reply);
 
+  /// Does not hide Secrets: replies with values go through get(), put(), del(), txn() or watch().
+  void print(const Reply& reply);
   /// Prints a line that is the same in all formats, such as "compacted revision 7".
   void line(std::string_view text);
   /// Writes buffered text. Returns false if standard output is closed or full.
@@ -94,7 +48,6 @@ class Printer {
   const std::string& error() const { return error_; }
 
  private:
-  void print(const Reply& reply);
   template <class Message>
   void print_redacted(const Message& message);
   /// `changed_at`: the revision at which the printed values were replaced or deleted; 0: they are
