@@ -6,10 +6,6 @@
 #include <fmt/format.h>
 
 #include "ctl/output/formats.hpp"
-#include "wire/auth.pb.h"
-#include "wire/lease.pb.h"
-#include "wire/rpc.pb.h"
-#include "wire/watch.pb.h"
 
 namespace etcdmon::ctl {
 
@@ -18,14 +14,20 @@ namespace {
 constexpr std::array<std::string_view, 5> kFormats = {"simple", "fields", "json", "protobuf",
                                                       "table"};
 
-template <class Visitor>
-Result<FormattedReply> visit_with(const Reply& reply, const OutputOptions& output) {
-  FormattedReply printed;
-  if (!std::visit(Visitor(output, printed), reply)) {
-    return Error{ErrorCode::kUnimplemented,
-                 fmt::format("{} not supported as output format", name_of(output.format))};
+bool try_format(const Reply& reply, const OutputOptions& output, FormattedReply& printed) {
+  switch (output.format) {
+    case Format::kSimple:
+      return format_simple(reply, output, printed);
+    case Format::kFields:
+      return format_fields(reply, output, printed);
+    case Format::kJson:
+      return format_json(reply, output, printed);
+    case Format::kProtobuf:
+      return format_protobuf(reply, output, printed);
+    case Format::kTable:
+      break;
   }
-  return printed;
+  return format_table(reply, output, printed);
 }
 
 }  // namespace
@@ -52,19 +54,10 @@ Result<Compat> parse_compat(std::string_view version) {
 }
 
 Result<FormattedReply> format_reply(const Reply& reply, const OutputOptions& options) {
-  switch (options.format) {
-    case Format::kSimple:
-      return visit_with<SimpleFormat>(reply, options);
-    case Format::kFields:
-      return visit_with<FieldsFormat>(reply, options);
-    case Format::kJson:
-      return visit_with<JsonFormat>(reply, options);
-    case Format::kProtobuf:
-      return visit_with<ProtobufFormat>(reply, options);
-    case Format::kTable:
-      break;
-  }
-  return visit_with<TableFormat>(reply, options);
+  FormattedReply printed;
+  if (try_format(reply, options, printed)) return printed;
+  return Error{ErrorCode::kUnimplemented,
+               fmt::format("{} not supported as output format", name_of(options.format))};
 }
 
 }  // namespace etcdmon::ctl

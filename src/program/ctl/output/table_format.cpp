@@ -17,6 +17,37 @@ std::string in_use_percent(const wire::StatusResponse& status) {
   return fmt::format("{}%", 100 - status.db_size_in_use() * 100 / status.db_size());
 }
 
+class TableFormat {
+ public:
+  TableFormat(const OutputOptions& output, FormattedReply& printed)
+      : output_(output), out_(printed.out) {}
+
+  bool operator()(const MemberListReply& reply) { return print(table_of(reply)); }
+
+  bool operator()(const HealthReply& reply) { return print(table_of(reply)); }
+
+  bool operator()(const StatusReply& reply) { return print(table_of(reply, output_.compat)); }
+
+  bool operator()(const HashReply& reply) { return print(table_of(reply, output_.compat)); }
+
+  bool operator()(const SnapshotReply& reply) { return print(table_of(reply, output_.compat)); }
+
+  template <class T>
+  bool operator()(const T& /*unused*/) {
+    return false;
+  }
+
+ private:
+  bool print(Table table) {
+    out_ += to_text(std::move(table),
+                    output_.compat >= Compat::k3_7 ? Table::Frame::kBoxes : Table::Frame::kAscii);
+    return true;
+  }
+
+  const OutputOptions& output_;
+  std::string& out_;
+};
+
 }  // namespace
 
 std::string took_of(const HealthRow& row) {
@@ -104,30 +135,8 @@ Table table_of(const SnapshotReply& reply, Compat compat) {
   return table;
 }
 
-bool TableFormat::print(Table table) {
-  out_ += to_text(std::move(table),
-                  output_.compat >= Compat::k3_7 ? Table::Frame::kBoxes : Table::Frame::kAscii);
-  return true;
-}
-
-bool TableFormat::operator()(const MemberListReply& reply) {
-  return print(table_of(reply));
-}
-
-bool TableFormat::operator()(const HealthReply& reply) {
-  return print(table_of(reply));
-}
-
-bool TableFormat::operator()(const StatusReply& reply) {
-  return print(table_of(reply, output_.compat));
-}
-
-bool TableFormat::operator()(const HashReply& reply) {
-  return print(table_of(reply, output_.compat));
-}
-
-bool TableFormat::operator()(const SnapshotReply& reply) {
-  return print(table_of(reply, output_.compat));
+bool format_table(const Reply& reply, const OutputOptions& output, FormattedReply& printed) {
+  return std::visit(TableFormat(output, printed), reply);
 }
 
 }  // namespace etcdmon::ctl
