@@ -184,17 +184,13 @@ StandbyApi::State::State(StandbyApiParts given, const ApiSettings& options)
 }
 
 void StandbyApi::State::add_routes() {
-  router.add({"GET", "/health", Access::open(), "health of this monitor"},
-             [this](const Request& r, const PathParameters&) { return answered(health(r)); });
+  router.add({"GET", "/health", Access::open(), "health of this monitor"}, this, &State::health);
   router.add({"GET", "/metrics", Access::monitor(auth::Action::kRead), "metrics of this monitor"},
-             [this](const Request&, const PathParameters&) { return answered(metrics()); });
+             this, &State::metrics);
   login.add_to(router);
   // Clients need no login for these.
   for (const auto* path : {"/", "/openapi.json", "/docs/runbooks/{rule}"})
-    router.add({"GET", path, Access::open(), "as on the active monitor"},
-               [this](const Request& r, const PathParameters&, const Caller& caller) {
-                 return forward(r, caller);
-               });
+    router.add({"GET", path, Access::open(), "as on the active monitor"}, this, &State::forward);
 }
 
 Task<Response> StandbyApi::State::handle(const Request& request) {

@@ -43,7 +43,7 @@ void write_entry(JsonWriter& out, const store::AuditEntry& entry) {
 void Audit::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/audit", Access::monitor(auth::Action::kAdmin),
               "changes and logins with their users, newest first"},
-             [this](const net::Request& r, const PathParameters&) { return list(r); });
+             this, &Audit::list);
 }
 
 Task<net::Response> Audit::list(const net::Request& request) {

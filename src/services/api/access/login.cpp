@@ -56,24 +56,18 @@ void write_actions(JsonWriter& out, std::string_view name, const Caller& caller,
 }  // namespace
 
 void Login::add_to(HttpRouter& router) {
-  router.add({"GET", "/auth/login", Access::open(), "login page"},
-             [this](const Request& r, const PathParameters&) { return show_form(r); });
+  router.add({"GET", "/auth/login", Access::open(), "login page"}, this, &Login::show_form);
   router.add({"POST", "/auth/login", Access::open(), "log in with a password",
               HttpRouter::Changes::kNothingSaved},
-             [this](const Request& r, const PathParameters&) { return log_in_with_password(r); });
-  router.add({"GET", "/auth/callback", Access::open(), "redirect URI for OIDC issuers"},
-             [this](const Request& r, const PathParameters&) { return handle_callback(r); });
-  router.add({"GET", "/auth/logout", Access::open(), "logout page"},
-             [this](const Request& r, const PathParameters&) { return answered(show_logout(r)); });
+             this, &Login::log_in_with_password);
+  router.add({"GET", "/auth/callback", Access::open(), "redirect URI for OIDC issuers"}, this,
+             &Login::handle_callback);
+  router.add({"GET", "/auth/logout", Access::open(), "logout page"}, this, &Login::show_logout);
   router.add(
-      {"POST", "/auth/logout", Access::open(), "log out", HttpRouter::Changes::kNothingSaved},
-      [this](const Request& r, const PathParameters&, const Caller& caller) {
-        return answered(log_out(r, caller));
-      });
-  router.add({"GET", "/auth/me", Access::open(), "identity and permissions of the caller"},
-             [this](const Request&, const PathParameters&, const Caller& caller) {
-               return answered(show_identity(caller));
-             });
+      {"POST", "/auth/logout", Access::open(), "log out", HttpRouter::Changes::kNothingSaved}, this,
+      &Login::log_out);
+  router.add({"GET", "/auth/me", Access::open(), "identity and permissions of the caller"}, this,
+             &Login::show_identity);
 }
 
 bool Login::has_browser_login(std::size_t issuer) const {

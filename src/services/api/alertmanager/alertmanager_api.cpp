@@ -33,37 +33,25 @@ void AlertmanagerApi::add_to(HttpRouter& router) {
              });
   router.add(
       {"GET", "/api/v2/receivers", Access::monitor(Action::kRead), "Alertmanager's API: channels"},
-      [this](const Request&, const PathParameters&) { return answered(receivers()); });
+      this, &AlertmanagerApi::receivers);
   router.add({"GET", "/api/v2/alerts", Access::any_cluster(Action::kRead),
               "Alertmanager's API: firing alerts"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return list_alerts(r, caller);
-             });
+             this, &AlertmanagerApi::list_alerts);
   router.add({"GET", "/api/v2/alerts/groups", Access::any_cluster(Action::kRead),
               "Alertmanager's API: firing alerts by channel and group"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return list_groups(r, caller);
-             });
+             this, &AlertmanagerApi::list_groups);
   router.add({"GET", "/api/v2/silences", Access::any_cluster(Action::kRead),
               "Alertmanager's API: silences"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return list_silences(r, caller);
-             });
+             this, &AlertmanagerApi::list_silences);
   router.add({"POST", "/api/v2/silences", Access::any_cluster(Action::kAlert),
               "Alertmanager's API: create or change a silence"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return save_silence(r, caller);
-             });
+             this, &AlertmanagerApi::save_silence);
   router.add({"GET", "/api/v2/silence/{id}", Access::any_cluster(Action::kRead),
               "Alertmanager's API: one silence"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(show_silence(r, caller, path["id"]));
-             });
+             this, &AlertmanagerApi::show_silence);
   router.add({"DELETE", "/api/v2/silence/{id}", Access::any_cluster(Action::kAlert),
               "Alertmanager's API: end a silence"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return end_silence(r, caller, std::string(path["id"]));
-             });
+             this, &AlertmanagerApi::end_silence);
 }
 
 Task<std::vector<ListedAlert>> AlertmanagerApi::select(AlertQuery query,

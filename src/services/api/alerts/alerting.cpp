@@ -158,25 +158,19 @@ void Alerting::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/alerts", Access::optional_cluster(Action::kRead),
               "pending and firing alerts"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return list(r, caller);
-             });
+             this, &Alerting::list);
   router.add({"GET", "/api/v1/alerts/history", Access::optional_cluster(Action::kRead),
               "alert state changes, newest first"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return history(r, caller);
-             });
+             this, &Alerting::history);
   router.add({"GET", "/api/v1/alerts/deliveries", Access::monitor(Action::kRead),
               "notification delivery attempts, newest first"},
-             [this](const Request& r, const PathParameters&) { return deliveries(r); });
+             this, &Alerting::deliveries);
   router.add({"GET", "/api/v1/alerts/{id}", Access::any_cluster(Action::kRead),
               "one alert with its state changes and notifications"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return show_alert(r, caller, std::string(path["id"]));
-             });
+             this, &Alerting::show_alert);
   router.add({"GET", "/api/v1/alerts/channels", Access::monitor(Action::kRead),
               "state of the notification channels"},
-             [this](const Request&, const PathParameters&) { return answered(channels()); });
+             this, &Alerting::channels);
   router.add({"GET", "/api/v1/alerts/routes", Access::monitor(Action::kRead),
               "channels that are notified of an alert, by route"},
              [this](const Request& r, const PathParameters&) {
@@ -184,17 +178,13 @@ void Alerting::add_to(HttpRouter& router) {
              });
   router.add(
       {"GET", "/api/v1/alerts/acks", Access::any_cluster(Action::kRead), "acknowledged alerts"},
-      [this](const Request&, const PathParameters&, const Caller& caller) {
-        return answered(acknowledgements(caller));
-      });
+      this, &Alerting::acknowledgements);
   router.add({"POST", "/api/v1/alerts/{id}/ack", Access::any_cluster(Action::kAlert),
               "acknowledge an alert"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return acknowledge(r, caller, std::string(path["id"]));
-             });
+             this, &Alerting::acknowledge);
   router.add({"POST", "/api/v1/alerts/test", Access::monitor(Action::kAlert),
               "send a test message through a channel", HttpRouter::Changes::kNothingSaved},
-             [this](const Request& r, const PathParameters&) { return send_test_message(r); });
+             this, &Alerting::send_test_message);
 }
 
 Task<Response> Alerting::list(const Request& request, const Caller& caller) const {
@@ -230,14 +220,8 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
   }
   auto page = out.end_array().end_object().take();
   // Acknowledgements, silences and deliveries do not change the version of the view.
-  const auto etag = fmt::format("\"{:x}\"", std::hash<std::string>{}(page));
-  Response response;
-  response.headers = {{"ETag", etag}, {"Cache-Control", "no-cache"}};
-  const auto known = request.header("if-none-match");
-  if (known && matches_etag(*known, etag))
-    response.status = 304;
-  else
-    response.body = std::move(page += '\n');
+  auto response = response_with_etag(request, page);
+  if (response.status != 304) response.body = std::move(page += '\n');
   co_return response;
 }
 

@@ -74,17 +74,13 @@ void DeadLetters::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/alerts/dead-letters", Access::monitor(Action::kRead),
               "notifications that could not be delivered"},
-             [this](const Request& r, const PathParameters&) { return list(r); });
+             this, &DeadLetters::list);
   router.add({"POST", "/api/v1/alerts/dead-letters/{id}/retry", Access::monitor(Action::kAlert),
               "retry a dead letter"},
-             [this](const Request& r, const PathParameters& path) {
-               return retry(r, std::string(path["id"]));
-             });
+             this, &DeadLetters::retry);
   router.add({"DELETE", "/api/v1/alerts/dead-letters/{id}", Access::monitor(Action::kAlert),
               "delete a dead letter"},
-             [this](const Request& r, const PathParameters& path) {
-               return drop(r, std::string(path["id"]));
-             });
+             this, &DeadLetters::drop);
 }
 
 Task<Response> DeadLetters::list(const Request& request) {

@@ -68,14 +68,8 @@ bool was_open_in(const TimeRange& range, const Incident& incident) {
 }
 
 Response page_response(const Request& request, const std::shared_ptr<const std::string>& text) {
-  const auto etag = fmt::format("\"{:x}\"", std::hash<std::string>{}(*text));
-  Response response;
-  response.headers = {{"ETag", etag}, {"Cache-Control", "no-cache"}};
-  const auto known = request.header("if-none-match");
-  if (known && matches_etag(*known, etag))
-    response.status = 304;
-  else
-    response.shared_body = text;
+  auto response = response_with_etag(request, *text);
+  if (response.status != 304) response.shared_body = text;
   return response;
 }
 
@@ -85,24 +79,16 @@ void Incidents::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/incidents", Access::optional_cluster(Action::kRead),
               "alerts grouped by cause, open ones first"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(list(r, caller));
-             });
+             this, &Incidents::list);
   router.add({"GET", "/api/v1/incidents/{id}", Access::any_cluster(Action::kRead),
               "one incident: cause, next step, timeline, alerts and notifications"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return show(r, caller, std::string(path["id"]));
-             });
+             this, &Incidents::show);
   router.add({"POST", "/api/v1/incidents/{id}/ack", Access::any_cluster(Action::kAlert),
               "acknowledge all alerts of an incident"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return acknowledge(r, caller, std::string(path["id"]));
-             });
+             this, &Incidents::acknowledge);
   router.add({"POST", "/api/v1/incidents/{id}/notes", Access::any_cluster(Action::kAlert),
               "add a note to the timeline of an incident"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return add_note(r, caller, std::string(path["id"]));
-             });
+             this, &Incidents::add_note);
 }
 
 Result<Incidents::Filter> Incidents::read_filter(const Request& request) const {

@@ -80,9 +80,7 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
 void Rules::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/rules", Access::optional_cluster(auth::Action::kRead),
               "alert rules with their values, thresholds and state"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answer(request, caller);
-             });
+             this, &Rules::answer);
 }
 
 Task<Response> Rules::answer(const Request& request, const Caller& caller) const {

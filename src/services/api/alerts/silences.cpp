@@ -94,22 +94,16 @@ void Silences::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v1/silences", Access::any_cluster(Action::kRead),
               "silences, including planned and recently ended ones"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return list(r, caller);
-             });
+             this, &Silences::list);
   router.add({.method = "POST",
               .pattern = "/api/v1/silences",
               .access = Access::any_cluster(Action::kAlert),
               .about = "create a silence",
               .has_dry_run = true},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return create(r, caller);
-             });
+             this, &Silences::create);
   router.add(
       {"DELETE", "/api/v1/silences/{id}", Access::any_cluster(Action::kAlert), "end a silence"},
-      [this](const Request& r, const PathParameters& path, const Caller& caller) {
-        return end(r, caller, std::string(path["id"]));
-      });
+      this, &Silences::end);
 }
 
 std::vector<Silence> Silences::visible_to(const Caller& caller) const {

@@ -176,27 +176,18 @@ std::string_view name_of(BenchmarkRun::State state) {
 }
 
 void Benchmarks::add_to(HttpRouter& router) {
-  using net::Request;
   const std::string one = std::string(kPath) + "/{id}";
   using auth::Action;
   router.add({"POST", std::string(kPath), Access::any_cluster(Action::kOperate),
               "start a benchmark", HttpRouter::Changes::kNothingSaved},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(start(r, caller));
-             });
+             this, &Benchmarks::start);
   router.add({"GET", std::string(kPath), Access::any_cluster(Action::kRead), "latest benchmarks"},
-             [this](const Request&, const PathParameters&, const Caller& caller) {
-               return answered(list(caller));
-             });
+             this, &Benchmarks::list);
   router.add({"GET", one, Access::any_cluster(Action::kRead), "progress and result of a benchmark"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return show(r, caller, path["id"]);
-             });
+             this, &Benchmarks::show);
   router.add({"DELETE", one, Access::any_cluster(Action::kOperate), "cancel a benchmark",
               HttpRouter::Changes::kNothingSaved},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(cancel(r, caller, path["id"]));
-             });
+             this, &Benchmarks::cancel);
 }
 
 const BenchmarkRun* Benchmarks::find(std::string_view id, const Caller& caller) const {

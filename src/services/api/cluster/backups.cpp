@@ -19,14 +19,10 @@ void Backups::add_to(HttpRouter& router) {
              });
   router.add({"POST", "/api/v1/backups", Access::cluster(auth::Action::kOperate), "back up now",
               HttpRouter::Changes::kNothingSaved},
-             [this](const net::Request& request, const PathParameters&, const Caller& caller) {
-               return answered(start(request, caller));
-             });
+             this, &Backups::start);
   router.add({"POST", "/api/v1/cluster/backup", Access::cluster(auth::Action::kOperate),
               "report a successful backup"},
-             [this](const net::Request& request, const PathParameters&, const Caller& caller) {
-               return answer(request, caller);
-             });
+             this, &Backups::answer);
 }
 
 net::Response Backups::start(const net::Request& request, const Caller& caller) {

@@ -201,14 +201,10 @@ struct Keys::Query {
 void Keys::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/kv", Access::cluster(auth::Action::kKeys),
               "keys of a cluster, if api.keys is enabled"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answer(request, caller);
-             });
+             this, &Keys::answer);
   router.add({"GET", "/api/v1/kv/prefixes", Access::cluster(auth::Action::kKeys),
               "keys and bytes of each prefix, if api.keys is enabled"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answer_prefixes(request, caller);
-             });
+             this, &Keys::answer_prefixes);
 }
 
 std::optional<Response> Keys::find_cluster(const Request& request, const Caller& caller,

@@ -139,31 +139,21 @@ void MaintenanceEndpoints::add_to(HttpRouter& router) {
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::optional_cluster(Action::kRead),
               "planned work, including upcoming and past"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(list(r, caller));
-             });
+             this, &MaintenanceEndpoints::list);
   router.add({.method = "POST",
               .pattern = std::string(kPath),
               .access = Access::any_cluster(Action::kAlert),
               .about = "start planned work: expected alerts are not sent",
               .has_dry_run = true},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return create(r, caller);
-             });
+             this, &MaintenanceEndpoints::create);
   router.add({"GET", one, Access::any_cluster(Action::kRead),
               "planned work, and whether the next member may be stopped"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(show(r, caller, path["id"]));
-             });
+             this, &MaintenanceEndpoints::show);
   router.add(
       {"PATCH", one, Access::any_cluster(Action::kAlert), "change the end time of planned work"},
-      [this](const Request& r, const PathParameters& path, const Caller& caller) {
-        return answered(extend(r, caller, path["id"]));
-      });
-  router.add({"DELETE", one, Access::any_cluster(Action::kAlert), "end planned work"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(end(r, caller, path["id"]));
-             });
+      this, &MaintenanceEndpoints::extend);
+  router.add({"DELETE", one, Access::any_cluster(Action::kAlert), "end planned work"}, this,
+             &MaintenanceEndpoints::end);
 }
 
 std::string MaintenanceEndpoints::to_json(const Maintenance& maintenance) const {

@@ -60,14 +60,10 @@ void Repairs::add_to(HttpRouter& router) {
   using net::Request;
   router.add({"GET", std::string(kPath) + "/plan", Access::any_cluster(Action::kRead),
               "what would be repaired now, and why, or why not"},
-             [this](const Request&, const PathParameters&, const Caller& caller) {
-               return answered(preview(caller));
-             });
+             this, &Repairs::preview);
   router.add({"POST", std::string(kPath) + "/resume", Access::any_cluster(Action::kOperate),
               "end the pause after earlier repairs"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(resume(r, caller));
-             });
+             this, &Repairs::resume);
   for (const bool is_stopped : {true, false})
     router.add({"POST", std::string(kPath) + (is_stopped ? "/stop-all" : "/start-all"),
                 Access::any_cluster(Action::kOperate),
@@ -78,14 +74,10 @@ void Repairs::add_to(HttpRouter& router) {
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::any_cluster(Action::kRead),
               "repairs of the clusters, and what they are waiting for"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(list(r, caller));
-             });
+             this, &Repairs::list);
   router.add({"POST", std::string(kPath), Access::any_cluster(Action::kOperate),
               "move the leader off a member that is going to be restarted"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answered(request_repair(r, caller));
-             });
+             this, &Repairs::request_repair);
   router.add(
       {"POST", one + "/approve", Access::any_cluster(Action::kOperate), "start a proposed repair"},
       [this](const Request& r, const PathParameters& path, const Caller& caller) {

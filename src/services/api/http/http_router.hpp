@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -29,6 +30,9 @@ class PathParameters {
  private:
   std::vector<std::pair<std::string, std::string>> values_;
 };
+
+/// A task that is already complete.
+Task<net::Response> answered(net::Response response);
 
 /// Routes are exact paths, or patterns in which `{name}` stands for one segment; exact paths take
 /// precedence. HEAD uses the handler of GET. Responds 404 for an unknown path, 405 with `Allow` for
@@ -75,6 +79,16 @@ class HttpRouter {
 
   void add(Route route, Handler handler);
   void add(Route route, PlainHandler handler);
+  /// Serves the route with a method that returns a response, or a task for one. The type of each
+  /// parameter selects its argument: the request, the caller, or (a string) the segment `{id}`.
+  template <class Endpoints, class Answer, class... Parameters>
+  void add(Route route, Endpoints* endpoints, Answer (Endpoints::*method)(Parameters...)) {
+    add(std::move(route), handler_for<Answer, Parameters...>(std::bind_front(method, endpoints)));
+  }
+  template <class Endpoints, class Answer, class... Parameters>
+  void add(Route route, Endpoints* endpoints, Answer (Endpoints::*method)(Parameters...) const) {
+    add(std::move(route), handler_for<Answer, Parameters...>(std::bind_front(method, endpoints)));
+  }
 
   Match match(const net::Request& request) const;
   /// `match` is that of the request.
@@ -103,6 +117,29 @@ class HttpRouter {
     }
   };
 
+  template <class Parameter>
+  static Parameter argument([[maybe_unused]] const net::Request& request,
+                            [[maybe_unused]] const PathParameters& path,
+                            [[maybe_unused]] const Caller& caller) {
+    if constexpr (std::is_same_v<Parameter, const net::Request&>)
+      return request;
+    else if constexpr (std::is_same_v<Parameter, const Caller&>)
+      return caller;
+    else
+      return std::remove_cvref_t<Parameter>(path["id"]);
+  }
+  template <class Answer, class... Parameters>
+  static Handler handler_for(auto method) {
+    return [method]([[maybe_unused]] const net::Request& request,
+                    [[maybe_unused]] const PathParameters& path,
+                    [[maybe_unused]] const Caller& caller) {
+      if constexpr (std::is_same_v<Answer, net::Response>)
+        return answered(method(argument<Parameters>(request, path, caller)...));
+      else
+        return method(argument<Parameters>(request, path, caller)...);
+    };
+  }
+
   const Path* find_path(const net::Request& request, PathParameters& parameters) const;
   static net::Response method_not_allowed(const Path& path, const net::Request& request);
   static Task<net::Response> with_parameters(const Handler& handler, const net::Request& request,
@@ -113,8 +150,5 @@ class HttpRouter {
   std::unordered_map<std::string, Path, Hash, std::equal_to<>> exact_;
   std::vector<std::pair<std::string, Path>> patterns_;
 };
-
-/// A task that is already complete.
-Task<net::Response> answered(net::Response response);
 
 }  // namespace etcdmon::api

@@ -194,6 +194,15 @@ bool matches_etag(std::string_view if_none_match, std::string_view etag) {
   return false;
 }
 
+net::Response response_with_etag(const net::Request& request, const std::string& page) {
+  const auto etag = fmt::format("\"{:x}\"", std::hash<std::string>{}(page));
+  net::Response response;
+  response.headers = {{"ETag", etag}, {"Cache-Control", "no-cache"}};
+  const auto known = request.header("if-none-match");
+  if (known && matches_etag(*known, etag)) response.status = 304;
+  return response;
+}
+
 std::string csv_field(std::string text) {
   constexpr std::string_view kFormula = "=+-@\t\r";
   if (!text.empty() && kFormula.find(text.front()) != std::string_view::npos)

@@ -64,6 +64,8 @@ net::Response json_response(int status, std::string json);
 
 /// The value of `If-None-Match` contains this entity tag, or is "*".
 bool matches_etag(std::string_view if_none_match, std::string_view etag);
+/// A response without a body yet, with the hash of `page` as its ETag; 304 if the client has it.
+net::Response response_with_etag(const net::Request& request, const std::string& page);
 
 /// A field of a CSV file (RFC 4180), quoted if necessary. Text that a spreadsheet would evaluate as
 /// a formula gets an apostrophe in front, since it may come from an attacker.

@@ -12,9 +12,7 @@ void Anomalies::add_to(HttpRouter& router) {
   const std::string path(kPath);
   router.add({"GET", path, Access::cluster(Action::kRead),
               "unusual values of a cluster, with the expected range"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answered(list(request, caller));
-             });
+             this, &Anomalies::list);
   router.add({"POST", path + "/mute", Access::cluster(Action::kOperate),
               "stop reporting unusual values of a series"},
              [this](const Request& request, const PathParameters&, const Caller& caller) {

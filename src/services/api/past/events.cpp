@@ -101,9 +101,7 @@ bool is_wanted(const store::EventQuery& query, std::string_view type) {
 void Events::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/events", Access::optional_cluster(auth::Action::kRead),
               "event log: elections, restarts, alarms, alerts, benchmarks, logins"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answer(r, caller);
-             });
+             this, &Events::answer);
 }
 
 Result<store::EventQuery> Events::read(const Request& request) const {

@@ -202,9 +202,7 @@ Explanations::Explanations(store::HistoryStore& log, bool keeps_metrics, const V
 void Explanations::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/explain", Access::cluster(auth::Action::kRead),
               "the problems at a time with their causes, and what changed"},
-             [this](const net::Request& request, const PathParameters&, const Caller& caller) {
-               return answer(request, caller);
-             });
+             this, &Explanations::answer);
 }
 
 Task<net::Response> Explanations::answer(const net::Request& request, const Caller& caller) {

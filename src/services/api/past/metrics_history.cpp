@@ -151,12 +151,10 @@ Task<std::string> as_csv(const std::vector<FoundMetric>& found) {
 void MetricsHistory::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/metrics/history", Access::cluster(auth::Action::kRead),
               "metrics over time, as JSON or CSV"},
-             [this](const Request& r, const PathParameters&, const Caller& caller) {
-               return answer(r, caller);
-             });
+             this, &MetricsHistory::answer);
   router.add({"GET", "/api/v1/history", Access::monitor(auth::Action::kRead),
               "storage of the metrics history, and its state"},
-             [this](const Request&, const PathParameters&) { return answered(status()); });
+             this, &MetricsHistory::status);
 }
 
 Response MetricsHistory::status() const {

@@ -9,9 +9,7 @@ namespace etcdmon::api {
 void Objectives::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/objectives", Access::optional_cluster(auth::Action::kRead),
               "availability and read latency, with their error budgets"},
-             [this](const net::Request& r, const PathParameters&, const Caller& caller) {
-               return answered(list(r, caller));
-             });
+             this, &Objectives::list);
 }
 
 net::Response Objectives::list(const net::Request& request, const Caller& caller) const {

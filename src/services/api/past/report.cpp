@@ -50,9 +50,7 @@ Result<ReportQuery> read_report_query(const net::Request& request, WallTime now)
 void Report::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/report", Access::optional_cluster(auth::Action::kRead),
               "objectives, incidents, noisy rules, capacity and pending work of a period"},
-             [this](const net::Request& r, const PathParameters&, const Caller& caller) {
-               return show(r, caller);
-             });
+             this, &Report::show);
 }
 
 Task<net::Response> Report::show(const net::Request& request, const Caller& caller) {

@@ -63,22 +63,15 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   boot_ = fmt::format("{:x}", source_.monitor().started_at.time_since_epoch().count());
   using auth::Action;
   using net::Request;
-  router_.add({"GET", "/", Access::open(), "list of all routes"},
-              [this](const Request&, const PathParameters&, const Caller& caller) {
-                return answered(index(caller));
-              });
+  router_.add({"GET", "/", Access::open(), "list of all routes"}, this, &RestApi::index);
   router_.add({"GET", "/health", Access::open(),
                "health of the monitor itself; with ?ready 503 until the first health checks have "
                "completed"},
-              [this](const Request& r, const PathParameters&, const Caller& caller) {
-                return answered(health(r, caller));
-              });
-  router_.add(
-      {"GET", "/metrics", Access::monitor(Action::kRead), "metrics for Prometheus"},
-      [this](const Request& r, const PathParameters&) { return answered(metrics_page(r)); });
-  router_.add(
-      {"GET", "/openapi.json", Access::open(), "this API as an OpenAPI 3.1 document"},
-      [this](const Request& r, const PathParameters&) { return answered(openapi_page(r)); });
+              this, &RestApi::health);
+  router_.add({"GET", "/metrics", Access::monitor(Action::kRead), "metrics for Prometheus"}, this,
+              &RestApi::metrics_page);
+  router_.add({"GET", "/openapi.json", Access::open(), "this API as an OpenAPI 3.1 document"}, this,
+              &RestApi::openapi_page);
   router_.add({"GET", "/docs/runbooks/{rule}", Access::open(),
                "runbook of an alert; notifications link to it"},
               [this](const Request& r, const PathParameters& path, const Caller& caller) {
@@ -86,9 +79,7 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
               });
   router_.add(
       {"GET", "/api/v1/clusters", Access::any_cluster(Action::kRead), "summary of all clusters"},
-      [this](const Request& r, const PathParameters&, const Caller& caller) {
-        return answered(clusters_page(r, caller));
-      });
+      this, &RestApi::clusters_page);
   for (std::size_t i = 0; i < kPages; ++i) {
     router_.add({"GET", std::string(kRows[i].path), Access::cluster(Action::kRead),
                  std::string(kRows[i].about)},

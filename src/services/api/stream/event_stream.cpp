@@ -77,9 +77,7 @@ EventStream::EventStream(const ViewSource& views, const Clock& clock, metrics::R
 void EventStream::add_to(HttpRouter& router) {
   router.add({"GET", "/api/v1/stream", Access::optional_cluster(auth::Action::kRead),
               "changes as server-sent events"},
-             [this](const net::Request& r, const PathParameters&, const Caller& caller) {
-               return answered(answer(r, caller));
-             });
+             this, &EventStream::answer);
 }
 
 Task<> EventStream::run() {
