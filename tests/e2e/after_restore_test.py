@@ -71,7 +71,7 @@ class OwnCluster(PastCase):
 class Restored(OwnCluster):
     def test_the_history_before_a_restore_is_searched(self) -> None:
         self.put({"/app/config": "first", "/app/gone": "first"})
-        self.start_monitor()
+        self.start_capture()
         self.save("nightly.db")
         orders = {f"/orders/{number}": "paid" for number in range(20)}
         self.put({"/app/config": "second", "/drafts/1": "text", **orders})
@@ -132,13 +132,13 @@ class Restored(OwnCluster):
         self.put({"/app/config": "second"})
         self.save("newer.db")
         self.replace_data("newer.db", "kept")
-        self.start_monitor()
+        self.start_capture()
         last = self.put({f"/orders/{number}": "paid" for number in range(5)})
         self.moment()
         self.monitor.stop()
         self.replace_data("newer.db", "kept")
         self.put({f"/sessions/{number}": "new" for number in range(20)})
-        self.start_monitor()
+        self.start_capture()
         self.await_status(f"the newer data, up to revision {last}.")
         self.assertIn("DataRolledBack", json.dumps(self.monitor.api.json("/api/v1/alerts")))
         self.wait("a backup of the restored cluster", lambda: len(self.covered()) > 1)
@@ -147,7 +147,7 @@ class Restored(OwnCluster):
         self.assertNotIn("newer data", self.status())
 
     def test_users_come_from_the_backup_before_the_time(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         self.put({"/billing/1": "paid"})
         good = self.moment()
         self.cluster.ctl("user", "add", "intruder:secret")
@@ -162,7 +162,7 @@ class Gap(OwnCluster):
         self.addCleanup(service.server.server_close)
         self.addCleanup(service.server.shutdown)
         stored = self.put({"/app/config": "first"})
-        self.start_monitor(s3={"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"})
+        self.start_capture(s3={"bucket": "backups", "endpoint": service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"})
         self.wait("the first segment", self.covered)
         service.refuse = lambda method, key: (403, "QuotaExceeded", "The bucket is full.") if method == "PUT" else None
         last = self.put({f"/orders/{number}": "paid" for number in range(5)})
@@ -180,7 +180,7 @@ class Gap(OwnCluster):
         self.monitor.stop()
         self.assertIn(left_out, self.run_program("backup", "extract", CONFIG, "--at=latest", "--file=stopped.db"))
         service.refuse = lambda method, key: None
-        self.start_monitor(**settings["backup"])
+        self.start_capture(**settings["backup"])
         self.wait("the waiting changes", lambda: self.monitor.api.json("/api/v1/backups")["changes"]["stored_revision"] == last)
         plan = self.run_program("backup", "restore-plan", CONFIG, "--at=latest")
         self.assertIn(f"Restore prod to revision {last} ", plan)
@@ -188,7 +188,7 @@ class Gap(OwnCluster):
 
     def test_revert_does_not_wait_for_a_monitor_that_has_stopped(self) -> None:
         self.put({"/app/config": "good"})
-        self.start_monitor()
+        self.start_capture()
         self.moment()
         self.wait("an idle log in `backup list`", lambda: json.loads(self.run_program("backup", "list", CONFIG, "-o", "json"))["rpo_seconds"] == 0)
         self.monitor.stop()
@@ -200,7 +200,7 @@ class Gap(OwnCluster):
 
     def test_what_changed_in_a_gap_is_one_burst(self) -> None:
         self.put({f"/app/{number}": "first" for number in range(20)})
-        self.start_monitor()
+        self.start_capture()
         self.put({"/app/banner": "good work"})
         self.moment()
         before = self.contents()
@@ -208,7 +208,7 @@ class Gap(OwnCluster):
         self.put({f"/app/{number}": "broken" for number in range(10)} | {"/app/new": "1", "/app/10": "first"})
         self.delete("/app/19")
         self.compact()
-        self.start_monitor()
+        self.start_capture()
         self.wait("the backup after the gap", lambda: len(list(self.folder.glob("backups/prod/*.db"))) > 1)
         self.forget()
         self.ctl("history", "/app/", CONFIG, says="the result of a gap")
@@ -222,7 +222,7 @@ class TypedTimes(OwnCluster):
     def test_a_period_includes_its_last_second_and_names_a_cut_burst(self) -> None:
         keys = [f"/routes/{number:02}" for number in range(12)]
         self.put(dict.fromkeys(keys, "good"))
-        self.start_monitor()
+        self.start_capture()
         time.sleep(1.1 - time.time() % 1)
         times = []
         for key in keys:
@@ -244,7 +244,7 @@ class TypedTimes(OwnCluster):
     def test_every_printed_time_selects_its_revision(self) -> None:
         """Concurrent writers make revisions arrive together, and the crash closes a segment in the millisecond of its last change."""
         choice = random.Random(int(os.environ.get("SEED", 1)))
-        self.start_monitor()
+        self.start_capture()
         writers = [threading.Thread(target=lambda keys: [self.put({key: "v"}) for key in keys], args=([f"/k/{choice.randrange(3)}" for _ in range(4)],))
                    for _ in range(5)]
         for step in (threading.Thread.start, threading.Thread.join):

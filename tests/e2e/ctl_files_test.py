@@ -108,8 +108,7 @@ class CtlCase(unittest.TestCase):
     def delete_prefix(self, prefix: str) -> int:
         return json.loads(self.ctl("del", "--prefix", prefix, "-w=json"))["header"]["revision"]
 
-    def pause(self) -> None:
-        """Separates two deletions."""
+    def separate_deletions(self) -> None:
         for _ in range(10):
             self.put({"tick": ""})
 
@@ -440,7 +439,7 @@ class Deletions(CtlCase):
                 self.put(values)
                 self.put({"/leased": ""}, lease=self.call("lease/grant", TTL=600)["ID"])
                 for step in steps.split():
-                    self.pause() if step == "pause" else self.put(values) if step == "put" else self.delete_prefix(step)
+                    self.separate_deletions() if step == "pause" else self.put(values) if step == "put" else self.delete_prefix(step)
                 listed = self.listed()
                 self.assertEqual([each["keys"] for each in listed], sizes)
                 for each in reversed(listed):
@@ -481,7 +480,7 @@ class Deletions(CtlCase):
         self.put(OTHERS | SHOP | {WIDGET + "-retired": stored("Widget", "retired")})
         self.delete(WIDGET + "-retired")
         self.put({DEFINITION: stored("CustomResourceDefinition", "crd", terminating=True)})
-        self.pause()
+        self.separate_deletions()
         inside = self.put({WIDGET: stored("Widget", "widget", state="shutting down")})
         self.delete(WIDGET, DEFINITION)
         deletion = self.listed()[-1]
@@ -505,9 +504,9 @@ class Deletions(CtlCase):
                 before = self.contents()
                 self.put({new: record % "uninstalling"})
                 self.delete("/registry/deployments/shop/web", *role)
-                self.pause()
+                self.separate_deletions()
                 self.delete(old, new)
-                self.pause()
+                self.separate_deletions()
                 self.delete("/registry/replicasets/shop/web-1")
                 [deletion] = self.listed()
                 self.assertEqual(deletion["name"], "Helm release shop/web")
@@ -596,7 +595,7 @@ class Dependents(CtlCase):
     def delete_definition(self, *collected: str) -> None:
         self.put({DEFINITION: stored("CustomResourceDefinition", "crd", terminating=True)})
         self.delete(WIDGET, DEFINITION)
-        self.pause()
+        self.separate_deletions()
         self.delete(*collected)
 
     def undelete(self, *words: str, code: int = 0) -> Dict[str, Any]:
@@ -783,7 +782,7 @@ class ClusterChecks(CtlCase):
 class SavedHistory(CtlCase):
     def save_deletion(self, *keys: str) -> Path:
         """Afterwards only the returned snapshot has the keys."""
-        self.pause()
+        self.separate_deletions()
         self.put({key: key for key in keys})
         self.delete(*keys)
         self.ctl("undelete", keys[0], "--dry-run", says=f"saved in {self.snapshots}/")
@@ -878,7 +877,7 @@ class SavedHistory(CtlCase):
         os.truncate(large, 8_000_000_000)
         self.ctl("undelete", "/typo", code=1, says="deleted the snapshot of this run")
         self.assertEqual(set(self.snapshots.iterdir()), {needed, large})
-        self.pause()
+        self.separate_deletions()
         self.put({"/a/2": ""})
         self.delete("/a/2")
         self.ctl("undelete", "/a/", "--dry-run", says=f"deleted {large}")
@@ -1002,7 +1001,7 @@ class Interruptions(InterruptionCase):
             if "/app/0" in self.contents():
                 break
         self.compact()
-        self.pause()
+        self.separate_deletions()
         self.delete("/app/later")
         self.ctl("undelete", "/app/", "--yes")
         self.assertEqual(self.contents(), values | {"/app/later": ""})

@@ -18,7 +18,7 @@ from typing import Any, Dict, List, Optional
 
 import ctl_files_test as files
 from ctl_files_test import MONITOR, NAMESPACE, OTHERS, SECRET, SHOP, WIDGET, encoded, stored
-from harness import ROOT, Monitor, etcds, free_port, processes, wait_for
+from harness import ROOT, MonitorCase, etcds, free_port, processes
 from harness.s3_service import REGION, S3Service
 
 # LongLog checks the search on the generated change log that `make perf` measures.
@@ -36,7 +36,13 @@ def now() -> str:
     return text
 
 
-class PastCase(files.CtlCase):
+class PastCase(files.CtlCase, MonitorCase):
+    program, patience, pause = MONITOR, 60.0, 0.1
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.config = self.folder / "monitor.yaml"
+
     def run_ctl(self, *words: str) -> subprocess.CompletedProcess:
         return subprocess.run(self.command(*words), env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120,
                               cwd=self.folder)
@@ -44,22 +50,13 @@ class PastCase(files.CtlCase):
     def revision(self) -> int:
         return int(self.call("kv/range", key=encoded("tick"))["header"]["revision"])
 
-    def start_monitor(self, **backup: Any) -> None:
-        """Returns when the first backup exists."""
-        port = free_port()
-        backup = {"changes": {"interval": "1s"}, "verify": {"enabled": False}} | (backup or {"directory": str(self.folder / "backups")})
-        (self.folder / "monitor.yaml").write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "api": {"host": "127.0.0.1", "port": port},
-            "storage": {"directory": str(self.folder / "state")}, "backup": backup}))
-        self.monitor = self.enterContext(Monitor([MONITOR, f"--config={self.folder}/monitor.yaml"], self.folder / "monitor.log", port))
+    def start_capture(self, **backup: Any) -> None:
+        """Starts a monitor that keeps a change log, and returns when its first backup exists."""
+        self.port = free_port()
+        self.configure(backup={"changes": {"interval": "1s"}, "verify": {"enabled": False}} | (backup or {"directory": str(self.folder / "backups")}))
+        self.start_monitor()
         self.wait("the first backup", lambda: "prod-" in subprocess.run([MONITOR, "backup", "list", CONFIG], env=self.environment, cwd=self.folder,
                                                                         capture_output=True, text=True).stdout)
-
-    def wait(self, what: str, holds: Any) -> None:
-        try:
-            wait_for(holds, 60, what, pause=0.1)
-        except TimeoutError as error:
-            self.fail(f"{error}\n{(self.folder / 'monitor.log').read_text()}")
 
     def segments(self) -> List[Path]:
         return sorted(self.folder.glob("backups/prod/changes/*.log.gz"), key=lambda path: int(re.findall(r"-r(\d+)-r", path.name)[0]))
@@ -95,7 +92,7 @@ class PastCase(files.CtlCase):
 class ChangeLog(PastCase):
     def test_all_commands_agree(self) -> None:
         self.put({"/app/config": "first", "/app/kept": "1", "/app/gone": "first", MAP: stored("ConfigMap", "map", size=1)})
-        self.start_monitor()
+        self.start_capture()
         good = self.put({"/app/gone": "last", "/app/config": "good", MAP: stored("ConfigMap", "map", size=2)})
         before, moment = self.ctl("get", "/", "--prefix", "-w=json"), self.moment()
         self.delete("/app/gone")
@@ -132,14 +129,14 @@ class ChangeLog(PastCase):
         pruned = {f"/registry/configmaps/{name}/old": stored("ConfigMap", name) for name in ("shop", "default")} | {
             "/registry/clusterroles/old": stored("ClusterRole", "role"), "/app/old": ""}
         self.put(OTHERS | {NAMESPACE: SHOP[NAMESPACE], "/app/intended": ""} | pruned)
-        self.start_monitor()
+        self.start_capture()
         self.delete("/app/intended")
         before = self.contents()
-        self.pause()
+        self.separate_deletions()
         time.sleep(5.5)
         for key in pruned:
             self.delete(key)
-            self.pause()
+            self.separate_deletions()
         self.moment()
         self.assertEqual([each["keys"] for each in self.listed()], [1, 4], "with times from the log")
         self.forget()
@@ -164,7 +161,7 @@ class TypedAgain(PastCase):
 
     def test_the_time_of_a_row_selects_that_row(self) -> None:
         self.put({"/k": "first"})
-        self.start_monitor()
+        self.start_capture()
         writers = [threading.Thread(target=self.put, args=({"/k": f"value-{number}"},)) for number in range(9)]
         for step in (threading.Thread.start, threading.Thread.join):
             for writer in writers:
@@ -185,7 +182,7 @@ class TypedAgain(PastCase):
 
     def test_the_time_of_a_backup_selects_its_state(self) -> None:
         self.put({"/k": "saved"})
-        self.start_monitor()
+        self.start_capture()
         self.put({"/k": "later"})
         self.moment()
         for zone in self.ZONES:
@@ -231,7 +228,7 @@ class TypedAgain(PastCase):
 
 class DamagedLog(PastCase):
     def test_names_the_segment_and_the_usable_times(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         moments = []
         for number in range(4):
             self.put({"/k": str(number), f"/gone/{number}": ""})
@@ -254,12 +251,12 @@ class DamagedLog(PastCase):
         self.assertEqual(self.contents(), {"/k": "3"})
 
     def test_reads_only_the_segments_that_it_needs(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         deleted = []
         for number in range(5):
             if number == 4:
                 self.type_commands(f"  etcd-monitor backup now {CONFIG}")
-                self.pause()
+                self.separate_deletions()
             self.put({f"/gone/{number}": "old"})
             deleted.append(self.delete(f"/gone/{number}"))
             self.moment()
@@ -279,7 +276,7 @@ class DamagedLog(PastCase):
     def test_ignores_the_log_of_another_history(self) -> None:
         self.cluster = etcds.Cluster(self.version, self.folder, members=1)
         with self.cluster:
-            self.start_monitor()
+            self.start_capture()
             self.put({"/k": "of the old cluster"})
             moment = self.moment()
             self.delete("/k")
@@ -309,7 +306,7 @@ class SecuredLog(PastCase):
             subprocess.run(["age-keygen", "-o", self.folder / name], check=True, capture_output=True)
         recipient = subprocess.check_output(["age-keygen", "-y", self.folder / "age.key"], text=True).strip()
         self.put(OTHERS | SHOP)
-        self.start_monitor(s3={"bucket": "backups", "endpoint": self.service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
+        self.start_capture(s3={"bucket": "backups", "endpoint": self.service.url, "region": REGION, "access_key": "KEY", "secret_key": "secret"},
                            encryption={"enabled": True, "recipients": [recipient]})
         self.put({SECRET: SHOP[SECRET] + "rotated"})
         before, moment = self.contents(), self.moment()
@@ -329,14 +326,14 @@ class SecuredLog(PastCase):
 
 class DoubtfulLog(PastCase):
     def test_a_late_time_is_read_with_a_warning_and_never_written(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         first = self.put({"/k": "old"})
         self.moment()
         self.monitor.stop()
         good = self.put({"/k": "good", "/new": "good"})
         moment = now()
         last = self.put({"/k": "bad"})
-        self.start_monitor()
+        self.start_capture()
         self.moment()
         self.assertEqual(self.value_at(moment, "/k", says="Warning: The changes after"), "old")
         for words in ([f"--to={moment}"], [f"--from={moment}"], [f"--from=r{first}", f"--to={moment}"]):
@@ -345,7 +342,7 @@ class DoubtfulLog(PastCase):
         self.ctl("revert", "/", f"--to=r{good}", "--yes", CONFIG, says="Reverted 1 key")
 
     def test_a_failed_proof_reaches_every_reader(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         good = self.put({"/k": "good", "/gone": "good"})
         moment = self.moment()
         self.put({"/k": "bad"})
@@ -368,7 +365,7 @@ class DoubtfulLog(PastCase):
         self.assertEqual(self.contents(), {"/k": "good", "/gone": "good"})
 
     def test_a_time_that_is_not_stored_yet(self) -> None:
-        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "1h"})
+        self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "1h"})
         self.put({"/other": "1"})
         self.put({"/app/a": "good", "/app/b": "good"})
         self.put({"/app/a": "bad"})
@@ -394,8 +391,8 @@ class LongLog(PastCase):
             if age == 100:
                 archive.add_backup()
         past.load_last_state(self.cluster, archive, etcdutl)
-        (self.folder / "monitor.yaml").write_text(json.dumps({"clusters": [{"name": "perf", "endpoints": [self.cluster.urls]}],
-                                                              "api": {"host": "127.0.0.1", "port": free_port()}, "backup": {"directory": str(self.folder / "backups")}}))
+        self.config.write_text(json.dumps({"clusters": [{"name": "perf", "endpoints": [self.cluster.urls]}],
+                                           "api": {"host": "127.0.0.1", "port": free_port()}, "backup": {"directory": str(self.folder / "backups")}}))
         for words, deleted in ((["/"], ["/app/b"]), (["/old/"], ["/old/b"]), (["/", "--from=7d"], ["/app/b", "/old/b"]), (["/", "--to=4h"], ["/old/b"])):
             found = self.bursts(*words, CONFIG, says="Searched back to")
             self.assertEqual([each["first_keys"][0] for each in found if each["deleted"]], deleted, words)
@@ -442,7 +439,7 @@ class Period(PastCase):
 
     def test_history_finds_the_accident_in_the_change_log(self) -> None:
         self.put(self.GOOD)
-        self.start_monitor()
+        self.start_capture()
         began = self.moment()
         self.put({"/app/a": "bad", "/app/new": "bad"})
         self.delete("/app/gone")
@@ -606,7 +603,7 @@ class Nightly(InterruptedRevert):
                     self.interrupt_each_step(after, how, is_period)
 
     def test_waits_for_the_open_segment(self) -> None:
-        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "8s"})
+        self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "8s"})
         self.put({"/k": "stored"})
         self.moment()
         self.put({"/k": "good"})
@@ -614,7 +611,7 @@ class Nightly(InterruptedRevert):
         self.assertEqual(self.value_at("0s", "/k", says="Waiting for the monitor"), "good")
 
     def test_undelete_gets_values_that_were_compacted_before_their_segment(self) -> None:
-        self.start_monitor(directory=str(self.folder / "backups"), changes={"interval": "1m"})
+        self.start_capture(directory=str(self.folder / "backups"), changes={"interval": "1m"})
         self.put({"/users/7": "old"})
         self.put({"/users/7": "newest", "/users/13": "new"})
         self.delete_prefix("/users/")
@@ -625,7 +622,7 @@ class Nightly(InterruptedRevert):
         self.assertEqual(self.contents()["/users/7"], "newest")
 
     def test_more_changes_than_fit_into_memory(self) -> None:
-        self.start_monitor()
+        self.start_capture()
         values = {f"/big/{number}": str(number % 10) * 500_000 for number in range(40)}
         self.put(values)
         self.delete_prefix("/big/")

@@ -119,7 +119,7 @@ class DisasterNightly(plans.SecuredCase):
             stored = self.everything()
             self.assertEqual({key: value for key, value in stored.items() if not key.startswith("/second/")}, written | settings)
             self.await_stored()
-            self.monitor.kill()
+            self.monitor.process.kill()
             self.stop_all()
         self.lose_disks()
         shutil.rmtree(self.folder / "state")

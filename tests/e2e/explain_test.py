@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Monitor, Program, api_flags, certificates, etcds, free_port, get_json, run, wait_for  # noqa: E402
+from harness import Monitor, Program, certificates, etcds, free_port, get_json, monitor_config, run, wait_for  # noqa: E402
 
 IN_OWN_NETWORK = "EXPLAIN_TEST_NETWORK"
 BATCH = 4  # clusters at the same time
@@ -174,14 +174,6 @@ class Incident:
     def heal(self) -> None:
         """Ends what the fault started."""
 
-    def start_monitor(self) -> None:
-        config = self.folder / "config.yaml"
-        cluster: Dict[str, Any] = {"name": "prod", "endpoints": self.cluster.urls.split(",")}
-        if self.cluster.tls:
-            cluster["tls"] = {"ca_file": self.cluster.tls["ca"]}
-        config.write_text(json.dumps({"clusters": [cluster], "storage": {"directory": str(self.folder / "state")}}))
-        self.programs.append(Monitor([self.monitor_program, f"--config={config}", *api_flags(self.port)], self.folder / "monitor.log", self.port))
-
     def get(self, path: str) -> Any:
         return get_json(self.port, path)
 
@@ -192,7 +184,10 @@ class Incident:
             with self.cluster:
                 self.prepare()
                 load = Load(self.cluster, self.writes)
-                self.start_monitor()
+                config = self.folder / "config.yaml"
+                tls = {"tls": {"ca_file": self.cluster.tls["ca"]}} if self.cluster.tls else {}
+                config.write_text(json.dumps(monitor_config(self.cluster.urls, self.folder, self.port, tls)))
+                self.programs.append(Monitor([self.monitor_program, f"--config={config}"], self.folder / "monitor.log", self.port))
                 wait_for(lambda: self.get("/api/v1/cluster/status")["healthy"], 60, "a healthy cluster")
                 self.began = time.time()
                 time.sleep(self.quiet)

@@ -5,17 +5,15 @@ import json
 import os
 import signal
 import sys
-import tempfile
 import threading
 import time
-import unittest
 import urllib.request
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Monitor, Receiver, etcds, free_port, run, wait_for  # noqa: E402
+from harness import MonitorCase, Receiver, etcds, free_port, run  # noqa: E402
 
 QUOTA = 64 << 20
 
@@ -125,11 +123,11 @@ class Message:
         return "\n".join(dict.fromkeys(texts_in(self.body)))
 
 
-class OnCallCase(unittest.TestCase):
+class OnCallCase(MonitorCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="on-call-")))
+        super().setUp()
         self.clusters = [self.enterContext(Cluster(name, self.folder)) for name in ("shop", "users", "ledger")]
-        self.messages, self.pager_status, self.began, self.port = [], 202, time.time(), free_port()
+        self.messages, self.pager_status, self.began = [], 202, time.time()
         self.services = self.enterContext(Receiver(self._answer)).url
         self.addCleanup(self.print_messages)
 
@@ -145,18 +143,19 @@ class OnCallCase(unittest.TestCase):
                     "mattermost": {"webhook_url": f"{self.services}/mattermost"},
                     "webhook": {"url": f"{self.services}/webhook"},
                     "pagerduty": {"url": f"{self.services}/pagerduty/v2/enqueue", "routing_key": "0" * 32, "changes": False}}
-        (self.folder / "config.yaml").write_text(json.dumps({
+        self.config.write_text(json.dumps({
             "clusters": [{"name": cluster.name, "endpoints": cluster.urls.split(",")} for cluster in self.clusters],
             "storage": {"directory": str(self.folder / "state")},
             "alerts": {name: {"enabled": True, **options} for name, options in channels.items()} | alerts}))
 
-    def start_monitor(self, program):
-        config = f"--config={self.folder}/config.yaml"
-        checked = run([program, "config", "check", config])
+    def start_checked(self, program):
+        """Starts `program` if it accepts the configuration, and returns it when its API responds."""
+        checked = run([program, "config", "check", f"--config={self.config}"])
         self.assertEqual(checked.code, 0, checked.out + checked.err)
-        monitor = self.enterContext(Monitor([program, config, f"--api-port={self.port}"], self.folder / "monitor.log", self.port))
-        wait_for(lambda: monitor.api.json("/api/v1/alerts"), 30, "the monitor", pause=0.2)
-        return monitor
+        self.program = program
+        self.start_monitor(f"--api-port={self.port}")
+        self.wait("the monitor", lambda: self.api("alerts"), 30)
+        return self.monitor
 
     def wait_until(self, second):
         time.sleep(max(0, self.began + second - time.time()))

@@ -31,7 +31,7 @@ class Week(OnCallCase):
             return f"{(seconds + 9) // 10}s"
 
         self.configure()
-        with self.start_monitor(PROGRAM):
+        with self.start_checked(PROGRAM):
             rules = get_json(self.port, "/api/v1/rules?cluster=shop")["rules"]
         return [{"name": rule["name"], "for": tenth(rule["for_seconds"]), "keep_firing_for": tenth(rule["keep_firing_for_seconds"])}
                 | ({"for_critical": tenth(rule["for_critical_seconds"])} if (rule["for_critical_seconds"] or 0) > rule["for_seconds"] else {})
@@ -47,11 +47,11 @@ class Week(OnCallCase):
             "routes": [{"name": "team", "match": ["cluster=ledger"], "channels": ["webhook"]},
                        {"name": "page", "match": ["severity=critical"], "channels": ["pagerduty"], "escalate_after": "1m", "escalate_to": ["mattermost"]},
                        {"name": "chat", "match": ["severity=warning"], "channels": ["slack"], "mute_times": ["night"]}]})
-        self.monitor = self.start_monitor(PROGRAM)
+        self.start_checked(PROGRAM)
 
     def restart_monitor(self):
         self.monitor.stop()
-        self.monitor = self.start_monitor(PROGRAM)
+        self.start_checked(PROGRAM)
 
     def type(self, *arguments):
         subprocess.run([PROGRAM, *arguments, f"--server=http://127.0.0.1:{self.port}"], check=True)
@@ -120,7 +120,7 @@ class Upgrade(OnCallCase):
     def test_repeats_nothing_and_closes_every_page(self):
         shop, users, ledger = self.clusters
         self.configure(routing={"channels": ["pagerduty", "slack"]})
-        with self.start_monitor(RELEASED):
+        with self.start_checked(RELEASED):
             self.wait_until(30)
             shop.kill("s1", "s2")
             users.kill("u1")
@@ -129,7 +129,7 @@ class Upgrade(OnCallCase):
         upgraded, pages = time.time() - self.began, self.pages()
         for problem in ("shop", "u1 of users", "ledger"):
             self.assertTrue(any(problem in message.text for message in pages[0]), problem)
-        self.start_monitor(PROGRAM)
+        self.start_checked(PROGRAM)
         self.wait_until(upgraded + 150)
         self.assertEqual([message.text for message in self.messages if message.second > upgraded], [])
         for cluster, member in ((shop, "s1"), (shop, "s2"), (users, "u1")):

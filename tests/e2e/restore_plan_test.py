@@ -19,7 +19,7 @@ if os.environ.get("IN_NAMESPACE") != "yes":
     os.execvp("unshare", ["unshare", "--net", "--pid", "--kill-child", "--mount-proc", sys.executable, "-B", *sys.argv])
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import Http, etcds, wait_for  # noqa: E402
+from harness import MonitorCase, etcds, get_json, wait_for  # noqa: E402
 from harness.s3_service import REGION, S3Service  # noqa: E402
 
 MONITOR = os.path.abspath(sys.argv.pop(1))
@@ -128,8 +128,9 @@ class Host:
                              HOST=str(self.folder))
 
 
-class PlanCase(unittest.TestCase):
-    version: etcds.Version
+class PlanCase(MonitorCase):
+    program = MONITOR
+    port = 8080  # the network belongs to this test
     scheme = "http"
     maxDiff = None
     user = "65534"  # of the service
@@ -151,6 +152,7 @@ class PlanCase(unittest.TestCase):
         (programs / "etcd-monitor").symlink_to(MONITOR)
         self.environment = {"PATH": f"{programs}:{os.path.dirname(self.version.etcd)}:/usr/sbin:/usr/bin:/sbin:/bin",
                             "HOME": str(self.folder), "HOSTS": str(self.hosts), "USER_OF_ETCD": self.user, "ETCDCTL_API": "3"}
+        self.monitor_environment = self.environment
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         self.members = [Host(self, number) for number in (1, 2, 3)]
 
@@ -178,7 +180,7 @@ class PlanCase(unittest.TestCase):
         backup = {"changes": {"enabled": False}, **(backup or {})}
         self.config.write_text(json.dumps({
             "clusters": [{"name": "prod", "endpoints": endpoints, **cluster}, {"name": "other", "endpoints": ["10.1.0.99:2379"]}],
-            "backup": {"directory": str(self.folder / "backups"), **backup}, "api": {"host": "127.0.0.1", "port": 8080},
+            "backup": {"directory": str(self.folder / "backups"), **backup}, "api": {"host": "127.0.0.1", "port": self.port},
             "storage": {"directory": str(self.folder / "state")}}))
 
     def start(self, *flags: str) -> None:
@@ -262,15 +264,9 @@ class PlanCase(unittest.TestCase):
         self.saved = self.backup("now", "--no-verify")["name"]
         self.ctl("put", "a", "new")
 
-    def start_monitor(self) -> None:
-        with open(self.folder / "monitor.log", "w") as log:
-            self.monitor = subprocess.Popen([MONITOR, f"--config={self.config}"], stdout=log, stderr=log, env=self.environment)
-        self.addCleanup(self.monitor.wait)
-        self.addCleanup(self.monitor.kill)
-
     def page(self, path: str, field: str) -> Any:
         try:
-            answer = Http("127.0.0.1", 8080).json(f"/api/v1/{path}{'&' if '?' in path else '?'}cluster=prod")
+            answer = self.api(f"{path}{'&' if '?' in path else '?'}cluster=prod")
         except OSError:
             return []
         return answer.get(field, [])
@@ -628,7 +624,7 @@ class ScriptsNightly(PlanCase):
         wait_for(lambda: self.page("cluster/status", "healthy"), 30, "the monitor")
         self.assertEqual(self.run_script(self.scripts()["restore"], FAIL_AT="5 before"), 255)
         self.assertIn("Stopped at: Stop etcd", self.output)
-        silences = Http("127.0.0.1", 8080).json("/api/v2/silences")
+        silences = get_json(self.port, "/api/v2/silences")
         self.assertEqual([(each["comment"], each["status"]["state"]) for each in silences], [("A restore is in progress.", "expired")])
 
     def test_the_check_finds_other_values(self) -> None:

@@ -5,10 +5,11 @@ The names below need only the standard library, since `make test` imports them o
 
 from .api import Http, get_json
 from .case import MonitorCase
-from .monitor import Monitor, api_flags
+from .monitor import Monitor, api_flags, monitor_config
 from .ports import free_port
 from .processes import ROOT, Missing, Program, run, tool
 from .receiver import Receiver
 from .waiting import wait_for
 
-__all__ = ["ROOT", "Http", "Missing", "Monitor", "MonitorCase", "Program", "Receiver", "api_flags", "free_port", "get_json", "run", "tool", "wait_for"]
+__all__ = ["ROOT", "Http", "Missing", "Monitor", "MonitorCase", "Program", "Receiver", "api_flags", "free_port", "get_json", "monitor_config",
+           "run", "tool", "wait_for"]

@@ -10,7 +10,7 @@ from typing import Any, Callable, Dict, Optional, Union
 
 from . import etcds
 from .api import get_json
-from .monitor import Monitor
+from .monitor import Monitor, monitor_config
 from .ports import free_port
 from .waiting import wait_for
 
@@ -19,6 +19,7 @@ class MonitorCase(unittest.TestCase):
     """Each test has its own folder and API port. It calls start_cluster(), configure() and start_monitor(), and all servers stop when it ends."""
 
     program: Union[str, Path]  # etcd-monitor; the subclass sets it
+    monitor_environment: Optional[Dict[str, str]] = None  # all of its variables; None: those of the test
     patience = 90.0  # seconds until wait() fails
     pause = 0.2  # seconds between its attempts
 
@@ -46,15 +47,12 @@ class MonitorCase(unittest.TestCase):
         return subprocess.run([*self.etcdctl, *words], input=data, stdout=subprocess.PIPE, check=True).stdout.decode()
 
     def configure(self, cluster: Optional[Dict[str, Any]] = None, **sections: Any) -> None:
-        """Writes the configuration file for the cluster `prod`. `cluster` and `api` add to the defaults, and other sections replace them."""
-        self.config.write_text(json.dumps({
-            "clusters": [{"name": "prod", "endpoints": self.cluster.urls.split(","), **(cluster or {})}],
-            "storage": {"directory": str(self.folder / "state")},
-            **sections,
-            "api": {"host": "127.0.0.1", "port": self.port, **sections.get("api", {})}}))
+        """Writes the configuration file. The arguments are those of monitor_config()."""
+        self.config.write_text(json.dumps(monitor_config(self.cluster.urls, self.folder, self.port, cluster, **sections)))
 
     def start_monitor(self, *flags: str) -> None:
-        self.monitor = self.enterContext(Monitor([self.program, f"--config={self.config}", *flags], self.folder / "monitor.log", self.port))
+        self.monitor = self.enterContext(Monitor([self.program, f"--config={self.config}", *flags], self.folder / "monitor.log", self.port,
+                                                 env=self.monitor_environment, inherit_env=self.monitor_environment is None))
 
     def monitor_log(self) -> str:
         return (self.folder / "monitor.log").read_text()

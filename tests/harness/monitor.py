@@ -1,7 +1,7 @@
 """etcd-monitor as a server."""
 
 from pathlib import Path
-from typing import Any, List, Sequence
+from typing import Any, Dict, List, Optional, Sequence
 
 from .api import Http
 from .ports import free_port
@@ -10,6 +10,14 @@ from .processes import Program
 
 def api_flags(port: int) -> List[str]:
     return ["--api-host=127.0.0.1", f"--api-port={port}"]
+
+
+def monitor_config(urls: str, folder: Path, port: int, cluster: Optional[Dict[str, Any]] = None, **sections: Any) -> Dict[str, Any]:
+    """A configuration for the cluster `prod` at `urls`. `cluster` and `api` add to the defaults, and other sections replace them."""
+    return {"clusters": [{"name": "prod", "endpoints": urls.split(","), **(cluster or {})}],
+            "storage": {"directory": str(folder / "state")},
+            **sections,
+            "api": {"host": "127.0.0.1", "port": port, **sections.get("api", {})}}
 
 
 class Monitor(Program):

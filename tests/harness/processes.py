@@ -80,9 +80,11 @@ def run(argv: Sequence[str], timeout: float = 120) -> Ran:
 
 
 class Program:
-    """A server: runs until stop(). Its output is stamped line by line when it arrives."""
+    """A server: runs until stop(). Its output is stamped line by line when it arrives.
 
-    def __init__(self, argv: Sequence[str], log: Path, read_stdout: bool = False, env: Optional[Dict[str, str]] = None):
+    `env` adds to the environment of the test, or replaces it if `inherit_env` is false."""
+
+    def __init__(self, argv: Sequence[str], log: Path, read_stdout: bool = False, env: Optional[Dict[str, str]] = None, inherit_env: bool = True):
         self.argv = list(argv)
         self.lines: List[Tuple[float, str]] = []
         self._arrived = threading.Condition()
@@ -90,7 +92,7 @@ class Program:
         self.began = time.monotonic()
         self.process = subprocess.Popen(self.argv, stdin=subprocess.DEVNULL, preexec_fn=die_with_parent,
                                         stdout=subprocess.PIPE if read_stdout else self._log, stderr=self._log,
-                                        env={**os.environ, **(env or {})})
+                                        env={**(os.environ if inherit_env else {}), **(env or {})})
         self.pid = self.process.pid
         if read_stdout:
             threading.Thread(target=self._read, daemon=True).start()
