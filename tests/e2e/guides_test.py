@@ -80,9 +80,13 @@ class Pages(unittest.TestCase):
             with self.subTest(question):
                 self.assertIn(answer, second)
 
+    def test_modules_are_listed_as_in_layers_txt(self) -> None:
+        listed = re.findall(r"^\|[^|]*\| `(\w+)` \|", (ROOT / "src/README.md").read_text(encoding="utf-8"), re.MULTILINE)
+        self.assertEqual(listed, re.findall(r"^(\w+):", (ROOT / "src/layers.txt").read_text(encoding="utf-8"), re.MULTILINE))
+
     def test_links(self) -> None:
         anchors: Dict[Path, Set[str]] = {}
-        pages = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(DOCS.rglob("*.md"))]
+        pages = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(DOCS.rglob("*.md")), *sorted(ROOT.glob("src/**/*.md"))]
         for page in pages:
             text = re.sub(r"^```.*?^```", "", page.read_text(encoding="utf-8"), flags=re.MULTILINE | re.DOTALL)
             headings = re.findall(r"^#+ (.+)$", text, re.MULTILINE)
