@@ -65,14 +65,10 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
     facts.filling.last_written = known->retained_writes.group;
     facts.growing = known->growing;
   }
-  const auto& verdicts = input.assessment.verdicts;
-  if (input.reported != nullptr &&
-      std::ranges::count(verdicts, model::Check::kDataRolledBack, &model::Verdict::check) > 0) {
-    const auto found = input.reported->find(kDataLost);
-    if (found != input.reported->end() && !found->second.empty()) {
-      const auto& next = found->second.front().next;
-      if (next && !next->text.empty()) facts.recovery = next;
-    }
+  const auto losses = input.reported_for(kDataLost);
+  if (!losses.empty() && input.assessment.has_verdict(model::Check::kDataRolledBack)) {
+    const auto& next = losses.front().next;
+    if (next && !next->text.empty()) facts.recovery = next;
   }
   facts.cause = diagnose_requests(symptoms);
   facts.cause.evidence.clear();

@@ -44,8 +44,6 @@ void add_verdicts(model::Check check, const RuleInput& input, std::vector<Findin
                         .severity = verdict.severity,
                         .summary = verdict.summary,
                         .detail = verdict.detail,
-                        .value = std::nullopt,
-                        .threshold = std::nullopt,
                         .since = verdict.since,
                         .member_state = member_state_in(verdict, input.assessment)});
   }
@@ -64,8 +62,11 @@ std::span<const Rule> catalogue() {
           &election_rules,       &request_rules,     &client_rules,        &queue_rules,
           &failed_request_rules, &database_rules,    &prefix_growth_rules, &backup_rules,
           &repair_rules,         &trend_rules,       &dead_rule_rules}) {
-      auto rules = subject();
-      std::ranges::move(rules, std::back_inserter(all));
+      for (auto& rule : subject()) {
+        if (rule.check) rule.name = name_of(*rule.check);
+        if (kinds::kOfCluster.has(rule.problem)) rule.scope = Scope::kCluster;
+        all.push_back(std::move(rule));
+      }
     }
     return all;
   }();
@@ -97,11 +98,15 @@ void add_findings(const Rule& rule, const RuleInput& input, std::vector<Finding>
     add_verdicts(*rule.check, input, findings);
   } else if (rule.find != nullptr) {
     rule.find(input, findings);
-  } else if (input.reported != nullptr) {
-    const auto found = input.reported->find(rule.name);
-    if (found != input.reported->end())
-      findings.insert(findings.end(), found->second.begin(), found->second.end());
+  } else {
+    std::ranges::copy(input.reported_for(rule.name), std::back_inserter(findings));
   }
+}
+
+std::span<const Finding> RuleInput::reported_for(std::string_view rule) const {
+  if (reported == nullptr) return {};
+  const auto found = reported->find(rule);
+  return found == reported->end() ? std::span<const Finding>() : found->second;
 }
 
 std::optional<double> Chart::threshold(double of_rule, const model::MetricValues& values) const {

@@ -83,6 +83,12 @@ namespace kinds {
 
 using enum ProblemKind;
 
+/// These belong to the whole cluster, also if each member has an alert: see Scope.
+inline constexpr auto kOfCluster =
+    kNoQuorum | kPartition | kSuspectedPartition | kFewerMembers | kRemovedMembers | kTwoLeaders |
+    kDisputedLeader | kMonitorIsolated | kMonitorSlow | kMissingPermissions | kFullDatabase |
+    kLittleSpace | kCorruptAlarm | kAnyAlarm | kProposedRepair | kElections | kExpiredLeases |
+    kDeletedKeys | kUnusualValues;
 /// The cluster does not accept any writes.
 inline constexpr auto kOutages = kNoQuorum | kFullDatabase | kCorruptAlarm;
 /// Clients cannot rely on one member. For one member, these are all the same problem.

@@ -99,12 +99,12 @@ struct Rule {
   enum class Beyond : std::uint8_t { kAbove, kBelow };
 
   std::string_view name;
+  /// A rule on a check has the check's name. The verdicts have their own severity and hysteresis.
+  std::optional<model::Check> check{};
   std::vector<std::string_view> aliases{};  ///< other names; several rules may have the same one
   std::string_view help;                    ///< one sentence: when it fires
   Tuning tuning;
 
-  /// Its verdicts have their own severity and hysteresis.
-  std::optional<model::Check> check{};
   Find find = nullptr;
   Measure measure = nullptr;
   Say say = nullptr;
@@ -120,7 +120,7 @@ struct Rule {
   bool from_monitor = false;
 
   ProblemKind problem = ProblemKind::kOther;
-  Scope scope = Scope::kSubject;
+  Scope scope = Scope::kSubject;  ///< always kCluster for kinds::kOfCluster
   Meaning meaning{};
   Ended ended{};
   RuleAdvice next{};

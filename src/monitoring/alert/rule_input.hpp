@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -87,6 +88,9 @@ struct RuleInput {
   const FindingsByRule* reported = nullptr;      ///< nullptr: none
   const model::Forecasts* forecasts = nullptr;   ///< nullptr: unknown
   const Circumstances* circumstances = nullptr;  ///< nullptr: none
+
+  /// What other parts of the monitor have found for `rule`.
+  std::span<const Finding> reported_for(std::string_view rule) const;
 };
 
 /// State that rules keep between evaluations.

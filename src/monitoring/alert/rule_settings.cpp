@@ -81,9 +81,7 @@ using config::ValidationError;
 using config::ValueError;
 
 bool is_named(const Rule& rule, std::string_view name) {
-  return rule.name == name || std::ranges::any_of(aliases(), [&](const Alias& alias) {
-           return alias.name == name && alias.rule == rule.name;
-         });
+  return rule.name == name || std::ranges::count(rule.aliases, name) > 0;
 }
 
 std::vector<const Rule*> rules_named(std::string_view name) {
@@ -139,8 +137,7 @@ UserRuleText text_of(const RuleSettings& settings) {
           .wait = settings.wait.value_or(std::chrono::seconds(0)),
           .keep = settings.keep.value_or(std::chrono::seconds(0)),
           .labels = settings.labels,
-          .annotations = settings.annotations,
-          .origin = {}};
+          .annotations = settings.annotations};
 }
 
 void check_own(const RuleSettings& settings, std::vector<ValidationError>& complaints) {

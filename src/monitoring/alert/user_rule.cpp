@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/ascii_case.hpp"
 #include "config/lookalikes.hpp"
 #include "promql/evaluate.hpp"
 #include "promql/parser.hpp"
@@ -52,10 +53,8 @@ Templates templates_of(std::string_view key, const Named& texts,
 }
 
 // The severity that a rule's label stands for.
-model::Severity severity_named(std::string name) {
-  std::ranges::transform(name, name.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
+model::Severity severity_named(std::string_view label) {
+  const auto name = to_lower(label);
   static constexpr std::array kCritical{"critical", "page", "error", "high", "emergency"};
   static constexpr std::array kInfo{"info", "none", "low", "debug", "notice"};
   if (std::ranges::find(kCritical, name) != kCritical.end()) return model::Severity::kCritical;
@@ -183,13 +182,10 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
   }
   if (!faults.empty()) return nullptr;
 
-  const auto ceil_seconds = [](std::chrono::milliseconds span) {
-    return std::chrono::ceil<std::chrono::seconds>(span);
-  };
   made->rule_.name = own.alert;
   made->rule_.help = own.expr;
-  made->rule_.tuning.wait.fill(ceil_seconds(own.wait));
-  made->rule_.tuning.keep = ceil_seconds(own.keep);
+  made->rule_.tuning.wait.fill(std::chrono::ceil<std::chrono::seconds>(own.wait));
+  made->rule_.tuning.keep = std::chrono::ceil<std::chrono::seconds>(own.keep);
   return made;
 }
 

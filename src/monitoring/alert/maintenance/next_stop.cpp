@@ -41,17 +41,9 @@ constexpr auto kDangers = std::to_array<ClusterDanger>({
     {Check::kLeaderDisputed, StopObstacle::kNoLeader, "Two members claim to be the leader."},
 });
 
-const ClusterDanger* find_danger(const ClusterView& view) {
-  const auto found = std::ranges::find_if(kDangers, [&view](const ClusterDanger& danger) {
-    return std::ranges::find(view.assessment.verdicts, danger.check, &model::Verdict::check) !=
-           view.assessment.verdicts.end();
-  });
-  return found == kDangers.end() ? nullptr : found;
-}
-
 /// `text` names the members as `{}`.
 NextStop blocked(StopObstacle obstacle, std::string_view text,
-                 const std::vector<std::string>& names) {
+                 const std::vector<std::string>& names = {}) {
   const auto room = kLongestReason - std::min(kLongestReason, count_characters(text));
   return {.member = {},
           .obstacle = obstacle,
@@ -132,28 +124,28 @@ NextStop judge(const ClusterView& view, std::span<const MaintainedMember> member
                const MaintainedMember* next, std::string_view other_work) {
   const auto& assessment = view.assessment;
   const auto& quorum = assessment.quorum;
-  if (const auto* const danger = find_danger(view))
-    return blocked(danger->obstacle, danger->reason, {});
+  for (const auto& danger : kDangers) {
+    if (assessment.has_verdict(danger.check)) return blocked(danger.obstacle, danger.reason);
+  }
   if (auto unfinished = find_unfinished(members); !unfinished.is_safe()) return unfinished;
   const bool is_known = assessment.healthy && quorum.has_quorum == true && quorum.voters > 0 &&
                         !view.observation.round_void;
   if (!is_known || std::ranges::any_of(assessment.members, [](const auto& member) {
         return member.state.contact == model::Contact::kUntried;
       }))
-    return blocked(StopObstacle::kNotKnown, "The state of the cluster is not known yet.", {});
+    return blocked(StopObstacle::kNotKnown, "The state of the cluster is not known yet.");
   if (auto unwell = find_unwell(view); !unwell.is_safe()) return unwell;
   if (!assessment.leader.leader)
-    return blocked(StopObstacle::kNoLeader, "The cluster has no leader.", {});
+    return blocked(StopObstacle::kNoLeader, "The cluster has no leader.");
   if (is_cut(assessment.partition) || assessment.partition.suspected)
-    return blocked(StopObstacle::kNetworkSplit, "Some members may be unable to reach each other.",
-                   {});
+    return blocked(StopObstacle::kNetworkSplit, "Some members may be unable to reach each other.");
   if (!other_work.empty())
     return blocked(StopObstacle::kOtherWork, "{}.", {std::string(other_work)});
   if (next != nullptr && quorum.failures_tolerated == 0 && !is_learner(view, next->id)) {
     return quorum.voters < 3
                ? blocked(StopObstacle::kTooFewMembers, "Applications cannot write without {}.",
                          {next->name})
-               : blocked(StopObstacle::kMemberUnwell, "One more failure stops the cluster.", {});
+               : blocked(StopObstacle::kMemberUnwell, "One more failure stops the cluster.");
   }
   return {.obstacle = StopObstacle::kNone, .reason = describe_safety(members)};
 }

@@ -15,11 +15,10 @@ constexpr RuleAdvice kCompareMonitors =
 
 // Each text of an end must also be true if the channel or the fleet is no longer configured.
 std::vector<Rule> declare_rules_about_monitor() {
-  return {
+  std::vector<Rule> rules{
       {.name = kChannelBroken,
        .help = "A channel is not accepting notifications.",
        .tuning = after(0s, 0s),
-       .from_monitor = true,
        .meaning = {.headline = "A notification channel is failing.",
                    .impact = "Some or all of its recipients are not receiving alerts.",
                    .past = {"A notification channel was failing.",
@@ -30,8 +29,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kStateNotSaved,
        .help = "The monitor cannot write state.db.",
        .tuning = after(0s, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor cannot save its state.",
                    .impact = "A restart would lose new silences and acknowledgements.",
                    .past = {"The monitor could not save its state.",
@@ -41,8 +38,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kHistoryDropped,
        .help = "Metrics and events are dropped because they cannot be stored.",
        .tuning = after(0s, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor cannot store its history.",
                    .impact = "Charts and the event log will have a gap.",
                    .past = {"The monitor could not store its history.",
@@ -54,8 +49,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kMonitorOverloaded,
        .help = "The monitor lacks CPU time, and checks its clusters less often than configured.",
        .tuning = after(2min, 1min),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor is overloaded.",
                    .impact = "Cluster problems are detected later.",
                    .past = {"The monitor was overloaded.",
@@ -68,8 +61,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kPostgresUnavailable,
        .help = "A monitor of the fleet cannot use PostgreSQL.",
        .tuning = after(2min, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning =
            {.headline = "The monitor cannot use PostgreSQL.",
             .impact = "Notifications may arrive twice, repairs wait, and new silences may be lost.",
@@ -82,8 +73,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kStandbyMissing,
        .help = "No other monitor of the fleet can take over.",
        .tuning = after(5min, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor has no standby.",
                    .impact = "If this monitor fails, the clusters are not monitored.",
                    .past = {"The monitor had no standby.",
@@ -93,8 +82,6 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kFleetConfigDiffers,
        .help = "The monitors of the fleet have different configurations.",
        .tuning = after(10min, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitors have different configurations.",
                    .impact = "A failover may change the clusters, rules or channels.",
                    .past = {"The monitors had different configurations.",
@@ -104,14 +91,17 @@ std::vector<Rule> declare_rules_about_monitor() {
       {.name = kFleetClockDiffers,
        .help = "The clocks of the fleet's monitors are out of sync.",
        .tuning = after(1min, 0s),
-       .from_monitor = true,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitors' clocks are out of sync.",
                    .impact = "After a failover, silences may end early or late.",
                    .past = {"The monitors' clocks were out of sync.",
                             "After a failover, silences might have ended early or late."}},
        .ended = {Condition::kNone, "The monitors' clocks are no longer out of sync."},
        .next = kCompareMonitors}};
+  for (auto& rule : rules) {
+    rule.from_monitor = true;
+    if (rule.name != kChannelBroken) rule.scope = Scope::kCluster;
+  }
+  return rules;
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 // Rules on the addresses and permissions with which the monitor reads a cluster.
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -9,11 +8,10 @@ using model::Check;
 
 std::vector<Rule> access_rules() {
   return {
-      {.name = "ClusterIdMismatch",
+      {.check = Check::kClusterIdMismatch,
        .aliases = {"ViewDivergence"},
        .help = "Endpoints belong to different clusters.",
        .tuning = after(0s, 30s),
-       .check = Check::kClusterIdMismatch,
        .problem = ProblemKind::kTwoClusters,
        .meaning = {.headline = "The addresses lead to different clusters.",
                    .level = model::Impact::kWrongData,
@@ -26,12 +24,10 @@ std::vector<Rule> access_rules() {
                  "{subject} no longer points to a cluster other than {cluster}. It did so for "
                  "{duration}."},
        .next = {&save_each_cluster}},
-      {.name = "NotAuthorised",
+      {.check = Check::kNotAuthorised,
        .help = "The monitor's user lacks permissions.",
        .tuning = after(60s, 30s),
-       .check = Check::kNotAuthorised,
        .problem = ProblemKind::kMissingPermissions,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor lacks permissions.",
                    .past = {"The monitor lacked permissions."}},
        .ended =
@@ -39,10 +35,9 @@ std::vector<Rule> access_rules() {
             "This monitor has the required permissions on {cluster} again. Some were missing for "
             "{duration}."},
        .next = {&correct_login}},
-      {.name = "TokenKeysDiffer",
+      {.check = Check::kTokenKeysDiffer,
        .help = "Members reject each other's JWT tokens.",
        .tuning = after(60s, 60s),
-       .check = Check::kTokenKeysDiffer,
        .scope = Scope::kCluster,
        .meaning = {.headline = "Members have different token signing keys.",
                    .past = {"Members had different token signing keys."}},
@@ -54,10 +49,9 @@ std::vector<Rule> access_rules() {
                          "a time. Run this on each member to compare their keys and clocks.",
                          "date; pgrep -a -x etcd | grep -o 'priv-key=[^, ]*' | cut -d= -f2 | xargs "
                          "-r sha256sum")},
-      {.name = "MisAddressed",
+      {.check = Check::kMisAddressed,
        .help = "A different member responds at a member's URL.",
        .tuning = after(60s, 30s),
-       .check = Check::kMisAddressed,
        .problem = ProblemKind::kMemberMismatch,
        .meaning = {.headline = "A member has another member's address.",
                    .past = {"A member had another member's address."}},
@@ -67,10 +61,9 @@ std::vector<Rule> access_rules() {
        .next = on_cluster("Set `--advertise-client-urls` of {member} to an address that points "
                           "only to that member.",
                           "ctl member list -w table")},
-      {.name = "EndpointUnusable",
+      {.check = Check::kEndpointUnusable,
        .help = "A configured endpoint is not etcd, or cannot be reached.",
        .tuning = after(60s, 30s),
-       .check = Check::kEndpointUnusable,
        .problem = ProblemKind::kUnusableEndpoint,
        .meaning = {.headline = "One of the monitor's endpoints is not working.",
                    .past = {"One of the monitor's endpoints was not working."}},
@@ -79,10 +72,9 @@ std::vector<Rule> access_rules() {
                  "{duration}."},
        .next = {&test_endpoint},
        .relations = {.muted_by = Muted::kWhileMonitorIsInTrouble}},
-      {.name = "MetricsUnavailable",
+      {.check = Check::kMetricsUnavailable,
        .help = "A member's /metrics cannot be read.",
        .tuning = after(120s, 30s),
-       .check = Check::kMetricsUnavailable,
        .problem = ProblemKind::kMissingMetrics,
        .meaning = {.headline = "The metrics of a member cannot be read.",
                    .past = {"The metrics of a member could not be read."}},

@@ -5,7 +5,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 

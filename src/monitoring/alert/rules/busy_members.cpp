@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -54,11 +53,10 @@ void say_defrag_overrun(const RuleInput& input, const Reading& reading, double /
 
 std::vector<Rule> busy_member_rules() {
   return {
-      {.name = "BackendBusy",
+      {.check = model::Check::kBackendBusy,
        .help = "A member's database blocks Status calls for a long time, although the process "
                "responds.",
        .tuning = after(60s, 10s),
-       .check = model::Check::kBackendBusy,
        .problem = ProblemKind::kLockedDatabase,
        .meaning = {.kind = HeadlineKind::kMemberNotServing},
        .ended =

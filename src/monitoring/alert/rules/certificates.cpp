@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -84,11 +83,10 @@ std::vector<Rule> certificate_rules() {
                  &describe_certificate},
        .next = {&renew_certificate},
        .relations = {.cause = CauseKind::kCertificate}},
-      {.name = "CertificateExpiry",
+      {.check = model::Check::kCertificateExpiry,
        .aliases = {"CertExpiry"},
        .help = "A certificate expires soon, or is not valid yet.",
        .tuning = after(0s, 60s),
-       .check = model::Check::kCertificateExpiry,
        .problem = ProblemKind::kExpiringCertificate,
        .meaning = {.headline = "A certificate is valid only until {until}.",
                    .impact = "Applications work until then.",

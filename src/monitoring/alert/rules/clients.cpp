@@ -1,7 +1,6 @@
 // Rules on clients that have gone, or whose requests are rejected.
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -11,10 +10,9 @@ namespace {
 
 // An expiry is a moment, so its alert lasts for a fixed time.
 const Finding* recent_expiry(const RuleInput& input) {
-  if (input.reported == nullptr) return nullptr;
-  const auto found = input.reported->find(kLeasesExpired);
-  if (found == input.reported->end() || found->second.empty()) return nullptr;
-  const auto& expiry = found->second.front();
+  const auto reported = input.reported_for(kLeasesExpired);
+  if (reported.empty()) return nullptr;
+  const auto& expiry = reported.front();
   return expiry.since && input.seen.at.steady - *expiry.since > 3min ? nullptr : &expiry;
 }
 
@@ -45,10 +43,9 @@ void many_rejections(const RuleInput& input, std::vector<Finding>& findings) {
 
 std::vector<Rule> client_rules() {
   return {
-      {.name = "WatchesLost",
+      {.check = model::Check::kWatchesLost,
        .help = "All watches have ended: in Kubernetes, this means that no API server is working.",
        .tuning = after(60s, 30s),
-       .check = model::Check::kWatchesLost,
        .scope = Scope::kCluster,
        .meaning = {.headline = "No client is watching the cluster.",
                    .level = model::Impact::kSomeFail,
@@ -87,7 +84,6 @@ std::vector<Rule> client_rules() {
        .say = &say_expired_share,
        .unit = Unit::kPercent,
        .problem = ProblemKind::kExpiredLeases,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Many leases have expired.",
                    .impact = "Their clients have lost their locks and registrations.",
                    .past = {"Many leases expired.",

@@ -5,7 +5,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -78,24 +77,18 @@ model::Advice restart_clients(const AdviceCase& about) {
 constexpr std::string_view kListDeletions =
     "If this was an accident, list the deletions: each comes with the command that undoes it.";
 
-const Finding* reported_deletion(const RuleInput& input) {
-  if (input.reported == nullptr) return nullptr;
-  const auto found = input.reported->find(kKeysDeleted);
-  return found == input.reported->end() || found->second.empty() ? nullptr : &found->second.front();
-}
-
 void deleted_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
-  const auto* const deletion = reported_deletion(input);
-  readings.push_back({.value = deletion == nullptr ? 0 : deletion->value.value_or(0)});
+  const auto deletions = input.reported_for(kKeysDeleted);
+  readings.push_back({.value = deletions.empty() ? 0 : deletions.front().value.value_or(0)});
 }
 
 void say_deleted_share(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
                        Finding& out) {
-  const auto* const deletion = reported_deletion(input);
-  if (deletion == nullptr) return;
-  out.summary = deletion->summary;
-  out.detail = deletion->detail;
-  out.next = deletion->next;
+  const auto deletions = input.reported_for(kKeysDeleted);
+  if (deletions.empty()) return;
+  out.summary = deletions.front().summary;
+  out.detail = deletions.front().detail;
+  out.next = deletions.front().next;
   if (!out.next) return;
   auto& text = out.next->text;
   text = fmt::format("{}{}{}", kListDeletions, text.empty() ? "" : " ", text);
@@ -106,22 +99,19 @@ void say_deleted_share(const RuleInput& input, const Reading& /*reading*/, doubl
 
 std::vector<Rule> data_rules() {
   return {
-      {.name = "AlarmCorrupt",
+      {.check = model::Check::kAlarmCorrupt,
        .help = "etcd raised CORRUPT.",
        .tuning = after(0s, 30s),
-       .check = model::Check::kAlarmCorrupt,
        .problem = ProblemKind::kCorruptAlarm,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kCorruptAlarm},
        .ended = {Condition::kAnyMemberAnswers,
                  "The CORRUPT alarm on {cluster} has been cleared. It lasted {duration}."},
        .next = {&find_corrupt_member},
        .relations = {.cause = CauseKind::kData}},
-      {.name = "DataDivergence",
+      {.check = model::Check::kDataDivergence,
        .aliases = {"HashMismatch"},
        .help = "Members have different hashes for the same revision, in two checks.",
        .tuning = after(0s, 300s),
-       .check = model::Check::kDataDivergence,
        .problem = ProblemKind::kDifferentData,
        .meaning = {.kind = HeadlineKind::kDifferentData},
        .ended = {Condition::kMemberWorks,
@@ -130,10 +120,9 @@ std::vector<Rule> data_rules() {
        .next = {&save_member_with_other_data},
        .relations = {.cause = CauseKind::kData},
        .gap = Gap::kData},
-      {.name = "RevisionDivergence",
+      {.check = model::Check::kRevisionDivergence,
        .help = "Members at the same raft index have different revisions.",
        .tuning = after(0s, 30s),
-       .check = model::Check::kRevisionDivergence,
        .problem = ProblemKind::kDifferentData,
        .meaning = {.kind = HeadlineKind::kDifferentData},
        .ended = {Condition::kMemberWorks,
@@ -177,7 +166,6 @@ std::vector<Rule> data_rules() {
        .say = &say_deleted_share,
        .unit = Unit::kPercent,
        .problem = ProblemKind::kDeletedKeys,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Many keys have been deleted.",
                    .impact = "Applications that need these keys may fail.",
                    .past = {"Many keys were deleted.",
@@ -190,12 +178,10 @@ std::vector<Rule> data_rules() {
        .chart = only(model::Metric::kKeys),
        .relations = {.cause = kNoCause},
        .gap = Gap::kHistory},
-      {.name = "AlarmNospace",
+      {.check = model::Check::kAlarmNospace,
        .help = "etcd raised NOSPACE: writes are refused.",
        .tuning = after(0s, 30s),
-       .check = model::Check::kAlarmNospace,
        .problem = ProblemKind::kFullDatabase,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kDatabaseFull},
        .ended = {Condition::kWritesWork,
                  "The cluster {cluster} accepts writes again. It refused them for {duration}."},
@@ -207,7 +193,6 @@ std::vector<Rule> data_rules() {
        .tuning = after(60s, 60s),
        .find = &active_alarms,
        .problem = ProblemKind::kAnyAlarm,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "etcd has raised an alarm.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Writes may have failed since {since}.",

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -22,9 +21,7 @@ std::string size_of(const RuleInput& input, const Reading& reading, Metric metri
 }
 
 bool refuses_writes(const RuleInput& input) {
-  return std::ranges::any_of(input.assessment.verdicts, [](const model::Verdict& verdict) {
-    return verdict.check == model::Check::kAlarmNospace;
-  });
+  return input.assessment.has_verdict(model::Check::kAlarmNospace);
 }
 
 // etcd refuses a write that would exceed the quota, so the file may be a little smaller.
@@ -118,10 +115,8 @@ struct Revisions {
 Revisions revisions_of(const RuleInput& input) {
   Revisions found;
   for (const auto& member : input.members) {
-    const auto revision = member.values.get(Metric::kRevision);
-    if (revision) found.head = std::max(found.head.value_or(0), *revision);
-    const auto kept_from = member.values.get(Metric::kCompactRevision);
-    if (kept_from) found.compacted = std::max(found.compacted.value_or(0), *kept_from);
+    found.head = std::max(found.head, member.values.get(Metric::kRevision));
+    found.compacted = std::max(found.compacted, member.values.get(Metric::kCompactRevision));
   }
   return found;
 }
@@ -161,14 +156,10 @@ void kept_revisions(const RuleInput& input, RuleMemory& memory, std::vector<Read
 
 void say_compaction_stalled(const RuleInput& input, const Reading& reading, double /*limit*/,
                             Finding& out) {
+  const bool never = revisions_of(input).compacted == 0;
   out.summary =
-      revisions_of(input).compacted == 0
-          ? fmt::format("The cluster {} has never been compacted, so its database keeps growing.",
-                        input.seen.cluster)
-          : fmt::format(
-                "The cluster {} has not been compacted for over 2 hours, so its database keeps "
-                "growing.",
-                input.seen.cluster);
+      fmt::format("The cluster {} has {}, so its database keeps growing.", input.seen.cluster,
+                  never ? "never been compacted" : "not been compacted for over 2 hours");
   out.detail =
       fmt::format("It has accumulated {} since then.", counted(reading.value, "old revision"));
 }
@@ -202,7 +193,6 @@ Rule nearly_full(std::string_view name, std::string_view help, const Tuning& tun
           .say = &say_quota,
           .unit = Unit::kPercent,
           .problem = ProblemKind::kLittleSpace,
-          .scope = Scope::kCluster,
           .meaning = {.headline = "The database is nearly full.",
                       .impact = "Applications work. When it is full, all writes fail.",
                       .past = {"The database was nearly full."}},

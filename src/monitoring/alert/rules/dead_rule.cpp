@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 

@@ -1,15 +1,19 @@
-// alert/rules/declare.hpp: short forms for the declarations of rules.
+// alert/rules/declare.hpp: short forms for the declarations of rules, and for their texts.
 #pragma once
 
 #include <chrono>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
-#include "alert/rules/names.hpp"
 #include "alert/rules/readings.hpp"
+#include "alert/rules/subjects.hpp"
+#include "base/units.hpp"
 
 namespace etcdmon::alert {
 
@@ -58,6 +62,21 @@ constexpr Chart share_of(model::Metric part, model::Metric whole) {
 /// Shows when it happened; the rule has no threshold on this metric.
 constexpr Chart only(model::Metric metric) {
   return {.metric = metric, .factor = 0};
+}
+
+/// "infra1": the member that was measured.
+inline std::string short_name(const RuleInput& input, const Reading& reading) {
+  return subject_of(input.seen.members[reading.member]);
+}
+
+/// "infra1 of prod"
+inline std::string full_name(const RuleInput& input, const Reading& reading) {
+  return fmt::format("{} of {}", short_name(input, reading), input.seen.cluster);
+}
+
+/// "1 watcher", "12 watchers"
+inline std::string counted(double count, std::string_view thing) {
+  return fmt::format("{} {}{}", human_number(count), thing, count == 1 ? "" : "s");
 }
 
 }  // namespace etcdmon::alert

@@ -5,7 +5,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/leader_changes.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -59,7 +58,6 @@ Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning)
           .help = help,
           .tuning = tuning,
           .problem = ProblemKind::kElections,
-          .scope = Scope::kCluster,
           .meaning = {.headline = "The leader is changing frequently.",
                       .level = model::Impact::kSlow,
                       .impact = "Writes have waited for each election since {since}.",

@@ -50,21 +50,18 @@ std::optional<std::size_t> member_of(const RuleInput& input, const model::Alert&
   return static_cast<std::size_t>(found - members.begin());
 }
 
-// Why the texts would not be true; empty: they are.
-std::string_view problem_of_member(const model::Assessment& assessment, std::size_t member) {
-  const auto& judged = assessment.members[member];
-  const bool answers = judged.state.responds() &&
-                       !assessment.has_verdict(model::Check::kBackendBusy, judged.id) &&
-                       !assessment.has_verdict(model::Check::kDefragmenting, judged.id);
-  return answers ? "" : "it is not responding";
+bool is_busy(const model::Assessment& assessment, MemberId member) {
+  return assessment.has_verdict(model::Check::kBackendBusy, member) ||
+         assessment.has_verdict(model::Check::kDefragmenting, member);
 }
 
+// Why the texts would not be true; empty: they are.
 std::string_view problem_of_member(const model::Assessment& assessment, std::size_t member,
-                                   Condition needs) {
-  if (const auto trouble = problem_of_member(assessment, member); !trouble.empty()) return trouble;
+                                   Condition needs = kMemberWorks) {
+  const auto& judged = assessment.members[member];
+  if (!judged.state.responds() || is_busy(assessment, judged.id)) return "it is not responding";
   // Such a member writes nothing, so nothing is slow on it.
-  const bool is_cut_off =
-      std::ranges::count(assessment.partition.cut_off, assessment.members[member].name) > 0;
+  const bool is_cut_off = std::ranges::count(assessment.partition.cut_off, judged.name) > 0;
   return needs == kMemberHasLoad && is_cut_off ? "it cannot reach the leader" : "";
 }
 
@@ -72,8 +69,7 @@ std::string_view problem_of_member(const model::Assessment& assessment, std::siz
 bool is_busy_for_a_moment(const model::Assessment& assessment, std::size_t member) {
   const auto& judged = assessment.members[member];
   return assessment.at.steady - judged.since < model::kLongestStall &&
-         (assessment.has_verdict(model::Check::kBackendBusy, judged.id) ||
-          assessment.has_verdict(model::Check::kDefragmenting, judged.id));
+         is_busy(assessment, judged.id);
 }
 
 // The first sign that an outage returns. Its proof takes several seconds more.

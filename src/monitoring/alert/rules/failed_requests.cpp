@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 

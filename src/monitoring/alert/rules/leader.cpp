@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -29,35 +28,29 @@ void say_no_leader(const RuleInput& input, const Reading& reading, double /*limi
 
 std::vector<Rule> leader_rules() {
   return {
-      {.name = "NoLeader",
+      {.check = model::Check::kNoLeader,
        .help = "No leader for longer than an election takes.",
        .tuning = after(3s, 10s),
-       .check = model::Check::kNoLeader,
        .problem = ProblemKind::kNoQuorum,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kNoLeader},
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a leader again. It had none for {duration}."},
        .next = {&start_missing_voters},  // as for QuorumLost, which is the same outage
        .chart = only(model::Metric::kHasLeader),
        .relations = {.muted_by = Muted::kWithoutQuorum, .cause = CauseKind::kLeader}},
-      {.name = "SplitBrain",
+      {.check = model::Check::kSplitBrain,
        .help = "There are two leaders, and both serve linearizable reads.",
        .tuning = after(0s, 30s),
-       .check = model::Check::kSplitBrain,
        .problem = ProblemKind::kTwoLeaders,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kTwoLeaders},
        .ended = {Condition::kClusterWorks,
                  "The cluster {cluster} has a single leader again. It had two for {duration}."},
        .next = {&save_both_leaders},
        .relations = {.cause = CauseKind::kLeader}},
-      {.name = "LeaderDisputed",
+      {.check = model::Check::kLeaderDisputed,
        .help = "Two members claim leadership, without proof that both serve.",
        .tuning = after(45s, 10s),  // longer than ReadFailing, which names the member
-       .check = model::Check::kLeaderDisputed,
        .problem = ProblemKind::kDisputedLeader,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Two members claim to be the leader.",
                    .impact = "Some requests may fail.",
                    .past = {"Two members claimed to be the leader.",
@@ -70,11 +63,10 @@ std::vector<Rule> leader_rules() {
            "steps down as soon as it hears from the others. Do not restart anything.",
            kStatusCommand),
        .relations = {.cause = CauseKind::kLeader}},
-      {.name = "LeaderViewDisagreement",
+      {.check = model::Check::kLeaderViewDisagreement,
        .aliases = {"ViewDivergence"},
        .help = "Members report different leaders for 30 s.",
        .tuning = after(30s, 30s),
-       .check = model::Check::kLeaderViewDisagreement,
        .problem = ProblemKind::kCutOffMember,
        .meaning = {.headline = "Members follow different leaders.",
                    .level = model::Impact::kSomeFail,

@@ -1,6 +1,5 @@
 // Rules on the monitor's own machine and network.
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -8,12 +7,10 @@ using namespace std::chrono_literals;
 
 std::vector<Rule> monitor_rules() {
   return {
-      {.name = "MonitorStalled",
+      {.check = model::Check::kMonitorStalled,
        .help = "This monitor is not getting enough CPU; its checks are late.",
        .tuning = after(60s, 60s),
-       .check = model::Check::kMonitorStalled,
        .problem = ProblemKind::kMonitorSlow,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor is slow.",
                    .impact = "Cluster problems are detected late.",
                    .past = {"The monitor was slow.",
@@ -23,12 +20,10 @@ std::vector<Rule> monitor_rules() {
        .next = on_monitor("Give the monitor's machine more CPU, or move other workloads off it.",
                           "uptime; top -b -n 1 | head -n 15"),
        .relations = {.mutes = Muted::kWhileMonitorIsInTrouble, .cause = CauseKind::kMonitor}},
-      {.name = "MonitorIsolated",
+      {.check = model::Check::kMonitorIsolated,
        .help = "None of the members is responding: probably the monitor's own network.",
        .tuning = after(30s, 10s),
-       .check = model::Check::kMonitorIsolated,
        .problem = ProblemKind::kMonitorIsolated,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The monitor cannot reach any member.",
                    .impact = "Applications may still work.",
                    .past = {"The monitor could not reach any member.",

@@ -5,7 +5,6 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -35,12 +34,10 @@ void suspected_partition(const RuleInput& input, std::vector<Finding>& findings)
 
 std::vector<Rule> network_rules() {
   return {
-      {.name = "Partition",
+      {.check = model::Check::kPartition,
        .help = "Members cannot reach one another; the cut links are named.",
        .tuning = after(10s, 20s),
-       .check = model::Check::kPartition,
        .problem = ProblemKind::kPartition,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The network is partitioned.",
                    .level = model::Impact::kSomeFail,
                    .impact = "Requests to some members may have failed since {since}.",
@@ -57,7 +54,6 @@ std::vector<Rule> network_rules() {
        .tuning = after(30s, 20s),
        .find = &suspected_partition,
        .problem = ProblemKind::kSuspectedPartition,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "The network may be partitioned.",
                    .impact = "Requests to some members may fail.",
                    .past = {"The network may have been partitioned.",

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
@@ -31,10 +30,7 @@ std::string content_of(std::string_view prefix) {
 }
 
 void growing_prefixes(const RuleInput& input, std::vector<Finding>& findings) {
-  if (input.reported == nullptr) return;
-  const auto reported = input.reported->find(kPrefixGrowth);
-  if (reported == input.reported->end()) return;
-  for (const auto& finding : reported->second) {
+  for (const auto& finding : input.reported_for(kPrefixGrowth)) {
     findings.push_back(finding);
     // The report is some seconds old, and may still have a forecast.
     if (input.assessment.has_verdict(model::Check::kAlarmNospace))
@@ -58,10 +54,7 @@ bool is_unusual_growth(const PrefixGrowth& growth) {
 Finding describe_growth(const PrefixGrowth& growth, std::string_view cluster) {
   Finding finding{
       .subject = growth.prefix,
-      .member = {},
       .severity = model::Severity::kWarning,
-      .summary = {},
-      .detail = {},
       .value = percent_of_quota(growth),
       .threshold = kPrefixGrowthLimit,
       .culprit = fmt::format("{} {}", model::culprits::kWrites, group_title(growth.prefix))};
@@ -78,10 +71,7 @@ Finding describe_growth(const PrefixGrowth& growth, std::string_view cluster) {
 Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
   const double percent = growth.quota > 0 ? 100 * growth.bytes / growth.quota : 0;
   Finding finding{.subject = growth.prefix,
-                  .member = {},
                   .severity = model::Severity::kWarning,
-                  .summary = {},
-                  .detail = {},
                   .value = percent,
                   .threshold = kRapidGrowthLimit};
   const auto place = growth.name_space.empty()

@@ -1,6 +1,5 @@
 // Rules on a lost quorum.
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -32,12 +31,10 @@ std::vector<Rule> quorum_rules() {
   const Ended works_again{Condition::kWritesWork,
                           "The cluster {cluster} is available again. It was down for {duration}."};
   return {
-      {.name = "QuorumLost",
+      {.check = model::Check::kQuorumLost,
        .help = "A majority of the voters cannot agree: the cluster is not accepting writes.",
        .tuning = after(5s, 10s),
-       .check = model::Check::kQuorumLost,
        .problem = ProblemKind::kNoQuorum,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kQuorumLost},
        .ended = works_again,
        .next = {&start_missing_voters},
@@ -51,7 +48,6 @@ std::vector<Rule> quorum_rules() {
        .beyond = Rule::Beyond::kBelow,
        .values = {.limit_follows = true},
        .problem = ProblemKind::kNoQuorum,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kQuorumLost},
        .ended = works_again,
        .next = {&start_missing_voters},

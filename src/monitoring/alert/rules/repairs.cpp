@@ -1,7 +1,6 @@
 // Rules on repairs that need an operator.
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -34,7 +33,6 @@ std::vector<Rule> repair_rules() {
        .tuning = after(0s, 0s),
        .from_monitor = true,
        .problem = ProblemKind::kProposedRepair,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "A repair is waiting for approval.",
                    .past = {"A repair was waiting for approval."}},
        .ended = {Condition::kNone, "The repair of {cluster} is no longer waiting for approval."},

@@ -5,7 +5,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/distance.hpp"
-#include "alert/rules/subjects.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -158,7 +157,6 @@ std::vector<Rule> spare_member_rules() {
        .measure = &members_down,
        .say = &say_members_down,
        .problem = ProblemKind::kFewerMembers,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Some members are down.", .past = {"Some members were down."}},
        .ended = {Condition::kLinksWork,
                  "All members of {cluster} are up again. Some were down for {duration}."},
@@ -176,7 +174,6 @@ std::vector<Rule> spare_member_rules() {
        .beyond = Rule::Beyond::kBelow,
        .values = {.limit_follows = true},
        .problem = ProblemKind::kFewerMembers,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Fewer members are available than required.",
                    .past = {"Fewer members were available than required."}},
        .ended = {Condition::kClusterWorks,
@@ -192,7 +189,6 @@ std::vector<Rule> spare_member_rules() {
        .tuning = after({5min, 5min, 1h}, 30s),
        .find = &quorum_at_risk,
        .problem = ProblemKind::kFewerMembers,
-       .scope = Scope::kCluster,
        .meaning = {.kind = HeadlineKind::kOneMoreFailure},
        .ended =
            {Condition::kClusterWorks,

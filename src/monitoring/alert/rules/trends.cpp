@@ -4,7 +4,6 @@
 
 #include "alert/rules/declare.hpp"
 #include "alert/rules/reported.hpp"
-#include "alert/rules/subjects.hpp"
 
 namespace etcdmon::alert {
 
@@ -49,7 +48,6 @@ std::vector<Rule> trend_rules() {
        .help = "Latencies, rates or errors deviate strongly from their history.",
        .tuning = after(0s, 60s),
        .problem = ProblemKind::kUnusualValues,
-       .scope = Scope::kCluster,
        .meaning = {.headline = "Some values are unusual.", .past = {"Some values were unusual."}},
        .ended = {Condition::kNone,
                  "The values of {cluster} are back to normal, or have become the new baseline. "

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "alert/rules/declare.hpp"
-#include "alert/rules/subjects.hpp"
 #include "model/etcd_release.hpp"
 
 namespace etcdmon::alert {
@@ -60,10 +59,9 @@ void known_bad_versions(const RuleInput& input, std::vector<Finding>& findings) 
 
 std::vector<Rule> version_rules() {
   return {
-      {.name = "VersionSkew",
+      {.check = model::Check::kVersionSkew,
        .help = "Members run different versions for longer than an upgrade takes.",
        .tuning = after(60s, 60s),
-       .check = model::Check::kVersionSkew,
        .scope = Scope::kCluster,
        .meaning = {.headline = "Members run different versions of etcd.",
                    .past = {"Members ran different versions of etcd."}},

@@ -74,12 +74,7 @@ class Course {
 
   const UserRule& rule() const { return rule_; }
   const std::string& fault() const { return fault_; }
-  template <class F>
-  void for_each_firing(const F& f) const {
-    for (const auto& [key, active] : active_) {
-      if (active.firing) f(active);
-    }
-  }
+  const std::map<std::string, Active>& active() const { return active_; }
 
  private:
   const UserRule& rule_;
@@ -89,11 +84,10 @@ class Course {
   std::string fault_;
 };
 
-std::string text_of_alert(const promql::Labels& labels,
-                          const std::map<std::string, std::string>& annotations) {
-  auto shown = labels;
-  shown.erase("alertname");
-  auto text = promql::text_of({}, shown);
+std::string text_of_alert(promql::Labels labels,
+                          const std::map<std::string, std::string>& annotations = {}) {
+  labels.erase("alertname");
+  auto text = promql::text_of({}, labels);
   for (const auto& [name, value] : annotations) text += fmt::format("\n    {}: {}", name, value);
   return text;
 }
@@ -104,8 +98,6 @@ void compare_annotations(const ExpectedAlert& expected, const Active& active,
   std::set<std::string> names;
   for (const auto& [name, value] : expected.annotations) names.insert(name);
   for (const auto& [name, value] : active.annotations) names.insert(name);
-  auto shown = expected.labels;
-  shown.erase("alertname");
   for (const auto& name : names) {
     const auto wanted = expected.annotations.find(name);
     const auto is = active.annotations.find(name);
@@ -116,7 +108,7 @@ void compare_annotations(const ExpectedAlert& expected, const Active& active,
     const auto b = quoted(is, active.annotations);
     if (a != b)
       lines.push_back(fmt::format("annotation {} of {}: expected {}, got {}", name,
-                                  promql::text_of({}, shown), a, b));
+                                  text_of_alert(expected.labels), a, b));
   }
 }
 
@@ -130,7 +122,9 @@ std::vector<std::string> compare(const AlertCase& wanted, const std::vector<Cour
     known = true;
     if (!course.fault().empty())
       lines.push_back(fmt::format("cannot be evaluated: {}", course.fault()));
-    course.for_each_firing([&](const Active& active) {
+    for (const auto& entry : course.active()) {
+      const auto& active = entry.second;
+      if (!active.firing) continue;
       // Exact matches first, then alerts that match only in their labels.
       auto match = std::ranges::find_if(missing, [&](const ExpectedAlert* expected) {
         return expected->labels == active.labels && expected->annotations == active.annotations;
@@ -142,11 +136,11 @@ std::vector<std::string> compare(const AlertCase& wanted, const std::vector<Cour
       }
       if (match == missing.end()) {
         lines.push_back("not expected: " + text_of_alert(active.labels, active.annotations));
-        return;
+        continue;
       }
       compare_annotations(**match, active, lines);
       missing.erase(match);
-    });
+    }
   }
   if (!known && !wanted.expected.empty()) lines.emplace_back("there is no rule with this name");
   for (const auto* expected : missing)

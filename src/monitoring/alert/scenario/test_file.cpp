@@ -92,8 +92,7 @@ class Reader : private NodeReader {
   void take_alerts(const Node& node, const std::string& path, Test& test) {
     if (!is_section(node, path, {"eval_time", "alertname", "exp_alerts"})) return;
     AlertCase made{.at = span_of(node.find("eval_time"), path + ".eval_time").count(),
-                   .alert = text_of(node.find("alertname"), path + ".alertname"),
-                   .expected = {}};
+                   .alert = text_of(node.find("alertname"), path + ".alertname")};
     if (made.alert.empty()) refuse(node.line, path + ".alertname", "is required");
     for (const auto* entry : entries(node.find("exp_alerts"), path + ".exp_alerts")) {
       if (!is_section(*entry, path + ".exp_alerts", {"exp_labels", "exp_annotations"})) continue;
@@ -107,8 +106,7 @@ class Reader : private NodeReader {
   void take_expression(const Node& node, const std::string& path, Test& test) {
     if (!is_section(node, path, {"expr", "eval_time", "exp_samples"})) return;
     ExpressionCase made{.at = span_of(node.find("eval_time"), path + ".eval_time").count(),
-                        .expression = text_of(node.find("expr"), path + ".expr"),
-                        .expected = {}};
+                        .expression = text_of(node.find("expr"), path + ".expr")};
     if (auto parsed = promql::parse(made.expression); !parsed)
       refuse(node.line, path + ".expr", parsed.error().message);
     for (const auto* entry : entries(node.find("exp_samples"), path + ".exp_samples")) {

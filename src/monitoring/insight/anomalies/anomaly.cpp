@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/texts.hpp"
+
 namespace etcdmon::insight {
 
 namespace {
@@ -37,10 +39,7 @@ std::string name_of_group(const MetricGroup& group, std::size_t members) {
   if (names.empty()) return std::string(text);
   if (names.size() > 1 && names.size() == members) return fmt::format("{} of all members", text);
   std::ranges::sort(names);
-  const auto last = names.back();
-  names.pop_back();
-  return names.empty() ? fmt::format("{} of {}", text, last)
-                       : fmt::format("{} of {} and {}", text, fmt::join(names, ", "), last);
+  return fmt::format("{} of {}", text, model::join_names(names));
 }
 
 // The first group, and the strongest of the others.
@@ -118,8 +117,7 @@ alert::Finding finding_of(const Anomaly& anomaly) {
           .severity = model::Severity::kInfo,
           .summary = summary(anomaly),
           .detail = fmt::format("{}", fmt::join(lines, "\n")),
-          .value = anomaly.score(),
-          .threshold = std::nullopt};
+          .value = anomaly.score()};
 }
 
 }  // namespace etcdmon::insight

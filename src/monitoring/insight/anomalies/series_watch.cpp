@@ -1,5 +1,6 @@
 #include "insight/anomalies/series_watch.hpp"
 
+#include <array>
 #include <chrono>
 #include <span>
 #include <utility>
@@ -38,15 +39,8 @@ std::optional<WallTime> time_from(const json& number) {
 }  // namespace
 
 std::string_view name_of(SeriesWatch::State state) {
-  switch (state) {
-    case SeriesWatch::State::kLearning:
-      return "learning";
-    case SeriesWatch::State::kAfterGap:
-      return "after_gap";
-    case SeriesWatch::State::kWatching:
-      return "watching";
-  }
-  return {};
+  constexpr std::array kNames{"learning", "after_gap", "watching"};
+  return kNames.at(static_cast<std::size_t>(state));
 }
 
 SeriesWatch::SeriesWatch(const WatchedMetric& metric, std::string member, double alert_score)

@@ -7,10 +7,19 @@
 #include <string_view>
 
 #include "base/error.hpp"
-#include "insight/value_unit.hpp"
 #include "model/metric.hpp"
 
 namespace etcdmon::insight {
+
+/// What a value is counted in.
+enum class ValueUnit : std::uint8_t {
+  kNumber,
+  kSeconds,
+  kBytes,
+  kBytesPerSecond,
+  kPerSecond,
+  kShare
+};
 
 struct WatchedMetric {
   enum class Extent : std::uint8_t { kMember, kCluster };

@@ -102,11 +102,9 @@ BudgetStatus latency_budget(const ServiceLevel& level, const ObjectiveSettings& 
                             WallTime now) {
   const auto target = objective.fast_reads;
   const auto counts = last(level, objective.period, now);
-  BudgetStatus status{.objective = "read latency", .target_percent = target, .actual_percent = {}};
-  if (counts.reads > 0) {
-    status.actual_percent =
-        100 * static_cast<double>(counts.reads - counts.slow) / static_cast<double>(counts.reads);
-  }
+  BudgetStatus status{.objective = "read latency",
+                      .target_percent = target,
+                      .actual_percent = counts.fast_percent()};
   if (counts.reads >= kLeastReadsOfPeriod)
     status.budget = static_cast<double>(counts.reads) * allowed(target);
   status.used = static_cast<double>(counts.slow);

@@ -25,6 +25,11 @@ std::optional<double> LevelCounts::writes_percent() const {
   return 100 * static_cast<double>(good - read_only) / static_cast<double>(good + bad);
 }
 
+std::optional<double> LevelCounts::fast_percent() const {
+  if (reads <= 0) return std::nullopt;
+  return 100 * static_cast<double>(reads - slow) / static_cast<double>(reads);
+}
+
 std::int64_t TimeSlots::index_of(WallTime at) const {
   return std::chrono::floor<std::chrono::seconds>(at).time_since_epoch() / width_;
 }

@@ -26,6 +26,8 @@ struct LevelCounts {
   /// Of the seconds that are known; nullopt: none is.
   std::optional<double> quorum_percent() const;
   std::optional<double> writes_percent() const;
+  /// Of the reads; nullopt: there were none.
+  std::optional<double> fast_percent() const;
 
   LevelCounts& operator+=(const LevelCounts& more);
   bool operator==(const LevelCounts&) const = default;

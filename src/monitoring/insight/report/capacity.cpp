@@ -48,7 +48,6 @@ std::vector<CapacityReport> report_capacity(const ReportFacts& facts) {
                               .used = kind.is_free ? *limit - *used : *used,
                               .limit = *limit,
                               .unit = std::string(kind.unit),
-                              .forecast = {},
                               .source = std::string(kind.source)};
         if (!fullest || member.percent() > fullest->percent()) fullest = std::move(member);
       }

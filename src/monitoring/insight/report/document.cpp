@@ -9,6 +9,7 @@
 #include "alert/headline/problem.hpp"
 #include "base/units.hpp"
 #include "insight/report/formats.hpp"
+#include "insight/report/parts.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {
@@ -77,9 +78,7 @@ Cell measured_cell(const ObjectiveResult& objective) {
 Section objectives_section(const Report& report) {
   Section section{
       .heading = "Objectives",
-      .text = {},
       .columns = {"Cluster", "Objective", "Measured", "Error budget left", "Evidence"},
-      .rows = {},
       .if_empty = "Nothing has been measured yet.",
       .source =
           "the monitor's linearizable reads, evaluated every second. Available: the cluster has "
@@ -105,7 +104,6 @@ Section incidents_section(const Report& report) {
                   : fmt::format("{} more are in /api/v1/incidents.", report.more_incidents),
       .columns = {"Started (UTC)", "What happened", "Severity", "Detected after",
                   "Acknowledged after", "Resolved after"},
-      .rows = {},
       .if_empty = "No incidents in this period.",
       .source =
           "the record of each incident. All times are measured from the first "
@@ -128,9 +126,7 @@ Section incidents_section(const Report& report) {
 
 Section rules_section(const Report& report) {
   Section section{.heading = "Noisiest rules",
-                  .text = {},
                   .columns = {"Rule", "Cluster", "Alerts", "Median duration", "Proposed setting"},
-                  .rows = {},
                   .if_empty = "No rule had five or more alerts.",
                   .source =
                       "alert history, excluding info alerts. To apply a proposed setting, add it "
@@ -146,9 +142,7 @@ Section rules_section(const Report& report) {
 
 Section capacity_section(const Report& report) {
   Section section{.heading = "Capacity",
-                  .text = {},
                   .columns = {"Cluster", "Resource", "In use", "Limit", "Usage", "Forecast"},
-                  .rows = {},
                   .if_empty = "No limits are known.",
                   .source =
                       "the current metrics of the member with the highest usage. Forecasts are "
@@ -170,9 +164,7 @@ Section capacity_section(const Report& report) {
 Section work_section(const Report& report) {
   Section section{
       .heading = "Action items",
-      .text = {},
       .columns = {"Cluster", "Item", "To do", "Due"},
-      .rows = {},
       .if_empty = "Versions, certificates and backups are in order.",
       .source = "etcd's changelog, the members' current certificates and the known backups"};
   for (const auto& item : report.work) {
@@ -200,10 +192,8 @@ Cell backup_counts_cell(const std::optional<BackupCounts>& counts) {
 Section backups_section(const Report& report) {
   Section section{
       .heading = "Backups",
-      .text = {},
       .columns = {"Cluster", "Stored from this period", "Newest usable (UTC)", "Verification",
                   "A restore would lose"},
-      .rows = {},
       .if_empty = "No clusters are monitored.",
       .source =
           "the currently known backups. Backups deleted by retention are not counted. Details: "
@@ -232,10 +222,7 @@ std::optional<Duration> median_resolved(const Report& report) {
   std::vector<Duration> times;
   for (const auto& incident : report.incidents)
     if (incident.resolved) times.push_back(*incident.resolved);
-  if (times.empty()) return std::nullopt;
-  const auto middle = times.begin() + static_cast<std::ptrdiff_t>(times.size() / 2);
-  std::ranges::nth_element(times, middle);
-  return *middle;
+  return times.empty() ? std::nullopt : std::optional(median_of(std::move(times)));
 }
 
 std::string objectives_summary(const Report& report) {

@@ -1,3 +1,4 @@
+#include <array>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -49,17 +50,8 @@ td .good, b.good { color:#13733a; } td .warning, b.warning { color:#855300; } td
 )css";
 
 constexpr std::string_view class_of(Mark mark) {
-  switch (mark) {
-    case Mark::kGood:
-      return "good";
-    case Mark::kWarning:
-      return "warning";
-    case Mark::kBad:
-      return "bad";
-    case Mark::kNone:
-      return "";
-  }
-  return "";
+  constexpr std::array kClasses{"", "good", "warning", "bad"};  // in the order of Mark
+  return kClasses.at(static_cast<std::size_t>(mark));
 }
 
 std::string cell_html(const Cell& cell, std::string_view column) {

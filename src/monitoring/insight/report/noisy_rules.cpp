@@ -56,6 +56,18 @@ bool propose_keep(const RuleAlerts& alerts, NoisyRule& rule) {
   return false;
 }
 
+void propose(const RuleAlerts& alerts, const ReportFacts& facts, NoisyRule& rule) {
+  const auto cluster = std::ranges::find(facts.clusters, rule.cluster, &ReportFacts::Cluster::name);
+  const auto wait = cluster->waits.find(rule.rule);
+  const bool may_wait = !alerts.has_critical && wait != cluster->waits.end();
+  if ((may_wait && propose_wait(alerts, wait->second, rule)) || propose_keep(alerts, rule)) return;
+  rule.reason = alerts.has_critical
+                    ? "critical alerts should not be delayed: use the runbook to find the cause"
+                    : "the problems are persistent: use the runbook to find the cause";
+}
+
+}  // namespace
+
 Duration median_of(std::vector<Duration> spans) {
   if (spans.empty()) return Duration(0);
   const auto middle = spans.begin() + static_cast<std::ptrdiff_t>(spans.size() / 2);
@@ -63,30 +75,12 @@ Duration median_of(std::vector<Duration> spans) {
   return *middle;
 }
 
-void propose(const RuleAlerts& alerts, const ReportFacts& facts, NoisyRule& rule) {
-  const auto cluster = std::ranges::find(facts.clusters, rule.cluster, &ReportFacts::Cluster::name);
-  const auto wait = cluster->waits.find(rule.rule);
-  if (alerts.has_critical) {
-    if (!propose_keep(alerts, rule))
-      rule.reason = "critical alerts should not be delayed: use the runbook to find the cause";
-    return;
-  }
-  if (wait != cluster->waits.end() && propose_wait(alerts, wait->second, rule)) return;
-  if (!propose_keep(alerts, rule))
-    rule.reason = "the problems are persistent: use the runbook to find the cause";
-}
-
-}  // namespace
-
 std::vector<NoisyRule> report_noisy_rules(const ReportFacts& facts) {
   std::vector<NoisyRule> noisy;
   for (const auto& [cluster, rules] : facts.alerts.rules()) {
     for (const auto& [name, alerts] : rules) {
-      if (alerts.count < kLeastAlerts) continue;
-      auto& rule = noisy.emplace_back();
-      rule.cluster = cluster;
-      rule.rule = name;
-      rule.alerts = alerts.count;
+      if (alerts.count >= kLeastAlerts)
+        noisy.push_back({.cluster = cluster, .rule = name, .alerts = alerts.count});
     }
   }
   std::ranges::stable_sort(noisy, std::greater(), &NoisyRule::alerts);

@@ -7,7 +7,9 @@
 
 namespace etcdmon::insight {
 
-std::vector<ClusterReport> report_clusters(const ReportFacts& facts);
+/// 0 if there are none.
+Duration median_of(std::vector<Duration> spans);
+
 /// The newest first.
 std::vector<IncidentReport> report_incidents(const ReportFacts& facts);
 /// The noisiest first. Info alerts do not count: they wait for the daily digest.

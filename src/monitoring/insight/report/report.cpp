@@ -62,7 +62,7 @@ ObjectiveResult latency_of(const ReportFacts::Cluster& cluster, const LevelCount
       .required = fmt::format("{} % of reads within {}", objective.fast_reads,
                               human_duration(objective.read_latency)),
       .target_percent = objective.fast_reads,
-      .actual_percent = {},
+      .actual_percent = counts.fast_percent(),
       .evidence = "not measured",
       .budget_left_percent = latency_budget(*cluster.level, objective, facts.now).left_percent(),
       .budget_period = objective.period};
@@ -70,8 +70,6 @@ ObjectiveResult latency_of(const ReportFacts::Cluster& cluster, const LevelCount
     result.evidence =
         fmt::format("{} of {} reads took longer", human_number(static_cast<double>(counts.slow)),
                     human_number(static_cast<double>(counts.reads)));
-    result.actual_percent =
-        100 * static_cast<double>(counts.reads - counts.slow) / static_cast<double>(counts.reads);
     if (counts.reads >= kLeastJudgedReads)
       result.is_met = *result.actual_percent >= objective.fast_reads;
   }
@@ -93,8 +91,6 @@ std::vector<BackupReport> report_backups(const ReportFacts& facts) {
   return backups;
 }
 
-}  // namespace
-
 std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
   std::vector<ClusterReport> clusters;
   for (const auto& cluster : facts.clusters) {
@@ -108,6 +104,8 @@ std::vector<ClusterReport> report_clusters(const ReportFacts& facts) {
   }
   return clusters;
 }
+
+}  // namespace
 
 Report make_report(const ReportFacts& facts) {
   Report report{.from = facts.from,

@@ -14,20 +14,13 @@ void ReportedAlerts::visit(const store::AlertChange& change) {
   if (cluster == rules_.end() || change.at < from_ || change.at >= to_ ||
       change.severity == model::Severity::kInfo)
     return;
-  auto found = cluster->second.find(change.rule);
-  if (found == cluster->second.end())
-    found = cluster->second.emplace(change.rule, RuleAlerts()).first;
-  auto& rule = found->second;
+  auto& rule = cluster->second[std::string(change.rule)];
   rule.has_critical = rule.has_critical || change.severity == model::Severity::kCritical;
   if (change.what == What::kFiring) ++rule.count;
   if (change.what != What::kResolved || !change.firing_since) return;
   rule.lasted.push_back(change.at - *change.firing_since);
-  const auto before = ended_.find(change.alert_id);
-  if (before == ended_.end()) {
-    ended_.emplace(change.alert_id, change.at);
-    return;
-  }
-  rule.pauses.push_back(*change.firing_since - before->second);
+  const auto [before, is_first] = ended_.try_emplace(std::string(change.alert_id));
+  if (!is_first) rule.pauses.push_back(*change.firing_since - before->second);
   before->second = change.at;
 }
 

@@ -33,14 +33,12 @@ void add_versions(const model::ClusterView& view, std::vector<PendingWork>& work
     work.push_back({.cluster = view.cluster,
                     .subject = fmt::format("etcd {} on {}", version, model::join_names(names)),
                     .text = model::describe_faults(*release, traits),
-                    .due = {},
                     .source = "etcd's changelog, as of this release of the monitor"});
   }
   if (members.size() > 1) {
     work.push_back({.cluster = view.cluster,
                     .subject = "mixed versions",
                     .text = "The members run different versions. Finish the upgrade.",
-                    .due = {},
                     .source = "etcd's Status"});
   }
 }
@@ -82,7 +80,6 @@ void add_backup(const model::ClusterView& view, WallTime now, std::vector<Pendin
   work.push_back({.cluster = view.cluster,
                   .subject = "backup",
                   .text = std::move(text),
-                  .due = {},
                   .source = backup.source.empty() ? "the monitor's settings" : backup.source});
 }
 
