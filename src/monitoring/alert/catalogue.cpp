@@ -36,19 +36,6 @@ model::State member_state_in(const model::Verdict& verdict, const model::Assessm
   return verdict.monitor_only ? kOutOfReach : kDown;
 }
 
-void add_verdicts(model::Check check, const RuleInput& input, std::vector<Finding>& findings) {
-  for (const auto& verdict : input.assessment.verdicts) {
-    if (verdict.check != check) continue;
-    findings.push_back({.subject = verdict.subject,
-                        .member = verdict.member,
-                        .severity = verdict.severity,
-                        .summary = verdict.summary,
-                        .detail = verdict.detail,
-                        .since = verdict.since,
-                        .member_state = member_state_in(verdict, input.assessment)});
-  }
-}
-
 }  // namespace
 
 std::span<const Rule> catalogue() {
@@ -93,9 +80,22 @@ std::string_view rule_for(HeadlineKind kind) {
       ->name;
 }
 
+Finding to_finding(const model::Verdict& verdict) {
+  return {.subject = verdict.subject,
+          .member = verdict.member,
+          .severity = verdict.severity,
+          .summary = verdict.summary,
+          .detail = verdict.detail,
+          .since = verdict.since};
+}
+
 void add_findings(const Rule& rule, const RuleInput& input, std::vector<Finding>& findings) {
   if (rule.check) {
-    add_verdicts(*rule.check, input, findings);
+    for (const auto& verdict : input.assessment.verdicts) {
+      if (verdict.check != rule.check) continue;
+      findings.push_back(to_finding(verdict));
+      findings.back().member_state = member_state_in(verdict, input.assessment);
+    }
   } else if (rule.find != nullptr) {
     rule.find(input, findings);
   } else {

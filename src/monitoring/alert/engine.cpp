@@ -392,7 +392,7 @@ void Engine::measure(Slot& slot, Now now, const RuleInput& input, Events& events
                          reading.member != Reading::kCluster && !is_full &&
                          known->alert.value == finding.value &&
                          known->alert.threshold == finding.threshold;
-    if (!is_same) rule.say(input, reading, limit, finding);
+    if (!is_same) rule.say({input, reading.member, reading.value, limit}, finding);
     auto& record = is_same ? *known : record_of(slot, finding, now, events);
     if (!is_same) renew(record, std::move(finding));
     // As for its start, an alert becomes more severe only if the newest sample shows that too.

@@ -93,9 +93,8 @@ struct Rule {
   using Find = void (*)(const RuleInput& input, std::vector<Finding>& findings);
   using Measure = void (*)(const RuleInput& input, RuleMemory& memory,
                            std::vector<Reading>& readings);
-  /// Writes summary and detail for a value beyond `limit`.
-  using Say = void (*)(const RuleInput& input, const Reading& reading, double limit,
-                       Finding& finding);
+  /// Writes summary and detail.
+  using Say = void (*)(const Breach& breach, Finding& finding);
   enum class Beyond : std::uint8_t { kAbove, kBelow };
 
   std::string_view name;

@@ -66,6 +66,8 @@ struct Finding {
   std::optional<model::Advice> next = {};           ///< replaces the next step of the rule
   std::string culprit = {};  ///< as in model::CauseKey, if the finding itself names one
 };
+Finding to_finding(const model::Verdict& verdict);
+
 /// Findings that are made outside this module, by the name of their rule.
 using FindingsByRule = std::map<std::string, std::vector<Finding>, std::less<>>;
 
@@ -120,6 +122,18 @@ struct Reading {
   std::optional<double> latest = {};
   /// The highest severity that the value proves, unless the user has fixed the severity.
   model::Severity at_most = model::Severity::kCritical;
+};
+
+/// A reading that is beyond a limit of its rule.
+struct Breach {
+  const RuleInput& input;
+  std::size_t member = Reading::kCluster;
+  double value = 0;
+  double limit = 0;
+
+  const std::string& cluster() const { return input.seen.cluster; }
+  /// Precondition: the reading is of a member.
+  const model::MemberView& view() const { return input.members[member]; }
 };
 
 /// The member's name, its id if it has no name, or its endpoint if it is not known yet.

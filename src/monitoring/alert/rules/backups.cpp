@@ -21,17 +21,16 @@ void backup_age(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Read
   readings.push_back({.value = std::max(0.0, age)});
 }
 
-void say_backup_age(const RuleInput& input, const Reading& reading, double /*limit*/,
-                    Finding& out) {
-  const auto age = human_duration(duration<double>(reading.value));
-  if (!input.last_backup) {
+void say_backup_age(const Breach& breach, Finding& out) {
+  const auto age = human_duration(duration<double>(breach.value));
+  if (!breach.input.last_backup) {
     out.summary =
-        fmt::format("There has been no valid backup of {} for {}.", input.seen.cluster, age);
+        fmt::format("There has been no valid backup of {} for {}.", breach.cluster(), age);
     out.detail = "The cluster's status shows why.";
     return;
   }
-  out.summary = fmt::format("The newest backup of {} is {} old.", input.seen.cluster, age);
-  out.detail = fmt::format("It was made at {}.", to_rfc3339(*input.last_backup));
+  out.summary = fmt::format("The newest backup of {} is {} old.", breach.cluster(), age);
+  out.detail = fmt::format("It was made at {}.", to_rfc3339(*breach.input.last_backup));
 }
 
 }  // namespace

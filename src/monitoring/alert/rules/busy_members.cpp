@@ -38,14 +38,13 @@ void defrag_overrun(const RuleInput& input, RuleMemory& /*memory*/,
   }
 }
 
-void say_defrag_overrun(const RuleInput& input, const Reading& reading, double /*limit*/,
-                        Finding& out) {
-  const double predicted = predicted_defrag(input, reading.member);
+void say_defrag_overrun(const Breach& breach, Finding& out) {
+  const double predicted = predicted_defrag(breach.input, breach.member);
   out.summary = fmt::format(
       "{} is not serving requests: its defragmentation is taking much longer than expected.",
-      full_name(input, reading));
+      full_name(breach));
   out.detail = fmt::format("It has taken {} so far; about {} was expected.",
-                           human_duration(duration<double>(reading.value * predicted)),
+                           human_duration(duration<double>(breach.value * predicted)),
                            human_duration(duration<double>(predicted)));
 }
 

@@ -21,9 +21,8 @@ void expired_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
   readings.push_back({.value = expiry == nullptr ? 0 : expiry->value.value_or(0)});
 }
 
-void say_expired_share(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
-                       Finding& out) {
-  const auto* const expiry = recent_expiry(input);
+void say_expired_share(const Breach& breach, Finding& out) {
+  const auto* const expiry = recent_expiry(breach.input);
   if (expiry == nullptr) return;
   out.summary = expiry->summary;
   out.detail = expiry->detail;

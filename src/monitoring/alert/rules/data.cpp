@@ -46,14 +46,9 @@ void older_data(const RuleInput& input, std::vector<Finding>& findings) {
     if (verdict.check != model::Check::kDataRolledBack ||
         (verdict.severity == model::Severity::kCritical) != IsLost)
       continue;
-    findings.push_back({.subject = verdict.subject,
-                        .member = verdict.member,
-                        .severity = verdict.severity,
-                        .summary = verdict.summary,
-                        .detail = verdict.detail,
-                        .value = verdict.value,
-                        .threshold = verdict.threshold,
-                        .since = verdict.since});
+    auto& finding = findings.emplace_back(to_finding(verdict));
+    finding.value = verdict.value;
+    finding.threshold = verdict.threshold;
   }
 }
 
@@ -82,9 +77,8 @@ void deleted_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
   readings.push_back({.value = deletions.empty() ? 0 : deletions.front().value.value_or(0)});
 }
 
-void say_deleted_share(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
-                       Finding& out) {
-  const auto deletions = input.reported_for(kKeysDeleted);
+void say_deleted_share(const Breach& breach, Finding& out) {
+  const auto deletions = breach.input.reported_for(kKeysDeleted);
   if (deletions.empty()) return;
   out.summary = deletions.front().summary;
   out.detail = deletions.front().detail;

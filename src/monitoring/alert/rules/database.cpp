@@ -15,8 +15,8 @@ using std::chrono::duration;
 
 namespace {
 
-std::string size_of(const RuleInput& input, const Reading& reading, Metric metric) {
-  const auto value = input.members[reading.member].values.get(metric);
+std::string size_of(const Breach& breach, Metric metric) {
+  const auto value = breach.view().values.get(metric);
   return value ? human_bytes(static_cast<std::uint64_t>(std::max(0.0, *value))) : "unknown";
 }
 
@@ -25,19 +25,19 @@ bool refuses_writes(const RuleInput& input) {
 }
 
 // etcd refuses a write that would exceed the quota, so the file may be a little smaller.
-bool is_full(const RuleInput& input, const Reading& reading) {
+bool is_full(const Breach& breach) {
   constexpr double kNearlyFull = 99.5;
-  return reading.value >= kNearlyFull || refuses_writes(input);
+  return breach.value >= kNearlyFull || refuses_writes(breach.input);
 }
 
-void say_quota(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
-  out.summary = fmt::format("The database of {} is {} full: {} of {}.", input.seen.cluster,
-                            human_percent(reading.value), size_of(input, reading, Metric::kDbSize),
-                            size_of(input, reading, Metric::kDbQuota));
-  out.detail =
-      fmt::format("Measured on {}; {} are in use. When it is full, etcd refuses writes.",
-                  short_name(input, reading), size_of(input, reading, Metric::kDbSizeInUse));
-  if (is_full(input, reading) || input.forecasts == nullptr || !input.forecasts->db_full) return;
+void say_quota(const Breach& breach, Finding& out) {
+  const auto& input = breach.input;
+  out.summary = fmt::format("The database of {} is {} full: {} of {}.", breach.cluster(),
+                            human_percent(breach.value), size_of(breach, Metric::kDbSize),
+                            size_of(breach, Metric::kDbQuota));
+  out.detail = fmt::format("Measured on {}; {} are in use. When it is full, etcd refuses writes.",
+                           short_name(breach), size_of(breach, Metric::kDbSizeInUse));
+  if (is_full(breach) || input.forecasts == nullptr || !input.forecasts->db_full) return;
   const auto& forecast = *input.forecasts->db_full;
   if (!forecast.earliest) return;
   out.summary += fmt::format(" It will probably be {}.",
@@ -68,18 +68,17 @@ void percent_of_limit(const RuleInput& input, RuleMemory& /*memory*/,
   }
 }
 
-void say_near_limit(const RuleInput& input, const Reading& reading, double /*limit*/,
-                    Finding& out) {
-  const auto limit = size_limit(input, reading.member);
+void say_near_limit(const Breach& breach, Finding& out) {
+  const auto limit = size_limit(breach.input, breach.member);
   const auto bytes_of = [&](Metric metric) {
-    const auto value = input.members[reading.member].values.get(metric);
+    const auto value = breach.view().values.get(metric);
     return value ? std::optional(static_cast<std::uint64_t>(*value)) : std::nullopt;
   };
   const auto size = bytes_of(Metric::kDbSize).value_or(0);
   out.summary = fmt::format("The database of {} has reached {} of its limit: {} of {}.",
-                            input.seen.cluster, human_percent(reading.value), human_bytes(size),
+                            breach.cluster(), human_percent(breach.value), human_bytes(size),
                             human_bytes(static_cast<std::uint64_t>(limit.bytes)));
-  out.detail = fmt::format("Measured on {}. The limit is {}.", short_name(input, reading),
+  out.detail = fmt::format("Measured on {}. The limit is {}.", short_name(breach),
                            limit.is_quota ? "etcd's quota" : "--max-db-size-mb");
   const auto used = bytes_of(Metric::kDbSizeInUse);
   if (!used) return;
@@ -94,14 +93,13 @@ void percent_in_4h(const RuleInput& input, RuleMemory& memory, std::vector<Readi
   for (auto& reading : readings) reading.value = std::min(reading.value, 100.0);
 }
 
-void say_growth(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
+void say_growth(const Breach& breach, Finding& out) {
   out.summary =
       fmt::format("The database of {} will be full within 4 hours at the current growth rate.",
-                  input.seen.cluster);
-  out.detail = fmt::format("On {} it is {} of {} now, and would be {} by then.",
-                           short_name(input, reading), size_of(input, reading, Metric::kDbSize),
-                           size_of(input, reading, Metric::kDbQuota),
-                           size_of(input, reading, Metric::kDbSizeIn4h));
+                  breach.cluster());
+  out.detail = fmt::format("On {} it is {} of {} now, and would be {} by then.", short_name(breach),
+                           size_of(breach, Metric::kDbSize), size_of(breach, Metric::kDbQuota),
+                           size_of(breach, Metric::kDbSizeIn4h));
 }
 
 constexpr std::chrono::hours kCompactionPatience{2};
@@ -154,14 +152,13 @@ void kept_revisions(const RuleInput& input, RuleMemory& memory, std::vector<Read
   readings.push_back({.value = long_ago ? kept_now : 0});
 }
 
-void say_compaction_stalled(const RuleInput& input, const Reading& reading, double /*limit*/,
-                            Finding& out) {
-  const bool never = revisions_of(input).compacted == 0;
+void say_compaction_stalled(const Breach& breach, Finding& out) {
+  const bool never = revisions_of(breach.input).compacted == 0;
   out.summary =
-      fmt::format("The cluster {} has {}, so its database keeps growing.", input.seen.cluster,
+      fmt::format("The cluster {} has {}, so its database keeps growing.", breach.cluster(),
                   never ? "never been compacted" : "not been compacted for over 2 hours");
   out.detail =
-      fmt::format("It has accumulated {} since then.", counted(reading.value, "old revision"));
+      fmt::format("It has accumulated {} since then.", counted(breach.value, "old revision"));
 }
 
 // The part in use as a percentage of the file, for databases with more than 100 MiB in use.
@@ -175,12 +172,10 @@ void used_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Read
   }
 }
 
-void say_fragmentation(const RuleInput& input, const Reading& reading, double /*limit*/,
-                       Finding& out) {
-  out.summary = fmt::format("Only {} of the database file of {} is in use: {} of {}.",
-                            human_percent(reading.value), full_name(input, reading),
-                            size_of(input, reading, Metric::kDbSizeInUse),
-                            size_of(input, reading, Metric::kDbSize));
+void say_fragmentation(const Breach& breach, Finding& out) {
+  out.summary = fmt::format(
+      "Only {} of the database file of {} is in use: {} of {}.", human_percent(breach.value),
+      full_name(breach), size_of(breach, Metric::kDbSizeInUse), size_of(breach, Metric::kDbSize));
   out.detail = "A defragmentation returns the rest to the file system.";
 }
 

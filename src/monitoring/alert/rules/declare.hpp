@@ -65,13 +65,13 @@ constexpr Chart only(model::Metric metric) {
 }
 
 /// "infra1": the member that was measured.
-inline std::string short_name(const RuleInput& input, const Reading& reading) {
-  return subject_of(input.seen.members[reading.member]);
+inline std::string short_name(const Breach& breach) {
+  return subject_of(breach.input.seen.members[breach.member]);
 }
 
 /// "infra1 of prod"
-inline std::string full_name(const RuleInput& input, const Reading& reading) {
-  return fmt::format("{} of {}", short_name(input, reading), input.seen.cluster);
+inline std::string full_name(const Breach& breach) {
+  return fmt::format("{} of {}", short_name(breach), breach.cluster());
 }
 
 /// "1 watcher", "12 watchers"

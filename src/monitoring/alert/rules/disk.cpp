@@ -11,21 +11,19 @@ using model::Timed;
 
 namespace {
 
-void say_slow_sync(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  const auto stated =
-      stated_value(reading, limit, present_value(input, reading, Metric::kWalFsyncP99));
-  out.summary = fmt::format("The disk of {} is slow: p99 fsync latency is {}.",
-                            full_name(input, reading), seconds_above(stated, limit));
+void say_slow_sync(const Breach& breach, Finding& out) {
+  const auto stated = stated_value(breach, Metric::kWalFsyncP99);
+  out.summary = fmt::format("The disk of {} is slow: p99 fsync latency is {}.", full_name(breach),
+                            seconds_above(stated, breach.limit));
   out.detail =
       "Time to sync the write-ahead log. A good disk stays below 10 ms; a slow one causes late "
       "heartbeats and elections.";
 }
 
-void say_slow_commit(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  const auto stated =
-      stated_value(reading, limit, present_value(input, reading, Metric::kBackendCommitP99));
-  out.summary = fmt::format("The disk of {} is slow: p99 commit latency is {}.",
-                            full_name(input, reading), seconds_above(stated, limit));
+void say_slow_commit(const Breach& breach, Finding& out) {
+  const auto stated = stated_value(breach, Metric::kBackendCommitP99);
+  out.summary = fmt::format("The disk of {} is slow: p99 commit latency is {}.", full_name(breach),
+                            seconds_above(stated, breach.limit));
   out.detail = "Time to commit changes to the database. A good disk stays below 25 ms.";
 }
 

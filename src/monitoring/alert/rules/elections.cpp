@@ -13,17 +13,16 @@ using model::Metric;
 
 namespace {
 
-void say_late_heartbeats(const RuleInput& input, const Reading& reading, double limit,
-                         Finding& out) {
-  const auto stated =
-      stated_value(reading, limit, present_value(input, reading, Metric::kHeartbeatFailureRate));
-  const auto& leader = input.assessment.leader.leader;
-  const bool has_stepped_down = leader && *leader != input.seen.members[reading.member].entry.id;
+void say_late_heartbeats(const Breach& breach, Finding& out) {
+  const auto stated = stated_value(breach, Metric::kHeartbeatFailureRate);
+  const auto& leader = breach.input.assessment.leader.leader;
+  const bool has_stepped_down =
+      leader && *leader != breach.input.seen.members[breach.member].entry.id;
   out.summary = fmt::format(
       fmt::runtime(has_stepped_down ? "{} sent heartbeats late while it was the leader ({})."
                                     : "The leader {} is sending heartbeats late ({}), so the "
                                       "members may elect a new leader."),
-      full_name(input, reading), human_rate(stated.value).append(stated.period));
+      full_name(breach), human_rate(stated.value).append(stated.period));
 }
 
 // Why the leader last changed; empty: unknown.
@@ -41,22 +40,24 @@ void count_changes(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
 }
 
 template <int Minutes>
-void say_changes(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
-                 Finding& out) {
-  const auto changes = current_changes(input, std::chrono::minutes(Minutes));
+void say_changes(const Breach& breach, Finding& out) {
+  const auto changes = current_changes(breach.input, std::chrono::minutes(Minutes));
   if (changes.empty()) return;
-  out.summary = fmt::format("The leader of {} has changed {}.", input.seen.cluster,
-                            describe_changes(changes));
-  out.detail = describe_last_change(input);
+  out.summary =
+      fmt::format("The leader of {} has changed {}.", breach.cluster(), describe_changes(changes));
+  out.detail = describe_last_change(breach.input);
   out.since = changes.front();
 }
 
 // What both rules on changes have in common.
+template <int Minutes>
 Rule leader_changes(std::string_view name, std::string_view help, Tuning tuning) {
   tuning.keep = 0s;  // current_changes() waits until the leader is stable
   return {.name = name,
           .help = help,
           .tuning = tuning,
+          .measure = &count_changes<Minutes>,
+          .say = &say_changes<Minutes>,
           .problem = ProblemKind::kElections,
           .meaning = {.headline = "The leader is changing frequently.",
                       .level = model::Impact::kSlow,
@@ -95,21 +96,17 @@ std::vector<Rule> election_rules() {
       .next = {&find_why_slow},
       .chart = Chart{Metric::kHeartbeatFailureRate}};
 
-  auto hourly = leader_changes("LeaderChanges",
-                               "More leader changes within an hour than --max-leader-changes.",
-                               beyond({kOff, 3.0, kOff}, 0s));
-  hourly.measure = &count_changes<60>;
-  hourly.say = &say_changes<60>;
+  auto hourly = leader_changes<60>("LeaderChanges",
+                                   "More leader changes within an hour than --max-leader-changes.",
+                                   beyond({kOff, 3.0, kOff}, 0s));
   // Needs no time to look back after a restart: the monitor saves the changes.
   hourly.values.flag = [](const Thresholds& thresholds) {
     return static_cast<double>(std::max(0, thresholds.max_leader_changes));
   };
 
-  auto recent = leader_changes("etcdHighNumberOfLeaderChanges",
-                               "Four or more leader changes within 15 minutes.",
-                               beyond({kOff, 3.0, kOff}, 5min));
-  recent.measure = &count_changes<15>;
-  recent.say = &say_changes<15>;
+  auto recent = leader_changes<15>("etcdHighNumberOfLeaderChanges",
+                                   "Four or more leader changes within 15 minutes.",
+                                   beyond({kOff, 3.0, kOff}, 5min));
   recent.relations.yields_to = {hourly.name};
   return {heartbeats, hourly, recent};
 }

@@ -12,11 +12,9 @@ using model::Metric;
 
 namespace {
 
-void say_failed_proposals(const RuleInput& input, const Reading& reading, double limit,
-                          Finding& out) {
-  const auto stated =
-      stated_value(reading, limit, present_value(input, reading, Metric::kProposalsFailedRate));
-  out.summary = fmt::format("Writes through {} are failing: {}{}.", full_name(input, reading),
+void say_failed_proposals(const Breach& breach, Finding& out) {
+  const auto stated = stated_value(breach, Metric::kProposalsFailedRate);
+  out.summary = fmt::format("Writes through {} are failing: {}{}.", full_name(breach),
                             human_rate(stated.value), stated.period);
   out.detail = "These are raft proposals. They fail while there is no leader or no quorum.";
 }
@@ -38,15 +36,14 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
   }
 }
 
-void say_failed_requests(const RuleInput& input, const Reading& reading, double limit,
-                         Finding& out) {
-  const auto& member = input.members[reading.member];
+void say_failed_requests(const Breach& breach, Finding& out) {
+  const auto& member = breach.view();
   const auto method = member.recent.failing_method;
-  const auto now = present_value(input, reading, Metric::kErrorRatio);
-  const auto stated = stated_value(reading, limit, now ? std::optional(100 * *now) : std::nullopt);
+  const auto now = value_in(model::Period::kNow, breach.view(), Metric::kErrorRatio);
+  const auto stated = stated_value(breach, now ? std::optional(100 * *now) : std::nullopt);
   out.summary =
       fmt::format("{} of the requests to {} {}{}{}.", human_percent(stated.value),
-                  full_name(input, reading), stated.period.empty() ? "are failing" : "have failed",
+                  full_name(breach), stated.period.empty() ? "are failing" : "have failed",
                   stated.period, method.empty() ? "" : fmt::format(", mostly {} requests", method));
   out.detail = fmt::format(
       "It receives {}, averaged over five minutes. A request has failed if it has a server-side "

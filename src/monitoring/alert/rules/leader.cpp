@@ -18,9 +18,8 @@ void knows_leader(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
   }
 }
 
-void say_no_leader(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
-  out.summary =
-      fmt::format("{} has no leader, so writes through it fail.", full_name(input, reading));
+void say_no_leader(const Breach& breach, Finding& out) {
+  out.summary = fmt::format("{} has no leader, so writes through it fail.", full_name(breach));
   out.detail = "Its linearizable reads fail too.";
 }
 

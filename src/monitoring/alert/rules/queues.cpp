@@ -11,17 +11,16 @@ using model::Metric;
 
 namespace {
 
-void say_pending_proposals(const RuleInput& input, const Reading& reading, double /*limit*/,
-                           Finding& out) {
+void say_pending_proposals(const Breach& breach, Finding& out) {
   out.summary = fmt::format("Writes through {} are held up: {} are waiting for the other members.",
-                            full_name(input, reading), human_number(reading.value));
+                            full_name(breach), human_number(breach.value));
   out.detail = "The leader or its disk is not keeping up, or there is no quorum.";
 }
 
-void say_apply_lag(const RuleInput& input, const Reading& reading, double /*limit*/, Finding& out) {
+void say_apply_lag(const Breach& breach, Finding& out) {
   out.summary = fmt::format(
       "{} is not keeping up: {} are waiting to be applied. At 5,000 it refuses requests.",
-      full_name(input, reading), counted(reading.value, "change"));
+      full_name(breach), counted(breach.value, "change"));
 }
 
 void follower_lag(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Reading>& readings) {
@@ -32,10 +31,9 @@ void follower_lag(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
   }
 }
 
-void say_follower_lag(const RuleInput& input, const Reading& reading, double /*limit*/,
-                      Finding& out) {
-  out.summary = fmt::format("{} is {} behind the leader.", full_name(input, reading),
-                            counted(reading.value, "change"));
+void say_follower_lag(const Breach& breach, Finding& out) {
+  out.summary = fmt::format("{} is {} behind the leader.", full_name(breach),
+                            counted(breach.value, "change"));
   out.detail = "Beyond 5,000, the leader may have to send it a full snapshot.";
 }
 
@@ -48,19 +46,17 @@ void slow_watchers(const RuleInput& input, RuleMemory& /*memory*/, std::vector<R
   }
 }
 
-void say_slow_watchers(const RuleInput& input, const Reading& reading, double /*limit*/,
-                       Finding& out) {
-  const auto waiting = input.members[reading.member].values.get(Metric::kPendingEvents);
-  out.summary = fmt::format("{} on {} {} receiving events late.", counted(reading.value, "watcher"),
-                            full_name(input, reading), reading.value == 1 ? "is" : "are");
+void say_slow_watchers(const Breach& breach, Finding& out) {
+  const auto waiting = breach.view().values.get(Metric::kPendingEvents);
+  out.summary = fmt::format("{} on {} {} receiving events late.", counted(breach.value, "watcher"),
+                            full_name(breach), breach.value == 1 ? "is" : "are");
   if (waiting) out.detail = fmt::format("{} waiting to be sent.", counted(*waiting, "event"));
 }
 
-void say_few_descriptors(const RuleInput& input, const Reading& reading, double /*limit*/,
-                         Finding& out) {
-  const auto& values = input.members[reading.member].values;
+void say_few_descriptors(const Breach& breach, Finding& out) {
+  const auto& values = breach.view().values;
   out.summary = fmt::format("{} is using {} of its file descriptors, and will stop if it runs out.",
-                            full_name(input, reading), human_percent(reading.value));
+                            full_name(breach), human_percent(breach.value));
   out.detail =
       fmt::format("{} of {} are open.", human_number(values.get(Metric::kOpenFds).value_or(0)),
                   human_number(values.get(Metric::kMaxFds).value_or(0)));

@@ -19,9 +19,8 @@ void available_voters(const RuleInput& input, RuleMemory& /*memory*/,
       {.value = static_cast<double>(may_work), .limit = static_cast<double>(quorum.quorum_size)});
 }
 
-void say_too_few_voters(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
-                        Finding& out) {
-  out.summary = model::describe_lost_quorum(input.seen.cluster, input.assessment.quorum);
+void say_too_few_voters(const Breach& breach, Finding& out) {
+  out.summary = model::describe_lost_quorum(breach.cluster(), breach.input.assessment.quorum);
   out.detail = "Learners do not count.";
 }
 

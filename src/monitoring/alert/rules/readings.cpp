@@ -31,23 +31,23 @@ std::optional<double> last_minute(const model::MemberView& view, model::Timed ti
                                     {counts.data(), counts.size()});
 }
 
-StatedValue stated_value(const Reading& reading, double limit, std::optional<double> now,
-                         std::string_view period) {
-  return now && *now > limit ? StatedValue{*now} : StatedValue{reading.value, period};
+StatedValue stated_value(const Breach& breach, std::optional<double> now, std::string_view period) {
+  return now && *now > breach.limit ? StatedValue{*now} : StatedValue{breach.value, period};
+}
+
+StatedValue stated_value(const Breach& breach, model::Metric metric) {
+  return stated_value(breach, value_in(model::Period::kNow, breach.view(), metric));
 }
 
 std::string seconds_above(const StatedValue& stated, double limit) {
-  return seconds_above(stated.value, limit).append(stated.period);
-}
-
-std::string seconds_above(double value, double limit) {
+  const double value = stated.value;
   auto text = human_seconds(value);
   const auto limit_text = human_seconds(limit);
   if (text == limit_text) {
     text = text.ends_with("ms") ? fmt::format("{} ms", std::ceil(value * 1e5) / 100)
                                 : fmt::format("{} s", std::ceil(value * 1e3) / 1e3);
   }
-  return fmt::format("{} (limit {})", text, limit_text);
+  return fmt::format("{} (limit {}){}", text, limit_text, stated.period);
 }
 
 }  // namespace etcdmon::alert

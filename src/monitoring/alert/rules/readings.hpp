@@ -38,16 +38,12 @@ struct StatedValue {
   double value = 0;
   std::string_view period{};  ///< " over the last 5 min"; empty: the present
 };
-StatedValue stated_value(const Reading& reading, double limit, std::optional<double> now,
+StatedValue stated_value(const Breach& breach, std::optional<double> now,
                          std::string_view period = " over the last 5 min");
-inline std::optional<double> present_value(const RuleInput& input, const Reading& reading,
-                                           model::Metric metric) {
-  return value_in(model::Period::kNow, input.members[reading.member], metric);
-}
+/// For a rule whose value is that of `metric`.
+StatedValue stated_value(const Breach& breach, model::Metric metric);
 
-/// "0.24 s (limit 0.1 s)", with more digits if both would look the same.
-std::string seconds_above(double value, double limit);
-/// The same, followed by the period.
+/// "0.24 s (limit 0.1 s)" and the period, with more digits if both numbers would look the same.
 std::string seconds_above(const StatedValue& stated, double limit);
 
 /// A rate over five minutes, for every member that has it.

@@ -38,8 +38,7 @@ TEST(Summary, StatesThePresentValueOrItsPeriod) {
     scene.members[0] = {};
     scene.members[0].short_values = std::make_shared<const model::ShortValues>(values);
     Finding finding;
-    find_rule(row.rule)->say(scene.input(), {.member = 0, .value = row.of_window}, row.limit,
-                             finding);
+    find_rule(row.rule)->say({scene.input(), 0, row.of_window, row.limit}, finding);
     EXPECT_EQ(finding.summary, row.summary);
   }
 }

@@ -19,11 +19,6 @@ namespace {
 constexpr Ended kFastAgain{Condition::kMemberHasLoad,
                            "{subject} of {cluster} is fast again. It was slow for {duration}."};
 
-std::optional<double> larger(std::optional<double> a, std::optional<double> b) {
-  if (!a) return b;
-  return b ? std::max(*a, *b) : a;
-}
-
 // Applications do not share the monitor's path to a member.
 double without_distance(const RuleInput& input, std::size_t member, double seconds) {
   return std::max(0.0, seconds - Seconds(input.assessment.members[member].distance).count());
@@ -45,24 +40,24 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const auto& view = input.members[i];
     const auto server =
-        larger(view.values.get(Metric::kServerReadP99), view.values.get(Metric::kServerWriteP99));
+        std::max(view.values.get(Metric::kServerReadP99), view.values.get(Metric::kServerWriteP99));
     if (server) {
       const auto recent =
-          larger(last_minute(view, Timed::kServerRead), last_minute(view, Timed::kServerWrite));
+          std::max(last_minute(view, Timed::kServerRead), last_minute(view, Timed::kServerWrite));
       readings.push_back({.member = i,
                           .value = *server,
                           .recent = recent,
-                          .latest = larger(last_interval(view, Metric::kServerReadP99),
-                                           last_interval(view, Metric::kServerWriteP99))});
+                          .latest = std::max(last_interval(view, Metric::kServerReadP99),
+                                             last_interval(view, Metric::kServerWriteP99))});
       continue;
     }
     // The slowest probes over such a link are those that waited for a retransmission.
     if (view.has_lossy_link) continue;
     auto read = view.values.get(Metric::kProbeReadP99);
     if (!read) read = view.values.get(Metric::kProbeReadP95);
-    if (const auto slowest = larger(read, view.values.get(Metric::kProbeStatusP99))) {
+    if (const auto slowest = std::max(read, view.values.get(Metric::kProbeStatusP99))) {
       auto recent =
-          larger(last_minute(view, Timed::kProbeRead), last_minute(view, Timed::kProbeStatus));
+          std::max(last_minute(view, Timed::kProbeRead), last_minute(view, Timed::kProbeStatus));
       if (recent) recent = without_distance(input, i, *recent);
       // A busy monitor or its network slows them, too.
       readings.push_back({.member = i,
@@ -74,22 +69,23 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
   }
 }
 
-void say_slow_requests(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  const auto& member = input.members[reading.member];
+void say_slow_requests(const Breach& breach, Finding& out) {
+  const auto& member = breach.view();
   const auto family =
       member.read_latency_source.empty() ? member.write_latency_source : member.read_latency_source;
-  const auto now = [&](Metric metric) { return present_value(input, reading, metric); };
-  auto probed = larger(now(Metric::kProbeReadP99), now(Metric::kProbeReadP95));
-  probed = larger(probed, now(Metric::kProbeStatusP99));
-  if (probed) probed = without_distance(input, reading.member, *probed);
+  const auto now = [&](Metric metric) {
+    return value_in(model::Period::kNow, breach.view(), metric);
+  };
+  auto probed = std::max(
+      {now(Metric::kProbeReadP99), now(Metric::kProbeReadP95), now(Metric::kProbeStatusP99)});
+  if (probed) probed = without_distance(breach.input, breach.member, *probed);
   const bool is_probed =
       !member.values.get(Metric::kServerReadP99) && !member.values.get(Metric::kServerWriteP99);
-  const auto stated =
-      is_probed ? stated_value(reading, limit, probed, " over the last 10 min")
-                : stated_value(reading, limit,
-                               larger(now(Metric::kServerReadP99), now(Metric::kServerWriteP99)));
-  out.summary = fmt::format("{} is slow: p99 request latency is {}.", full_name(input, reading),
-                            seconds_above(stated, limit));
+  const auto stated = is_probed ? stated_value(breach, probed, " over the last 10 min")
+                                : stated_value(breach, std::max(now(Metric::kServerReadP99),
+                                                                now(Metric::kServerWriteP99)));
+  out.summary = fmt::format("{} is slow: p99 request latency is {}.", full_name(breach),
+                            seconds_above(stated, breach.limit));
   out.detail = family.empty() ? "Measured by this monitor's own reads. etcd measures the requests "
                                 "of all clients if it runs with --metrics=extensive."
                               : fmt::format("Measured by etcd: {}.", family);
@@ -106,15 +102,16 @@ void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Rea
   }
 }
 
-void say_slow_reads(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  out.summary = fmt::format("{} is slow: median read latency is {}.", full_name(input, reading),
-                            seconds_above(reading.value, limit));
+void say_slow_reads(const Breach& breach, Finding& out) {
+  const auto& input = breach.input;
+  out.summary = fmt::format("{} is slow: median read latency is {}.", full_name(breach),
+                            seconds_above({breach.value}, breach.limit));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
-  if (const auto distance = input.assessment.members[reading.member].distance; distance >= 10ms)
+  if (const auto distance = input.assessment.members[breach.member].distance; distance >= 10ms)
     out.detail +=
         fmt::format(" Its own round trip of {} is not included.", human_duration(distance));
-  const auto suitable = limit_for_distance(input.assessment, Seconds(limit));
-  if (suitable && Seconds(reading.value) < *suitable) {
+  const auto suitable = limit_for_distance(input.assessment, Seconds(breach.limit));
+  if (suitable && Seconds(breach.value) < *suitable) {
     out.detail += fmt::format(
         " If the members are far apart by design, set monitoring.thresholds.max_latency to {}ms.",
         suitable->count());
@@ -124,7 +121,7 @@ void say_slow_reads(const RuleInput& input, const Reading& reading, double limit
   for (std::size_t i = 0; i < input.members.size(); ++i) {
     const Seconds median(
         without_distance(input, i, input.members[i].read_probe_median_1m_ms.value_or(0) / 1e3));
-    if (i == reading.member || median.count() <= limit ||
+    if (i == breach.member || median.count() <= breach.limit ||
         input.assessment.members[i].state == model::State::kDown)
       continue;
     others.push_back(
@@ -148,11 +145,10 @@ void slowest_round_trips(const RuleInput& input, RuleMemory& memory,
   slowest_of<Metric::kPeerRttP99, Timed::kPeerRtt>(input, memory, readings);
 }
 
-void say_slow_peers(const RuleInput& input, const Reading& reading, double limit, Finding& out) {
-  const auto stated =
-      stated_value(reading, limit, present_value(input, reading, Metric::kPeerRttP99));
+void say_slow_peers(const Breach& breach, Finding& out) {
+  const auto stated = stated_value(breach, Metric::kPeerRttP99);
   out.summary = fmt::format("{} has high latency to a peer: p99 round-trip time is {}.",
-                            full_name(input, reading), seconds_above(stated, limit));
+                            full_name(breach), seconds_above(stated, breach.limit));
 }
 
 }  // namespace

@@ -43,8 +43,8 @@ void members_down(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
   readings.push_back({.value = down});
 }
 
-void say_members_down(const RuleInput& input, const Reading& /*reading*/, double /*limit*/,
-                      Finding& out) {
+void say_members_down(const Breach& breach, Finding& out) {
+  const auto& input = breach.input;
   std::vector<std::string> names;
   bool runs = false;  // only its peers cannot reach it
   for (std::size_t i = 0; i < input.assessment.members.size(); ++i) {
@@ -52,7 +52,7 @@ void say_members_down(const RuleInput& input, const Reading& /*reading*/, double
     names.push_back(subject_of(input.seen.members[i]));
     runs = runs || input.assessment.members[i].state.responds();
   }
-  out.summary = fmt::format("{} of {} {} down{}.", model::join_names(names), input.seen.cluster,
+  out.summary = fmt::format("{} of {} {} down{}.", model::join_names(names), breach.cluster(),
                             names.size() > 1 ? "are" : "is",
                             runs ? " or cut off from the other members" : "");
 }
@@ -68,17 +68,16 @@ void required_voters(const RuleInput& input, RuleMemory& /*memory*/,
                       .limit = static_cast<double>(wanted)});
 }
 
-void say_fewer_than_required(const RuleInput& input, const Reading& /*reading*/, double limit,
-                             Finding& out) {
-  auto quorum = input.assessment.quorum;
+void say_fewer_than_required(const Breach& breach, Finding& out) {
+  auto quorum = breach.input.assessment.quorum;
   quorum.available += quorum.unknown;
   if (quorum.available < quorum.quorum_size) {
-    out.summary = model::describe_lost_quorum(input.seen.cluster, quorum);
+    out.summary = model::describe_lost_quorum(breach.cluster(), quorum);
     return;
   }
   out.summary =
       fmt::format("Only {} of the {} members of {} are up, fewer than the required {}.",
-                  quorum.available, quorum.voters, input.seen.cluster, human_number(limit));
+                  quorum.available, quorum.voters, breach.cluster(), human_number(breach.limit));
   out.detail = fmt::format("The cluster itself needs {}. {}", quorum.quorum_size,
                            model::describe_margin(quorum));
 }

@@ -16,11 +16,10 @@ void benchmark_trend(const RuleInput& input, RuleMemory& /*memory*/,
   if (input.benchmark != nullptr) readings.push_back({.value = input.benchmark->worse_percent});
 }
 
-void say_benchmark_trend(const RuleInput& input, const Reading& reading, double /*limit*/,
-                         Finding& out) {
+void say_benchmark_trend(const Breach& breach, Finding& out) {
   out.summary =
-      fmt::format("The scheduled benchmark of {} is {} worse than before: {}.", input.seen.cluster,
-                  human_percent(reading.value), input.benchmark->what);
+      fmt::format("The scheduled benchmark of {} is {} worse than before: {}.", breach.cluster(),
+                  human_percent(breach.value), breach.input.benchmark->what);
   out.detail = "Two runs in a row were worse than those before them.";
 }
 
