@@ -84,19 +84,11 @@ bool is_named(const Rule& rule, std::string_view name) {
   return rule.name == name || std::ranges::count(rule.aliases, name) > 0;
 }
 
-std::vector<const Rule*> rules_named(std::string_view name) {
-  std::vector<const Rule*> out;
-  for (const auto& rule : catalogue()) {
-    if (is_named(rule, name)) out.push_back(&rule);
-  }
-  return out;
-}
-
 ValueError name_fault(const std::string& name) {
-  if (!rules_named(name).empty()) return std::nullopt;
   std::vector<std::string> names;
   for (const auto& rule : catalogue()) names.emplace_back(rule.name);
   for (const auto& alias : aliases()) names.emplace_back(alias.name);
+  if (std::ranges::count(names, name) > 0) return std::nullopt;
   const auto near = config::closest(name, names);
   return fmt::format("unknown rule \"{}\"{}", name,
                      near.empty() ? "; `etcd-monitor rules docs` lists all rules"
@@ -327,13 +319,14 @@ std::vector<ValidationError> RuleSettings::check() const {
         {"name", "is required: name a built-in rule, or use `alert` to define your own"});
     return complaints;
   }
-  for (const auto* rule : rules_named(name)) {
-    check_limits(*this, *rule, complaints);
+  for (const auto& rule : catalogue()) {
+    if (!is_named(rule, name)) continue;
+    check_limits(*this, rule, complaints);
     if (severity && (info || warning || critical)) {
       complaints.push_back(
           {"severity", "cannot be combined with limits by severity: remove one of them"});
     }
-    check_waits(*this, *rule, complaints);
+    check_waits(*this, rule, complaints);
   }
   return complaints;
 }

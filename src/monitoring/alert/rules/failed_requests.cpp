@@ -39,7 +39,7 @@ void failed_share(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Re
 void say_failed_requests(const Breach& breach, Finding& out) {
   const auto& member = breach.view();
   const auto method = member.recent.failing_method;
-  const auto now = value_in(model::Period::kNow, breach.view(), Metric::kErrorRatio);
+  const auto now = value_in(model::Period::kNow, member, Metric::kErrorRatio);
   const auto stated = stated_value(breach, now ? std::optional(100 * *now) : std::nullopt);
   out.summary =
       fmt::format("{} of the requests to {} {}{}{}.", human_percent(stated.value),

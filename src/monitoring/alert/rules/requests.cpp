@@ -73,9 +73,7 @@ void say_slow_requests(const Breach& breach, Finding& out) {
   const auto& member = breach.view();
   const auto family =
       member.read_latency_source.empty() ? member.write_latency_source : member.read_latency_source;
-  const auto now = [&](Metric metric) {
-    return value_in(model::Period::kNow, breach.view(), metric);
-  };
+  const auto now = [&](Metric metric) { return value_in(model::Period::kNow, member, metric); };
   auto probed = std::max(
       {now(Metric::kProbeReadP99), now(Metric::kProbeReadP95), now(Metric::kProbeStatusP99)});
   if (probed) probed = without_distance(breach.input, breach.member, *probed);
