@@ -6,14 +6,14 @@
 
 namespace etcdmon::alert {
 
-/// The cause, culprit and remedy of a next step, without the figures that change all the time. It
-/// is never shown. Somebody who was sent a step with another basis is acting on an outdated answer.
+/// Identifies a next step by its cause, culprit and remedy, without the figures that keep changing.
+/// It is never shown. If it changes, the step that was sent is outdated, and the new one is sent.
 struct Basis {
   /// From the general to the specific: "keys /reports/scan/". Empty: the step is always the same.
   std::string text{};
   bool is_tentative = false;  ///< the cause is unknown, or only possible
 
-  /// Whether `other` is the same answer, with more or less detail.
+  /// Whether `other` identifies the same step, with more or less detail.
   bool agrees_with(std::string_view other) const {
     return other.starts_with(text) || text.starts_with(other);
   }

@@ -69,9 +69,9 @@ void merge(const Problem& from, Problem& problem) {
   }
 }
 
-// nullptr: there is neither a problem nor an aftermath.
+// nullptr: there is no problem, present or ended.
 const Problem* first_of(const Problems& problems) {
-  const auto& list = problems.present.empty() ? problems.aftermaths : problems.present;
+  const auto& list = problems.present.empty() ? problems.ended : problems.present;
   return list.empty() ? nullptr : &list.front();
 }
 

@@ -15,18 +15,18 @@ namespace etcdmon::alert {
 
 struct Problem;  // alert/headline/problem.hpp
 
-/// Of a cluster: its worst problem. Of those that have ended, it names only a loss.
+/// The headline of a cluster names its worst problem, or an ended one if that was a loss.
 model::Headline headline_of(const model::ClusterView& cluster);
-/// The problem or aftermath that this headline names; nullopt: it names none. `cause`: what
-/// diagnose() finds in the view.
+/// The problem, present or ended, that the cluster's headline is about; nullopt if there is none.
+/// `cause` is the result of diagnose() for the view.
 std::optional<Problem> headline_problem(const model::ClusterView& cluster,
                                         const model::Diagnosis& cause);
 
-/// Of an alert in any state. `cluster`: nullptr if it is not known.
+/// The headline of an alert in any state. `cluster` is nullptr if its view is not known.
 model::Headline headline_of(const model::Alert& alert, const model::ClusterView* cluster);
 
-/// Of an incident, also after its end. `firing`: its alerts that fire. `others`: incidents during
-/// which requests failed.
+/// The headline of an incident, also after its end. `firing` has its firing alerts, and `others`
+/// the incidents during which requests failed.
 model::Headline headline_of(const model::Incident& incident,
                             std::span<const model::AlertPtr> firing,
                             const model::ClusterView* cluster,

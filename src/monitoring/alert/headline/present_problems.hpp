@@ -7,16 +7,16 @@
 
 namespace etcdmon::alert {
 
-/// From the alerts that fire, and the verdicts whose alerts are still pending. Info alerts are not
-/// problems, since they also fire on healthy clusters. Neither is a proposed repair, or what a
+/// The problems of firing alerts, and of verdicts whose alerts are still pending. Info alerts are
+/// not problems, since they also fire on healthy clusters. Neither is a proposed repair, or what a
 /// maintenance causes.
 std::vector<Problem> reported_problems(const model::ClusterView& cluster);
-/// Ranked, and with the problem that `cause` implies, which diagnose() finds in the view.
+/// The reported problems and the one that `cause` implies, ranked. diagnose() returns `cause`.
 Problems problems_of(const model::ClusterView& cluster, const model::Diagnosis& cause);
 Problems problems_of(const model::ClusterView& cluster);
 
-/// Of an alert that is pending or fires. It has `until` if the cluster shows that the alert is only
-/// an aftermath. `cluster`: nullptr if it is not known.
+/// The problem that a pending or firing alert reports. It has `until` if the view shows that it has
+/// ended. `cluster` is nullptr if the view is not known.
 Problem problem_of(const model::Alert& alert, const model::ClusterView* cluster);
 
 }  // namespace etcdmon::alert

@@ -22,11 +22,11 @@ inline constexpr std::string_view kApplicationsWork = "Applications work.";
 inline constexpr std::string_view kSomeAreSlow = "Some requests are slow.";
 inline constexpr std::string_view kOthersAffect = "Another problem is affecting applications.";
 
-/// Of members that are not available although their processes run.
+/// Why members are not available although their processes run.
 enum class StartProgress : std::uint8_t { kNone, kStarting, kCannotJoin };
 
 /// Something that is wrong with a cluster, from `since` until it stops being true. Its alert fires
-/// later and resolves later; after `until`, that alert is only an aftermath.
+/// later and resolves later, so it may still fire after `until`.
 struct Problem {
   HeadlineKind kind = HeadlineKind::kOther;
   std::string rule{};      ///< a rule or a check
@@ -58,17 +58,17 @@ struct Problem {
   std::string_view method{};   ///< that has most of the failed requests; empty: none
 };
 
-/// What the name and the subject of an alert tell; the state of the cluster may tell more.
+/// The kind of headline, judged by rule and subject alone. The cluster's state may refine it.
 HeadlineKind kind_of(std::string_view rule, std::string_view subject);
 /// The member that a subject names: "infra2" of "infra2 client url".
 std::string member_in(std::string_view subject);
 
-/// Only what the rule and the subject tell.
+/// A problem with only the fields that follow from its rule and subject.
 Problem problem_of(std::string_view rule, std::string_view subject, model::Severity severity,
                    WallTime since);
 /// For a problem that is over: corrects its kind by Alert::member_state.
 void add_past_state(model::State state, Problem& problem);
-/// For alerts that were saved without the end of their problem.
+/// Estimates when a problem ended, for alerts that were saved without that time.
 WallTime estimated_end(std::string_view rule, WallTime resolved_at);
 
 ProblemRef ref_of(const Problem& problem);
@@ -81,7 +81,7 @@ bool is_next_fault(const Problem& current, const Problem& earlier, WallTime now)
 
 /// Whether the alerts of this rule only ask for the approval of a step.
 bool is_proposal(std::string_view rule);
-/// Whether it happened at one moment, like a deletion or the expiry of leases.
+/// Whether a problem happened at one moment, like a deletion or the expiry of leases.
 bool is_loss(const Problem& problem);
 model::Impact level_of(const Problem& problem);
 model::Tone tone_of(const Problem& problem);

@@ -47,7 +47,7 @@ Problems rank_problems(std::vector<Problem> problems, WallTime now) {
   Problems ranked;
   for (auto& problem : problems) {
     const bool has_ended = problem.until && *problem.until <= now;
-    (has_ended ? ranked.aftermaths : ranked.present).push_back(std::move(problem));
+    (has_ended ? ranked.ended : ranked.present).push_back(std::move(problem));
   }
   return ranked;
 }

@@ -18,8 +18,8 @@ inline constexpr std::chrono::minutes kElectionsLast{1};
 /// The problems of a cluster at one moment. Both lists begin with the worst.
 struct Problems {
   std::vector<Problem> present;
-  /// They have ended, so each has `until`. They never lead while there is a present problem.
-  std::vector<Problem> aftermaths;
+  /// Each has `until`, but its alert may still fire. They never lead while a problem is present.
+  std::vector<Problem> ended;
 };
 
 /// Sorts the worst problem first: by its kind, its severity, and then by what breaks ties.
@@ -32,9 +32,9 @@ Problems rank_problems(std::vector<Problem> problems, WallTime now);
 /// For a moment of the past: leaves out the problems that begin later.
 Problems problems_at(std::vector<Problem> problems, WallTime at);
 
-/// Whether applications notice more of the first one, judged only by the kind and the impact.
+/// Whether applications notice more of `one` than of `other`, judged only by kind and impact.
 bool is_worse_kind(const Problem& one, const Problem& other);
-/// Whether it may last for weeks without applications noticing it, such as an old backup.
+/// Whether a problem may last for weeks unnoticed by applications, such as an old backup.
 bool is_standing(const Problem& problem);
 
 }  // namespace etcdmon::alert

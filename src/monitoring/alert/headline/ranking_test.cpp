@@ -29,12 +29,12 @@ Problem unfired(Problem problem) {
   return problem;
 }
 
-TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheAftermaths) {
+TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheEndedOnes) {
   const struct {
     const char* name;
     std::vector<Problem> problems;
     Duration at;
-    const char* ranked;  ///< aftermaths have a "-"
+    const char* ranked;  ///< ended problems have a "-"
   } table[] = {
       {"a partition that has ended before a deletion",
        {problem_between("Partition", 0min, 1min), problem_between("KeysDeleted", 5min)},
@@ -74,7 +74,7 @@ TEST(ProblemsAt, AreThePresentOnesWorstFirstAndThenTheAftermaths) {
     const auto problems = problems_at(row.problems, kStart + row.at);
     std::string ranked;
     for (const auto& problem : problems.present) ranked += " " + problem.rule;
-    for (const auto& problem : problems.aftermaths) ranked += " -" + problem.rule;
+    for (const auto& problem : problems.ended) ranked += " -" + problem.rule;
     EXPECT_EQ(ranked, row.ranked) << row.name;
   }
 }

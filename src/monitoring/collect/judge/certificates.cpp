@@ -51,14 +51,14 @@ bool has_expired_certificate(const Subject& subject, WallTime now) {
 void report_certificates(const CheckContext& context, VerdictCollector& verdicts) {
   const WallTime now = context.input.observation.at.wall;
   for (const auto& subject : context.input.subjects) {
-    // The first health check gives the member its name, and the finding another subject.
+    // The first health check gives the member its name, and the verdict another subject.
     if (!subject.identified && !context.input.observation.last_health_check) continue;
     for (const auto& certificate : subject.facts->certificates) {
       const auto left = certificate.not_after - now;
       const auto life = certificate.not_after - certificate.not_before;
       const bool early = now < certificate.not_before;
       if (!early && left > std::min<Duration>(kCertificateExpiresSoon, life / kSoonPart)) continue;
-      // The monitor's own certificate and the CA are used at every member, but are one finding.
+      // The monitor's own certificate and the CA are used at every member, but are one verdict.
       const bool is_shared = certificate.where == CertificateFacts::kOwn ||
                              certificate.where == CertificateFacts::kAuthority;
       const auto what =

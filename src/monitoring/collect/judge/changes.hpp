@@ -24,7 +24,7 @@ std::optional<DataLoss> find_data_loss(const JudgeState& state);
 /// may have reached its number again, so the cluster's own revision need not show that.
 void note_lost_revision(JudgeState& state, std::int64_t revision);
 
-/// Continues the finding of an alert DataLost or DataRolledBack after a restart of the monitor.
+/// Continues the verdict of an alert DataLost or DataRolledBack after a restart of the monitor.
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state);
 
 }  // namespace etcdmon::collect

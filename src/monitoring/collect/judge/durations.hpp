@@ -130,7 +130,7 @@ inline constexpr std::chrono::hours kBetweenCompactions{1};
 inline constexpr std::chrono::seconds kNewLeaderLags{5};
 /// A cluster without a leader or without quorum for this long has an alert of its own.
 inline constexpr std::chrono::seconds kLongOutage{20};
-/// Enough to make each finding hold, whatever its limit.
+/// Enough to make each verdict hold, whatever its limit.
 inline constexpr std::chrono::hours kLongAgo{24};
 /// Mixed versions are normal during an upgrade, which takes no longer than this.
 inline constexpr std::chrono::hours kUpgradeTakes{1};

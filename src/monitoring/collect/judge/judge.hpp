@@ -14,7 +14,7 @@
 
 namespace etcdmon::collect {
 
-/// What is remembered between two judgements: counters, pending findings, the history of leaders.
+/// What is remembered between two judgements: counters, pending verdicts, the history of leaders.
 /// Opaque: only the judgement reads it.
 struct JudgeState;
 struct JudgeStateDeleter {
@@ -22,7 +22,7 @@ struct JudgeStateDeleter {
 };
 using JudgeStatePtr = std::unique_ptr<JudgeState, JudgeStateDeleter>;
 JudgeStatePtr make_judge_state();
-/// After a restart of the monitor: findings that take hours to confirm continue. `firing`: the
+/// After a restart of the monitor: verdicts that take hours to confirm continue. `firing`: the
 /// cluster's firing alerts before the restart.
 JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now);
 

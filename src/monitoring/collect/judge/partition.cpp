@@ -231,7 +231,7 @@ std::vector<std::size_t> find_cut_off(const Links& links, const LinkMemory& memo
 // What applications notice.
 std::string describe_effect(const CheckContext& context, bool serving) {
   if (!serving) return " The cluster is not accepting writes.";
-  // Another finding says that all writes fail, or the election has yet to show whether they do.
+  // Another verdict says that all writes fail, or the election has yet to show whether they do.
   if (has_alarm(context) || context.electing()) return {};
   const auto& cut_off = context.partition.cut_off;
   if (cut_off.empty()) return " The cluster still works.";

@@ -111,7 +111,7 @@ void report_unreachable(const CheckContext& context, std::size_t i, VerdictColle
 
 std::string with_effect_of_loss(const CheckContext& context, const Subject& subject,
                                 std::string sentence) {
-  // Another finding says that all writes fail.
+  // Another verdict says that all writes fail.
   if (has_alarm(context) || context.quorum.has_quorum == false) return sentence;
   const auto effect = subject.voter ? model::describe_margin(context.quorum)
                                     : std::string("It is a learner: the cluster works without it.");

@@ -1,4 +1,4 @@
-// The state after a restart of the monitor. Findings whose evidence takes longer to collect again
+// The state after a restart of the monitor. Verdicts whose evidence takes longer to collect again
 // than alerts wait after a restart continue, until new evidence refutes them.
 #include <algorithm>
 #include <utility>
@@ -24,7 +24,7 @@ MemberMemory& memory_of(JudgeState& state, MemberId id, SteadyTime now) {
   return memory;
 }
 
-void restore_member_finding(const model::Alert& alert, Check check, SteadyTime since,
+void restore_member_verdict(const model::Alert& alert, Check check, SteadyTime since,
                             SteadyTime now, MemberMemory& memory) {
   switch (check) {
     case Check::kDataDivergence:
@@ -82,7 +82,7 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
     const auto id = alert.labels->find("member_id");
     const auto member = id == alert.labels->end() ? std::nullopt : parse_hex(id->second);
     if (member)
-      restore_member_finding(alert, *check, since, now.steady,
+      restore_member_verdict(alert, *check, since, now.steady,
                              memory_of(*state, MemberId{*member}, now.steady));
   }
   // Without a majority, several members would have an alert.

@@ -57,7 +57,7 @@ void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems
         (cluster.maintenance &&
          alert::is_expected(*cluster.maintenance, other.rule, other.subject, now));
     if (is_minor || std::ranges::any_of(problems.present, is_same) ||
-        std::ranges::any_of(problems.aftermaths, is_same))
+        std::ranges::any_of(problems.ended, is_same))
       continue;
     other.summary = verdict.summary;
     listed.push_back(std::move(other));
