@@ -148,12 +148,12 @@ std::string headline_of(std::string_view state, const NotifiedIncident& incident
   return fmt::format("{}: {}", state, sentence);
 }
 
-// Each problem and each sentence once: several members and rules may report the same fault. Of the
-// alerts that have ended, only problems of their own, if the message is about an end.
+// Each problem and each sentence once: several members and rules may report the same fault. An
+// effect is listed only if applications notice more of it than of what has been named. A message
+// about an end lists only what has ended.
 std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
   const auto& first = *incident.alerts.front();
   const auto& named = first.resolved ? first : incident.cause();
-  std::set<std::string> rules{named.rule};
   std::set<std::string> known{sentence_of(named)};
   // By NotifiedAlert::resolved.
   std::map<bool, alert::NotifiedProblems> listed{
@@ -163,9 +163,11 @@ std::vector<std::string> further_alerts(const NotifiedIncident& incident) {
     const auto problem = alert::notified_problem_of(*alert);
     auto& problems = listed[alert->resolved];
     const bool is_own = !alert::is_consequence(problem) && alert::is_over(problem, problems);
-    const bool is_listed = alert->resolved
-                               ? first.resolved && is_own
-                               : !first.resolved && (rules.insert(alert->rule).second || is_own);
+    const bool adds_impact =
+        !alert->resolved && std::ranges::all_of(problems, [&problem](const auto& other) {
+          return other.impact < problem.impact;
+        });
+    const bool is_listed = alert->resolved == first.resolved && (is_own || adds_impact);
     auto text = sentence_of(*alert);
     if (!is_listed || !known.insert(text).second) continue;
     problems.push_back(problem);

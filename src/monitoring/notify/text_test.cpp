@@ -133,7 +133,6 @@ Dashboard: https://mon.example.com/ui/alerts/id-MemberUnreachable
 Runbook: https://mon.example.com/docs/runbooks/MemberUnreachable.md?cluster=prod-a
 
 Also:
-• shop can lose no further member.
 • The writes of shop take 0.4 s.
 
   10.20.3.14:2379 refuses connections.
@@ -151,7 +150,7 @@ TEST(Text, WithoutAnExternalUrlTheRunbookIsACommand) {
 TEST(Text, WhatFollowsTheCommandIsCompleteOrMissing) {
   auto notification = test::member_down();
   auto& next = notification.alerts.front().next;
-  next.then = "If it does not come up, run:";
+  next.then = "If etcd does not come up, run:";
   next.then_command = "etcd-monitor check --hosts";
   EXPECT_NE(plain_text(notification, "").find("up, run:\n  etcd-monitor check --hosts\n"),
             std::string::npos);
@@ -181,9 +180,8 @@ TEST(Text, ARuleIsListedOnceForAllMembers) {
   notification.alerts.back().summary = "The reads of shop take 0.4 s.";
   notification.alerts.push_back(notification.alerts[0]);
   notification.alerts.back().rule = "etcdMembersDown";
-  EXPECT_THAT(
-      parts_of(notification, "", 10'000).at(0).list,
-      testing::ElementsAre("shop can lose no further member.", "The writes of shop take 0.4 s."));
+  EXPECT_THAT(parts_of(notification, "", 10'000).at(0).list,
+              testing::ElementsAre("The writes of shop take 0.4 s."));
 }
 
 TEST(Text, FurtherIncidentsHaveAHeadline) {
@@ -197,7 +195,9 @@ TEST(Text, FurtherIncidentsHaveAHeadline) {
 
 TEST(Text, LongMessagesLoseTheLeastImportantTextFirst) {
   const auto left = [](std::size_t max_size) {
-    const auto part = parts_of(test::member_down(), "", max_size).at(0);
+    auto notification = test::member_down();
+    notification.alerts[1].rule = "AlarmCorrupt";
+    const auto part = parts_of(notification, "", max_size).at(0);
     return fmt::format("{}{}{}{}", part.next.text.empty() ? "" : "step ",
                        part.next.command.empty() ? "" : "command ",
                        part.list.empty() ? "" : "list ", part.detail.empty() ? "" : "detail");
@@ -383,6 +383,7 @@ TEST(Text, ListsEachFactOfAnIncidentOnce) {
         alert.rule = rule;
         alert.subject = member;
         alert.resolved = resolved;
+        alert.severity = model::Severity::kWarning;
         alert.summary = alert.rule + " " + member + ".";
       }
     }

@@ -68,7 +68,7 @@ TEST(PagerDuty, AnIncidentIsOneEventWithItsCauseAndTheNextStep) {
   const auto& details = payload.at("custom_details");
   EXPECT_EQ(details.at("Next step"), "Start s3, and do not restart anything else.");
   EXPECT_EQ(details.at("Command"), "Run on 10.20.3.14:\nsudo systemctl start etcd");
-  EXPECT_EQ(details.at("Also"), "shop can lose no further member.\nThe writes of shop take 0.4 s.");
+  EXPECT_EQ(details.at("Also"), "The writes of shop take 0.4 s.");
 }
 
 TEST(PagerDuty, AnIncidentIsResolvedWithItsLastAlert) {
