@@ -240,7 +240,7 @@ std::string describe_faults(const Release& release, const ClusterTraits& traits)
     text += fmt::format(", including {} security issue{}", security, plural(security));
   if (!relevant.empty() && relevant.front()->grave) text += ", and can lose data";
   const auto safe = safe_patch(release, traits);
-  return safe ? fmt::format("{}. Fixed in {}.{}.{}.", text, release.major, release.minor, *safe)
+  return safe ? fmt::format("{}. Upgrade to {}.{}.{}.", text, release.major, release.minor, *safe)
               : fmt::format("{}. No {}.{} release has all the fixes.", text, release.major,
                             release.minor);
 }

@@ -60,8 +60,8 @@ bool has_fix(const KnownFault& fault, const Release& release);
 /// the same for all clusters, since they may turn on TLS or a login later. nullopt: security holes
 /// stay that concern such clusters.
 std::optional<int> safe_patch(const Release& release, const ClusterTraits& traits);
-/// "17 known bugs, including 5 security issues. Fixed in 3.5.33." The count is that of the release;
-/// security issues are named if they concern such clusters.
+/// "17 known bugs, including 5 security issues. Upgrade to 3.5.33." The count is that of the
+/// release; security issues are named if they concern such clusters.
 std::string describe_faults(const Release& release, const ClusterTraits& traits);
 
 /// With `up` of `voters` voters connected, etcd adds a member. Before 3.5.30 and 3.6.11, it needs

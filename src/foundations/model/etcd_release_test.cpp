@@ -94,9 +94,10 @@ TEST(KnownFaults, HaveOneCountAndOneTargetForEachRelease) {
     Release release;
     ClusterTraits traits;
     const char* text;
-  } table[] = {{{3, 5, 16}, kPlain, "17 known bugs. Fixed in 3.5.33."},
-               {{3, 5, 16}, {}, "17 known bugs, including 5 security issues. Fixed in 3.5.33."},
-               {{3, 7, 0}, kWithTls, "2 known bugs, including 1 security issue. Fixed in 3.7.1."}};
+  } table[] = {
+      {{3, 5, 16}, kPlain, "17 known bugs. Upgrade to 3.5.33."},
+      {{3, 5, 16}, {}, "17 known bugs, including 5 security issues. Upgrade to 3.5.33."},
+      {{3, 7, 0}, kWithTls, "2 known bugs, including 1 security issue. Upgrade to 3.7.1."}};
   for (const auto& [release, traits, text] : table)
     EXPECT_EQ(describe_faults(release, traits), text);
 }

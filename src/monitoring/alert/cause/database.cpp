@@ -53,7 +53,7 @@ Diagnosis find_counted_content(const Measurements& cluster, const Highest& size)
   if (!keys || !revision || !compacted) return {};
   const double kept = *revision - *compacted;
   const auto evidence =
-      fmt::format("It has {} keys and retains {} revisions{}", human_number(*keys),
+      fmt::format("The database has {} keys and retains {} revisions{}", human_number(*keys),
                   human_number(kept), *compacted == 0 ? ", since it has never been compacted" : "");
   // The revision may be newer than the number of keys, and each write since may have added one.
   const auto& facts = cluster.facts(size.member);
@@ -138,7 +138,8 @@ Diagnosis find_database_growth(const Measurements& cluster,
   return database_cause(
       culprits::kWrites,
       fmt::format("Writes to {} are filling the database.", printable_line(writes.group)),
-      "They receive more than half of the sampled writes", false, {writes.group, writes.sentence});
+      "These keys receive more than half of the sampled writes", false,
+      {writes.group, writes.sentence});
 }
 
 }  // namespace etcdmon::alert

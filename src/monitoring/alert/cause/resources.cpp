@@ -244,7 +244,7 @@ Diagnosis find_slow_disks(const Measurements& cluster) {
     evidence.push_back("The median fsync latency is " + human_seconds(median));
   if (const auto answer = cluster.view(sync->member).metrics_time_1m;
       answer && sync->value > 2 * *answer)
-    evidence.push_back("Serving its metrics, which does not use the disk, takes " +
+    evidence.push_back("The member's metrics page, which needs no disk, loads in " +
                        human_seconds(*answer));
   const auto confirmations = evidence.size() - 1 + (sync->stands_out(kDiskStandsOut) ? 1 : 0);
   const auto* const text =

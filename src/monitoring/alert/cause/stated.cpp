@@ -46,7 +46,7 @@ Diagnosis find_growing_memory(const Measurements& cluster, std::size_t i) {
   return make_cause(
       {CauseKind::kMemory, {name}},
       fmt::format("The memory usage of {} grows until etcd exits.", name),
-      {fmt::format("It grew before {} recent exits, the last time from {} to at least {}",
+      {fmt::format("Memory usage grew before {} recent exits, the last time from {} to at least {}",
                    exits.size(), size_in_words(exits.back().usual),
                    size_in_words(exits.back().last))});
 }

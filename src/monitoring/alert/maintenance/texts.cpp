@@ -26,10 +26,11 @@ std::string describe_pause(const Maintenance& maintenance) {
 
 std::string describe_alerts(const model::ClusterView& view) {
   const auto firing = std::ranges::count_if(*view.alerts, [](const model::AlertPtr& alert) {
-    return alert->state == model::AlertState::kFiring && alert->severity > model::Severity::kInfo;
+    return alert->state == model::AlertState::kFiring && alert->severity > model::Severity::kInfo &&
+           alert->evidence != model::Evidence::kEnding;
   });
-  if (firing == 0) return "no alerts are firing";
-  return fmt::format("{} alert{}", firing, firing == 1 ? " is firing" : "s are firing");
+  if (firing == 0) return "no alert needs attention";
+  return fmt::format("{} {} attention", firing, firing == 1 ? "alert needs" : "alerts need");
 }
 
 }  // namespace

@@ -35,9 +35,11 @@ void say_quota(const Breach& breach, Finding& out) {
   out.summary = fmt::format("The database of {} is {} full: {} of {}.", breach.cluster(),
                             human_percent(breach.value), size_of(breach, Metric::kDbSize),
                             size_of(breach, Metric::kDbQuota));
-  out.detail = fmt::format("Measured on {}; {} are in use. When it is full, etcd refuses writes.",
-                           short_name(breach), size_of(breach, Metric::kDbSizeInUse));
-  if (is_full(breach) || input.forecasts == nullptr || !input.forecasts->db_full) return;
+  out.detail = fmt::format("Measured on {}; {} are in use.", short_name(breach),
+                           size_of(breach, Metric::kDbSizeInUse));
+  if (is_full(breach)) return;
+  out.detail += " When it is full, etcd refuses writes.";
+  if (input.forecasts == nullptr || !input.forecasts->db_full) return;
   const auto& forecast = *input.forecasts->db_full;
   if (!forecast.earliest) return;
   out.summary += fmt::format(" It will probably be {}.",

@@ -85,8 +85,9 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
       group_title(growth.prefix), place, writer);
   finding.summary = fmt::format(
       "The database of {} is filling up with {}{}{}{}: it grew by {} within {}, {} of the quota.",
-      cluster, growth.is_rewritten ? "old revisions of " : "", content_of(growth.prefix), place,
-      writer, size_text(growth.bytes), human_duration(growth.within), human_percent(percent));
+      cluster, growth.is_rewritten ? "old revisions of " : "writes to ", content_of(growth.prefix),
+      place, writer, size_text(growth.bytes), human_duration(growth.within),
+      human_percent(percent));
   finding.detail =
       fmt::format("They made up about {} of the written data, as estimated from samples.",
                   human_percent(100 * growth.share));

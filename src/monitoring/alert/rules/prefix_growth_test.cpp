@@ -55,7 +55,8 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
   const auto finding = describe_growth(growth, "prod");
   EXPECT_EQ(finding.subject, "/registry/events/");
   EXPECT_EQ(finding.summary,
-            "The database of prod is filling up with events in the namespace payments, probably "
+            "The database of prod is filling up with writes to events in the namespace payments, "
+            "probably "
             "written by "
             "payment-operator: it grew by 110 MB within 4 min, 5.5 % of the quota.");
   EXPECT_EQ(finding.detail,
@@ -63,10 +64,10 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
             "the database will be full in 40 min.");
   growth.name_space = growth.writer = "";
   growth.prefix = "/users/";
-  EXPECT_EQ(
-      describe_growth(growth, "prod").summary,
-      "The database of prod is filling up with keys under /users/: it grew by 110 MB within 4 min, "
-      "5.5 % of the quota.");
+  EXPECT_EQ(describe_growth(growth, "prod").summary,
+            "The database of prod is filling up with writes to keys under /users/: it grew by 110 "
+            "MB within 4 min, "
+            "5.5 % of the quota.");
 }
 
 TEST(PrefixGrowth, TellsRewrittenKeysFromNewOnes) {

@@ -169,7 +169,7 @@ const std::vector<TextCase> kTextCases = {
     {"KnownBadVersion", [](Scene& s) { s.seen.members[0].status->version = "3.5.16"; },
      [](Scene& s) { s.seen.members[0].status->version = "3.6.99"; },
      "The cluster prod runs etcd 3.5.16, which has 17 known bugs, including 5 security issues. "
-     "Fixed in 3.5.33.",
+     "Upgrade to 3.5.33.",
      "No member of prod runs etcd 3.5.16 any more. It was reported for 30 min."},
     {"LeaderChanges", change_leader, [](Scene&) {},
      "The leader of prod has changed 5 times within 8 minutes.",

@@ -33,7 +33,7 @@ std::vector<Rule> trend_rules() {
        .measure = &benchmark_trend,
        .say = &say_benchmark_trend,
        .unit = Unit::kPercent,
-       .values = {.missing_because = "no benchmarks yet"},
+       .values = {.missing_because = "too few scheduled benchmarks"},
        .scope = Scope::kCluster,
        .meaning = {.headline = "The cluster is slower than before.",
                    .past = {"The cluster was slower than before."}},

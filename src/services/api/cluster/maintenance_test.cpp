@@ -108,7 +108,7 @@ TEST_F(MaintenanceRoutes, DryRunShowsWhatIsNotSent) {
   EXPECT_EQ(plan["id"], nullptr);
   EXPECT_EQ(plan["by"], "ann");
   EXPECT_EQ(plan["safe"]["reason"],
-            "3 of 3 members are up, no alerts are firing, and there is no known backup.");
+            "3 of 3 members are up, no alert needs attention, and there is no known backup.");
   EXPECT_EQ(plan["while_stopped"][0]["text"],
             "Applications keep working. One more failure stops the cluster.");
   EXPECT_EQ(plan["while_stopped"][2]["text"],
