@@ -15,7 +15,6 @@ VARYING = [
     (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b|(?<=incident show )[0-9a-f]{4,}", "ID"),
     # The measurements in the table of `status`.
     (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*[B-]$", r"\1 MEASUREMENTS"),
-    (r"READ P\d+", "READ QUANTILE"),
     (rf"(?<![\w.]){NUMBER} ?[kKMG]?i?B\b", "SIZE"),
     (rf"(?<![\w.])(?:{NUMBER} ?(?:µs|ms|s|min|h)\b ?)+(?:ago)?|just now", "DURATION "),
     (rf"(?<![\w.]){NUMBER} ?%", "SHARE"),

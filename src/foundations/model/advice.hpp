@@ -1,6 +1,7 @@
 // model/advice.hpp: what an operator should do next.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 namespace etcdmon::model {
@@ -14,8 +15,19 @@ struct Advice {
   /// Otherwise empty.
   std::string title{};
   std::string where{};         ///< "Run as root on the monitor's host"; empty: `host` says it all
-  std::string then{};          ///< a sentence after the command: "If it does not come up, …:"
+  std::string then{};          ///< a sentence after the command: "If etcd does not come up, …:"
   std::string then_command{};  ///< the command that `then` introduces; empty: none
+  /// Where the instruction begins in `text`. What precedes it states the cause, for messages and
+  /// lists that have no other place for it. It is not saved.
+  std::size_t instruction_at = 0;
+
+  /// For a page that states the cause itself.
+  Advice without_cause() const {
+    auto step = *this;
+    step.text.erase(0, instruction_at);
+    step.instruction_at = 0;
+    return step;
+  }
 
   /// The words before `command`, without a colon. Empty: there is no command.
   std::string lead_in() const {

@@ -56,8 +56,7 @@ const RuleAdvice* find_advice(std::string_view name) {
 
 const AdvisedMember* member_or_leader(const AdviceCase& about) {
   if (const auto* const member = member_in(about)) return member;
-  const auto leader = std::ranges::find(about.facts.members, true, &AdvisedMember::leader);
-  return leader == about.facts.members.end() ? nullptr : &*leader;
+  return about.facts.find_member(&AdvisedMember::leader, true);
 }
 
 std::string value_of_placeholder(std::string_view name, const AdviceCase& about) {
@@ -67,9 +66,7 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
     return member == nullptr ? std::string("the member") : member->name;
   }
   if (name == "data_dir") return shell_word(about.access.data_dir);
-  if (member == nullptr) return {};
-  if (name == "client_port") return listening_port(*member);
-  return {};
+  return name == "client_port" && member != nullptr ? listening_port(*member) : std::string();
 }
 
 std::string host_of(Place place, const AdviceCase& about) {
@@ -110,10 +107,7 @@ Advice with_cluster_flag(Advice advice, const std::string& cluster) {
 }  // namespace
 
 const AdvisedMember* member_in(const AdviceCase& about) {
-  if (about.member.none()) return nullptr;
-  const auto& members = about.facts.members;
-  const auto found = std::ranges::find(members, about.member, &AdvisedMember::id);
-  return found == members.end() ? nullptr : &*found;
+  return about.member.none() ? nullptr : about.facts.find_member(&AdvisedMember::id, about.member);
 }
 
 std::vector<std::string> answering_urls(const AdviceFacts& facts) {

@@ -22,6 +22,11 @@ struct AdviceCase {
   WallTime since{};           ///< when the problem began
   Basis* basis = nullptr;     ///< receives what the step rests on; nullptr: not wanted
 
+  AdviceCase with_member(MemberId other) const {
+    auto copy = *this;
+    copy.member = other;
+    return copy;
+  }
   void set_basis(Basis value) const {
     if (basis != nullptr) *basis = std::move(value);
   }

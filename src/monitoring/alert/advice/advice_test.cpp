@@ -100,7 +100,7 @@ void uses_certificates_and_login(AdvisedCluster& cluster) {
 }
 
 const std::string kIfNotUp =
-    "\nIf it does not come up, run: etcd-monitor check --hosts --config=/c";
+    "\nIf etcd does not come up, run: etcd-monitor check --hosts --config=/c";
 
 struct StepCase {
   const char* rule;
@@ -172,7 +172,7 @@ const std::vector<StepCase> kSteps = {
      "Restart s2 and s3, which are hanging. Do not restart anything else. Do not delete any data, "
      "and do not add or remove members.\n"
      "10.0.0.2 and 10.0.0.3$ systemctl restart --no-block etcd\n(s2 and s3 only)\n"
-     "If it does not come up, read its log: journalctl -u etcd -n 20 --no-pager"},
+     "If etcd does not come up, read its log: journalctl -u etcd -n 20 --no-pager"},
     {"QuorumLost", "",
      [](AdvisedCluster& cluster) {
        cluster.down("s2", Cause::kTimeout).down("s3", Cause::kTimeout).facts.has_quorum = false;

@@ -22,15 +22,8 @@ constexpr std::string_view kCpuCommand =
 constexpr std::string_view kStalledDiskCommand =
     "ps -Lo stat,wchan:24,comm -C {} | grep -v ^S; vmstat 1 3";
 
-// What to look for, and the command that shows it.
-struct Inspection {
-  std::string text;
-  std::string command;
-};
-
 const AdvisedMember* member_named(const AdviceFacts& facts, const std::string& name) {
-  const auto found = std::ranges::find(facts.members, name, &AdvisedMember::name);
-  return found == facts.members.end() ? nullptr : &*found;
+  return facts.find_member(&AdvisedMember::name, name);
 }
 
 // Two slow disks are one cause, whose step names only the first member.
@@ -39,14 +32,9 @@ bool is_about(const model::Diagnosis& cause, const AdvisedMember& member) {
 }
 
 // Of the case, else the leader, else any that runs; nullptr: none does.
-const AdvisedMember* member_to_inspect(const AdviceCase& about, bool prefers_leader) {
-  const auto& members = about.facts.members;
-  const auto leader = std::ranges::find(members, true, &AdvisedMember::leader);
+const AdvisedMember* member_to_inspect(const AdviceCase& about) {
   const auto* const own = member_in(about);
-  if (leader != members.end() && (prefers_leader || own == nullptr)) return &*leader;
-  if (own != nullptr) return own;
-  const auto running = std::ranges::find(members, true, &AdvisedMember::runs);
-  return running == members.end() ? nullptr : &*running;
+  return own != nullptr ? own : about.facts.leader_or_running();
 }
 
 // gRPC's flow control stops etcd before the kernel queues anything, so Send-Q alone shows nothing.
@@ -58,51 +46,59 @@ std::string list_silent_clients(const AdvisedMember& member) {
                      listening_port(member));
 }
 
-Inspection inspection_of(CauseKind kind, const AdviceFacts& facts, const AdvisedMember& member) {
-  switch (kind) {
+Advice check_disk(const AdvisedMember& member) {
+  return look_on(
+      member.host,
+      fmt::format("Check the disk of {}: stop or move other programs that use it.{}", member.name,
+                  member.leader ? " It is the leader, so it delays all writes." : ""),
+      std::string(kDiskCommand));
+}
+
+Advice check_resource(const AdviceCase& about, const model::Diagnosis& cause,
+                      const AdvisedMember& member) {
+  const auto process = distribution::process_name(*about.facts.run_by);
+  switch (cause.kind) {
     case CauseKind::kDisk:
-      if (facts.cause.blocks)
-        return {fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
-                            "Do not restart any other member.",
-                            member.name),
-                fmt::format(kStalledDiskCommand, distribution::process_name(*facts.run_by))};
-      return {fmt::format("Check the disk of {}: stop or move other programs that use it.{}",
-                          member.name,
-                          member.leader ? " It is the leader, so it delays all writes." : ""),
-              std::string(kDiskCommand)};
+      if (!about.facts.cause.blocks) return check_disk(member);
+      return look_on(member.host,
+                     fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
+                                 "Do not restart any other member.",
+                                 member.name),
+                     fmt::format(kStalledDiskCommand, process));
     case CauseKind::kCpu:
-      return {fmt::format("Check whether other programs are using the CPU on {}, or a CPU limit is "
-                          "throttling etcd.",
-                          member.name),
-              fmt::format(kCpuCommand, distribution::process_name(*facts.run_by))};
+      return look_on(member.host,
+                     fmt::format("Check whether other programs are using the CPU on {}, or a CPU "
+                                 "limit is throttling etcd.",
+                                 member.name),
+                     fmt::format(kCpuCommand, process));
     case CauseKind::kNetwork:
-      return {fmt::format("Look for long round trips and retransmissions on the connections of {}.",
-                          member.name),
-              "ss -tin state established | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ ]+|retrans:[^ "
-              "]+' | head -n 40"};
+      if (cause.culprit == model::culprits::kMonitorLink)
+        return look_on(about.access.monitor_host,
+                       "Check the network of the monitor's host, and do not restart any member.",
+                       "ping -q -c 50 -i 0.2 " + shell_word(address_of(member.url).host));
+      return look_on(
+          member.host,
+          fmt::format("Look for long round trips and retransmissions on the connections of {}.",
+                      member.name),
+          "ss -tin state established | grep -oE '[0-9a-f.:]+:[0-9]+ *$| rtt:[^ ]+|retrans:[^ ]+' "
+          "| head -n 40");
     default:
-      return {"Wait until it has finished.", {}};
+      return {.text = "Wait until it has finished."};
   }
 }
 
-Advice step_on(const AdvisedMember& member, std::string text, std::string command) {
-  if (command.empty()) return {.text = std::move(text)};
-  return look_on(member.host, std::move(text), std::move(command));
-}
-
-Advice look_in_log(const AdviceCase& about, const std::string& finding) {
-  const auto* const member = member_to_inspect(about, false);
-  if (member == nullptr) return {.text = finding + " Check the logs of the members."};
-  return explain_log(about.facts, *member,
-                     fmt::format("{} Check the log of {}.", finding, member->name));
+Advice look_in_log(const AdviceCase& about) {
+  const auto* const member = member_to_inspect(about);
+  if (member == nullptr) return {.text = "Check the logs of the members."};
+  return explain_log(about.facts, *member, fmt::format("Check the log of {}.", member->name));
 }
 
 // nullptr: none explains the case.
 const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
   const auto* member = member_in(about);
-  const auto& members = about.facts.members;
-  if (about.subject.empty() && std::ranges::count(members, false, &AdvisedMember::runs) == 1)
-    member = &*std::ranges::find(members, false, &AdvisedMember::runs);
+  if (about.subject.empty() &&
+      std::ranges::count(about.facts.members, false, &AdvisedMember::runs) == 1)
+    member = about.facts.find_member(&AdvisedMember::runs, false);
   for (const auto& cause : about.facts.stated) {
     // If several members are missing, the cause of one is no reason to leave the others stopped.
     if (member == nullptr && cause.kind != CauseKind::kQuota) continue;
@@ -110,15 +106,6 @@ const model::Diagnosis* stated_cause_of(const AdviceCase& about) {
       return &cause;
   }
   return nullptr;
-}
-
-Advice test_monitors_link(const AdviceCase& about, const model::Diagnosis& cause,
-                          const AdvisedMember& member) {
-  return look_on(about.access.monitor_host,
-                 fmt::format("{} Check the network of the monitor's host, and do not restart any "
-                             "member.",
-                             cause.text),
-                 "ping -q -c 50 -i 0.2 " + shell_word(address_of(member.url).host));
 }
 
 SideObservations observations_of(const AdviceCase& about) {
@@ -129,16 +116,16 @@ SideObservations observations_of(const AdviceCase& about) {
 Advice look_for_cause(const AdviceCase& about) {
   using model::RisenLoad;
   const auto shown = observations_of(about);
-  const auto finding = "The cause is not known." + meanwhile(shown);
   const auto traffic = std::ranges::find_if(
       shown, [](const SideObservation& one) { return one.load != RisenLoad::kOther; });
-  if (traffic == shown.end()) return look_in_log(about, finding);
-  const bool is_sent = traffic->load == RisenLoad::kSentBytes;
   auto step =
-      find_busiest_client(about.facts, is_sent ? ClientLoad::kLargeReads : ClientLoad::kRequests,
-                          member_named(about.facts, traffic->member));
-  step.text.insert(0, finding + ' ');
-  return step;
+      traffic == shown.end()
+          ? look_in_log(about)
+          : find_busiest_client(about.facts,
+                                traffic->load == RisenLoad::kSentBytes ? ClientLoad::kLargeReads
+                                                                       : ClientLoad::kRequests,
+                                member_named(about.facts, traffic->member));
+  return after_cause("The cause is not known." + meanwhile(shown), std::move(step));
 }
 
 Basis basis_of(const model::Diagnosis& cause) {
@@ -151,17 +138,13 @@ Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   about.set_basis(basis_of(cause));
   if (!cause.is_known()) return look_for_cause(about);
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
-    return look_in_log(about, cause.text);
+    return after_cause(cause.text, look_in_log(about));
   const auto* member = member_named(about.facts, cause.member);
-  if (member == nullptr) member = member_to_inspect(about, true);
+  if (member == nullptr) member = about.facts.find_member(&AdvisedMember::leader, true);
+  if (member == nullptr) member = member_to_inspect(about);
   if (member == nullptr) return {.text = cause.text};
-  if (cause.kind == CauseKind::kNetwork && cause.culprit == model::culprits::kMonitorLink)
-    return test_monitors_link(about, cause, *member);
-  auto [text, command] = inspection_of(cause.kind, about.facts, *member);
-  return step_on(
-      *member,
-      fmt::format("{}{} {}", cause.is_confident() ? "" : "Possible cause: ", cause.text, text),
-      std::move(command));
+  return after_cause((cause.is_confident() ? "" : "Possible cause: ") + cause.text,
+                     check_resource(about, cause, *member));
 }
 
 }  // namespace
@@ -198,14 +181,14 @@ std::optional<Advice> end_stated_cause(const AdviceCase& about) {
   if (cause->kind == CauseKind::kQuota)
     step = raise_quota(about, *cause);
   else if (cause->kind == CauseKind::kSnapshot)
-    step = Advice{.text = cause->text +
-                          " Wait, and do not restart any member: the transfer would start over."};
+    step = Advice{.text = "Wait, and do not restart any member: the transfer would start over."};
   else
-    step = explain_log(about.facts, *member,
-                       fmt::format("{}{} Check its memory limit, and its log for large requests.",
-                                   cause->text, meanwhile(about)));
-  if (step) about.set_basis(basis_of(*cause));
-  return step;
+    step =
+        explain_log(about.facts, *member,
+                    "Check its memory limit, and its log for large requests." + meanwhile(about));
+  if (!step) return std::nullopt;
+  about.set_basis(basis_of(*cause));
+  return after_cause(cause->text, *std::move(step));
 }
 
 Advice find_why_slow(const AdviceCase& about) {
@@ -221,19 +204,17 @@ Advice find_why_member_fails(const AdviceCase& about) {
 }
 
 Advice look_at_disk(const AdviceCase& about) {
-  const auto* const member = member_to_inspect(about, false);
-  if (member == nullptr) return test_peer_ports(about);
-  auto disk = inspection_of(CauseKind::kDisk, {}, *member);
-  return step_on(*member, std::move(disk.text), std::move(disk.command));
+  const auto* const member = member_to_inspect(about);
+  return member == nullptr ? test_peer_ports(about) : check_disk(*member);
 }
 
 Advice find_frozen_watcher(const AdviceCase& about) {
-  const auto* const member = member_to_inspect(about, false);
+  const auto* const member = member_to_inspect(about);
   const std::string text =
       "Find the client that is not reading its events, and restart it: it has received many bytes, "
       "and has been silent since.";
   if (member == nullptr) return {.text = text};
-  return step_on(*member, text, list_silent_clients(*member));
+  return look_on(member->host, text, list_silent_clients(*member));
 }
 
 }  // namespace etcdmon::alert

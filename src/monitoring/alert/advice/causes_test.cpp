@@ -67,6 +67,16 @@ TEST(Advice, FollowsTheDiagnosis) {
   }
 }
 
+TEST(Advice, CanBeShownWithoutItsCause) {
+  AdvisedCluster cluster;
+  disk_of_leader_is_slow(cluster);
+  for (const auto certainty : {model::Certainty::kLikely, model::Certainty::kPossible}) {
+    cluster.facts.cause.certainty = certainty;
+    EXPECT_THAT(cluster.advice("HighLatency", "s2").without_cause().text,
+                testing::StartsWith("Check the disk of s1"));
+  }
+}
+
 TEST(Advice, StatesTheObservationsIfTheCauseIsNotKnown) {
   AdvisedCluster cluster;
   cluster.facts.observations = {{"Memory usage on s1 rose.", "s1"},

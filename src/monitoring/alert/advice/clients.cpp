@@ -1,6 +1,5 @@
 #include "alert/advice/clients.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -27,13 +26,6 @@ std::string client_traffic_command(const AdvisedMember& member, ClientLoad load)
       R"(for (a in n) printf "%.0f %s sends %.0f B/s, receives %.0f B/s, connections: %d\n", )"
       R"({} * R[a] + S[a], a, R[a] / 5, S[a] / 5, n[a]}}' | sort -rn | head | cut -d ' ' -f 2-)",
       listening_port(member), load == ClientLoad::kLargeReads ? 0 : kWeightOfRequests);
-}
-
-const AdvisedMember* leader_or_running(const AdviceFacts& facts) {
-  auto found = std::ranges::find(facts.members, true, &AdvisedMember::leader);
-  if (found == facts.members.end())
-    found = std::ranges::find(facts.members, true, &AdvisedMember::runs);
-  return found == facts.members.end() ? nullptr : &*found;
 }
 
 std::string_view remedy_for_rejections(model::RejectionReason reason) {
@@ -64,9 +56,7 @@ model::Advice find_rejected_client(const AdviceCase& about) {
   const auto& rejection = about.facts.rejection;
   if (!rejection) return {.text = "Check the logs of the applications for rejected requests."};
   std::string text(remedy_for_rejections(rejection->first));
-  auto one = about;
-  one.member = rejection->second;
-  const auto* const member = member_in(one);
+  const auto* const member = member_in(about.with_member(rejection->second));
   if (rejection->first != model::RejectionReason::kPassword || member == nullptr)
     return {.text = std::move(text)};
   return read_log(about.facts, *member, text + " The log of etcd names the user, if it exists.",
@@ -82,7 +72,7 @@ model::Advice find_busiest_client(const AdviceFacts& facts, ClientLoad load,
     text +=
         " If it is an API server, its metric apiserver_request_total and its audit log show where "
         "the requests come from.";
-  if (member == nullptr) member = leader_or_running(facts);
+  if (member == nullptr) member = facts.leader_or_running();
   if (member == nullptr) return {.text = std::move(text)};
   if (!facts.run_by->has_shell)
     return explain_log(facts, *member, text + " The log names the clients of slow requests.");

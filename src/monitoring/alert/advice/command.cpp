@@ -1,7 +1,6 @@
 #include "alert/advice/command.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 namespace etcdmon::alert {
 
@@ -23,9 +22,8 @@ bool is_local_host(std::string_view host) {
          host == "0.0.0.0" || host == "::";
 }
 
-std::string join_with_and(const std::vector<std::string>& names) {
-  if (names.size() < 2) return names.empty() ? std::string() : names.front();
-  return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
+std::string host_in_url(const std::string& host) {
+  return host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
 }
 
 std::string curl_flags(const EtcdAccess& access) {

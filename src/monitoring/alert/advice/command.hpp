@@ -3,7 +3,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "alert/advice/facts.hpp"
 #include "base/shell_word.hpp"
@@ -18,8 +17,8 @@ Address address_of(std::string_view url);
 /// True if `host` is empty or leads to the machine that asks.
 bool is_local_host(std::string_view host);
 
-/// "s1, s2 and s3".
-std::string join_with_and(const std::vector<std::string>& names);
+/// With brackets, if it is an IPv6 address.
+std::string host_in_url(const std::string& host);
 
 /// " --cacert … --cert … --key …", with the files of the monitor.
 std::string curl_flags(const EtcdAccess& access);

@@ -21,11 +21,13 @@ bool all_have_room(const AdviceFacts& facts) {
          std::ranges::none_of(facts.members, is_full);
 }
 
+// Free pages show that a compaction has been done, unless etcd reports that there never was one.
 bool needs_compaction(const AdviceFacts& facts) {
   const auto has_been_freed = [](const AdvisedMember& member) {
     return member.state.responds() && member.is_fragmented;
   };
-  return !facts.is_compacted && std::ranges::none_of(facts.members, has_been_freed);
+  return !facts.is_compacted &&
+         (facts.never_compacted || std::ranges::none_of(facts.members, has_been_freed));
 }
 
 // A member that has been defragmented since the compaction is left out. `ctl` takes the leader
@@ -45,27 +47,18 @@ OwnCommand defrag_command(const AdviceCase& about) {
   return {"ctl defrag", endpoints_flag(remaining)};
 }
 
-std::vector<std::string> missing_names(const AdviceFacts& facts) {
-  std::vector<std::string> names;
-  for (const auto& member : facts.members) {
-    if (member.voter && !member.runs && member.state.contact != model::Contact::kUntried)
-      names.push_back(member.name);
-  }
-  return names;
+Members absent_voters(const AdviceFacts& facts) {
+  return members_that(facts, [](const AdvisedMember& member) {
+    return member.voter && !member.runs && member.state.contact != model::Contact::kUntried;
+  });
 }
 
 bool may_defragment(const AdviceFacts& facts) {
-  return facts.has_quorum != false && missing_names(facts).empty();
+  return facts.has_quorum != false && absent_voters(facts).empty();
 }
 
 OwnCommand compact_command(const AdviceCase& about) {
   return for_cluster(about, fmt::format("ctl compaction --physical {}", about.revision));
-}
-
-std::vector<OwnCommand> commands_for_space(const AdviceCase& about) {
-  about.set_basis({"old revisions " + about.facts.filling.last_written});
-  if (about.revision == 0 || !needs_compaction(about.facts)) return {defrag_command(about)};
-  return {compact_command(about), defrag_command(about)};
 }
 
 std::string file_of(const std::string& name) {
@@ -135,6 +128,22 @@ Advice disarm_alarm(const AdviceCase& about, std::string text) {
                   "the alarms of the cluster");
 }
 
+// The steps that are left of a compaction and a defragmentation.
+Advice reclaim_space(const AdviceCase& about, bool disarms) {
+  about.set_basis({"old revisions " + about.facts.filling.last_written});
+  const bool compacts = needs_compaction(about.facts);
+  std::vector<OwnCommand> commands;
+  if (compacts && about.revision > 0) commands.push_back(compact_command(about));
+  commands.push_back(defrag_command(about));
+  if (disarms) commands.push_back(for_cluster(about, "ctl alarm disarm"));
+  auto text = fmt::format("{}{} one member at a time{}.", warn_of_live_keys(about.facts),
+                          !compacts ? "Defragment"
+                          : disarms ? "Discard the old revisions, defragment"
+                                    : "Discard the old revisions, and defragment",
+                          disarms ? ", and disarm the alarm" : "");
+  return own_step(about, std::move(text), commands, kSpaceTouches);
+}
+
 Advice empty_database(const AdviceCase& about) {
   const auto& facts = about.facts;
   if (all_have_room(facts))
@@ -144,16 +153,10 @@ Advice empty_database(const AdviceCase& about) {
   if (!facts.filling.prefix.empty())
     return delete_keys(about,
                        " Then compact, defragment and disarm the alarm, as the runbook says.");
-  auto commands = commands_for_space(about);
-  commands.push_back(for_cluster(about, "ctl alarm disarm"));
-  auto text =
-      warn_of_live_keys(facts) +
-      (needs_compaction(facts)
-           ? "Discard the old revisions, defragment one member at a time, and disarm the alarm."
-           : "Defragment one member at a time, and disarm the alarm.");
-  if (const auto missing = missing_names(facts); !missing.empty())
-    text = fmt::format("Bring {} back first if you can. {}", join_with_and(missing), text);
-  return own_step(about, std::move(text), commands, kSpaceTouches);
+  auto step = reclaim_space(about, true);
+  if (const auto missing = absent_voters(facts); !missing.empty())
+    step.text = fmt::format("Bring {} back first if you can. {}", names_of(missing), step.text);
+  return step;
 }
 
 Advice recover_space_by_hand(const AdviceCase& about) {
@@ -187,12 +190,7 @@ Advice free_space(const AdviceCase& about) {
   }
   if (!about.facts.filling.prefix.empty())
     return delete_keys(about, " Find out which client is writing so much.");
-  auto text = warn_of_live_keys(about.facts) +
-              (needs_compaction(about.facts)
-                   ? "Discard the old revisions, and defragment one member at a time."
-                   : "Defragment one member at a time.");
-  return with_prevention(own_step(about, std::move(text), commands_for_space(about), kSpaceTouches),
-                         about.facts, false);
+  return with_prevention(reclaim_space(about, false), about.facts, false);
 }
 
 std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosis& cause) {
@@ -200,8 +198,8 @@ std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosi
   if (!may_defragment(about.facts) || about.facts.corrupt ||
       !about.facts.filling.repair.command.empty())
     return std::nullopt;
-  auto text = fmt::format("{} Set `--quota-backend-bytes` to the same value on {}, and restart it.",
-                          cause.text, cause.member);
+  auto text = fmt::format("Set `--quota-backend-bytes` to the same value on {}, and restart it.",
+                          cause.member);
   if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
   if (all_have_room(about.facts)) return std::nullopt;
   return disarm_alarm(about, text + " Then disarm the alarm with this command.");
@@ -250,8 +248,8 @@ Advice save_member_with_other_data(const AdviceCase& about) {
   if (std::ranges::count_if(members, &AdvisedMember::has_other_data) > 1) {
     std::string text =
         "Do not replace a member or delete any data until a majority has the same hash.";
-    if (const auto missing = missing_names(about.facts); !missing.empty())
-      text += fmt::format(" Bring {} back first if you can.", join_with_and(missing));
+    if (const auto missing = absent_voters(about.facts); !missing.empty())
+      text += fmt::format(" Bring {} back first if you can.", names_of(missing));
     return compare_hashes(about, std::move(text));
   }
   const auto good = std::ranges::find_if(members, [member](const AdvisedMember& other) {

@@ -27,6 +27,16 @@ TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
   }
 }
 
+TEST(Compaction, IsSkippedForFreePagesOnlyIfThereHasBeenOne) {
+  for (const bool never_compacted : {true, false}) {
+    AdvisedCluster cluster;
+    cluster["s2"].is_fragmented = true;
+    cluster.facts.never_compacted = never_compacted;
+    const auto command = cluster.advice("AlarmNospace", "s1").command;
+    EXPECT_EQ(command.find(" compaction ") != std::string::npos, never_compacted) << command;
+  }
+}
+
 TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
   AdvisedCluster cluster;
   const auto left = [&cluster] {

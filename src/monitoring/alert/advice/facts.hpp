@@ -1,6 +1,7 @@
 // alert/advice/facts.hpp: the facts about a cluster that decide what to do next.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -117,6 +118,18 @@ struct AdviceFacts {
   bool is_compacted = false;           ///< up to the present revision
   bool has_few_old_revisions = false;  ///< about one for each key, or fewer
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
+
+  /// The first member whose `field` has this value; nullptr: there is none.
+  template <class Value>
+  const AdvisedMember* find_member(Value AdvisedMember::* field, const Value& value) const {
+    const auto found = std::ranges::find(members, value, field);
+    return found == members.end() ? nullptr : &*found;
+  }
+  /// The leader, or else any member that runs; nullptr: none does.
+  const AdvisedMember* leader_or_running() const {
+    const auto* const leader = find_member(&AdvisedMember::leader, true);
+    return leader != nullptr ? leader : find_member(&AdvisedMember::runs, true);
+  }
 
   bool operator==(const AdviceFacts&) const = default;
 };

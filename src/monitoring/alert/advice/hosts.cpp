@@ -13,40 +13,30 @@ namespace etcdmon::alert {
 
 using model::Advice;
 
-namespace {
-
-std::string in_brackets_if_ipv6(const std::string& host) {
-  return host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
-}
-
-}  // namespace
-
 std::string certificate_command(std::string_view url) {
   const auto [host, port] = address_of(url);
   return fmt::format(
       "openssl s_client -connect {} </dev/null 2>/dev/null | openssl x509 -noout -subject -issuer "
       "-dates -ext subjectAltName",
-      shell_word(fmt::format("{}:{}", in_brackets_if_ipv6(host), port.empty() ? "2379" : port)));
+      shell_word(fmt::format("{}:{}", host_in_url(host), port.empty() ? "2379" : port)));
 }
 
 Advice renew_certificate(const AdviceCase& about) {
-  if (about.subject == model::CertificateFacts::kOwn) {
+  const auto show_file = [&about](std::string text, const std::string& file) {
     return look_on(
-        about.access.monitor_host,
+        about.access.monitor_host, std::move(text),
+        file.empty() ? "" : "openssl x509 -noout -subject -dates -in " + shell_word(file));
+  };
+  if (about.subject == model::CertificateFacts::kOwn)
+    return show_file(
         "Renew the client certificate of this monitor. It picks up the new files within two "
         "minutes.",
-        "openssl x509 -noout -subject -dates -in " + shell_word(about.access.cert_file));
-  }
-  if (about.subject == model::CertificateFacts::kAuthority) {
-    const auto& file = about.access.ca_file;
-    return {.text =
-                "Renew the CA certificate. Give it to all members and clients, including this "
-                "monitor, and restart the members one at a time.",
-            .host = about.access.monitor_host,
-            .command =
-                file.empty() ? "" : "openssl x509 -noout -subject -dates -in " + shell_word(file),
-            .touches = file.empty() ? "" : "nothing"};
-  }
+        about.access.cert_file);
+  if (about.subject == model::CertificateFacts::kAuthority)
+    return show_file(
+        "Renew the CA certificate. Give it to all members and clients, including this monitor, and "
+        "restart the members one at a time.",
+        about.access.ca_file);
   const auto* const member = member_in(about);
   // After a restart of the monitor, it knows no member while all certificates have expired.
   if (member == nullptr) {
@@ -72,7 +62,7 @@ Advice read_metrics_page(const AdviceCase& about) {
       member->name);
   if (const auto expose = about.facts.run_by->expose_metrics; !expose.empty()) {
     const auto pattern = distribution::find_preset(about.facts.run_by->name)->metrics_url;
-    const auto host = in_brackets_if_ipv6(address_of(member->url).host);
+    const auto host = host_in_url(address_of(member->url).host);
     url = fmt::format(fmt::runtime(pattern), fmt::arg("host", host));
     text = fmt::format("{} Allow this monitor to reach port {} of {}", expose, address_of(url).port,
                        member->name);

@@ -19,26 +19,11 @@ namespace {
 constexpr std::string_view kPeerPort = "2380";
 constexpr std::string_view kClientPort = "2379";
 
-template <class Condition>
-Members members_that(const AdviceFacts& facts, Condition condition) {
-  Members found;
-  for (const auto& member : facts.members) {
-    if (condition(member)) found.push_back(&member);
-  }
-  return found;
-}
-
 Members missing_voters_of(const AdviceFacts& facts) {
   return members_that(facts, [](const AdvisedMember& member) {
     return member.voter && !member.runs && member.reach != Reach::kUnstarted &&
            member.state.contact != model::Contact::kUntried;
   });
-}
-
-std::vector<std::string> names_in(const Members& members) {
-  std::vector<std::string> names;
-  for (const auto* member : members) names.push_back(member->name);
-  return names;
 }
 
 Address peer_address(const AdvisedMember& member) {
@@ -112,11 +97,10 @@ Advice repair_own_path(const AdvisedMember& member, const EtcdAccess& access) {
                               member.url),
                   test_port({member.host, address.port}));
   }
-  return look_on(access.monitor_host,
-                 fmt::format("{} is up: its peers can reach it. Repair the network between this "
-                             "monitor and {}, and do not restart it.",
-                             member.name, member.name),
-                 test_port(address));
+  return advise(
+      fmt::format("Repair the network between this monitor and {}, and do not restart it.",
+                  member.name),
+      test_port(address));
 }
 
 std::string word_for(const AdviceFacts& facts, const AdvisedMember& member) {
@@ -172,22 +156,20 @@ bool hangs(const AdvisedMember* member) {
 }
 
 // A member that hangs has a process, which must end first.
-std::string describe_start(const std::vector<const AdvisedMember*>& missing) {
-  std::vector<const AdvisedMember*> hung;
-  std::vector<const AdvisedMember*> down;
+std::string describe_start(const Members& missing) {
+  Members hung;
+  Members down;
   for (const auto* member : missing) (hangs(member) ? hung : down).push_back(member);
   if (hung.empty())
-    return fmt::format("Start {}, and do not restart anything else.",
-                       join_with_and(names_in(down)));
-  const auto who = fmt::format("{}, which {} hanging", join_with_and(names_in(hung)),
-                               hung.size() == 1 ? "is" : "are");
+    return fmt::format("Start {}, and do not restart anything else.", names_of(down));
+  const auto who =
+      fmt::format("{}, which {} hanging", names_of(hung), hung.size() == 1 ? "is" : "are");
   if (down.empty()) return fmt::format("Restart {}. Do not restart anything else.", who);
-  return fmt::format("Start {}. If that is not enough, restart {}.", join_with_and(names_in(down)),
-                     who);
+  return fmt::format("Start {}. If that is not enough, restart {}.", names_of(down), who);
 }
 
 Advice start_or_find_cause(const AdviceCase& about, const Members& members, std::string text) {
-  return if_it_does_not_come_up(about, start_etcd(about.facts, members, std::move(text)));
+  return if_etcd_does_not_start(about, start_etcd(about.facts, members, std::move(text)));
 }
 
 Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
@@ -263,8 +245,7 @@ Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
                        const std::string& host) {
   const auto& old_url = member.peer_urls.front();
   const auto scheme = old_url.substr(0, old_url.find("://"));
-  const auto in_url = host.find(':') == std::string::npos ? host : fmt::format("[{}]", host);
-  const auto url = fmt::format("{}://{}:{}", scheme, in_url, peer_address(member).port);
+  const auto url = fmt::format("{}://{}:{}", scheme, host_in_url(host), peer_address(member).port);
   const auto command =
       fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));
   return own_step(about,
@@ -306,9 +287,8 @@ Advice find_failing_requests(const AdviceCase& about) {
 }
 
 Advice find_stopped_clients(const AdviceCase& about) {
-  const auto& members = about.facts.members;
-  const auto voter = std::ranges::find(members, true, &AdvisedMember::runs);
-  const auto host = voter == members.end() ? std::string() : voter->host;
+  const auto* const voter = about.facts.find_member(&AdvisedMember::runs, true);
+  const auto host = voter == nullptr ? std::string() : voter->host;
   if (const auto api_server_log = about.facts.run_by->api_server_log) {
     return look_on(host,
                    "Check why the API servers are exiting. If etcd's certificates were renewed or "
@@ -316,7 +296,7 @@ Advice find_stopped_clients(const AdviceCase& about) {
                    "they may need the new ones.",
                    api_server_log(20));
   }
-  const auto port = voter == members.end() ? std::string() : address_of(voter->url).port;
+  const auto port = voter == nullptr ? std::string() : address_of(voter->url).port;
   return look_on(
       host,
       "Start the clients that were watching this cluster (in Kubernetes, the API servers), "
@@ -411,17 +391,14 @@ Advice start_missing_voters(const AdviceCase& about) {
   std::erase_if(missing, is_starting);
   const auto is_unproven = [&facts](const auto* voter) { return may_be_starting(facts, *voter); };
   if (!missing.empty() && std::ranges::all_of(missing, is_unproven))
-    return find_why_silent(about, missing.front(), join_with_and(names_in(missing)));
+    return find_why_silent(about, missing.front(), names_of(missing));
   std::erase_if(missing, is_unproven);
   if (missing.empty()) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {
       return member.voter && member.reach == Reach::kUnstarted;
     });
-    if (!unstarted.empty()) {
-      auto one = about;
-      one.member = unstarted.front()->id;
-      return start_or_remove_unstarted(one);
-    }
+    if (!unstarted.empty())
+      return start_or_remove_unstarted(about.with_member(unstarted.front()->id));
     if (!facts.cut_links.empty()) return repair_links(about);
     if (facts.has_quorum == false) {
       // A login needs a quorum, so the addresses of the missing members may be unknown.
@@ -437,8 +414,7 @@ Advice start_missing_voters(const AdviceCase& about) {
   }
   const auto& first = *missing.front();
   if (missing.size() == 1 && facts.has_quorum != false) {
-    auto one = about;
-    one.member = first.id;
+    const auto one = about.with_member(first.id);
     return hangs(&first) ? look_at_hung(one, first) : start_one(one, first);
   }
   auto text = describe_start(missing);
@@ -494,7 +470,7 @@ Advice repair_links(const AdviceCase& about) {
       fmt::format(
           "Repair the network of {}: its {} to {} {} cut. If only the large ping "
           "fails, check the MTU.{} Do not restart anything.",
-          worst->name, others.size() > 1 ? "links" : "link", join_with_and(names_in(others)),
+          worst->name, others.size() > 1 ? "links" : "link", names_of(others),
           others.size() > 1 ? "are" : "is",
           uses_tls ? " If all tests pass, check its log for rejected peer certificates." : ""),
       fmt::format("{0}; ping -c 1 -W 2 {1}; ping -c 1 -W 2 -s 4000 {1}", test_peer_ports_of(others),

@@ -28,7 +28,7 @@ Advice start_or_remove_unstarted(const AdviceCase& about) {
   if (about.facts.has_quorum == false)
     return find_cause_on_hosts(about, member, start + " Members cannot be removed without quorum.");
   if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, member, start);
-  return if_it_does_not_come_up(
+  return if_etcd_does_not_start(
       about, own_step(about, start + " If this member is not wanted, remove it with this command.",
                       {for_cluster(about, "ctl member remove " + id)},
                       fmt::format("the member list: {} leaves the cluster", id)));

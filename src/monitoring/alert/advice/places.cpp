@@ -8,6 +8,7 @@
 
 #include "alert/advice/command.hpp"
 #include "alert/advice/own_command.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -33,17 +34,15 @@ Advice with_command(const AdviceFacts& facts, const Members& members, std::strin
   const auto& run_by = *facts.run_by;
   if (!run_by.note.empty()) text += fmt::format(" {}", run_by.note);
   std::vector<std::string> lines;
-  std::vector<std::string> names;
   for (const auto* const member : members) {
     auto next = line(target_of(*member));
     if (next.empty()) return {.text = std::move(text)};
     if (std::ranges::find(lines, next) == lines.end()) lines.push_back(std::move(next));
-    names.push_back(member->name);
   }
   return {.text = std::move(text),
           .host = run_by.has_shell ? hosts_of(members) : std::string(),
           .command = fmt::to_string(fmt::join(lines, changes ? " &&\n" : "\n")),
-          .touches = changes ? join_with_and(names) + " only" : "nothing"};
+          .touches = changes ? names_of(members) + " only" : "nothing"};
 }
 
 Advice change_members(const AdviceFacts& facts, const Members& members, std::string text,
@@ -64,7 +63,7 @@ Advice change_members(const AdviceFacts& facts, const Members& members, std::str
   };
   auto step = with_command(facts, members, std::move(text), change, true);
   if (step.command.empty()) return step;
-  step.then = "If it does not come up, read its log:";
+  step.then = "If etcd does not come up, read its log:";
   step.then_command = with_command(facts, members, {}, log, false).command;
   return step;
 }
@@ -80,7 +79,13 @@ std::string hosts_of(const Members& members) {
   for (const auto* member : members) {
     if (std::ranges::find(hosts, member->host) == hosts.end()) hosts.push_back(member->host);
   }
-  return join_with_and(hosts);
+  return model::join_names(hosts);
+}
+
+std::string names_of(const Members& members) {
+  std::vector<std::string> names;
+  for (const auto* member : members) names.push_back(member->name);
+  return model::join_names(names);
 }
 
 Advice start_etcd(const AdviceFacts& facts, const Members& members, std::string text) {
@@ -127,10 +132,12 @@ Advice fit_to_host(Advice advice, const AdviceFacts& facts, const EtcdAccess& ac
     return names_host(advice.host, each.host);
   });
   if (facts.run_by->has_shell || member == facts.members.end()) return advice;
-  return read_log(
+  auto step = read_log(
       facts, *member,
       advice.text + " No shell is available where etcd runs, so this command shows its log.",
       kLinesAfterStart);
+  step.instruction_at = advice.instruction_at;
+  return step;
 }
 
 }  // namespace etcdmon::alert

@@ -14,6 +14,17 @@ using Members = std::vector<const AdvisedMember*>;
 
 /// "10.0.0.1 and 10.0.0.2".
 std::string hosts_of(const Members& members);
+/// "m1 and m2".
+std::string names_of(const Members& members);
+
+template <class Condition>
+Members members_that(const AdviceFacts& facts, Condition condition) {
+  Members found;
+  for (const auto& member : facts.members) {
+    if (condition(member)) found.push_back(&member);
+  }
+  return found;
+}
 
 // Each of these returns `text` with the command of the cluster's distribution, or with that of
 // systemd if it is unknown. If there is no such command, the text says why.

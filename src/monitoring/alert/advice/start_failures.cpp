@@ -6,6 +6,7 @@
 #include "alert/advice/steps.hpp"
 #include "base/printable_text.hpp"
 #include "model/peer_finding.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -27,13 +28,6 @@ std::string check_hosts(const AdviceCase& about) {
   return fmt::format("check --hosts --distribution={}", run_by);
 }
 
-const AdvisedMember* unstarted_member_at(const AdviceFacts& facts, const std::string& host) {
-  const auto found = std::ranges::find_if(facts.members, [&host](const AdvisedMember& member) {
-    return member.reach == model::Reach::kUnstarted && member.host == host;
-  });
-  return found == facts.members.end() ? nullptr : &*found;
-}
-
 }  // namespace
 
 bool is_only_cluster(const AdviceFacts& facts) {
@@ -42,9 +36,9 @@ bool is_only_cluster(const AdviceFacts& facts) {
          model::find_peer_finding(facts.peer_findings, is_foreign) == nullptr;
 }
 
-Advice if_it_does_not_come_up(const AdviceCase& about, Advice step) {
+Advice if_etcd_does_not_start(const AdviceCase& about, Advice step) {
   if (!can_read_hosts(about)) return step;
-  return with_fallback(about, std::move(step), "If it does not come up", check_hosts(about));
+  return with_fallback(about, std::move(step), "If etcd does not come up", check_hosts(about));
 }
 
 Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member, std::string text) {
@@ -68,19 +62,18 @@ Advice end_wait(const AdviceCase& about, const PeerFinding& finding) {
                                      [](const PeerFinding& each) { return !each.fault.empty(); })
           : &finding;
   const auto& shown = faulty != nullptr && about.facts.has_quorum != true ? *faulty : finding;
-  auto one = about;
-  one.member = shown.member;
+  const auto* const member = member_in(about.with_member(shown.member));
   if (!shown.fault.empty())
-    return find_cause_on_hosts(about, member_in(one), shown.fault + " " + shown.fix);
+    return find_cause_on_hosts(about, member, shown.fault + " " + shown.fix);
   const auto text =
       shown.awaited.empty()
           ? fmt::format("Do not restart {}: it is starting or waiting for its peers.", shown.name)
           : fmt::format("Do not restart {}: it is waiting for {}.", shown.name,
-                        join_with_and(shown.awaited));
+                        model::join_names(shown.awaited));
   const auto* const check =
       about.facts.has_quorum == true ? "If that lasts," : "Start the members that are stopped, and";
   return find_cause_on_hosts(
-      about, member_in(one),
+      about, member,
       fmt::format("{} {} check that all members can resolve and reach each other's peer URLs.",
                   text, check));
 }
@@ -108,10 +101,9 @@ Advice revive_endpoint(const AdviceCase& about) {
   if (waiting != nullptr && facts.members.empty()) return end_wait(about, *waiting);
   if (own != nullptr) return find_why_silent(about, nullptr, own->name);
   const auto host = address_of(about.subject).host;
-  if (const auto* const member = unstarted_member_at(facts, host)) {
-    auto one = about;
-    one.member = member->id;
-    return start_or_remove_unstarted(one);
+  for (const auto& member : facts.members) {
+    if (member.reach == model::Reach::kUnstarted && member.host == host)
+      return start_or_remove_unstarted(about.with_member(member.id));
   }
   const bool is_stranger = facts.has_quorum == true && !is_local_host(host) &&
                            std::ranges::count(facts.members, host, &AdvisedMember::host) == 0;

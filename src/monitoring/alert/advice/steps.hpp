@@ -28,15 +28,22 @@ const AdvisedMember* member_in(const AdviceCase& about);
 std::vector<std::string> answering_urls(const AdviceFacts& facts);
 /// `command` of this program, with the URLs of members if the configured endpoints will not do.
 OwnCommand for_cluster(const AdviceCase& about, std::string command);
-/// A step whose command only reads.
+/// A step whose command only reads. `command` may be empty.
 inline model::Advice look_on(std::string host, std::string text, std::string command) {
+  if (command.empty()) return {.text = std::move(text)};
   return {std::move(text), std::move(host), std::move(command), "nothing"};
+}
+/// `step`, preceded by the sentences of its cause.
+inline model::Advice after_cause(const std::string& cause, model::Advice step) {
+  step.text.insert(0, cause + ' ');
+  step.instruction_at = cause.size() + 1;
+  return step;
 }
 /// A step whose `commands` are those of own_commands().
 model::Advice own_step(const AdviceCase& about, std::string text,
                        const std::vector<OwnCommand>& commands,
                        std::string_view touches = "nothing");
-/// `step`, followed by a second command of this program. `condition`: "If it does not come up".
+/// `step`, followed by a second command of this program. `condition`: "If they are equal".
 model::Advice with_fallback(const AdviceCase& about, model::Advice step, std::string_view condition,
                             std::string command);
 /// Replaces placeholders such as `{member}`. Other braces, as in `awk '{print $4}'`, stay.
@@ -69,7 +76,7 @@ model::Advice find_stopped_clients(const AdviceCase& about);
 model::Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member,
                                   std::string text);
 /// `step`, which starts etcd, followed by that command.
-model::Advice if_it_does_not_come_up(const AdviceCase& about, model::Advice step);
+model::Advice if_etcd_does_not_start(const AdviceCase& about, model::Advice step);
 model::Advice end_wait(const AdviceCase& about, const model::PeerFinding& finding);
 /// It seems to hang, but the monitor has never seen it serve.
 bool may_be_starting(const AdviceFacts& facts, const AdvisedMember& member);

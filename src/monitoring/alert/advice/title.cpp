@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/headline/problem.hpp"
 #include "alert/rule.hpp"
-#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -25,18 +25,12 @@ const model::Diagnosis* find_blame(const model::Alert& alert, const AdviceFacts&
   return is_blame(facts.cause) ? &facts.cause : nullptr;
 }
 
-// Empty: it names none.
-std::string_view first_member_in(std::string_view text, const AdviceFacts& facts) {
-  std::string_view first;
-  auto first_at = std::string_view::npos;
-  for (const auto& member : facts.members) {
-    const auto at = model::find_word(text, member.name);
-    if (at == std::string_view::npos || at > first_at) continue;
-    // Of "etcd" and "etcd-2", the longer one is meant.
-    if (at < first_at || member.name.size() > first.size()) first = member.name;
-    first_at = at;
-  }
-  return first;
+// The member that the alert is about; empty: it is about the cluster, or about no member.
+std::string member_of_alert(const model::Alert& alert, const AdviceFacts& facts) {
+  const auto name = member_in(alert.subject);
+  const auto* const rule = find_rule(alert.rule);
+  const bool is_of_cluster = rule != nullptr && rule->scope == Scope::kCluster;
+  return is_of_cluster || facts.find_member(&AdvisedMember::name, name) == nullptr ? "" : name;
 }
 
 std::string problem_without_members(const model::Alert& alert, std::string_view cluster) {
@@ -65,7 +59,7 @@ std::string title_for(const model::Alert& alert, const AdviceFacts& facts) {
   if (cause->kind == model::CauseKind::kDisk && !cause->blocks &&
       impact_of(alert.rule, alert.subject) > model::Impact::kSlow)
     return {};
-  const auto named = first_member_in(alert.summary, facts);
+  const auto named = member_of_alert(alert, facts);
   if (named.empty() || named == cause->member || std::ranges::count(cause->members, named) > 0)
     return {};
   return fmt::format("{} {}: {}", problem_without_members(alert, facts.cluster),

@@ -36,13 +36,13 @@ TEST(AlertTitle, NeverNamesAnotherMemberThanItsCause) {
         model::Alert alert;
         alert.rule = rule.name;
         alert.subject = member;
-        alert.summary = member + " of shop has a problem.";
         EXPECT_EQ(title_for(alert, cluster.facts), "") << "the cause is not that of the alert";
         alert.cause = std::make_shared<const model::Diagnosis>(cause);
         const auto title = title_for(alert, cluster.facts);
         const bool is_too_mild =
             &cause == causes && impact_of(rule.name, member) > model::Impact::kSlow;
-        EXPECT_EQ(!title.empty(), member != "s1" && !is_too_mild) << title;
+        EXPECT_EQ(!title.empty(), member != "s1" && !is_too_mild && rule.scope == Scope::kSubject)
+            << title;
         if (title.empty()) continue;
         ++replaced;
         EXPECT_EQ(model::find_word(title, "s3"), std::string::npos) << title;
@@ -61,7 +61,7 @@ TEST(AlertTitle, TellsSimilarNamesApart) {
   cluster.facts.cause = {.kind = CauseKind::kDisk, .text = "Its disk is slow.", .member = "s1"};
   for (const std::string member : {"s1", "s10", "s1-b"}) {
     model::Alert alert;
-    alert.summary = member + " of shop is slow.";
+    alert.subject = member;
     alert.cause = std::make_shared<const model::Diagnosis>(cluster.facts.cause);
     EXPECT_EQ(title_for(alert, cluster.facts).empty(), member == "s1") << member;
   }
@@ -82,7 +82,7 @@ TEST(AlertTitle, MayNameAnyOfTheMembersThatAreBlamed) {
     cluster.facts.cause = {
         .kind = row.kind, .text = row.cause, .member = "s1", .members = row.members};
     model::Alert alert;
-    alert.summary = "s3 of shop is slow.";
+    alert.subject = "s3";
     alert.cause = std::make_shared<const model::Diagnosis>(cluster.facts.cause);
     EXPECT_EQ(!title_for(alert, cluster.facts).empty(), row.is_replaced) << row.cause;
   }

@@ -22,8 +22,9 @@ CauseProblem problem_of_cause(const model::Diagnosis& cause) {
             "Applications work. The monitor's probes do not show their latency.", kSlowRule};
   switch (cause.kind) {
     case kDisk:
-      return {cause.is_confident() ? "A disk is slow." : "A disk may be slow.",
-              "Writes may be slow.", kSlowRule, true};
+      if (!cause.is_confident())
+        return {"A disk may be slow.", "Writes may be slow.", kSlowRule, true};
+      return {"A disk is slow.", "It is delaying writes.", kSlowRule, true};
     case kDefragmentation:
       return {"A member is being defragmented.", "Requests to it wait until it has finished.",
               name_of(model::Check::kDefragmenting), true};

@@ -184,9 +184,7 @@ bool is_within_limit(const model::Alert& alert, const ClusterView& cluster) {
       rule != nullptr && rule->chart && rule->chart->whole != model::Metric::kCount;
   if (!has_share || !alert.threshold) return false;
   const auto& members = cluster.observation.members;
-  const auto found = std::ranges::find_if(members, [&alert](const model::MemberFacts& member) {
-    return subject_of(member) == alert.subject;
-  });
+  const auto found = std::ranges::find(members, alert.subject, &subject_of);
   const auto member = static_cast<std::size_t>(found - members.begin());
   if (member >= cluster.members.size()) return false;
   const auto& values = cluster.members[member].values;

@@ -184,17 +184,13 @@ std::string past_text_of(const Problem& problem) {
 
 // What applications noticed although the problem did not affect them; empty: not known.
 std::string_view past_otherwise(const Problem& problem, std::string_view unaffected) {
-  switch (problem.worst_of_incident) {
-    case Impact::kNone:
-      break;
-    case Impact::kSlow:
-      return "Some requests were slow.";
-    case Impact::kSomeFail:
-      return "Some requests failed.";
-    case Impact::kWritesFail:
-      return "All writes failed for some time.";
-    case Impact::kWrongData:
-      return "Applications may have read wrong values.";
+  constexpr auto kPastImpacts = std::to_array<std::pair<Impact, std::string_view>>(
+      {{Impact::kSlow, "Some requests were slow."},
+       {Impact::kSomeFail, "Some requests failed."},
+       {Impact::kWritesFail, "All writes failed for some time."},
+       {Impact::kWrongData, "Applications may have read wrong values."}});
+  for (const auto& [impact, text] : kPastImpacts) {
+    if (impact == problem.worst_of_incident) return text;
   }
   if (problem.otherwise == kApplicationsWork) return unaffected;
   return problem.otherwise.empty() ? std::string_view() : "Another problem affected applications.";

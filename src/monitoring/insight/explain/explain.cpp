@@ -33,14 +33,6 @@ struct Listed {
   bool was_corrected = false;
 };
 
-std::vector<RecordedCause> records_around(const RecordedPast& past) {
-  std::vector<RecordedCause> records;
-  std::ranges::copy_if(past.causes, std::back_inserter(records), [&past](const auto& record) {
-    return record.overlaps(past.at - kSearched, past.at + kReadAfter);
-  });
-  return records;
-}
-
 // Without times of day: each client shows them in its own time zone.
 std::string summary_of(const ExplainedProblem& problem) {
   const auto& cause = problem.cause;
@@ -193,7 +185,10 @@ Explanation explain(const RecordedPast& past) {
   if (!begins || *begins > past.from + kLateBegin)
     out.history_begins = begins ? begins : past.history_begins;
   add_problems(past, out);
-  const auto records = records_around(past);
+  auto records = past.causes;
+  std::erase_if(records, [&past](const RecordedCause& record) {
+    return !record.overlaps(past.at - kSearched, past.at + kReadAfter);
+  });
   auto& all = out.occurrences = list_causes(records, out.problems, past.at);
   const auto changes = list_rises(records, past.at);
   all.insert(std::ranges::find(all, false, &Occurrence::is_of_problem), changes.begin(),

@@ -27,7 +27,7 @@ class ExplanationPage {
     for (const auto& problem : page_.problems) {
       if (is_shown(problem)) add_problem(problem);
     }
-    out_ += next_step_lines(page_.next, {}, detail_);
+    out_ += next_step_lines(page_.next, detail_);
     add_changes();
     add_earlier();
     const bool found_nothing = page_.problems.empty() && page_.earlier.empty();

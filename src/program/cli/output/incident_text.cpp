@@ -53,7 +53,7 @@ class IncidentPage {
       line("\nIncident {}, {} to {}.", story_.id, times_.stated(), times_.of(*ended));
       if (detail_ == Detail::kAll) add_times();
     } else {
-      out_ += next_step_lines(story_.next, story_.likely_cause.text, detail_);
+      out_ += next_step_lines(story_.next, detail_);
       line("\nIncident {}, since {}.", story_.id, times_.stated());
       add_handling();
     }

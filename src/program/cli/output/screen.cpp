@@ -90,13 +90,9 @@ std::string cause_lines(std::string_view certainty, std::string_view text) {
   return prose(fmt::format("  {}: ", cause_label(certainty)), text, 4);
 }
 
-std::string next_step_lines(const openapi::NextStep& next, std::string_view cause, Detail detail) {
-  std::string_view text = next.text;
-  if (text.empty()) return {};
-  if (const auto at = text.find(fmt::format("{} ", cause));
-      !cause.empty() && at != text.npos && text.find(". ") >= at)
-    text.remove_prefix(at + cause.size() + 1);
-  auto out = "\n" + prose("  Next: ", text, 2);
+std::string next_step_lines(const openapi::NextStep& next, Detail detail) {
+  if (next.text.empty()) return {};
+  auto out = "\n" + prose("  Next: ", next.text, 2);
   if (!next.command.empty()) {
     // Monitors up to 0.8.0 send only the host.
     const model::Advice step{.host = next.host, .command = next.command, .where = next.where};

@@ -38,8 +38,7 @@ std::string_view cause_label(std::string_view certainty);
 /// "  Most likely cause: The disk of m1 is slow."
 std::string cause_lines(std::string_view certainty, std::string_view text);
 /// With an empty line before it, and each command on its own line. Empty if there is no step.
-/// A step may begin with its cause, since messages have no line for that. `cause` is left out.
-std::string next_step_lines(const openapi::NextStep& next, std::string_view cause, Detail detail);
+std::string next_step_lines(const openapi::NextStep& next, Detail detail);
 
 /// A screen states the date and the zone once. Its other times are relative to that one.
 class ScreenTimes {

@@ -52,9 +52,9 @@ const std::string& state_or_reach(const openapi::Member& member) {
   return member.state.empty() ? member.reach : member.state;
 }
 
+// The read latency is the median: it is known after a few probes, and HighLatency judges it.
 std::vector<std::string> member_load_row(const openapi::Member& member,
-                                         const openapi::MemberMetrics& measured,
-                                         const char* read_latency) {
+                                         const openapi::MemberMetrics& measured) {
   const auto rate = [&](const char* metric, openapi::Boolean is_failing) -> std::string {
     const auto value = measured.metrics[metric];
     if (!value) return {};
@@ -69,7 +69,7 @@ std::vector<std::string> member_load_row(const openapi::Member& member,
                                state_or_reach(member),
                                rate("read_requests_per_second", measured.failing.reads),
                                rate("write_requests_per_second", measured.failing.writes),
-                               latency(read_latency),
+                               latency("probe_read_p50_seconds"),
                                latency("wal_fsync_p99_seconds"),
                                database_size_cell(member)};
   std::ranges::replace(row, std::string(), std::string("-"));
@@ -131,7 +131,7 @@ std::string cause_and_next_step_text(const openapi::ClusterStatus& status, Detai
   for (const auto& each : evidence) out += prose("    ", each + ".", 4);
   if (const auto& trouble = status.backup.trouble; !trouble.empty())
     out += prose("  Warning: ", trouble + ".", 4);
-  return out + next_step_lines(status.next, status.cause.text, detail);
+  return out + next_step_lines(status.next, detail);
 }
 
 std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime now, Detail detail) {
@@ -149,21 +149,17 @@ std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime n
 std::string member_load_text(const openapi::Members& members,
                              const openapi::CurrentMetrics& metrics, Detail detail) {
   std::vector<std::vector<std::string>> rows;
-  // With few probes, only their median is known.
-  const bool is_median =
-      !metrics.totals["probe_read_p99_seconds"] && metrics.totals["probe_read_p50_seconds"];
   for (const auto& member : members.members) {
     const auto found =
         std::ranges::find(metrics.members, member.id_hex, &openapi::MemberMetrics::id_hex);
-    rows.push_back(
-        member_load_row(member, found == metrics.members.end() ? openapi::MemberMetrics() : *found,
-                        is_median ? "probe_read_p50_seconds" : "probe_read_p99_seconds"));
+    rows.push_back(member_load_row(
+        member, found == metrics.members.end() ? openapi::MemberMetrics() : *found));
   }
   if (rows.empty()) return {};
   std::ranges::sort(rows);
-  rows.insert(rows.begin(), std::vector<std::string>{
-                                "MEMBER", "ROLE", "STATE", "READS/S", "WRITES/S",
-                                is_median ? "READ P50" : "READ P99", "FSYNC P99", "DB SIZE"});
+  rows.insert(rows.begin(),
+              std::vector<std::string>{"MEMBER", "ROLE", "STATE", "READS/S", "WRITES/S", "READ P50",
+                                       "FSYNC P99", "DB SIZE"});
   std::string out = "\n";
   std::istringstream table(columns(std::move(rows)));
   for (std::string line; std::getline(table, line);) out += fmt::format("  {}\n", line);

@@ -45,9 +45,9 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   auto metrics = nlohmann::json::parse(R"({"members": [
     {"id_hex": "a", "failing": {"reads": false, "writes": true},
      "metrics": {"read_requests_per_second": 200, "write_requests_per_second": 6,
-                 "probe_read_p99_seconds": 0.00125, "wal_fsync_p99_seconds": null}}]})");
+                 "probe_read_p50_seconds": 0.00125, "wal_fsync_p99_seconds": null}}]})");
   const std::string table = R"(
-  MEMBER  ROLE      STATE      READS/S  WRITES/S  READ P99  FSYNC P99  DB SIZE
+  MEMBER  ROLE      STATE      READS/S  WRITES/S  READ P50  FSYNC P99  DB SIZE
   m1      leader    reachable  200      failing   1.25 ms   -          2.6 GB
   m2      follower  down       -        -         -         -          -
 )";
@@ -73,14 +73,9 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   for (const auto& [seconds, text] :
        {std::pair(0.01239, " 12.4 ms "), std::pair(0.81789, " 818 ms "), std::pair(0.9999, " 1 s "),
         std::pair(2.345678, " 2.35 s ")}) {
-    metrics["members"][0]["metrics"]["probe_read_p99_seconds"] = seconds;
+    metrics["members"][0]["metrics"]["probe_read_p50_seconds"] = seconds;
     EXPECT_THAT(member_load_text(members, metrics, Detail::kBrief), testing::HasSubstr(text));
   }
-
-  metrics["totals"] = metrics["members"][0]["metrics"] = {{"probe_read_p50_seconds", 0.00075}};
-  const auto with_few_probes = member_load_text(members, metrics, Detail::kAll);
-  EXPECT_NE(with_few_probes.find("READ P50"), std::string::npos) << with_few_probes;
-  EXPECT_NE(with_few_probes.find("0.75 ms"), std::string::npos) << with_few_probes;
 }
 
 TEST(StatusText, OfAnOlderMonitorHasItsVerdicts) {
@@ -92,18 +87,15 @@ TEST(StatusText, OfAnOlderMonitorHasItsVerdicts) {
               testing::Not(testing::HasSubstr("FsyncSlow")));
 }
 
-TEST(StatusText, SaysTheCauseOnceAndWarnsAboutBackups) {
-  for (const std::string start : {"", "The disk is slow. ", "Possible cause: The disk is slow. "}) {
-    const nlohmann::json status{{"cause",
-                                 {{"certainty", "certain"},
-                                  {"text", "The disk is slow."},
-                                  {"evidence", {"80 ms", "more"}}}},
-                                {"backup", {{"trouble", "the last backup failed"}}},
-                                {"next", {{"text", start + "Check it."}}}};
-    EXPECT_EQ(cause_and_next_step_text(status, Detail::kBrief),
-              "  Cause: The disk is slow.\n    80 ms.\n  Warning: the last backup failed.\n\n"
-              "  Next: Check it.\n");
-  }
+TEST(StatusText, HasTheBestEvidenceAndWarnsAboutBackups) {
+  const nlohmann::json status{
+      {"cause",
+       {{"certainty", "certain"}, {"text", "The disk is slow."}, {"evidence", {"80 ms", "more"}}}},
+      {"backup", {{"trouble", "the last backup failed"}}},
+      {"next", {{"text", "Check it."}}}};
+  EXPECT_EQ(cause_and_next_step_text(status, Detail::kBrief),
+            "  Cause: The disk is slow.\n    80 ms.\n  Warning: the last backup failed.\n\n"
+            "  Next: Check it.\n");
 }
 
 TEST(Prose, HasOneOrTwoSentencesOnALine) {

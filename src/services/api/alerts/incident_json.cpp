@@ -177,7 +177,8 @@ void write_next(JsonWriter& out, const Incident& incident,
     return;
   }
   out.begin_object();
-  rest::write_advice(out, *best->next);
+  const bool states_cause = incident.analysis && incident.analysis->cause.is_known();
+  rest::write_advice(out, states_cause ? best->next->without_cause() : *best->next);
   out.member_or_null("runbook", best->runbook).member("rule", best->rule);
   out.member("subject", best->subject).member("severity", name_of(best->severity)).end_object();
 }

@@ -1,3 +1,4 @@
+#include "alert/cause/diagnosis.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "api/rest/common.hpp"
@@ -99,7 +100,8 @@ void write_next(JsonWriter& json, const ClusterView& view) {
   }
   const auto& next = *view.next;
   json.begin_object();
-  write_advice(json, next.advice);
+  const bool states_cause = alert::cause_of_status(view).is_known();
+  write_advice(json, states_cause ? next.advice.without_cause() : next.advice);
   json.member("runbook", alert::runbook_of(next.rule));
   json.member("rule", next.rule);
   json.member("subject", next.subject);

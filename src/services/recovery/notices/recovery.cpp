@@ -5,10 +5,10 @@
 
 #include <fmt/format.h>
 
-#include "alert/advice/command.hpp"
 #include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::recovery {
 
@@ -189,7 +189,7 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
   if (names == Names::kShown && !deletion.prefixes.empty()) {
     auto places = deletion.prefixes;
     if (deletion.has_other_prefixes) places.emplace_back("elsewhere");
-    where = ", under " + printable_line(alert::join_with_and(places));
+    where = ", under " + printable_line(model::join_names(places));
   }
   return fmt::format("{} of {} {}keys were deleted from {}{}.",
                      human_number(static_cast<double>(deletion.keys)),
