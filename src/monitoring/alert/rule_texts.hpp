@@ -14,6 +14,7 @@
 namespace etcdmon::alert {
 
 struct AdviceCase;
+struct AdvisedMember;
 
 /// Headlines whose texts are in headline/problem.cpp. Of several problems, the one with the first
 /// kind here leads the status of a cluster. From kFollowersApart on, failing requests come first.
@@ -91,6 +92,8 @@ struct RuleAdvice {
   std::string_view text{};
   Place place = Place::kMember;
   std::string_view command{};  ///< empty: none
+  /// Instead of `make`. If the member is not known, the step is to start those that are missing.
+  model::Advice (*for_member)(const AdviceCase& about, const AdvisedMember& member) = nullptr;
 };
 
 /// The metric whose chart shows what a rule measures.

@@ -78,6 +78,10 @@ std::string host_of(Place place, const AdviceCase& about) {
 Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   constexpr std::string_view kLog = "{log}";
   if (next.make != nullptr) return next.make(about);
+  if (next.for_member != nullptr) {
+    const auto* const own = member_in(about);
+    return own == nullptr ? start_missing_voters(about) : next.for_member(about, *own);
+  }
   auto text = fill_placeholders(next.text, about);
   const auto* const member = member_or_leader(about);
   const bool reads_log = next.command.starts_with(kLog);

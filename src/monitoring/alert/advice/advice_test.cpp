@@ -272,7 +272,8 @@ const std::vector<StepCase> kSteps = {
                                 "/registry/events/payments/ has about 61 MB of the 63 MB in use."};
      },
      "/registry/events/payments/ has about 61 MB of the 63 MB in use. Compacting and defragmenting "
-     "would free little space: delete unneeded keys there, or raise `--quota-backend-bytes` on "
+     "would free little space: delete unneeded keys under /registry/events/payments/, or raise "
+     "`--quota-backend-bytes` on "
      "every member. Then compact, defragment and disarm the alarm, as the runbook says.\n"
      "mon$ etcd-monitor ctl --config=/c du --depth=1 /registry/events/payments/\n"
      "(nothing; reads these keys once)"},

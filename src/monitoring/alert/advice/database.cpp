@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "base/printable_text.hpp"
 
 namespace etcdmon::alert {
 
@@ -116,11 +117,11 @@ Advice delete_keys(const AdviceCase& about, std::string_view then) {
   part.subject = filling.prefix;
   auto advice = inspect_prefix(part);
   advice.text = fmt::format(
-      "{} Compacting and defragmenting would free little space: delete unneeded keys there, or "
+      "Compacting and defragmenting would free little space: delete unneeded keys under {}, or "
       "raise `--quota-backend-bytes` on every member.{}",
-      filling.text, then);
+      printable_line(filling.prefix), then);
   about.set_basis({"keys " + filling.prefix});
-  return advice;
+  return after_cause(filling.text, std::move(advice));
 }
 
 Advice disarm_alarm(const AdviceCase& about, std::string text) {
@@ -178,7 +179,7 @@ Advice free_space_and_disarm(const AdviceCase& about) {
   if (!repair.command.empty() && (facts.filling.prefix.empty() || all_have_room(facts)))
     return with_prevention(std::move(repair), facts, true);
   auto advice = recover_space_by_hand(about);
-  if (!repair.text.empty()) advice.text = fmt::format("{} {}", repair.text, advice.text);
+  if (!repair.text.empty()) advice.text.insert(advice.instruction_at, repair.text + ' ');
   return advice;
 }
 

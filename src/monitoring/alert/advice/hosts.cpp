@@ -53,19 +53,17 @@ Advice renew_certificate(const AdviceCase& about) {
       certificate_command(of_metrics ? member->metrics_url : member->url));
 }
 
-Advice read_metrics_page(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
-  auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+Advice read_metrics_page(const AdviceCase& about, const AdvisedMember& member) {
+  auto url = member.metrics_url.empty() ? member.url + "/metrics" : member.metrics_url;
   auto text = fmt::format(
       "Allow this monitor to read the metrics of {}, or set their location with `--metrics-url`.",
-      member->name);
+      member.name);
   if (const auto expose = about.facts.run_by->expose_metrics; !expose.empty()) {
     const auto pattern = distribution::find_preset(about.facts.run_by->name)->metrics_url;
-    const auto host = host_in_url(address_of(member->url).host);
+    const auto host = host_in_url(address_of(member.url).host);
     url = fmt::format(fmt::runtime(pattern), fmt::arg("host", host));
     text = fmt::format("{} Allow this monitor to reach port {} of {}", expose, address_of(url).port,
-                       member->name);
+                       member.name);
     text += about.access.metrics_url == pattern
                 ? "."
                 : fmt::format(", and set `--metrics-url='{}'`.", pattern);

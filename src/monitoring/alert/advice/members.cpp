@@ -168,11 +168,40 @@ std::string describe_start(const Members& missing) {
   return fmt::format("Start {}. If that is not enough, restart {}.", names_of(down), who);
 }
 
-Advice start_or_find_cause(const AdviceCase& about, const Members& members, std::string text) {
-  return if_etcd_does_not_start(about, start_etcd(about.facts, members, std::move(text)));
+// The host where a member answers clients, if its peer URL names another one although all other
+// members use one host for both: it has moved. Empty: it has not.
+std::string new_host_of(const AdviceFacts& facts, const AdvisedMember& member) {
+  const auto moved = [](const AdvisedMember& one) {
+    const auto host = address_of(one.url).host;
+    return !is_local_host(host) && !one.peer_urls.empty() && host != peer_address(one).host;
+  };
+  const auto elsewhere = members_that(facts, moved);
+  const bool only_this = elsewhere.size() == 1 && elsewhere.front() == &member;
+  return only_this && facts.members.size() > 1 ? address_of(member.url).host : std::string();
 }
 
-Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
+Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
+                       const std::string& host) {
+  const auto& old_url = member.peer_urls.front();
+  const auto scheme = old_url.substr(0, old_url.find("://"));
+  const auto url = fmt::format("{}://{}:{}", scheme, host_in_url(host), peer_address(member).port);
+  const auto command =
+      fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));
+  return own_step(about,
+                  fmt::format("{} has probably moved: it responds at {}, but the other members "
+                              "expect it at {}. Give them its new peer URL with this command.",
+                              member.name, host, old_url),
+                  {for_cluster(about, command)},
+                  fmt::format("the member list: the peer URL of {}", member.name));
+}
+
+Advice show_status(const AdviceCase& about, std::string text) {
+  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint status -w table")});
+}
+
+}  // namespace
+
+Advice start_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto& name = member.name;
   if (is_starting(&member)) return advise_on_start(about, member);
   for (const auto& [subject, fix] : about.facts.endpoint_fixes) {
@@ -209,10 +238,10 @@ Advice start_one(const AdviceCase& about, const AdvisedMember& member) {
     default:
       break;
   }
-  return start_or_find_cause(about, {&member}, std::move(text));
+  return if_etcd_does_not_start(about, start_etcd(about.facts, {&member}, std::move(text)));
 }
 
-Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
+Advice look_at_hung_member(const AdviceCase& about, const AdvisedMember& member) {
   const auto& facts = about.facts;
   if (is_starting(&member)) return advise_on_start(about, member);
   if (may_be_starting(facts, member)) return find_why_silent(about, &member, member.name);
@@ -229,59 +258,22 @@ Advice look_at_hung(const AdviceCase& about, const AdvisedMember& member) {
   return step;
 }
 
-// The host where a member answers clients, if its peer URL names another one although all other
-// members use one host for both: it has moved. Empty: it has not.
-std::string new_host_of(const AdviceFacts& facts, const AdvisedMember& member) {
-  const auto moved = [](const AdvisedMember& one) {
-    const auto host = address_of(one.url).host;
-    return !is_local_host(host) && !one.peer_urls.empty() && host != peer_address(one).host;
-  };
-  const auto elsewhere = members_that(facts, moved);
-  const bool only_this = elsewhere.size() == 1 && elsewhere.front() == &member;
-  return only_this && facts.members.size() > 1 ? address_of(member.url).host : std::string();
-}
-
-Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
-                       const std::string& host) {
-  const auto& old_url = member.peer_urls.front();
-  const auto scheme = old_url.substr(0, old_url.find("://"));
-  const auto url = fmt::format("{}://{}:{}", scheme, host_in_url(host), peer_address(member).port);
-  const auto command =
-      fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));
-  return own_step(about,
-                  fmt::format("{} has probably moved: it responds at {}, but the other members "
-                              "expect it at {}. Give them its new peer URL with this command.",
-                              member.name, host, old_url),
-                  {for_cluster(about, command)},
-                  fmt::format("the member list: the peer URL of {}", member.name));
-}
-
-Advice show_status(const AdviceCase& about, std::string text) {
-  return own_step(about, std::move(text), {for_cluster(about, "ctl endpoint status -w table")});
-}
-
-}  // namespace
-
-Advice test_reads(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
-  const auto at = endpoints_flag({member->url});
+Advice test_reads(const AdviceCase& about, const AdvisedMember& member) {
+  const auto at = endpoints_flag({member.url});
   return own_step(
       about,
       fmt::format("Check which reads fail on {}. If only the second one does, it cannot "
                   "reach the leader.",
-                  member->name),
+                  member.name),
       {{"ctl get health --consistency=s", at}, {"ctl get health", at}});
 }
 
-Advice find_failing_requests(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
-  const auto url = member->metrics_url.empty() ? member->url + "/metrics" : member->metrics_url;
+Advice find_failing_requests(const AdviceCase& about, const AdvisedMember& member) {
+  const auto url = member.metrics_url.empty() ? member.url + "/metrics" : member.metrics_url;
   // Otherwise curl or the certificates are only on the monitor's machine.
   const bool runs_there = about.facts.run_by->has_shell && curl_flags(about.access).empty();
-  return look_on(runs_there ? member->host : about.access.monitor_host,
-                 fmt::format("Check which requests are failing on {}, and why.", member->name),
+  return look_on(runs_there ? member.host : about.access.monitor_host,
+                 fmt::format("Check which requests are failing on {}, and why.", member.name),
                  curl(about.access, url) +
                      " | grep grpc_server_handled_total | grep -v -e 'code=\"OK\"' -e ' 0$'");
 }
@@ -315,49 +307,35 @@ std::optional<Advice> end_outage(const AdviceCase& about) {
   return start_missing_voters(about);
 }
 
-Advice start_member(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  return member == nullptr ? start_missing_voters(about) : start_one(about, *member);
-}
-
-Advice look_at_hung_member(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  return member == nullptr ? start_missing_voters(about) : look_at_hung(about, *member);
-}
-
-Advice find_why_connections_fail(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
-  if (member->new_connection == Cause::kTls) {
+Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member) {
+  if (member.new_connection == Cause::kTls) {
     return look_on(about.access.monitor_host,
                    fmt::format("Correct the certificate that the TLS error names. This command "
                                "shows the one that {} presents now. "
                                "Restart members only for a renewed CA, one at a time: etcd reads "
                                "other files without a restart.",
-                               member->name),
-                   certificate_command(member->url));
+                               member.name),
+                   certificate_command(member.url));
   }
-  if (member->new_connection == Cause::kDns) {
+  if (member.new_connection == Cause::kDns) {
     return look_on(
         about.access.monitor_host,
-        fmt::format("Repair the DNS record of {}, or the resolver of this monitor.", member->name),
-        "getent hosts " + shell_word(client_address(*member).host));
+        fmt::format("Repair the DNS record of {}, or the resolver of this monitor.", member.name),
+        "getent hosts " + shell_word(client_address(member).host));
   }
   const auto leak =
-      fmt::format("If a client leaks connections to {}, restart that client.", member->name);
-  const bool may_be_cut_off = !member->advertises_url && !member->state.responds();
-  return look_on(member->host,
-                 may_be_cut_off ? fmt::format("{} {}", check_published_port(*member), leak)
+      fmt::format("If a client leaks connections to {}, restart that client.", member.name);
+  const bool may_be_cut_off = !member.advertises_url && !member.state.responds();
+  return look_on(member.host,
+                 may_be_cut_off ? fmt::format("{} {}", check_published_port(member), leak)
                                 : leak + " Otherwise check the firewall.",
                  fill_placeholders(kConnectionsCommand, about));
 }
 
-Advice find_crash_reason(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
+Advice find_crash_reason(const AdviceCase& about, const AdvisedMember& member) {
   return find_cause_on_hosts(
-      about, member,
-      fmt::format("Find out why etcd on {} keeps exiting.{}", member->name, meanwhile(about)));
+      about, &member,
+      fmt::format("Find out why etcd on {} keeps exiting.{}", member.name, meanwhile(about)));
 }
 
 Advice correct_client_url(const AdviceCase& about) {
@@ -397,8 +375,7 @@ Advice start_missing_voters(const AdviceCase& about) {
     const auto unstarted = members_that(facts, [](const AdvisedMember& member) {
       return member.voter && member.reach == Reach::kUnstarted;
     });
-    if (!unstarted.empty())
-      return start_or_remove_unstarted(about.with_member(unstarted.front()->id));
+    if (!unstarted.empty()) return start_or_remove_unstarted(about, *unstarted.front());
     if (!facts.cut_links.empty()) return repair_links(about);
     if (facts.has_quorum == false) {
       // A login needs a quorum, so the addresses of the missing members may be unknown.
@@ -415,7 +392,7 @@ Advice start_missing_voters(const AdviceCase& about) {
   const auto& first = *missing.front();
   if (missing.size() == 1 && facts.has_quorum != false) {
     const auto one = about.with_member(first.id);
-    return hangs(&first) ? look_at_hung(one, first) : start_one(one, first);
+    return hangs(&first) ? look_at_hung_member(one, first) : start_member(one, first);
   }
   auto text = describe_start(missing);
   if (facts.has_quorum == false)
@@ -423,7 +400,7 @@ Advice start_missing_voters(const AdviceCase& about) {
   if (std::ranges::all_of(missing, hangs)) return restart_etcd(facts, missing, std::move(text));
   // The restart becomes the next step if it is still needed after this one.
   std::erase_if(missing, hangs);
-  return start_or_find_cause(about, missing, std::move(text));
+  return if_etcd_does_not_start(about, start_etcd(facts, missing, std::move(text)));
 }
 
 Advice promote_learner(const AdviceCase& about) {

@@ -8,26 +8,25 @@ namespace etcdmon::alert {
 
 using model::Advice;
 
-Advice start_or_remove_unstarted(const AdviceCase& about) {
-  const auto* const member = member_in(about);
-  if (member == nullptr) return start_missing_voters(about);
-  const auto id = to_hex(member->id);
-  const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member->id);
+Advice start_or_remove_unstarted(const AdviceCase& about, const AdvisedMember& member) {
+  const auto id = to_hex(member.id);
+  const auto* const finding = model::peer_finding_of(about.facts.peer_findings, member.id);
   if (finding != nullptr && finding->waits()) return end_wait(about, *finding);
   // `member add` takes no name. One of the first members may be missing because it has formed a
   // cluster of its own, with all the data.
-  if (member->name != id) {
+  if (member.name != id) {
     return find_cause_on_hosts(
-        about, member,
+        about, &member,
         fmt::format("Start etcd on {} if it is not running. Do not remove {} before you know why "
                     "it has not joined.",
-                    member->host, member->name));
+                    member.host, member.name));
   }
   const auto start =
-      fmt::format("Start etcd on {} with the settings that `member add` printed.", member->host);
+      fmt::format("Start etcd on {} with the settings that `member add` printed.", member.host);
   if (about.facts.has_quorum == false)
-    return find_cause_on_hosts(about, member, start + " Members cannot be removed without quorum.");
-  if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, member, start);
+    return find_cause_on_hosts(about, &member,
+                               start + " Members cannot be removed without quorum.");
+  if (!is_only_cluster(about.facts)) return find_cause_on_hosts(about, &member, start);
   return if_etcd_does_not_start(
       about, own_step(about, start + " If this member is not wanted, remove it with this command.",
                       {for_cluster(about, "ctl member remove " + id)},

@@ -103,7 +103,7 @@ Advice revive_endpoint(const AdviceCase& about) {
   const auto host = address_of(about.subject).host;
   for (const auto& member : facts.members) {
     if (member.reach == model::Reach::kUnstarted && member.host == host)
-      return start_or_remove_unstarted(about.with_member(member.id));
+      return start_or_remove_unstarted(about, member);
   }
   const bool is_stranger = facts.has_quorum == true && !is_local_host(host) &&
                            std::ranges::count(facts.members, host, &AdvisedMember::host) == 0;

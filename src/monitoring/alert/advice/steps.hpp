@@ -54,20 +54,20 @@ std::string listening_port(const AdvisedMember& member);
 // members.cpp: members that are down, were never started, or cannot reach each other.
 /// The step that restores quorum, if the case is about one member while other voters are missing.
 std::optional<model::Advice> end_outage(const AdviceCase& about);
-model::Advice start_member(const AdviceCase& about);
-model::Advice look_at_hung_member(const AdviceCase& about);
-model::Advice find_why_connections_fail(const AdviceCase& about);
-model::Advice find_crash_reason(const AdviceCase& about);
+model::Advice start_member(const AdviceCase& about, const AdvisedMember& member);
+model::Advice look_at_hung_member(const AdviceCase& about, const AdvisedMember& member);
+model::Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member);
+model::Advice find_crash_reason(const AdviceCase& about, const AdvisedMember& member);
 model::Advice correct_client_url(const AdviceCase& about);
 model::Advice start_missing_voters(const AdviceCase& about);
-model::Advice start_or_remove_unstarted(const AdviceCase& about);
+model::Advice start_or_remove_unstarted(const AdviceCase& about, const AdvisedMember& member);
 model::Advice promote_learner(const AdviceCase& about);
 model::Advice add_members_again(const AdviceCase& about);
 model::Advice repair_links(const AdviceCase& about);
 model::Advice test_peer_ports(const AdviceCase& about);
 model::Advice test_path_to_leader(const AdviceCase& about);
-model::Advice test_reads(const AdviceCase& about);
-model::Advice find_failing_requests(const AdviceCase& about);
+model::Advice test_reads(const AdviceCase& about, const AdvisedMember& member);
+model::Advice find_failing_requests(const AdviceCase& about, const AdvisedMember& member);
 model::Advice find_stopped_clients(const AdviceCase& about);
 
 // start_failures.cpp: members that do not come up.
@@ -124,7 +124,7 @@ model::Advice end_growth(const AdviceCase& about);
 
 // hosts.cpp: certificates and pages of one machine.
 model::Advice renew_certificate(const AdviceCase& about);
-model::Advice read_metrics_page(const AdviceCase& about);
+model::Advice read_metrics_page(const AdviceCase& about, const AdvisedMember& member);
 model::Advice correct_rule(const AdviceCase& about);
 model::Advice test_endpoint(const AdviceCase& about);
 model::Advice test_monitors_network(const AdviceCase& about);

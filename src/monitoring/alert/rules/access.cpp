@@ -81,7 +81,7 @@ std::vector<Rule> access_rules() {
        .ended = {Condition::kMemberWorks,
                  "The metrics of {subject} of {cluster} can be read again. They were unavailable "
                  "for {duration}."},
-       .next = {&read_metrics_page},
+       .next = {.for_member = &read_metrics_page},
        .relations = {.muted_by = Muted::kWhileMonitorIsInTrouble,
                      .caused_by_stopped_member = true}},
   };

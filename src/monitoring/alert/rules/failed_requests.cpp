@@ -94,7 +94,7 @@ std::vector<Rule> failed_request_rules() {
            {Condition::kMemberHasLoad,
             "Requests to {subject} of {cluster} are succeeding again. The error rate was high for "
             "{duration}."},
-       .next = {&find_failing_requests},
+       .next = {.for_member = &find_failing_requests},
        .chart = Chart{Metric::kErrorRatio, 0.01},
        .relations = relations},
   };
