@@ -68,9 +68,8 @@ void MemberScraper::update_urls() {
 
 Result<void> MemberScraper::connect(Page& page, const std::string& url) const {
   if (page.client && page.url == url) return {};
-  auto parsed = net::parse_http_url(url);
-  if (!parsed) return std::move(parsed).error();
-  net::HttpGetClientOptions options{.url = std::move(*parsed),
+  ETCDMON_TRY(auto parsed, net::parse_http_url(url));
+  net::HttpGetClientOptions options{.url = std::move(parsed),
                                     .tls = context_.options.tls,
                                     .max_body = context_.options.monitoring.max_body,
                                     .resume = resume_};

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <ctime>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "base/base64.hpp"
-#include "base/calendar.hpp"
+#include "net/http_server_message.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/text.hpp"
 
@@ -30,17 +29,10 @@ std::string base64_lines(std::string_view text) {
   return lines;
 }
 
+// Mail has the date of HTTP, with a numeric zone (RFC 5322).
 std::string date_text(WallTime now) {
-  constexpr std::array kDays = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
-  constexpr std::array kMonths = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
-                                  "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-  const std::time_t seconds =
-      std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
-  const auto utc = calendar_time(seconds);
-  return fmt::format("{}, {:02} {} {} {:02}:{:02}:{:02} +0000",
-                     kDays.at(static_cast<std::size_t>(utc.tm_wday)), utc.tm_mday,
-                     kMonths.at(static_cast<std::size_t>(utc.tm_mon)), utc.tm_year + 1900,
-                     utc.tm_hour, utc.tm_min, utc.tm_sec);
+  auto date = net::to_http_date(now);
+  return date.replace(date.rfind(' ') + 1, std::string::npos, "+0000");
 }
 
 net::SmtpSecurity security_of(EmailTls tls, std::uint16_t port) {

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "net/percent_encoding.hpp"
+
 #if __has_include(<kainjow/mustache.hpp>)
 #include <kainjow/mustache.hpp>
 
@@ -43,16 +45,6 @@ mustache::data data_of(const Json& value) {
 std::string json_escaped(const std::string& text) {
   const auto quoted = detail::text_of(Json(text));
   return quoted.substr(1, quoted.size() - 2);
-}
-
-std::string form_escaped(const std::string& text) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') ||
-                       c == '-' || c == '_' || c == '.' || c == '~';
-    out += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return out;
 }
 
 // Without partials, so that a value is never used as a template.
@@ -101,7 +93,7 @@ Result<std::string> fill_template(const std::string& text, const Json& values,
   if (is("json"))
     parsed.set_custom_escape(json_escaped);
   else if (is("form"))
-    parsed.set_custom_escape(form_escaped);
+    parsed.set_custom_escape([](const std::string& value) { return net::percent_encoded(value); });
   else if (!is("xml") && !is("html"))
     parsed.set_custom_escape([](const std::string& value) { return value; });
   const auto data = data_of(values);

@@ -185,9 +185,8 @@ Task<Result<Secret>> ask_password(ctl::Terminal& terminal) {
 Result<PasswordHash> new_password() {
   Loop loop(1);
   ctl::Terminal terminal;
-  const auto password = run_on(loop, ask_password(terminal));
-  if (!password) return password.error();
-  return auth::hash_password(*password);
+  ETCDMON_TRY(const auto password, run_on(loop, ask_password(terminal)));
+  return auth::hash_password(password);
 }
 
 Result<Exit> add_user(const NewAccountOptions& options) {

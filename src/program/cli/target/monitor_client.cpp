@@ -12,6 +12,7 @@
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
 #include "cli/target/target.hpp"
+#include "net/percent_encoding.hpp"
 #include "openapi/answers.hpp"
 
 namespace etcdmon::cli {
@@ -242,17 +243,7 @@ Result<std::string> find_abbreviated_id(std::vector<std::string> ids, std::strin
 }
 
 std::string url_escape(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       std::string_view("-._~").find(c) != std::string_view::npos;
-    if (plain) {
-      out += c;
-    } else {
-      fmt::format_to(std::back_inserter(out), "%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return out;
+  return net::percent_encoded(text);
 }
 
 }  // namespace etcdmon::cli
