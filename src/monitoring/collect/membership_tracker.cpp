@@ -1,7 +1,6 @@
 #include "collect/membership_tracker.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace etcdmon::collect {
 

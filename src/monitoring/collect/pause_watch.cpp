@@ -1,7 +1,5 @@
 #include "collect/pause_watch.hpp"
 
-#include <algorithm>
-
 namespace etcdmon::collect {
 
 namespace {

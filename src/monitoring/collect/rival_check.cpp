@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "collect/member_watches.hpp"
 #include "collect/membership.hpp"
 #include "collect/twin_check.hpp"
 

@@ -1,7 +1,6 @@
 #include "collect/schedule.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <boost/asio/this_coro.hpp>
 

@@ -1,7 +1,5 @@
 #include "notify/common_options.hpp"
 
-#include <fmt/format.h>
-
 namespace etcdmon::notify {
 
 std::vector<config::Field> common_fields(std::string description) {

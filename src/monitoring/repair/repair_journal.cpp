@@ -1,7 +1,5 @@
 #include "repair/repair_journal.hpp"
 
-#include <utility>
-
 #include <fmt/format.h>
 
 #include "etcd/errors.hpp"

@@ -1,7 +1,6 @@
 #include "repair/steps.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <limits>
 #include <utility>
 

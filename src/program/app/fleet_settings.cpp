@@ -1,7 +1,6 @@
 #include "app/fleet_settings.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <filesystem>
 

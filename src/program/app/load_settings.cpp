@@ -1,7 +1,6 @@
 #include "app/load_settings.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <iterator>
 #include <map>

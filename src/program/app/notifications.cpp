@@ -15,7 +15,6 @@
 #include "os/machine.hpp"
 #include "standby/fleet_alerts.hpp"
 #include "standby/orphaned_alerts.hpp"
-#include "store/alert_json.hpp"
 
 namespace etcdmon::app {
 

@@ -1,9 +1,7 @@
 #include "app/settings.hpp"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
-#include <utility>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,5 @@
 #include "app/state_directory.hpp"
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>

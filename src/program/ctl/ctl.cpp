@@ -1,7 +1,6 @@
 #include "ctl/ctl.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <utility>
 

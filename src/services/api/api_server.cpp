@@ -4,8 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "api/access/access_control.hpp"
 #include "api/access/audit.hpp"
 #include "api/access/credential_sync.hpp"

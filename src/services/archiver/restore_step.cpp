@@ -8,7 +8,6 @@
 
 #include "alert/advice/own_command.hpp"
 #include "base/printable_text.hpp"
-#include "base/rfc3339.hpp"
 #include "base/shell_word.hpp"
 
 namespace etcdmon::archiver {

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include <fmt/format.h>
 
 #include "alert/engine_state.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 #include "alert/maintenance/progress.hpp"
-#include "alert/maintenance/steps.hpp"
 #include "base/units.hpp"
 #include "maintenance/maintenance_record.hpp"
 

@@ -1,7 +1,6 @@
 #include "prefixes/usage.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"

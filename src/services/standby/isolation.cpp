@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "async/timeout.hpp"
 #include "async/when_all.hpp"
 #include "net/stream.hpp"
 

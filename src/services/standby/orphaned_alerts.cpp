@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "alert/routing/monitor_routes.hpp"
-#include "async/timeout.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/alert_json.hpp"
 

@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "async/timeout.hpp"
 #include "standby/isolation.hpp"
 #include "standby/orphaned_alerts.hpp"
 #include "store/history/spooled_history.hpp"

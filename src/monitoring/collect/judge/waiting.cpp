@@ -1,8 +1,6 @@
 // Members that run, but do not serve clients because they wait for their peers.
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "collect/judge/steps.hpp"
 #include "model/peer_finding.hpp"
 

@@ -1,7 +1,6 @@
 #include "collect/scrape/derive.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 
 #include "series/windows.hpp"

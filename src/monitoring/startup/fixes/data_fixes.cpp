@@ -6,7 +6,6 @@
 
 #include "base/shell_word.hpp"
 #include "startup/fixes/inquiries.hpp"
-#include "startup/fixes/needs.hpp"
 #include "startup/fixes/steps.hpp"
 
 namespace etcdmon::startup {

@@ -1,11 +1,8 @@
 // Members that are meant to be one cluster, but form several, or none.
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include <fmt/format.h>
 
-#include "base/shell_word.hpp"
 #include "startup/fixes/data_fixes.hpp"
 #include "startup/fixes/inquiries.hpp"
 #include "startup/fixes/steps.hpp"

@@ -3,8 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include "os/huge_pages.hpp"
-
 namespace etcdmon::app {
 
 namespace {

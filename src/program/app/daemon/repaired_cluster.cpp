@@ -12,7 +12,6 @@
 #include "app/daemon/repair_alerts.hpp"
 #include "app/daemon/repair_backup.hpp"
 #include "app/notifications.hpp"
-#include "prefixes/filling.hpp"
 #include "repair/steps.hpp"
 
 namespace etcdmon::app {

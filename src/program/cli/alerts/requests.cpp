@@ -9,7 +9,6 @@
 #include "cli/command/login_name.hpp"
 #include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
-#include "cli/target/monitor_options.hpp"
 #include "config/suggest.hpp"
 #include "openapi/answers.hpp"
 

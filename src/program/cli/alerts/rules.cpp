@@ -1,6 +1,5 @@
 // `rules`: lists the rules of a running monitor, prints runbooks and tables of all built-in rules,
 // and runs unit tests of rules.
-#include <algorithm>
 #include <cstdio>
 
 #include <fmt/format.h>

@@ -12,7 +12,6 @@
 
 #include "bench/report/formats.hpp"
 #include "bench/report/progress.hpp"
-#include "cli/command/command.hpp"
 #include "os/terminal.hpp"
 
 namespace etcdmon::cli {

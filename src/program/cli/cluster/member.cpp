@@ -1,6 +1,5 @@
 // `member`: adds, removes or replaces a member, one safe step at a time.
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <iostream>
 
@@ -15,7 +14,6 @@
 #include "cli/cluster/member_output.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/print_json.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/connection_hint.hpp"
 #include "collect/url_pattern.hpp"

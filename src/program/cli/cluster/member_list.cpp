@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "base/units.hpp"
-#include "cli/command/command.hpp"
 #include "cli/output/incident_text.hpp"
 #include "cli/output/print_json.hpp"
 #include "cli/output/status_text.hpp"

@@ -3,7 +3,6 @@
 #include <cstdlib>
 
 #include "cli/command/exit.hpp"
-#include "os/signals.hpp"
 
 namespace etcdmon::cli {
 

@@ -1,7 +1,6 @@
 // `completion`: scripts for shells, and the completions that they request at every TAB.
 #include "cli/other/completion.hpp"
 
-#include <algorithm>
 #include <cstdio>
 #include <set>
 #include <utility>

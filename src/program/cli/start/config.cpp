@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <iterator>
-#include <span>
 
 #include <fmt/format.h>
 

@@ -15,8 +15,6 @@
 #include "alert/rules/distance.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
-#include "cli/command/command.hpp"
-#include "cli/output/print_json.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/census.hpp"
 #include "cli/target/inspection.hpp"

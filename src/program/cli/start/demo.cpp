@@ -2,18 +2,12 @@
 // and heal them from another terminal.
 #include "cli/start/demo.hpp"
 
-#include <algorithm>
-#include <array>
-#include <charconv>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <memory>
-#include <optional>
-#include <string>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 

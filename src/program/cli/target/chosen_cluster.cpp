@@ -2,8 +2,6 @@
 
 #include <cstdio>
 
-#include <fmt/format.h>
-
 #include "app/cluster_options.hpp"
 #include "cli/target/target.hpp"
 

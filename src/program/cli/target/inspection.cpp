@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <list>
-#include <utility>
 
 #include "app/cluster_options.hpp"
 #include "async/run_on.hpp"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <functional>
 #include <utility>
 
@@ -11,7 +10,6 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
-#include "cli/target/target.hpp"
 #include "net/percent_encoding.hpp"
 #include "openapi/answers.hpp"
 

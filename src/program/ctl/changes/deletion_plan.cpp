@@ -1,7 +1,6 @@
 #include "ctl/changes/deletion_plan.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,6 +1,5 @@
 // `ctl du`: reads all keys and reports their number and size by prefix.
 #include <algorithm>
-#include <utility>
 
 #include "ctl/analysis/prefix_usage.hpp"
 #include "ctl/analysis/throttled_read.hpp"

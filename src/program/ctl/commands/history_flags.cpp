@@ -1,6 +1,5 @@
 #include "ctl/commands/history_flags.hpp"
 
-#include <functional>
 #include <memory>
 #include <utility>
 

@@ -2,7 +2,6 @@
 #include "etcd/lease.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"

@@ -1,9 +1,7 @@
 #include "ctl/commands/object_names.hpp"
 
 #include <algorithm>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 

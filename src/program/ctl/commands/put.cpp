@@ -2,8 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"

@@ -1,8 +1,6 @@
 // `ctl top-keys`: watches all changes for a while and reports them by prefix.
-#include <algorithm>
 #include <memory>
 #include <optional>
-#include <utility>
 
 #include <fmt/format.h>
 

@@ -4,7 +4,6 @@
 
 #include "base/go_text.hpp"
 #include "base/trim.hpp"
-#include "ctl/text/words.hpp"
 #include "etcd/redact.hpp"
 #include "snapshot/kubernetes.hpp"
 

@@ -1,7 +1,6 @@
 #include "ctl/output/format_reply.hpp"
 
 #include <array>
-#include <utility>
 
 #include <fmt/format.h>
 

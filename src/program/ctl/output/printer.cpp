@@ -1,7 +1,5 @@
 #include "ctl/output/printer.hpp"
 
-#include <utility>
-
 #include <fmt/format.h>
 
 #include "ctl/output/format_reply.hpp"

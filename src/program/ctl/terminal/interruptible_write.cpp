@@ -1,8 +1,5 @@
 #include "ctl/terminal/interruptible_write.hpp"
 
-#include <string_view>
-
-#include "os/signals.hpp"
 #include "os/terminal.hpp"
 
 namespace etcdmon::ctl {

@@ -10,12 +10,10 @@
 #include "api/alerts/alert_routes.hpp"
 #include "api/detail/json_body.hpp"
 #include "api/http/cluster_parameter.hpp"
-#include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
-#include "base/rfc3339.hpp"
 
 namespace etcdmon::api {
 

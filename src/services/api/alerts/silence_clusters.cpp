@@ -4,9 +4,6 @@
 #include <string_view>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 namespace etcdmon::api {
 
 namespace {

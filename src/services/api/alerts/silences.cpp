@@ -4,7 +4,6 @@
 #include <charconv>
 #include <chrono>
 #include <limits>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>

@@ -1,7 +1,6 @@
 #include "api/benchmark/benchmarks.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -9,7 +9,6 @@
 #include "api/detail/json_body.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
-#include "base/rfc3339.hpp"
 
 namespace etcdmon::api {
 

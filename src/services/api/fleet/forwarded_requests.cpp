@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "api/fleet/messages.hpp"
-#include "async/timeout.hpp"
 
 namespace etcdmon::api {
 

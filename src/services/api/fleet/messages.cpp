@@ -4,7 +4,6 @@
 #include <array>
 #include <chrono>
 #include <string_view>
-#include <utility>
 
 #include <nlohmann/json.hpp>
 

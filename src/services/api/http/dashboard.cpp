@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include "alert/runbooks.hpp"
 #include "api/http/gzip.hpp"

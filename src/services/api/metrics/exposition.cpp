@@ -2,7 +2,6 @@
 
 #include <cmath>
 #include <iterator>
-#include <utility>
 #include <variant>
 
 #include <fmt/format.h>

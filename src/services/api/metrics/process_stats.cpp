@@ -1,7 +1,5 @@
 #include "api/metrics/process_stats.hpp"
 
-#include "api/metrics/exposition.hpp"
-
 namespace etcdmon::api {
 
 void append_process_stats(ExpositionWriter& writer, const ProcessStats& stats) {

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <utility>
 
-#include "api/metrics/exposition.hpp"
 #include "api/metrics/member_counters.hpp"
 #include "api/rest/common.hpp"
 #include "model/periods.hpp"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
-#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,7 +12,6 @@
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 #include "api/rest/common.hpp"
-#include "base/rfc3339.hpp"
 #include "config/suggest.hpp"
 #include "insight/distinct_events.hpp"
 #include "insight/recorded_problems.hpp"

@@ -11,7 +11,6 @@
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
-#include "base/rfc3339.hpp"
 #include "base/units.hpp"
 #include "config/suggest.hpp"
 

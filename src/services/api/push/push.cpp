@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <random>
-#include <utility>
 
 #include "notify/common_options.hpp"
 #include "os/machine.hpp"

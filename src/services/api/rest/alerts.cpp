@@ -4,7 +4,6 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
-#include "alert/rule.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 

@@ -1,7 +1,6 @@
 #include "api/stream/compressed_texts.hpp"
 
 #include <new>
-#include <utility>
 
 // Makes zlib's input pointers const. NOLINTNEXTLINE(readability-identifier-naming): zlib's name
 #define ZLIB_CONST

@@ -1,10 +1,8 @@
 #include "prefixes/writes/rise.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cmath>
 #include <cstddef>
-#include <utility>
 #include <vector>
 
 namespace etcdmon::prefixes {

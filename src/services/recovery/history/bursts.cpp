@@ -7,7 +7,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include "base/key_prefix.hpp"
 #include "recovery/history/stored_object.hpp"
 
 namespace etcdmon::recovery {

@@ -1,8 +1,6 @@
 #include "recovery/history/change_log_reader.hpp"
 
 #include <algorithm>
-#include <functional>
-#include <utility>
 
 #include <fmt/format.h>
 

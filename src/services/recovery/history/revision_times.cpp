@@ -1,7 +1,6 @@
 #include "recovery/history/revision_times.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/time_text.hpp"
 #include "base/units.hpp"

@@ -1,7 +1,6 @@
 #include "recovery/undo/deletion_search.hpp"
 
 #include <algorithm>
-#include <optional>
 #include <set>
 #include <utility>
 

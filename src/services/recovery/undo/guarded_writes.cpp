@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <span>
 #include <utility>
 
 #include "recovery/undo/cluster_checks.hpp"

@@ -1,7 +1,6 @@
 #include "recovery/undo/undelete_plan.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include <fmt/format.h>

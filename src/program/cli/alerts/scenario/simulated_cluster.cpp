@@ -1,7 +1,6 @@
 #include "cli/alerts/scenario/simulated_cluster.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <utility>
 
