@@ -63,7 +63,8 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
     out.key("limits").begin_object();
     for (const auto severity : kSeverities)
       out.member(model::name_of(severity), tuning.limits[static_cast<std::size_t>(severity)]);
-    out.end_object();
+    out.end_object().member("direction",
+                            rule->beyond == alert::Rule::Beyond::kAbove ? "above" : "below");
   }
   out.member_or_null("unit", rest::unit_name(rule->unit));
   out.member_or_null("metric", user ? std::string_view() : rest::metric_of(rule->name));

@@ -67,7 +67,7 @@ TEST_F(RulesTest, ShowsTheStateOfEachRule) {
     "cluster": "prod", "name": "QuotaSteps", "kind": "built_in", "state": "pending",
     "help": "A database is approaching its quota.", "for_seconds": 60,
     "for_critical_seconds": 60, "keep_firing_for_seconds": 60, "value": 70, "threshold": 65,
-    "limits": {"info": 65, "warning": 75, "critical": 85}, "unit": "percent",
+    "limits": {"info": 65, "warning": 75, "critical": 85}, "direction": "above", "unit": "percent",
     "metric": "db_size_bytes", "subject": "infra1", "pending": 1, "firing": 0, "has_data": true, "missing": [], "no_data_because": null,
     "fault": null})"));
   EXPECT_EQ(page["rules"][1], json::parse(R"({
