@@ -49,6 +49,8 @@ test("a full database is one event, and after its end nothing looks like a prese
   ).toBe(0);
   expect(await page.getByRole("button", { name: "Acknowledge" }).count()).toBe(0);
   await expect.poll(() => eventsOf(page, /was cleared/), { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => eventsOf(page, /is full/), { timeout: 10_000 }).toBe(0);
+  expect(await page.locator(".tape li.second", { hasText: "The database was full" }).count()).toBe(1);
   await saveScreenshot(page, "ended");
   expect(await accessibilityFaults(page)).toEqual([]);
 

@@ -53,7 +53,7 @@ test("Backups begins with the backups, and its commands wrap only at spaces", as
   await page.context().close();
 });
 
-test.each(["", "/keys", "/benchmark", "/backups", "/incidents", "/metrics"])(
+test.each(["", "/keys", "/benchmark", "/backups", "/incidents", "/metrics", "/events"])(
   "on a phone, no figure of the page %j is cut off",
   async (path) => {
     const { page } = await open(`/ui/c/prod-eu${path}`, (page) => page.setViewportSize({ width: 390, height: 900 }));

@@ -9,9 +9,10 @@ import { since } from "../text/time";
 import { age } from "../text/units";
 import { Loading, TryAgain } from "./block";
 import { NoFacts } from "./facts";
+import { Figures } from "./figures";
 import { NoMembers } from "./member_table";
 import { Moment } from "./moment";
-import { type Quorum, QuorumBar, quorumOf, spareText } from "./quorum_bar";
+import { type Quorum, QuorumBar, quorumOf, quorumText } from "./quorum_bar";
 import { Sign, toneOf } from "./sign";
 import { usePageTitle } from "./title";
 
@@ -57,19 +58,26 @@ export function HeadlineSection({ headline, at = null, quorum, note, children }:
   return (
     <section className={`headline ${CLASSES[headline.tone]}`}>
       {quorum && (
-        <div className="spare">
+        <div className="voters">
           <QuorumBar quorum={quorum} size="large" />
-          <span>{spareText(quorum)}</span>
+          <span aria-hidden="true">{quorumText(quorum)}</span>
         </div>
       )}
       <div>
         <div role={isBand ? "alert" : "status"}>
           <h1 title={inUtc}>
             {headline.tone === "notice" && <Sign tone={toneOf("notice")} />}
-            {text} <span>{impact}</span>
+            <Figures text={text} />{" "}
+            <span>
+              <Figures text={impact} />
+            </span>
           </h1>
         </div>
-        {note && <p>{note}</p>}
+        {note && (
+          <p>
+            <Figures text={note} />
+          </p>
+        )}
         {earlier && before && (
           <p title={before.inUtc}>
             Last known state, at <Moment at={earlier.at} now={now} text={since} />: {before.text} {before.impact}

@@ -4,7 +4,7 @@ import { address } from "../address";
 import { useLimits } from "../data/cluster";
 import type { Alert, CurrentMetrics, Member, MetricLimit } from "../data/types";
 import { databaseOf } from "../judge/current";
-import { type Quantile, quantileOf } from "../judge/latency";
+import { probeQuantileOf, type Quantile } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
 import { byName, memberState, nameOf } from "../judge/member";
 import { bySeverity } from "../judge/severity";
@@ -39,7 +39,7 @@ const headingsOf = (reads: Quantile): [name: string, unit: string, metric?: stri
 ];
 
 const readsOf = (metrics: CurrentMetrics | undefined) =>
-  quantileOf("probe_read", metrics?.members.map((member) => member.metrics) ?? []);
+  probeQuantileOf(metrics?.totals, metrics?.members.map((member) => member.metrics) ?? []);
 const HEADINGS = headingsOf(readsOf(undefined));
 
 interface HeadProps {
@@ -158,7 +158,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
       <td>
         <DatabaseBar {...database} />
         <AboveLimit limit={above("db_size_bytes")}>{size(database.size)}</AboveLimit>
-        {!member.responds && database.size !== null && <span className="muted"> last known</span>}
+        {!member.responds && database.size !== null && <div className="muted">last known</div>}
       </td>
       {numbers.map(([text, limit], index) => (
         <td key={HEADINGS[index]?.[0]} className="num">

@@ -1,5 +1,6 @@
 // The name of a cluster or member. Long ones lose their middle: their start and their end tell them apart.
 import { partsOf } from "../text/names";
+import { Path } from "./path";
 
 interface Props {
   text: string;
@@ -31,14 +32,19 @@ export function Name({ text, room = 24, found = "" }: Props) {
       </span>
     );
   }
-  if (middle === "") return <span className="name">{text}</span>;
+  if (middle === "")
+    return (
+      <span className="name">
+        <Path text={text} />
+      </span>
+    );
   // The middle is only invisible, so that the whole name is read aloud, found and copied.
   return (
     <span className="name" title={text}>
-      {start}
+      <Path text={start} />
       <span className="dots" />
       <span className="middle">{middle}</span>
-      {end}
+      <Path text={end} />
     </span>
   );
 }

@@ -8,7 +8,7 @@ test.each([
   [null, [""]],
 ])("the code in %j", (text, parts) => {
   const shown = proseParts(text, "prod").map(({ type, props }) =>
-    type === "code" ? `<${props.children.props.text}>` : props.children,
+    type === "code" ? `<${props.children.props.text}>` : props.text,
   );
   expect(shown).toEqual(parts);
 });

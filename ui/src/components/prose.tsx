@@ -1,6 +1,7 @@
 // A sentence of the monitor, which puts commands and configuration keys between backticks.
-import { Fragment, useContext } from "react";
+import { useContext } from "react";
 import { forCluster } from "../text/commands";
+import { Figures } from "./figures";
 import { ShownCluster } from "./shown_cluster";
 import { Words } from "./words";
 
@@ -11,7 +12,7 @@ export function proseParts(text: string | null | undefined, cluster: string | nu
         <Words text={forCluster(part, cluster)} />
       </code>
     ) : (
-      <Fragment key={`${index}`}>{part}</Fragment>
+      <Figures key={`${index}`} text={part} />
     ),
   );
 }

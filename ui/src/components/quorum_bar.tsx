@@ -25,16 +25,10 @@ const SIZES = {
 };
 export type BarSize = keyof typeof SIZES;
 
-function wordsOf({ voters, up, unknown }: Quorum): string {
+/** How many may still fail is left to the headline. */
+export function quorumText({ voters, up, unknown }: Quorum): string {
   const needed = Math.floor(voters / 2) + 1;
   return unknown ? "members unknown" : `${up} of ${voters} voters up, ${needed} needed`;
-}
-
-export function spareText({ voters, up, unknown }: Quorum): string {
-  const needed = Math.floor(voters / 2) + 1;
-  const spare = up - needed;
-  if (unknown) return "unknown";
-  return `${needed} needed, ${spare > 0 ? `${spare} to spare` : spare === 0 ? "none to spare" : `${-spare} missing`}`;
 }
 
 const box = (x: number, y: number, width: number, height: number) => `M${x} ${y}h${width}v${height}h${-width}z`;
@@ -58,7 +52,7 @@ export function QuorumBar({ quorum, size = "small" }: { quorum: Quorum; size?: B
       width={x(voters) - gap + 0.75}
       height={height + 2 * over}
       role="img"
-      aria-label={wordsOf(quorum)}
+      aria-label={quorumText(quorum)}
     >
       {framed.length > 0 && <path className="down" d={framed.join("")} />}
       {up + cut > 0 && <path className="up" d={filled.join("")} />}

@@ -2,10 +2,10 @@
 import { useMemo, useSyncExternalStore } from "react";
 import { query } from "./client";
 import { useAlerts } from "./cluster";
-import { resources } from "./page";
+import { resources, useResource } from "./page";
 import type { Resource } from "./resources";
 import { useAllAlerts } from "./stream";
-import type { Alert, Alerts } from "./types";
+import type { Alert, AlertHistory, Alerts } from "./types";
 
 const NONE: Alert[] = [];
 // Each is a request of its own.
@@ -61,4 +61,19 @@ export function useListedAlerts(cluster: string | null): Resource<readonly Alert
     };
     return { data: all.data?.map(merge), problem: all.problem };
   }, [cluster, own, all, listed]);
+}
+
+const HISTORY = { every: 60_000, topics: ["alert"] } as const;
+
+/** The alerts that only wait to resolve, and those that resolved recently. Their headlines are in the past tense. */
+export function useEndedAlerts(cluster: string | null): readonly Alert[] {
+  const listed = useListedAlerts(cluster).data;
+  const changes = useResource<AlertHistory>(query("/api/v1/alerts/history", { cluster, limit: 100 }), HISTORY).data;
+  return useMemo(
+    () => [
+      ...(listed ?? NONE).filter((alert) => alert.problem_ended_at),
+      ...(changes?.history ?? []).flatMap(({ what, alert }) => (what === "resolved" ? alert : [])),
+    ],
+    [listed, changes],
+  );
 }

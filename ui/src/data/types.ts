@@ -25,6 +25,7 @@ export type Trial = Schemas["Trial"];
 export type Silences = Schemas["Silences"];
 export type Silence = Schemas["Silence"];
 export type SilencePreview = Schemas["SilencePreview"];
+export type AlertHistory = Schemas["AlertHistory"];
 export type Rules = Schemas["Rules"];
 export type Rule = Schemas["Rule"];
 export type Events = Schemas["Events"];

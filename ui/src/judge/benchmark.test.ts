@@ -14,6 +14,7 @@ import {
 const result = {
   throughput: 326.4,
   latency: { p50_ms: 10, p99_ms: 35.9 },
+  targets: [],
   operations: [
     {
       name: "write",
@@ -99,3 +100,8 @@ test.each([
     expect(shown.map(({ name }) => name)).toEqual(names);
   },
 );
+
+test("the headline leaves the P99 to its target", () => {
+  const withTarget = run({ result: { ...result, targets: [{ name: "P99" }] } as Result });
+  expect(headlineOf(withTarget).join(" ")).not.toContain("P99");
+});

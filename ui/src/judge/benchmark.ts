@@ -80,7 +80,8 @@ export function headlineOf(run: Run): [string, string] {
   }
   if (!run.result) return ["Finished.", "See Events for the result."];
   const { throughput, latency } = run.result;
-  const p99 = latency.p99_ms === null ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
+  const isAmongTargets = run.result.targets.some(({ name }) => name === "P99");
+  const p99 = latency.p99_ms === null || isAmongTargets ? "" : ` P99 is ${digits(latency.p99_ms)} ms.`;
   return [
     `${digits(throughput)} operations per second.`,
     `${run.comparison ? "No change from previous runs." : ""}${p99}`,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ChangeLog } from "../data/types";
-import { doubtAbout, latestTime, periodsOf, rangeOf, withValues } from "./change_log";
+import { doubtAbout, latestTime, periodsOf, rangeOf, reachOf, withValues } from "./change_log";
 
 const at = (seconds: number) => new Date(seconds * 1000).toISOString();
 const covered = (from: number, until: number, proof: string, proof_detail: string | null = null) => ({
@@ -70,4 +70,11 @@ test.each([
   ["plan --at=TIME --config=/KEY/TIME", "/a", 0, "plan --at=1970-01-01T00:00:00Z --config=/KEY/TIME"],
 ])("%s is filled in with %j", (command, key, time, filled) => {
   expect(withValues(command, key, time)).toBe(filled);
+});
+
+test("the log reaches further back while nothing is written", () => {
+  const until = "2026-12-08T14:00:00Z";
+  const idle = { covered: [{ until }], reach_seconds: 60 } as Parameters<typeof reachOf>[0];
+  expect(reachOf(idle, Date.parse(until) + 30_000)).toBe(90);
+  expect(reachOf({ ...idle, covered: [], reach_seconds: null }, 0)).toBeNull();
 });

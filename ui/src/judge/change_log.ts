@@ -2,7 +2,7 @@
 import type { Range } from "../charts/scale";
 import type { ChangeLog } from "../data/types";
 import { quoted } from "../text/shell";
-import { moment, parse } from "../text/time";
+import { moment, parse, secondsSince } from "../text/time";
 import type { Tone } from "./member";
 
 type Covered = ChangeLog["covered"][number];
@@ -94,4 +94,10 @@ export function withValues(command: string, key: string, time: number): string {
   return command.replace(/ (--at|--to)=TIME(?: (KEY|PREFIX))?/, (_, flag: string, name?: string) =>
     name ? ` ${flag}=${at} ${key ? word : name}` : ` ${flag}=${at}`,
   );
+}
+
+/** The age of the oldest covered time in seconds. `reach_seconds` ends at the last stored change. */
+export function reachOf({ covered, reach_seconds: reach }: ChangeLog, now: number): number | null {
+  const sinceLast = secondsSince(covered.at(-1)?.until ?? null, now);
+  return reach === null || sinceLast == null ? null : reach + sinceLast;
 }

@@ -1,6 +1,7 @@
 // Which events matter on which screen, and how they are printed.
-import type { Event } from "../data/types";
+import type { Alert, Event } from "../data/types";
 import { clock, parse } from "../text/time";
+import { wordsOf } from "./headline";
 import type { Tone } from "./member";
 
 /** Events of a cluster without probes, logins and repeated attempts. */
@@ -37,13 +38,17 @@ export interface Row {
   at: string;
   tone: Tone;
   text: string;
+  /** The event began a problem that has ended, so it is printed in grey. */
+  isPast: boolean;
+  /** The text as it was logged. */
+  logged: string;
   alert: string | null;
   cluster: string | null;
 }
 
 const GOOD = new Set(["alert_resolved", "member_up", "alarm_cleared", "notification_delivered"]);
 
-export function eventTone(event: Event): Tone {
+function eventTone(event: Event): Tone {
   if (GOOD.has(event.type)) return "ok";
   return event.severity === "critical" ? "crit" : event.severity === "warning" ? "warn" : "info";
 }
@@ -58,10 +63,43 @@ const alertsOf = (event: Event): string[] => {
   return Array.isArray(alerts) ? alerts.map(String) : [];
 };
 
+/** Events that report a state: the event that ends the state, and the state in the past tense. */
+const STATES: Record<string, { isEnd: (later: Event, event: Event) => boolean; past: (event: Event) => string }> = {
+  member_down: {
+    isEnd: (later, event) => later.type === "member_up" && later.subject === event.subject,
+    past: (event) => `${event.member ?? event.subject} stopped responding to this monitor.`,
+  },
+  leader_lost: { isEnd: (later) => later.type === "leader_changed", past: () => "The cluster had no leader." },
+  // Distinct events contain only the first alarm that was raised, and the last that was cleared.
+  alarm_raised: {
+    isEnd: (later) => later.type === "alarm_cleared",
+    past: (event) => `An alarm was raised on ${event.subject}.`,
+  },
+};
+
+/** Undefined unless the event began a problem that has ended. */
+function pastText(event: Event, events: readonly Event[], ended: readonly Alert[]): string | undefined {
+  const at = parse(event.at) ?? 0;
+  if (event.type === "alert_firing" || event.type === "alert_changed") {
+    // An alert has the same id each time it fires.
+    const alert = ended.find(
+      ({ id, pending_since: from, resolved_at: to }) =>
+        id === textIn(event, "alert_id") && (parse(from) ?? 0) <= at && at <= (parse(to) ?? Infinity),
+    );
+    return alert && wordsOf(alert.headline, at).text;
+  }
+  const state = STATES[event.type];
+  const isLater = (other: Event) => other.cluster === event.cluster && (parse(other.at) ?? 0) > at;
+  return state && events.some((other) => state.isEnd(other, event) && isLater(other)) ? state.past(event) : undefined;
+}
+
 const NOTIFIED_WITHIN = 120_000;
 
-/** The rows of a list, the newest first: an alert and its notifications are one row. */
-export function rowsOf(events: readonly Event[]): Row[] {
+/**
+ * The rows of a list, the newest first: an alert and its notifications are one row. With `ended`, the alerts whose
+ * problems have ended, past problems are in the past tense, and `events` must be distinct.
+ */
+export function rowsOf(events: readonly Event[], ended?: readonly Alert[]): Row[] {
   const channels = new Map<Event, Set<string>>();
   const rows: Event[] = [];
   // From the oldest on, so that a notification follows its alert.
@@ -87,12 +125,16 @@ export function rowsOf(events: readonly Event[]): Row[] {
     const key = `${event.at} ${event.type} ${event.subject}`;
     const number = keys.get(key) ?? 0;
     keys.set(key, number + 1);
+    const past = ended && pastText(event, events, ended);
+    const text = past ?? event.text;
     return {
       // Not the index: a new event must not change the keys of all others.
       key: `${key} ${number}`,
       at: event.at,
-      tone: eventTone(event),
-      text: notified ? `${event.text.replace(/\.$/, "")}; notified: ${[...notified].join(", ")}` : event.text,
+      tone: past ? "info" : eventTone(event),
+      text: notified ? `${text.replace(/\.$/, "")}; notified: ${[...notified].join(", ")}` : text,
+      isPast: past !== undefined,
+      logged: event.text,
       alert: textIn(event, "alert_id"),
       cluster: event.cluster,
     };
@@ -121,7 +163,8 @@ export const MARKED = Object.keys(LABELS).join(",");
 
 export function marksOf(events: readonly Event[]): Mark[] {
   return events.flatMap((event) => {
-    const at = parse(event.at);
+    // A benchmark is logged at its end, but its effect in a chart begins at its start.
+    const at = parse((event.type === "benchmark_ended" && textIn(event, "started_at")) || event.at);
     const label = LABELS[event.type];
     if (at === undefined || !label) return [];
     const tone = event.severity === "critical" ? "crit" : event.severity === "warning" ? "warn" : "";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Headline, Incident } from "../data/types";
-import { byUrgency, monthsOf } from "./incident_list";
+import { byUrgency, monthsOf, openGroupsOf } from "./incident_list";
 
 const incident = (cluster: string, tone: Headline["tone"], started: string, unavailable: number | null = 0) =>
   ({
@@ -34,5 +34,16 @@ test("ended incidents are grouped by month", () => {
   expect(months.map((month) => [month.incidents.length, month.unavailable])).toEqual([
     [2, 48],
     [1, 4],
+  ]);
+});
+
+test("only the incidents that the bar counts are listed as open", () => {
+  const of = (severity: string, recovered: number | null) =>
+    ({ severity, recovered_after_seconds: recovered }) as Incident;
+  const groups = openGroupsOf([of("critical", 40), of("warning", null), of("critical", null), of("info", null)]);
+  expect(groups.map(([title, { length }]) => `${title} ${length}`)).toEqual([
+    "Open 2",
+    "Informational 1",
+    "Ended, alerts not yet resolved 1",
   ]);
 });

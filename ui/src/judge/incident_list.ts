@@ -5,6 +5,9 @@ import { byTone } from "./severity";
 
 const isInformational = ({ severity }: Incident) => Number(severity === "info");
 
+/** Its problem has ended, though its alerts may still wait to resolve. */
+export const hasRecovered = (incident: Incident) => incident.recovered_after_seconds !== null;
+
 /** The worst first, then those that stop writes, then the oldest. Informational ones come last. */
 export function byUrgency(a: Incident, b: Incident): number {
   return (
@@ -35,4 +38,15 @@ export function monthsOf(ended: readonly Incident[], nameOf: (time: number) => s
     months.set(nameOf(at), month);
   }
   return [...months.values()];
+}
+
+const RECOVERED = "Ended, alerts not yet resolved";
+
+/** The open incidents by their group. The first group is what the bar counts. */
+export function openGroupsOf(open: readonly Incident[]): [title: string, incidents: Incident[]][] {
+  const titleOf = (incident: Incident) =>
+    hasRecovered(incident) ? RECOVERED : isInformational(incident) ? "Informational" : "Open";
+  return ["Open", "Informational", RECOVERED]
+    .map((title): [string, Incident[]] => [title, open.filter((each) => titleOf(each) === title)])
+    .filter(([, incidents]) => incidents.length > 0);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { latencyOf, quantileOf } from "./latency";
+import { latencyOf, probeQuantileOf, quantileOf } from "./latency";
 
 const MEDIAN = { probe_read_p50_seconds: 0.002, probe_read_p99_seconds: null };
 const BOTH = { ...MEDIAN, probe_read_p99_seconds: 5 };
@@ -22,4 +22,10 @@ test.each([
 ])("the read latency from %s of %j", (source, totals, shown) => {
   const latency = latencyOf({ sources: { read_latency: source, write_latency: null }, totals }, "read");
   expect(latency).toEqual(shown && expect.objectContaining(shown));
+});
+
+test("a member has no p99 while its cluster has too few probes for one", () => {
+  const both = { probe_read_p50_seconds: 0.001, probe_read_p99_seconds: 0.004 };
+  expect(probeQuantileOf({ probe_read_p50_seconds: 0.001 }, [both]).name).toBe("median");
+  expect(probeQuantileOf(both, [both]).name).toBe("p99");
 });

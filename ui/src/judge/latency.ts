@@ -14,6 +14,12 @@ export function quantileOf(timed: string, values: readonly Values[]): Quantile {
   return has(median) && !has(tail) ? { metric: median, name: "median" } : { metric: tail, name: "p99" };
 }
 
+/** For the read probes of members: the median also while the Overview's chart of the cluster has no p99. */
+export function probeQuantileOf(totals: Values | undefined, members: readonly Values[]): Quantile {
+  const ofCluster = quantileOf("probe_read", [totals ?? {}]);
+  return ofCluster.name === "median" ? ofCluster : quantileOf("probe_read", members);
+}
+
 export interface Latency extends Quantile {
   source: "probe" | "server";
   seconds: number;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PrefixHistory } from "../data/types";
-import { countState, largestText, type PrefixRow, sorted } from "./prefixes";
+import { countState, excludedText, largestText, type PrefixRow, sorted } from "./prefixes";
 
 const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow => ({
   key: name,
@@ -45,4 +45,11 @@ test.each<[Partial<PrefixHistory>, string, number | null, boolean]>([
   [{ next_at: "1970-01-01T00:10:00Z" }, expect.stringMatching(/^Next count: /), null, false],
 ])("the state of the count: %j", (history, text, share, isRunning) => {
   expect(countState(history as PrefixHistory, 1000)).toEqual({ text, share, isRunning });
+});
+
+test("the size with old revisions is given only if it is known", () => {
+  expect(excludedText({ db_size_in_use_bytes: 69e6, db_size_bytes: 70e6 })).toContain(
+    "uses 69.0 MB with old revisions",
+  );
+  expect(excludedText(undefined)).toBe("Sizes exclude old revisions and free pages.");
 });

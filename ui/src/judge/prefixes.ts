@@ -1,7 +1,8 @@
 // How much each prefix takes and how fast it grows, from the monitor's own measurements or from a reading of etcd.
 import type { Prefixes, PrefixHistory } from "../data/types";
 import { parse, since } from "../text/time";
-import { integer, percent, UNKNOWN } from "../text/units";
+import { integer, percent, size, UNKNOWN } from "../text/units";
+import type { Values } from "./limits";
 
 export interface PrefixRow {
   key: string;
@@ -92,4 +93,11 @@ export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">):
   return largest.prefix === null
     ? `The largest group is “${largest.name}”, with ${share}`
     : `${largest.name} holds ${share}`;
+}
+
+/** Why the database is larger than the sum of its keys. etcd does not report the size of old revisions alone. */
+export function excludedText({ db_size_in_use_bytes: used, db_size_bytes: file }: Values = {}): string {
+  const excluded = "Sizes exclude old revisions and free pages.";
+  if (used == null || file == null) return excluded;
+  return `${excluded} The database uses ${size(used)} with old revisions and overhead, in a file of ${size(file)}.`;
 }

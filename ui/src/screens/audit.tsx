@@ -3,6 +3,7 @@ import type { FormEvent } from "react";
 import { setParameters, useView } from "../address";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
+import { Path } from "../components/path";
 import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
@@ -49,7 +50,10 @@ function Entries({ who }: { who: string | null }) {
               </td>
               <td title={entry.how ?? undefined}>{entry.who ?? <span className="muted">anonymous</span>}</td>
               <td className="wrap">
-                {entry.what} <code>{entry.target}</code>
+                {entry.what}{" "}
+                <code>
+                  <Path text={entry.target} />
+                </code>
               </td>
               <td className="wrap">
                 <Result entry={entry} />

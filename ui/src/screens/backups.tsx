@@ -4,6 +4,7 @@ import { setParameters, useView } from "../address";
 import { Block, Unreadable } from "../components/block";
 import { Command } from "../components/command";
 import { EventList } from "../components/event_list";
+import { Figures } from "../components/figures";
 import { Moment } from "../components/moment";
 import { Prose } from "../components/prose";
 import { Question } from "../components/question";
@@ -17,7 +18,7 @@ import { useRights } from "../data/rights";
 import type { BackupRecord, Backups, Deletions } from "../data/types";
 import { proofOf, restoreTitle, TONES, verificationText } from "../judge/backup";
 import { since } from "../text/time";
-import { duration, integer, size } from "../text/units";
+import { integer, size } from "../text/units";
 import { ChangeLogSection } from "./backups/change_log";
 import { Restore } from "./backups/restore";
 
@@ -41,7 +42,6 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
           </div>
         )}
       </td>
-      <td className="num">{duration(verification.restore_seconds)}</td>
       <td className="num">{size(backup.bytes)}</td>
       <td className="num">{integer(backup.keys)}</td>
       <td className="num">{backup.revision}</td>
@@ -69,7 +69,6 @@ function BackupTable({ backups, now }: { backups: readonly BackupRecord[]; now: 
           <tr>
             <th>Taken</th>
             <th>Verification</th>
-            <th className="num">Test restore</th>
             <th className="num">Size</th>
             <th className="num">Keys</th>
             <th className="num">Revision</th>
@@ -203,7 +202,10 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
             <div className="title">
               <div>
                 <h1>
-                  {title} <span>{rest}</span>
+                  <Figures text={title} />{" "}
+                  <span>
+                    <Figures text={rest} />
+                  </span>
                 </h1>
                 <Schedule page={page} now={now} />
                 {page.last_error && (

@@ -1,4 +1,5 @@
 // What happened, the newest first.
+
 import { useMemo } from "react";
 import { address, alertAddress, setParameters, useView } from "../address";
 import { Explanation } from "../components/explanation";
@@ -11,6 +12,7 @@ import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
+import { useEndedAlerts } from "../data/alerts";
 import { MINUTE, useNow } from "../data/page";
 import type { Event } from "../data/types";
 import { NOTABLE, rowsOf } from "../judge/events";
@@ -45,7 +47,9 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
   const distinct = type === "notable" ? "true" : null;
   const pages = usePages<Event>("/api/v1/events", "events", { cluster, type: kind.types, distinct, limit: 100 });
   const before = parameters.get("before");
-  const rows = useMemo(() => rowsOf(pages.rows), [pages.rows]);
+  const ended = useEndedAlerts(cluster);
+  // The other lists are the log itself, with each step of an alert as it was written.
+  const rows = useMemo(() => rowsOf(pages.rows, distinct ? ended : undefined), [pages.rows, distinct, ended]);
   usePageTitle(`Events${cluster ? ` · ${cluster}` : ""}`);
   return (
     <>
@@ -109,7 +113,7 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
                 )}
               </td>
               {cluster === null && <td>{row.cluster ?? "this monitor"}</td>}
-              <td className="wrap">
+              <td className={row.isPast ? "wrap second" : "wrap"} title={row.isPast ? row.logged : undefined}>
                 <Sign tone={row.tone} />
                 {row.alert ? (
                   <Link className="quiet" href={alertAddress(row.alert)} data-row>

@@ -78,7 +78,7 @@ function IncidentWrites({ story: { cluster, writes }, charted }: { story: Incide
   const range = useMemo(() => ({ from, to }), [from, to]);
   if (!writes) return null;
   const times = { from: writes.from, to: writes.to };
-  return <WritesSection {...{ cluster, times, range }} rankedBy={writes.measure ?? "rise"} />;
+  return <WritesSection {...{ cluster, times, range }} rankedBy={writes.measure} />;
 }
 
 function Incident({ story }: { story: IncidentStory }) {

@@ -15,7 +15,7 @@ import { useIncidents } from "../data/incidents";
 import { MINUTE, useNow } from "../data/page";
 import type { Incident } from "../data/types";
 import { wordsOf } from "../judge/headline";
-import { byUrgency, monthsOf } from "../judge/incident_list";
+import { byUrgency, hasRecovered, monthsOf, openGroupsOf } from "../judge/incident_list";
 import { month, since } from "../text/time";
 import { count, exact } from "../text/units";
 import { ReportButton } from "./incidents/report";
@@ -34,11 +34,12 @@ function Row({ incident, now }: { incident: Incident; now: number }) {
   const { headline, acknowledgement, began_at: began, ended_at: ended, unavailable_seconds: without } = incident;
   const { text, impact, inUtc } = wordsOf(headline, now);
   const lasted = incident.resolved_after_seconds;
+  const isResolving = ended === null && hasRecovered(incident);
   const tone = toneOf(ended === null && incident.severity !== "info" ? headline.tone : incident.severity);
   return (
-    <tr>
+    <tr className={isResolving ? "muted" : undefined}>
       <td>
-        <Sign tone={tone} />
+        <Sign tone={isResolving ? "info" : tone} />
         <Name text={incident.cluster} />
       </td>
       <td className="wrap" title={inUtc}>
@@ -110,7 +111,9 @@ function Table({ incidents, isSearch }: { incidents: readonly Incident[]; isSear
           <th>Acknowledged by</th>
         </tr>
       </thead>
-      {open.length > 0 && <Group title="Open" incidents={order.shown} now={now} />}
+      {openGroupsOf(order.shown).map(([title, rows]) => (
+        <Group key={title} title={title} incidents={rows} now={now} />
+      ))}
       {months.map(({ at, incidents: ended, unavailable }) => (
         <Group
           key={month(at)}
@@ -135,7 +138,9 @@ export function IncidentsScreen({ cluster }: { cluster: string | null }) {
     q: words || null,
     limit,
   });
-  const open = answer.data?.incidents.filter((each) => each.ended_at === null && each.severity !== "info").length;
+  const open = answer.data?.incidents.filter(
+    (each) => each.ended_at === null && each.severity !== "info" && !hasRecovered(each),
+  ).length;
   const title = !open || answer.problem ? "Incidents" : count(open, "open incident");
   usePageTitle(cluster ? `${title} · ${cluster}` : title);
   return (

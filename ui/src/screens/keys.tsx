@@ -2,9 +2,11 @@
 import { type FormEvent, useMemo, useState } from "react";
 import { address, setParameters, useView } from "../address";
 import { Block } from "../components/block";
+import { Figures } from "../components/figures";
 import { Link } from "../components/link";
 import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
+import { Path } from "../components/path";
 import { Pick } from "../components/pick";
 import { Prose } from "../components/prose";
 import { Rows } from "../components/rows";
@@ -12,12 +14,13 @@ import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { WritesSection } from "../components/writes/writes";
 import { Problem, query } from "../data/client";
+import { useCurrentMetrics } from "../data/cluster";
 import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
 import { MINUTE, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
 import { useWrites } from "../data/writes";
-import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
+import { excludedText, largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
 import { printable } from "../text/names";
 import { sentence } from "../text/sentence";
 import { count, duration, size, UNKNOWN } from "../text/units";
@@ -31,7 +34,9 @@ function Value({ cluster, name, onClose }: { cluster: string; name: string; onCl
   return (
     <aside className="aside" aria-label="Value">
       <h2>
-        <code>{name}</code>
+        <code>
+          <Path text={name} />
+        </code>
       </h2>
       <Block of={answer}>
         {({ keys: [key] }) =>
@@ -84,7 +89,9 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
                     <code>{nameOf(key)}</code>
                   ) : (
                     <button type="button" className="plain" data-row onClick={() => setOpen(key.key ?? undefined)}>
-                      <code>{key.key}</code>
+                      <code>
+                        <Path text={key.key} />
+                      </code>
                     </button>
                   )}
                 </td>
@@ -129,7 +136,8 @@ function useKeyAccess(cluster: string): KeyAccess {
   const counts = isPermitted || (known && !authentication);
   if (!isPermitted) return { counts, keys: known ? false : undefined, text: why("keys") };
   const off = "This page shows prefixes only. To browse keys and values, set `api: {keys: true}` in the configuration.";
-  return { counts, keys: isOn, text: isOn ? "Values are read when a key is opened." : isOn === false ? off : "" };
+  const on = "The monitor scans keys and values to measure their sizes. A value is shown when you open its key.";
+  return { counts, keys: isOn, text: isOn ? on : isOn === false ? off : "" };
 }
 
 /** What the monitor has measured; below a prefix, what etcd says now if keys may be read. */
@@ -148,21 +156,28 @@ function usePrefixes(cluster: string, under: string, from: string, { counts, key
   return { use, now, history: history.data };
 }
 
-function Source({ history, answer }: { history: PrefixHistory | undefined; answer: Prefixes | undefined }) {
+interface SourceProps {
+  cluster: string;
+  history: PrefixHistory | undefined;
+  answer: Prefixes | undefined;
+}
+
+function Source({ cluster, history, answer }: SourceProps) {
   const now = useNow(MINUTE);
+  const excluded = excludedText(useCurrentMetrics(cluster).data?.totals);
   if (answer) {
     const from = answer.read_from ? `, read from ${answer.read_from}` : "";
     return (
       <p className="second">
         At revision {answer.revision}
-        {from} in {duration(answer.took_seconds)}. Sizes exclude old revisions and free pages.
+        {from} in {duration(answer.took_seconds)}. {excluded}
       </p>
     );
   }
   return (
     <p className="second">
       {history?.outdated ? <b>Outdated: counted at</b> : "Counted at"}{" "}
-      <Moment at={history?.measured_at ?? null} now={now} />. Sizes exclude old revisions and free pages.
+      <Moment at={history?.measured_at ?? null} now={now} />. {excluded}
     </p>
   );
 }
@@ -220,7 +235,10 @@ export function KeysScreen({ cluster }: { cluster: string }) {
         <div>
           <h1>
             {outdated && <Sign tone="unknown" />}
-            {title} <span>{rest}</span>
+            <Figures text={title} />{" "}
+            <span>
+              <Figures text={rest} />
+            </span>
           </h1>
           <p>
             <Prose text={access.text} />
@@ -264,7 +282,7 @@ export function KeysScreen({ cluster }: { cluster: string }) {
                 onPick={(value) => setParameters({ from: value }, true)}
               />
             )}
-            <Source history={history} answer={now} />
+            <Source cluster={cluster} history={history} answer={now} />
           </div>
         </PrefixTable>
       )}

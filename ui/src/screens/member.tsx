@@ -27,7 +27,7 @@ import { useNow } from "../data/page";
 import type { CurrentMetrics, Member, Members, MetricLimit, Peers } from "../data/types";
 import { currentOf, databaseOf } from "../judge/current";
 import { MARKED, type Mark, marksOf } from "../judge/events";
-import { quantileOf } from "../judge/latency";
+import { probeQuantileOf } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
 import { byName, cutOff, memberState, nameOf, predicateOf } from "../judge/member";
 import { sentence } from "../text/sentence";
@@ -111,7 +111,7 @@ function Details({
           ["Applied index", `${integer(member.raft_applied_index)}${member.lag ? `, ${member.lag} behind` : ""}`],
           ["Revision", integer(member.revision)],
           ["Peer links", linkText(member, peers)],
-          ["Restarts", member.restarts_15m === 0 ? "none in 15 min" : `${member.restarts_15m} in 15 min`],
+          ["Recent restarts", member.restarts_15m === 0 ? "none seen" : `${member.restarts_15m} in 15 min`],
         ]}
       />
       <Pairs
@@ -206,7 +206,7 @@ function Strip({ chart, value, cluster, id, name, range, marks, window, windows 
         <ChartName name={chart.name} unit={chart.unit} lines={own} text={chart.text}>
           <b>{chart.name}</b>
           <span className="muted">
-            <ChartValue {...{ chart, value, thresholds }} /> {value !== "failing" && chart.unit}
+            <ChartValue {...{ chart, value, thresholds }} /> {typeof value === "number" && chart.unit}
           </span>
           <span className="muted window">{typeof value === "number" && windowText(chart.metric, windows)}</span>
         </ChartName>
@@ -226,7 +226,7 @@ function Charts({
   const events = useEvents({ cluster: common.cluster, from: "6h", type: MARKED, limit: 50 }).data?.events;
   const marks = useMemo(() => marksOf(events ?? []), [events]);
   const up = useHistory(common.cluster, "up", window, null, GROUP);
-  const hasOnlyMedian = quantileOf("probe_read", [measured?.metrics ?? {}]).name === "median";
+  const hasOnlyMedian = probeQuantileOf(metrics?.totals, [measured?.metrics ?? {}]).name === "median";
   const charts = SHOWN.map((chart) => (chart === CHARTS.reads && hasOnlyMedian ? MEDIAN_READS : chart));
   const { length } = window;
   const range = useMemo(() => ({ from: now - length, to: now }), [now, length]);
@@ -278,14 +278,14 @@ function Content({ members, id }: { members: Members; id: string }) {
   if (!member) return <p className="section">Member {id} not found in this cluster.</p>;
   const cut = cutOff(status);
   const valuesOf = (each: Member) => metrics?.members.find((row) => row.id_hex === each.id_hex)?.metrics ?? {};
-  const stateOf = (each: Member) =>
+  const stateOf = (each: Member, known = alerts) =>
     memberState(
       each,
       {
         cutFor: cut.get(each.name),
         hasLeader: status?.has_leader,
         startedAt: valuesOf(each).process_start_time_seconds,
-        alerts,
+        alerts: known,
       },
       now,
     );
@@ -298,6 +298,8 @@ function Content({ members, id }: { members: Members; id: string }) {
   const firing = own.filter(
     (alert) => alert.state === "firing" && alert.severity !== "info" && !alert.problem_ended_at,
   );
+  // The heading names the finding, so the line below it does not repeat its alert.
+  const { text: condition } = finding ? stateOf(member, []) : state;
   const role =
     member.role === "leader"
       ? "is the leader"
@@ -318,7 +320,7 @@ function Content({ members, id }: { members: Members; id: string }) {
             </span>
           </h1>
           <p>
-            <span className="mono">{member.id_hex}</span> · {state.text} · etcd {member.version ?? UNKNOWN} ·{" "}
+            <span className="mono">{member.id_hex}</span> · {condition} · etcd {member.version ?? UNKNOWN} ·{" "}
             {member.endpoint}
             {firing.map((alert) => (
               <span key={alert.id}>

@@ -15,6 +15,7 @@ import { PeerMatrix } from "../components/peer_matrix";
 import { quorumOf } from "../components/quorum_bar";
 import { CurrentRepair } from "../components/repair";
 import { usePageTitle } from "../components/title";
+import { useEndedAlerts } from "../data/alerts";
 import {
   useAlerts,
   useClusters,
@@ -112,6 +113,12 @@ function Content({ status }: { status: ClusterStatus }) {
   const peers = usePeers(cluster);
   const alerts = useAlerts(cluster);
   const events = useEvents({ cluster, type: NOTABLE, distinct: "true", limit: 100 });
+  // A proposed repair has its own panel, and an event when it ends.
+  const shownEvents = useMemo(
+    () => events.data?.events.filter(({ subject }) => subject !== "RepairProposed") ?? [],
+    [events.data],
+  );
+  const ended = useEndedAlerts(cluster);
   const listed = alerts.data?.alerts ?? [];
   const serious = seriousOf(listed);
   const areKnown = alerts.data !== undefined && !alerts.problem;
@@ -184,9 +191,10 @@ function Content({ status }: { status: ClusterStatus }) {
               </Link>
             </div>
             <Block of={events} name="The events">
-              {(data) => (
+              {() => (
                 <EventList
-                  events={data.events}
+                  events={shownEvents}
+                  ended={ended}
                   now={now}
                   limit={7}
                   isOver={headline.tone === "ok"}

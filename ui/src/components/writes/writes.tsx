@@ -56,9 +56,11 @@ function emptyText({ total, under }: WriteHistory): string {
 
 function Notes({ shown, hasGaps, now }: { shown: WriteHistory; hasGaps: boolean; now: number }) {
   const before = shown.before && periodOf(shown.before);
+  const { from, to } = periodOf(shown);
   const hasRows = shown.groups.length > 0;
   return (
     <p className="note">
+      {hasRows && `Rates are estimated averages for ${span(from, to, now)}. `}
       {shown.note}
       {hasRows && before && ` “Before” is ${span(before.from, before.to, now)}.`}
       {hasGaps && " Hatched times have no samples."}
@@ -76,20 +78,20 @@ interface Props {
   range: Range;
   /** Only this prefix. */
   under?: string;
-  /** The measure until the user picks one. "rise": the one that rose more. */
-  rankedBy?: Measure | "rise";
+  /** The measure until the user picks one. By default it is the one that rose more, which the summary is about. */
+  rankedBy?: Measure | null | undefined;
   /** More controls. */
   children?: ReactNode;
 }
 
 /** Inside a ChartArea, whose cursor and selection it shares. */
 export function Writes(props: Props & { selection: Selection }) {
-  const { cluster, times, range, under = "", rankedBy = "writes", selection, children } = props;
+  const { cluster, times, range, under = "", rankedBy, selection, children } = props;
   const { cursor } = selection;
   const now = useNow(MINUTE);
   const whole = useWrites(cluster, under, times);
   const chosen = useView().parameters.get("measure");
-  const usual = rankedBy === "rise" ? risenMeasure(whole.data) : rankedBy;
+  const usual = rankedBy ?? risenMeasure(whole.data);
   const measure = chosen === "bytes" || chosen === "writes" ? chosen : usual;
   const picked = selection.picked && whole.data ? inSteps(selection.picked, whole.data) : null;
   const period = usePickedWrites(cluster, under, picked);
@@ -105,7 +107,7 @@ export function Writes(props: Props & { selection: Selection }) {
         <h2>
           Writes by resource or prefix{" "}
           <small aria-live="polite">
-            {selected ? `selected: ${span(selected.from, selected.to, now)}` : "estimated; drag to select a period"}
+            {selected ? `selected: ${span(selected.from, selected.to, now)}` : "drag to select a period"}
           </small>
         </h2>
         {picked && (
@@ -120,7 +122,7 @@ export function Writes(props: Props & { selection: Selection }) {
               label="Measure"
               choices={MEASURES}
               value={measure}
-              onPick={(value) => setParameters({ measure: value === rankedBy ? null : value }, true)}
+              onPick={(value) => setParameters({ measure: value }, true)}
             />
           )}
         </div>

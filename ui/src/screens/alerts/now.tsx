@@ -196,7 +196,8 @@ function IncidentRows({ incident, related, selected, onSilence }: RowProps) {
         <td />
         <td className="wrap">
           <Fold open={open} onToggle={() => setOpen(!open)}>
-            {count(alerts.length + related.length, "alert")} · {cause}
+            {count(alerts.length, "alert")}
+            {related.length > 0 && `, ${related.length} more pending`} · {cause}
           </Fold>
         </td>
         <td colSpan={2} className="num">

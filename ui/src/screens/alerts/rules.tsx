@@ -23,10 +23,10 @@ function toneOf(rule: Rule): Tone {
   return rule.has_data && rule.state !== "off" ? "ok" : "unknown";
 }
 
-function limitsOf({ limits, unit, threshold }: Rule): string {
+function limitsOf({ limits, direction, unit, threshold }: Rule): string {
   const known = (["info", "warning", "critical"] as const).flatMap((severity) => {
     const limit = limits?.[severity];
-    return limit == null ? [] : [`${severity} ${valueText(limit, unit)}`];
+    return limit == null ? [] : [[severity, direction, valueText(limit, unit)].filter(Boolean).join(" ")];
   });
   return known.join(", ") || (threshold === null ? "" : valueText(threshold, unit));
 }

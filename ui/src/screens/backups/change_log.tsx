@@ -6,7 +6,7 @@ import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { useNow } from "../../data/page";
 import type { ChangeLog } from "../../data/types";
-import { type Period, periodsOf, rangeOf, STATES } from "../../judge/change_log";
+import { type Period, periodsOf, rangeOf, reachOf, STATES } from "../../judge/change_log";
 import { sentence } from "../../text/sentence";
 import { moment, utc } from "../../text/time";
 import { age, count, exact, size, UNKNOWN } from "../../text/units";
@@ -23,6 +23,7 @@ const Fact = ({ name, note, children }: { name: string; note: string; children: 
 );
 
 function Facts({ log }: { log: ChangeLog }) {
+  const now = useNow();
   const [state, tone] = log.state ? STATES[log.state] : (["Unknown", "unknown"] as const);
   return (
     <dl className="facts four">
@@ -40,7 +41,7 @@ function Facts({ log }: { log: ChangeLog }) {
         {size(log.bytes)} of {size(log.max_bytes)}
       </Fact>
       <Fact name="Reaches back" note={`retention: ${exact(log.keep_seconds)}, if there is room`}>
-        {age(log.reach_seconds)}
+        {age(reachOf(log, now))}
       </Fact>
     </dl>
   );

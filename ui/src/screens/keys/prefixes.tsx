@@ -1,6 +1,7 @@
 // How much each prefix takes, how fast it grows, and how often it is written.
 import type { ReactNode } from "react";
 import { Link } from "../../components/link";
+import { Path } from "../../components/path";
 import type { WriteHistory } from "../../data/types";
 import type { PrefixRow, PrefixUse } from "../../judge/prefixes";
 import { writesBelow } from "../../judge/writes";
@@ -57,10 +58,14 @@ function Row({ row, use, largest, canOpen, writes, isPart }: RowProps) {
       <td className="wrap">
         {row.prefix !== null && canOpen ? (
           <Link href={`?prefix=${encodeURIComponent(row.prefix)}`} data-row>
-            <code>{row.name}</code>
+            <code>
+              <Path text={row.name} />
+            </code>
           </Link>
         ) : (
-          <code>{row.name}</code>
+          <code>
+            <Path text={row.name} />
+          </code>
         )}
       </td>
       <td className="bar-cell">
@@ -72,7 +77,8 @@ function Row({ row, use, largest, canOpen, writes, isPart }: RowProps) {
       <td className="num">{size(row.bytes)}</td>
       <td className="num">{percent(row.bytes, use.bytes)}</td>
       <td className="num">{growthText(row.growth)}</td>
-      <td className="num">{rate(written)}</td>
+      {/* The writes are sampled, so a rare one may be missed. */}
+      <td className="num">{written === 0 ? <span className="muted">none seen</span> : rate(written)}</td>
       <td className="num">{integer(row.keys)}</td>
       <td className="num">{size(row.keys ? row.bytes / row.keys : null)}</td>
     </tr>

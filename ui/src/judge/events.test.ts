@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import type { Alert, Event } from "../data/types";
+import { marksOf, rowsOf } from "./events";
+import { headline } from "./testing";
+
+const time = (minute: number) => `2026-12-08T14:${minute}:00Z`;
+const event = (minute: number, type: string, subject = "m1", detail: object = {}) =>
+  ({ at: time(minute), type, subject, severity: "critical", cluster: "prod", text: "As logged.", detail }) as Event;
+const fired = (minute: number) => event(minute, "alert_firing", "AlarmNospace", { alert_id: "a" });
+const ended = (from: number, to?: number) =>
+  ({
+    id: "a",
+    pending_since: time(from),
+    resolved_at: to ? time(to) : null,
+    headline: headline("The database was full.", "ok"),
+  }) as Alert;
+
+test.each<[string, Event[], Alert[] | undefined, string]>([
+  ["a firing alert", [fired(20)], [], "As logged."],
+  ["an alert that waits to resolve", [fired(20)], [ended(19)], "The database was full."],
+  ["a resolved alert", [fired(20)], [ended(20, 25)], "The database was full."],
+  ["an alert that fires again", [fired(30)], [ended(19, 25)], "As logged."],
+  [
+    "a member that is back",
+    [event(21, "member_up"), event(20, "member_down")],
+    [],
+    "m1 stopped responding to this monitor.",
+  ],
+  ["a member that is still down", [event(21, "member_up", "m2"), event(20, "member_down")], [], "As logged."],
+  ["a lost leader", [event(21, "leader_changed"), event(20, "leader_lost")], [], "The cluster had no leader."],
+  ["a cleared alarm", [event(21, "alarm_cleared", "m3"), event(20, "alarm_raised")], [], "An alarm was raised on m1."],
+  ["the whole log", [event(21, "member_up"), event(20, "member_down")], undefined, "As logged."],
+])("the tense of %s", (_, events, alerts, text) => {
+  const isPast = text !== "As logged.";
+  expect(rowsOf(events, alerts).at(-1)).toMatchObject({ text, isPast, tone: isPast ? "info" : "crit" });
+});
+
+test("a benchmark is marked at its start", () => {
+  const [mark] = marksOf([event(21, "benchmark_ended", "write", { started_at: time(20) })]);
+  expect(mark?.at).toBe(Date.parse(time(20)));
+});
