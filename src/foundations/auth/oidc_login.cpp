@@ -1,7 +1,6 @@
 #include "auth/oidc_login.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <initializer_list>
 #include <utility>
 
@@ -11,6 +10,8 @@
 #include "auth/detail/strict_json.hpp"
 #include "base/base64.hpp"
 #include "base/digest.hpp"
+#include "base/integer_text.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::auth {
 
@@ -22,7 +23,7 @@ constexpr std::size_t kLongestPath = 1024;
 std::string form_of(std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
   std::string form;
   for (const auto& [name, value] : fields)
-    form += fmt::format("{}{}={}", form.empty() ? "" : "&", name, percent_encoded(value));
+    form += fmt::format("{}{}={}", form.empty() ? "" : "&", name, net::percent_encoded(value));
   return form;
 }
 
@@ -48,13 +49,11 @@ std::optional<OidcLogin> OidcLogin::from_cookie(std::string_view cookie) {
   const auto seed = cookie.substr(0, first);
   const auto number = cookie.substr(first + 1, second - first - 1);
   const auto next = decode_base64(cookie.substr(second + 1));
-  std::size_t issuer = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), issuer);
+  const auto issuer = parse_integer<std::size_t>(number);
   const auto bytes = decode_base64(seed);
-  if (!bytes || bytes->size() != kSeedSize || !next || !is_local_path(*next) ||
-      error != std::errc() || end != number.data() + number.size())
+  if (!bytes || bytes->size() != kSeedSize || !next || !is_local_path(*next) || !issuer)
     return std::nullopt;
-  return OidcLogin(std::string(seed), issuer, *next);
+  return OidcLogin(std::string(seed), *issuer, *next);
 }
 
 std::string OidcLogin::derived(std::string_view what) const {
@@ -89,7 +88,7 @@ std::string OidcLogin::token_request(std::string_view code, const Client& client
                        {"redirect_uri", client.redirect_uri},
                        {"code_verifier", verifier()}});
   // Some issuers refuse a client id that is sent twice, here and with the secret.
-  if (!client.has_secret) form += "&client_id=" + percent_encoded(client.id);
+  if (!client.has_secret) form += "&client_id=" + net::percent_encoded(client.id);
   return form;
 }
 
@@ -108,20 +107,6 @@ Result<OidcTokens> parse_token_answer(std::string_view body) {
   const auto* access = detail::text_at(*answer, "access_token");
   return OidcTokens{.id_token = *id_token,
                     .access_token = Secret(access != nullptr ? *access : std::string())};
-}
-
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
-  std::string out;
-  for (const char letter : text) {
-    if (kPlain.find(letter) != std::string_view::npos) {
-      out += letter;
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(letter));
-    }
-  }
-  return out;
 }
 
 bool is_local_path(std::string_view text) {

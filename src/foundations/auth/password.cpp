@@ -1,7 +1,6 @@
 #include "auth/password.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <vector>
 
@@ -9,6 +8,8 @@
 
 #include "auth/detail/openssl.hpp"
 #include "base/base64.hpp"
+#include "base/integer_text.hpp"
+#include "base/split.hpp"
 
 namespace etcdmon::auth {
 
@@ -49,28 +50,15 @@ std::optional<std::string> scrypt(std::string_view password, std::string_view sa
   return done ? std::optional(std::move(hash)) : std::nullopt;
 }
 
-std::vector<std::string_view> split_at(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const auto end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
-}
-
 /// "ln=15": digits only, without leading zeros.
 std::optional<unsigned> parameter(std::string_view text, std::string_view name) {
   if (!text.starts_with(name)) return std::nullopt;
   text.remove_prefix(name.size());
-  unsigned value = 0;
-  const auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (fault != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return text.starts_with('0') ? std::nullopt : std::optional(value);
+  return text.starts_with('0') ? std::nullopt : parse_integer<unsigned>(text);
 }
 
 std::optional<ScryptCost> parse_cost(std::string_view text) {
-  const auto parts = split_at(text, ',');
+  const auto parts = split_at(text, ",");
   if (parts.size() != 3) return std::nullopt;
   const auto log2_n = parameter(parts[0], "ln=");
   const auto block_size = parameter(parts[1], "r=");
@@ -84,7 +72,7 @@ std::optional<ScryptCost> parse_cost(std::string_view text) {
 Result<PasswordHash> PasswordHash::parse(std::string_view text) {
   if (text.size() > kMostText)
     return refuse_hash("the password hash is longer than 256 characters");
-  const auto parts = split_at(text, '$');
+  const auto parts = split_at(text, "$");
   if (parts.size() != 5 || !parts[0].empty() || parts[1] != "scrypt") {
     return refuse_hash("the format must be $scrypt$ln=15,r=8,p=3$salt$hash");
   }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "auth/detail/strict_json.hpp"
+#include "base/split.hpp"
 
 namespace etcdmon::auth {
 
@@ -56,21 +57,11 @@ const json* claim_at(const json& claims, std::string_view path) {
   }
 }
 
-std::vector<std::string> words_of(std::string_view text) {
-  std::vector<std::string> words;
-  while (!text.empty()) {
-    const auto end = std::min(text.find(' '), text.size());
-    if (end > 0) words.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
-}
-
 std::vector<std::string> values_of_claim(const json& claim, std::string_view path) {
   if (claim.is_string()) {
     const auto name = path.substr(path.rfind('.') + 1);
     const auto& text = claim.get_ref<const std::string&>();
-    if (name == "scope" || name == "scp") return words_of(text);
+    if (name == "scope" || name == "scp") return non_empty_parts<std::string>(text, " ");
     return {text};
   }
   std::vector<std::string> values;

@@ -1,10 +1,18 @@
-// base/digits.hpp: decimal and hexadecimal digits, in every locale.
+// base/digits.hpp: ASCII digits and letters, in every locale.
 #pragma once
 
 namespace etcdmon {
 
 constexpr bool is_digit(char c) {
   return c >= '0' && c <= '9';
+}
+
+constexpr bool is_ascii_letter(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+constexpr bool is_letter_or_digit(char c) {
+  return is_ascii_letter(c) || is_digit(c);
 }
 
 /// 0 to 15, for upper and lower case; -1 if `c` is not a hexadecimal digit.

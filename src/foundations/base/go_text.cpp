@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/base64.hpp"
+#include "base/integer_text.hpp"
 #include "os/terminal.hpp"
 
 namespace etcdmon {
@@ -76,11 +77,8 @@ void append_escaped(std::string& out, char32_t rune) {
 
 std::optional<std::uint32_t> take_digits(std::string_view& text, std::size_t count, int base) {
   if (text.size() < count) return std::nullopt;
-  std::uint32_t value = 0;
-  const char* const end = text.data() + count;
-  const auto [stop, error] = std::from_chars(text.data(), end, value, base);
-  if (error != std::errc() || stop != end) return std::nullopt;
-  text.remove_prefix(count);
+  const auto value = parse_integer<std::uint32_t>(text.substr(0, count), base);
+  if (value) text.remove_prefix(count);
   return value;
 }
 

@@ -3,17 +3,15 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/digits.hpp"
 
 namespace etcdmon::metrics {
 
 namespace {
 
 bool is_metric_name(std::string_view name) {
-  const auto good = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == ':';
-  };
-  return !name.empty() && !(name[0] >= '0' && name[0] <= '9') && std::ranges::all_of(name, good);
+  const auto good = [](char c) { return is_letter_or_digit(c) || c == '_' || c == ':'; };
+  return !name.empty() && !is_digit(name[0]) && std::ranges::all_of(name, good);
 }
 
 }  // namespace

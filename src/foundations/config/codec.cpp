@@ -41,17 +41,16 @@ std::string meant_number(std::string_view text) {
 
 template <class T>
 Result<T> parse_number(const Node& node, std::string_view expected) {
-  const auto text = detail::bare_text(node, expected);
-  if (!text) return text.error();
+  ETCDMON_TRY(const auto text, detail::bare_text(node, expected));
   T value{};
-  const auto* end = text->data() + text->size();
-  const auto [stop, error] = os::from_chars(text->data(), end, value);
+  const auto* end = text.data() + text.size();
+  const auto [stop, error] = os::from_chars(text.data(), end, value);
   if (error == std::errc::result_out_of_range)
-    return Error{ErrorCode::kOutOfRange, fmt::format("{} is out of range", *text), {}};
+    return Error{ErrorCode::kOutOfRange, fmt::format("{} is out of range", text), {}};
   if (error != std::errc{} || stop != end) {
-    const auto meant = std::is_floating_point_v<T> ? meant_number(*text) : std::string();
+    const auto meant = std::is_floating_point_v<T> ? meant_number(text) : std::string();
     return detail::bad_value(
-        fmt::format("\"{}\" is not {}{}", *text, expected, meant.empty() ? "" : "; use " + meant));
+        fmt::format("\"{}\" is not {}{}", text, expected, meant.empty() ? "" : "; use " + meant));
   }
   return value;
 }
@@ -86,13 +85,12 @@ Result<std::uint64_t> parse_unsigned(const Node& node) {
 }
 
 Result<Duration> parse_duration_value(const Node& node) {
-  const auto text = any_text(node);
-  if (!text) return text.error();
-  if (*text != "0" && is_bare_number(*text)) {
+  ETCDMON_TRY(const auto text, any_text(node));
+  if (text != "0" && is_bare_number(text)) {
     return bad_value(
-        fmt::format("{0} has no unit; use {0}s for seconds, or {0}ms, {0}m, {0}h", *text));
+        fmt::format("{0} has no unit; use {0}s for seconds, or {0}ms, {0}m, {0}h", text));
   }
-  return parse_duration(*text);
+  return parse_duration(text);
 }
 
 Error not_one_of(const Node& node, const std::vector<std::string>& choices) {
@@ -104,13 +102,12 @@ Error not_one_of(const Node& node, const std::vector<std::string>& choices) {
 }  // namespace detail
 
 Result<bool> Codec<bool>::parse(const Node& node) {
-  const auto text = detail::bare_text(node, "true or false");
-  if (!text) return text.error();
+  ETCDMON_TRY(const auto text, detail::bare_text(node, "true or false"));
   constexpr std::array<std::string_view, 3> kTrue = {"true", "True", "TRUE"};
   constexpr std::array<std::string_view, 3> kFalse = {"false", "False", "FALSE"};
-  if (std::ranges::find(kTrue, *text) != kTrue.end()) return true;
-  if (std::ranges::find(kFalse, *text) != kFalse.end()) return false;
-  return detail::bad_value(fmt::format("\"{}\" is not valid; use true or false", *text));
+  if (std::ranges::find(kTrue, text) != kTrue.end()) return true;
+  if (std::ranges::find(kFalse, text) != kFalse.end()) return false;
+  return detail::bad_value(fmt::format("\"{}\" is not valid; use true or false", text));
 }
 
 Result<double> Codec<double>::parse(const Node& node) {
@@ -121,13 +118,12 @@ Result<double> Codec<double>::parse(const Node& node) {
 }
 
 Result<Bytes> Codec<Bytes>::parse(const Node& node) {
-  const auto text = detail::any_text(node);
-  if (!text) return text.error();
-  if (*text != "0" && is_bare_number(*text)) {
+  ETCDMON_TRY(const auto text, detail::any_text(node));
+  if (text != "0" && is_bare_number(text)) {
     return detail::bad_value(
-        fmt::format("{0} has no unit; use {0}B for bytes, or {0}KiB, {0}MiB, {0}GiB", *text));
+        fmt::format("{0} has no unit; use {0}B for bytes, or {0}KiB, {0}MiB, {0}GiB", text));
   }
-  return parse_bytes(*text);
+  return parse_bytes(text);
 }
 
 Node Codec<Bytes>::to_node(Bytes value) {
@@ -137,15 +133,13 @@ Node Codec<Bytes>::to_node(Bytes value) {
 }
 
 Result<std::string> Codec<std::string>::parse(const Node& node) {
-  const auto text = detail::any_text(node);
-  if (!text) return text.error();
-  return std::string(*text);
+  ETCDMON_TRY(const auto text, detail::any_text(node));
+  return std::string(text);
 }
 
 Result<Secret> Codec<Secret>::parse(const Node& node) {
-  const auto text = detail::any_text(node);
-  if (!text) return text.error();
-  return Secret(std::string(*text));
+  ETCDMON_TRY(const auto text, detail::any_text(node));
+  return Secret(std::string(text));
 }
 
 Result<StringMap> Codec<StringMap>::parse(const Node& node) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/go_text.hpp"
 #include "config/flag_aliases.hpp"
 #include "config/suggest.hpp"
 
@@ -87,15 +88,6 @@ void add_bindings(const Schema& schema, const std::vector<const Field*>& chain,
   }
 }
 
-// The boolean values of Go's flag package.
-std::optional<std::string> switch_value(std::string_view text) {
-  constexpr std::array<std::string_view, 6> kOn = {"1", "t", "T", "true", "TRUE", "True"};
-  constexpr std::array<std::string_view, 6> kOff = {"0", "f", "F", "false", "FALSE", "False"};
-  if (std::ranges::find(kOn, text) != kOn.end()) return "true";
-  if (std::ranges::find(kOff, text) != kOff.end()) return "false";
-  return std::nullopt;
-}
-
 class CommandLine {
  public:
   CommandLine(std::span<const FlagSpec> known, std::span<const std::string> words)
@@ -163,8 +155,8 @@ class CommandLine {
   }
 
   void parse_switch(const std::string& name, const std::string& text) {
-    if (auto value = switch_value(text)) {
-      parsed_.values.push_back(FlagValue{name, *std::move(value)});
+    if (const auto on = parse_go_bool(text)) {
+      parsed_.values.push_back(FlagValue{name, *on ? "true" : "false"});
     } else {
       add_issue("--" + name, fmt::format("\"{}\" is not valid; use true or false", text));
     }

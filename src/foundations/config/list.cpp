@@ -2,17 +2,16 @@
 
 #include <algorithm>
 
+#include "base/split.hpp"
+#include "base/trim.hpp"
+
 namespace etcdmon::config {
 
 std::vector<std::string> split_list(std::string_view text) {
   constexpr std::string_view kSpaces = " \t\r\n";
   std::vector<std::string> items;
-  while (!text.empty()) {
-    const auto comma = std::min(text.find(','), text.size());
-    auto item = text.substr(0, comma);
-    text.remove_prefix(std::min(comma + 1, text.size()));
-    item.remove_prefix(std::min(item.find_first_not_of(kSpaces), item.size()));
-    item = item.substr(0, item.find_last_not_of(kSpaces) + 1);
+  for (const auto part : split_at(text, ",")) {
+    const auto item = trim(part, kSpaces);
     if (!item.empty()) items.emplace_back(item);
   }
   return items;

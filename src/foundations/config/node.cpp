@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii_case.hpp"
 #include "base/json_text.hpp"
 
 namespace etcdmon::config {
@@ -21,11 +22,7 @@ bool is_plain_word(std::string_view text) {
                                                          "on",   "off",   "y",    "n"};
   if (text.empty() || kLetters.find(text.front()) == std::string_view::npos) return false;
   if (text.find_first_not_of(kWordCharacters) != std::string_view::npos) return false;
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  });
-  return std::ranges::find(kReserved, lower) == kReserved.end();
+  return std::ranges::find(kReserved, to_lower(text)) == kReserved.end();
 }
 
 std::string yaml_text(std::string_view text) {

@@ -33,10 +33,6 @@ CauseKind parse_cause_kind(std::string_view name) {
   return row == kCauses.end() ? CauseKind::kUnknown : static_cast<CauseKind>(row - kCauses.begin());
 }
 
-bool is_external(CauseKind kind) {
-  return kind != CauseKind::kUnknown && kind < CauseKind::kCpu;
-}
-
 bool is_symptom(CauseKind kind) {
   return kind == CauseKind::kUnknown || kind >= CauseKind::kLeader;
 }

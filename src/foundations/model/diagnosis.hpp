@@ -50,8 +50,6 @@ enum class CauseKind : std::uint8_t {
 };
 std::string_view name_of(CauseKind kind);           ///< "large_reads"; empty for kUnknown
 CauseKind parse_cause_kind(std::string_view name);  ///< kUnknown if there is none with this name
-/// Whether it is an action of someone, or work for etcd, and not a state of the members.
-bool is_external(CauseKind kind);
 /// Whether it only repeats what was observed, and so explains nothing.
 bool is_symptom(CauseKind kind);
 

@@ -1,13 +1,14 @@
 #include "net/endpoint.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
+#include "base/digits.hpp"
+#include "base/integer_text.hpp"
 
 namespace etcdmon::net {
 
@@ -23,15 +24,12 @@ Error bad(std::string_view text, std::string_view why) {
 }
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc{} || end != text.data() + text.size() || port == 0) return std::nullopt;
-  return port;
+  const auto port = parse_integer<std::uint16_t>(text);
+  return port == 0U ? std::nullopt : port;
 }
 
 bool is_host_byte(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '.' || c == '_';
+  return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_';
 }
 
 // Quotes remain in variables from environment files, in which they are not special.

@@ -262,10 +262,9 @@ Task<> HttpServer::Listener::check_timeouts() {
 
 Result<std::unique_ptr<HttpServer>> HttpServer::listen(Executor executor, HttpServerOptions options,
                                                        Handler handler, Logger logger) {
-  const auto endpoints = candidates(options);
-  if (!endpoints) return endpoints.error();
+  ETCDMON_TRY(const auto endpoints, candidates(options));
   Error last;
-  for (const auto& endpoint : *endpoints) {
+  for (const auto& endpoint : endpoints) {
     auto acceptor = bind(executor, endpoint);
     if (acceptor) {
       auto listener = std::make_unique<Listener>(executor, std::move(options), std::move(handler),

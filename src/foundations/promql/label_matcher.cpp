@@ -38,7 +38,7 @@ Error wrong(std::string message) {
 }
 
 bool is_in_label_name(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || is_digit(c);
+  return is_letter_or_digit(c) || c == '_';
 }
 
 bool is_label_name(std::string_view name) {

@@ -18,7 +18,7 @@ namespace etcdmon::promql {
 namespace {
 
 bool begins_word(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == ':';
+  return is_ascii_letter(c) || c == '_' || c == ':';
 }
 bool is_in_word(char c) {
   return begins_word(c) || is_digit(c);

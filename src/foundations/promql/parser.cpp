@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/ascii_case.hpp"
 #include "config/suggest.hpp"
 #include "promql/functions.hpp"
 
@@ -72,14 +73,6 @@ bool has_subquery(const Node& node) {
                              [](const NodePtr& child) { return has_subquery(*child); });
 }
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  });
-  return out;
-}
-
 // Each function returns null or sets the error if the text is invalid; the first error is kept.
 class Parser {
  public:
@@ -106,7 +99,7 @@ class Parser {
     return true;
   }
   bool is_word(std::string_view word) const {
-    return now().kind == Kind::kWord && lower(now().text) == word;
+    return now().kind == Kind::kWord && to_lower(now().text) == word;
   }
   bool take_word(std::string_view word) {
     if (!is_word(word)) return false;
@@ -132,7 +125,7 @@ class Parser {
   }
 
   const Infix* infix() const {
-    const auto word = now().kind == Kind::kWord ? lower(now().text) : std::string(now().text);
+    const auto word = now().kind == Kind::kWord ? to_lower(now().text) : std::string(now().text);
     if (now().kind != Kind::kWord && now().kind != Kind::kSign) return nullptr;
     const auto* const found = std::ranges::find(kInfixes, word, &Infix::text);
     return found == kInfixes.end() ? nullptr : found;
@@ -279,7 +272,7 @@ class Parser {
 
   NodePtr word() {
     const Token token = now();
-    const auto name = lower(token.text);
+    const auto name = to_lower(token.text);
     if (name == "inf" || name == "nan") {
       step();
       auto node = make(Node::Kind::kNumber, Type::kScalar, token.at);
@@ -290,7 +283,7 @@ class Parser {
     const auto* const aggregator = std::ranges::find(kAggregators, name, &Aggregator::text);
     const bool grouped =
         peek().is("(") || (peek().kind == Kind::kWord &&
-                           (lower(peek().text) == "by" || lower(peek().text) == "without"));
+                           (to_lower(peek().text) == "by" || to_lower(peek().text) == "without"));
     if (aggregator != kAggregators.end() && grouped) return aggregate(*aggregator);
     if (peek().is("(")) return call();
     return selector();

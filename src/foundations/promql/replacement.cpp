@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/digits.hpp"
+
 namespace etcdmon::promql {
 
 namespace {
 
 bool is_in_group_name(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-         static_cast<unsigned char>(c) >= 0x80;
+  return is_letter_or_digit(c) || c == '_' || static_cast<unsigned char>(c) >= 0x80;
 }
 
 std::string_view group_named(std::string_view name, std::span<const std::string_view> groups,

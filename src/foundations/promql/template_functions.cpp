@@ -16,6 +16,7 @@
 
 #include "base/ascii_case.hpp"
 #include "base/calendar.hpp"
+#include "base/digits.hpp"
 #include "base/json_text.hpp"
 #include "os/from_chars.hpp"
 #include "promql/replacement.hpp"
@@ -172,9 +173,7 @@ char upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
 }
 bool in_word(char c) {
-  const auto small = etcdmon::to_lower(c);
-  return (small >= 'a' && small <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
-         static_cast<unsigned char>(c) >= 0x80;
+  return is_letter_or_digit(c) || c == '_' || static_cast<unsigned char>(c) >= 0x80;
 }
 
 TemplateItem to_upper(const TemplateItems& items) {

@@ -1,13 +1,13 @@
 #include "rpc/status.hpp"
 
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/digits.hpp"
+#include "base/integer_text.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::rpc {
@@ -58,8 +58,7 @@ Error not_grpc(const ResponseHead& head) {
 
 void ResponseHead::take(std::string_view name, std::string_view value) {
   if (name == ":status") {
-    http_status = 0;
-    std::from_chars(value.data(), value.data() + value.size(), http_status);
+    http_status = leading_integer<int>(value).value_or(0);
   } else if (name == "content-type") {
     grpc_content = is_grpc_content(value);
     if (!grpc_content) content_type = printable_line(value.substr(0, kMaxContentType));
@@ -95,11 +94,8 @@ std::optional<Error> non_grpc_error(const ResponseHead& head) {
 }
 
 ErrorCode parse_grpc_status(std::string_view text) {
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size() || number > 16)
-    return ErrorCode::kUnknown;
-  return static_cast<ErrorCode>(number);
+  const auto number = parse_integer<unsigned>(text);
+  return number && *number <= 16 ? static_cast<ErrorCode>(*number) : ErrorCode::kUnknown;
 }
 
 std::string decode_grpc_message(std::string_view text) {

@@ -16,7 +16,6 @@ double seconds(Duration duration) {
 void CounterWindow::add(SteadyTime at, double value, bool restarted) {
   if (samples_++ == 0) {
     first_at_ = at;
-    first_ = value;
   } else {
     increase_ += restarted || value < last_ ? value : value - last_;
   }
@@ -32,22 +31,6 @@ std::optional<double> CounterWindow::increase() const {
 std::optional<double> CounterWindow::rate() const {
   if (samples_ < 2 || last_at_ <= first_at_) return std::nullopt;
   return increase_ / seconds(last_at_ - first_at_);
-}
-
-std::optional<double> CounterWindow::extrapolated_increase(SteadyTime from, SteadyTime to) const {
-  if (samples_ < 2 || last_at_ <= first_at_) return std::nullopt;
-  const double sampled = seconds(last_at_ - first_at_);
-  const double average = sampled / static_cast<double>(samples_ - 1);
-  double to_start = seconds(first_at_ - from);
-  double to_end = seconds(to - last_at_);
-
-  // After a gap of more than a sampling step the series began or ended: extrapolate half a step.
-  const double longest = average * 1.1;
-  if (to_start >= longest) to_start = average / 2;
-  // A counter begins at 0, so do not extrapolate to a negative value.
-  if (increase_ > 0 && first_ >= 0) to_start = std::min(to_start, sampled * (first_ / increase_));
-  if (to_end >= longest) to_end = average / 2;
-  return increase_ * (sampled + to_start + to_end) / sampled;
 }
 
 void GaugeWindow::add(SteadyTime at, double value) {

@@ -28,15 +28,11 @@ class CounterWindow {
   std::optional<double> increase() const;
   /// Per second between the first and the last sample.
   std::optional<double> rate() const;
-  /// As PromQL's increase(): extrapolated to the window [from, to], unless the series begins or
-  /// ends within it.
-  std::optional<double> extrapolated_increase(SteadyTime from, SteadyTime to) const;
 
  private:
   std::size_t samples_ = 0;
   SteadyTime first_at_;
   SteadyTime last_at_;
-  double first_ = 0;
   double last_ = 0;
   double increase_ = 0;
 };

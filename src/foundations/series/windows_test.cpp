@@ -54,23 +54,6 @@ TEST(CounterWindow, AKnownRestartIsAResetEvenWhenTheValueGrew) {
   EXPECT_EQ(window.increase(), 2 + 50 + 1);
 }
 
-// The expectations are what PromQL's increase() gives for the same samples.
-TEST(CounterWindow, ExtrapolatesAsPrometheusDoes) {
-  CounterWindow even;
-  for (int i = 0; i <= 4; ++i) even.add(at(15 + 60 * i), 100 + 60 * i);
-  EXPECT_DOUBLE_EQ(*even.extrapolated_increase(at(0), at(300)), 300);
-
-  CounterWindow young;  // began at 0 inside the window: not stretched below 0
-  for (int i = 0; i <= 2; ++i) young.add(at(200 + 30 * i), 10 * i);
-  EXPECT_DOUBLE_EQ(*young.extrapolated_increase(at(0), at(300)), 20 * (60.0 + 15) / 60);
-
-  CounterWindow ended;
-  for (int i = 0; i <= 2; ++i) ended.add(at(30 * i), 1000 + 10 * i);
-  EXPECT_DOUBLE_EQ(*ended.extrapolated_increase(at(0), at(300)), 20 * (60.0 + 15) / 60);
-
-  EXPECT_EQ(CounterWindow().extrapolated_increase(at(0), at(300)), std::nullopt);
-}
-
 TEST(GaugeWindow, Summarises) {
   GaugeWindow window;
   EXPECT_EQ(window.average(), std::nullopt);

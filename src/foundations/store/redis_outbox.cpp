@@ -1,12 +1,12 @@
 #include "store/redis_outbox.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
 #include "os/machine.hpp"
 #include "os/process.hpp"
 #include "store/alert_json.hpp"
@@ -33,9 +33,7 @@ std::int64_t milliseconds(Duration duration) {
 }
 
 std::int64_t number_of(const std::string& text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return leading_integer<std::int64_t>(text).value_or(0);
 }
 
 std::string_view name_of(Settlement::Kind kind) {

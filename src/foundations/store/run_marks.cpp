@@ -1,10 +1,11 @@
 #include "store/run_marks.hpp"
 
-#include <charconv>
 #include <string>
 #include <string_view>
 
 #include <fmt/format.h>
+
+#include "base/integer_text.hpp"
 
 namespace etcdmon::store {
 
@@ -20,9 +21,8 @@ void put(Change& change, std::string_view key, const std::optional<WallTime>& ti
 }
 
 std::optional<WallTime> time_in(const std::string& text) {
-  std::int64_t count = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), count);
-  return parsed.ec == std::errc{} ? std::optional(WallTime(Duration(count))) : std::nullopt;
+  const auto count = leading_integer<std::int64_t>(text);
+  return count ? std::optional(WallTime(Duration(*count))) : std::nullopt;
 }
 
 }  // namespace

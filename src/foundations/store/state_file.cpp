@@ -54,14 +54,9 @@ struct Columns {
 };
 
 Result<std::vector<std::string>> tables_of(OpenState& state) {
-  std::vector<std::string> names;
   auto query = state.query(
       "SELECT name FROM sqlite_schema WHERE type='table' AND name NOT LIKE 'sqlite_%' ORDER BY 1");
-  while (true) {
-    ETCDMON_TRY(const bool row, query.step());
-    if (!row) return names;
-    names.push_back(query.text(0));
-  }
+  return query.texts();
 }
 
 Result<Columns> columns_of(OpenState& state, const std::string& table) {

@@ -319,7 +319,6 @@ Result<void> StateStore::State::Tables::add(const AuditEntry& entry) {
 }
 
 Result<std::vector<AuditEntry>> StateStore::State::Tables::audit(const AuditQuery& wanted) {
-  std::vector<AuditEntry> entries;
   auto query = database.query(
       wanted.by_time
           ? "SELECT seq, at, who, how, remote, what, target, status, why FROM audit WHERE "
@@ -335,20 +334,17 @@ Result<std::vector<AuditEntry>> StateStore::State::Tables::audit(const AuditQuer
                                   : kMaxInt64,
                  static_cast<std::int64_t>(wanted.limit),
                  std::int64_t{wanted.logins ? (*wanted.logins ? 1 : 0) : -1});
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return entries;
-    entries.push_back({.id = static_cast<std::uint64_t>(query.number(0)),
-                       .at = WallTime(Duration(query.number(1))),
-                       .who = query.text(2),
-                       .how = query.text(3),
-                       .remote = query.text(4),
-                       .what = query.text(5),
-                       .target = query.text(6),
-                       .status = static_cast<int>(query.number(7)),
-                       .why = query.text(8)});
-  }
+  return query.rows<AuditEntry>([&] {
+    return AuditEntry{.id = static_cast<std::uint64_t>(query.number(0)),
+                      .at = WallTime(Duration(query.number(1))),
+                      .who = query.text(2),
+                      .how = query.text(3),
+                      .remote = query.text(4),
+                      .what = query.text(5),
+                      .target = query.text(6),
+                      .status = static_cast<int>(query.number(7)),
+                      .why = query.text(8)};
+  });
 }
 
 Result<bool> StateStore::State::Tables::changed_by_other_process() {
@@ -368,12 +364,10 @@ Result<AlertHistoryPage> StateStore::State::Tables::history(const AlertHistoryQu
                  wanted.to ? nanoseconds(*wanted.to) : kMaxInt64,
                  static_cast<std::int64_t>(wanted.limit), wanted.before);
   while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return page;
-    auto event = parse_alert_event(query.text(0));
-    if (!event) return std::move(event).error();
-    page.events.push_back(*std::move(event));
+    ETCDMON_TRY(const auto row, query.step());
+    if (!row) return page;
+    ETCDMON_TRY(auto event, parse_alert_event(query.text(0)));
+    page.events.push_back(std::move(event));
     page.last = query.number(1);
   }
 }

@@ -1,12 +1,12 @@
 #include "etcdlog/slow_requests.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <optional>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
 #include "base/units.hpp"
 #include "etcdlog/line.hpp"
 
@@ -21,9 +21,7 @@ constexpr std::uint64_t kLargeRequest = 100'000;
 
 // 0 if it is no size: etcd writes -1 for "unknown". gRPC's messages are smaller than 4 GiB.
 std::uint64_t size_in(string_view text) {
-  std::uint32_t size = 0;
-  std::from_chars(text.data(), text.data() + text.size(), size);
-  return size;
+  return leading_integer<std::uint32_t>(text).value_or(0);
 }
 
 string_view text_after(string_view text, string_view marker) {

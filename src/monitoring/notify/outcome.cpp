@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "base/calendar.hpp"
+#include "base/integer_text.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::notify {
@@ -41,12 +41,9 @@ std::string_view name_of(Outcome::Kind kind) {
 }
 
 std::optional<seconds> parse_retry_after(std::string_view value, WallTime now) {
-  std::int64_t count = 0;
-  const auto* const end = value.data() + value.size();
-  const auto parsed = std::from_chars(value.data(), end, count);
-  if (parsed.ec == std::errc{} && parsed.ptr == end) {
-    if (count < 0) return std::nullopt;
-    return seconds(count);
+  if (const auto count = parse_integer<std::int64_t>(value)) {
+    if (*count < 0) return std::nullopt;
+    return seconds(*count);
   }
   const auto when = parse_calendar_text(std::string(value), "%a, %d %b %Y %H:%M:%S GMT");
   const auto from = std::chrono::floor<seconds>(now);

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "collect/peer_port.hpp"
@@ -25,13 +25,6 @@ std::string take_word(string_view& text) {
   const auto word = text.substr(0, text.find(' '));
   text.remove_prefix(std::min(text.size(), word.size() + 1));
   return std::string(word);
-}
-
-std::optional<std::uint64_t> number_from(string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number)
-                                                                  : std::nullopt;
 }
 
 // Go's templates quote a message, so that it stays on one line.
@@ -91,7 +84,7 @@ void read_place(HostReport& report, string_view text) {
 }
 
 void read_large_file(HostReport& report, string_view text) {
-  const auto bytes = number_from(take_word(text)).value_or(0);
+  const auto bytes = parse_integer<std::uint64_t>(take_word(text)).value_or(0);
   report.large_files.push_back(fmt::format("{} ({})", text, human_bytes(bytes)));
 }
 
@@ -169,7 +162,8 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
     {"state", &read_state},
     {"restarts",
      [](HostReport& report, string_view text) {
-       report.restarts = static_cast<int>(number_from(text.substr(0, 9)).value_or(0));
+       report.restarts =
+           static_cast<int>(parse_integer<std::uint64_t>(text.substr(0, 9)).value_or(0));
      }},
     {"ended", &set_text<&HostReport::ended>},
     {"waiting", &read_waiting},
@@ -179,7 +173,7 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
     {"user", &set_text<&HostReport::user>},
     {"memory-limit",
      [](HostReport& report, string_view text) {
-       const auto bytes = number_from(text);
+       const auto bytes = parse_integer<std::uint64_t>(text);
        report.memory_limit = bytes ? human_bytes(*bytes) : std::string(text);
      }},
     {"setting", &read_setting},
@@ -202,10 +196,12 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
     {"published", &read_published},
     {"container-address", &add_text<&HostReport::container_addresses>},
     {"files", &read_files},
-    {"db-bytes", [](HostReport& report, string_view text) { report.db_bytes = number_from(text); }},
+    {"db-bytes", [](HostReport& report,
+                    string_view text) { report.db_bytes = parse_integer<std::uint64_t>(text); }},
     {"free-kb",
      [](HostReport& report, string_view text) {
-       if (const auto blocks = number_from(text)) report.free_bytes = *blocks * 1024;
+       if (const auto blocks = parse_integer<std::uint64_t>(text))
+         report.free_bytes = *blocks * 1024;
      }},
     {"large-file", &read_large_file},
     {"other-data", &read_other_data},

@@ -46,9 +46,8 @@ struct Codec<bench::SizeDistribution> {
     return {"size", "string", R"(^((lognormal:)?[0-9.]+ ?[KMGiB]*(-[0-9.]+ ?[KMGiB]*)?)$)", {}};
   }
   static Result<bench::SizeDistribution> parse(const Node& node) {
-    const auto text = detail::any_text(node);
-    if (!text) return text.error();
-    return bench::parse_size_distribution(*text);
+    ETCDMON_TRY(const auto text, detail::any_text(node));
+    return bench::parse_size_distribution(text);
   }
   static Node to_node(const bench::SizeDistribution& sizes) {
     return Node::plain(bench::to_string(sizes));

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <vector>
 
+#include "base/integer_text.hpp"
 #include "base/trim.hpp"
 #include "config/yaml.hpp"
 #include "distribution/detail/known.hpp"
@@ -71,11 +71,9 @@ std::string election_timeout_of_pod(std::string_view manifest) {
 
 // etcd does not start with more than 50 s.
 std::optional<std::chrono::milliseconds> election_timeout_in(std::string_view text) {
-  int number = 0;
-  const auto* const end = text.data() + text.size();
-  const auto [last, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc{} || last != end || number < 50 || number > 50'000) return std::nullopt;
-  return std::chrono::milliseconds(number);
+  const auto number = parse_integer<int>(text);
+  if (!number || *number < 50 || *number > 50'000) return std::nullopt;
+  return std::chrono::milliseconds(*number);
 }
 
 Found absent_or_unreadable(const Error& error) {

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "async/subprocess.hpp"
+#include "base/split.hpp"
 #include "base/trim.hpp"
 
 namespace etcdmon::launcher {
@@ -18,16 +19,6 @@ namespace etcdmon::launcher {
 namespace {
 
 using namespace std::chrono_literals;
-
-std::vector<std::string> split(std::string_view text, std::string_view separator) {
-  std::vector<std::string> parts;
-  for (;;) {
-    const auto at = text.find(separator);
-    parts.emplace_back(text.substr(0, at));
-    if (at == std::string_view::npos) return parts;
-    text.remove_prefix(at + separator.size());
-  }
-}
 
 bool contains_any(std::string_view message, std::initializer_list<std::string_view> texts) {
   return std::ranges::any_of(
@@ -38,9 +29,9 @@ bool contains_any(std::string_view message, std::initializer_list<std::string_vi
 
 Result<std::vector<ListedMember>> read_member_list(std::string_view text) {
   std::vector<ListedMember> result;
-  for (const auto& line : split(text, "\n")) {
+  for (const auto& line : split_at<std::string>(text, "\n")) {
     if (line.empty()) continue;
-    const auto fields = split(line, ", ");
+    const auto fields = split_at<std::string>(line, ", ");
     const auto id = parse_hex(fields[0]);
     if (fields.size() != 6 || !id) {
       return Error{ErrorCode::kInternal, fmt::format("not a row of a member list: {}", line)};

@@ -175,18 +175,17 @@ class TreeWalk {
       return damaged(fmt::format("page {} is neither branch nor leaf", page.id));
     }
     for (std::size_t i = 0; i < page.count; ++i) {
-      const auto element = element_of(page, i);
-      if (!element) return element.error();
+      ETCDMON_TRY(const auto element, element_of(page, i));
       if (page.flags == kBranchPage) {
-        if (const auto done = tree(element->child, depth + 1, visit); !done) return done;
+        if (const auto done = tree(element.child, depth + 1, visit); !done) return done;
         continue;
       }
-      if (has_last_ && element->key <= last_) {
+      if (has_last_ && element.key <= last_) {
         return damaged(fmt::format("keys of page {} are out of order", page.id));
       }
-      last_ = element->key;
+      last_ = element.key;
       has_last_ = true;
-      if (const auto done = visit(*element); !done) return done;
+      if (const auto done = visit(element); !done) return done;
     }
     return {};
   }
@@ -194,9 +193,8 @@ class TreeWalk {
   // NOLINTNEXTLINE(misc-no-recursion)
   Result<void> tree(std::uint64_t root, int depth, const Visit& visit) {
     if (depth > kMaxDepth) return damaged("the tree is too deep");
-    const auto page = load(root);
-    if (!page) return page.error();
-    return elements(*page, depth, visit);
+    ETCDMON_TRY(const auto page, load(root));
+    return elements(page, depth, visit);
   }
 
   std::string_view bytes_;

@@ -11,9 +11,8 @@
 namespace etcdmon::net {
 
 Result<std::shared_ptr<TlsContext>> TlsContext::client(TlsOptions options) {
-  auto context = detail::OpensslClientContext::make(std::move(options));
-  if (!context) return std::move(context).error();
-  return std::shared_ptr<TlsContext>(*std::move(context));
+  ETCDMON_TRY(auto context, detail::OpensslClientContext::make(std::move(options)));
+  return std::shared_ptr<TlsContext>(std::move(context));
 }
 
 namespace detail {

@@ -125,9 +125,8 @@ void ReloadableFiles::refresh(SteadyTime now) {
 }
 
 Result<std::vector<X509Ptr>> read_certificates(std::string_view what, const std::string& path) {
-  const auto file = read_file(what, path);
-  if (!file) return file.error();
-  auto certificates = parse_certificates(file->view());
+  ETCDMON_TRY(const auto file, read_file(what, path));
+  auto certificates = parse_certificates(file.view());
   if (!certificates) return file_error(what, path, certificates.error().message);
   return certificates;
 }

@@ -1,13 +1,13 @@
 #include "store/detail/outbox_tables.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
 #include "store/alert_json.hpp"
 
 namespace etcdmon::store::detail {
@@ -25,11 +25,7 @@ std::int64_t nanoseconds(WallTime time) {
 
 // The entry of a lease: 17 for "17:3".
 std::optional<std::int64_t> entry_of(const std::string& id) {
-  std::int64_t entry = 0;
-  const auto* const end = id.data() + id.size();
-  const auto parsed = std::from_chars(id.data(), end, entry);
-  if (parsed.ec != std::errc{} || (parsed.ptr != end && *parsed.ptr != ':')) return std::nullopt;
-  return entry;
+  return parse_integer<std::int64_t>(id.substr(0, id.find(':')));
 }
 
 // Database::query() needs texts that stay at one address.
@@ -95,10 +91,9 @@ Result<bool> OutboxTables::replace(const Notification& notification, Now now) {
       "LEFT JOIN temp.busy b ON b.seq = o.seq WHERE o.channel = ?1 AND o.dedup_key = ?2 "
       "ORDER BY o.seq DESC LIMIT 1");
   last.bind_all(notification.channel, notification.dedup_key, nanoseconds(now.steady));
-  const auto found = last.step();
-  if (!found) return found.error();
-  const bool leased = *found && last.number(3) != 0;
-  if (!*found || leased || last.text(1) != name_of(notification.status)) return false;
+  ETCDMON_TRY(const auto found, last.step());
+  const bool leased = found && last.number(3) != 0;
+  if (!found || leased || last.text(1) != name_of(notification.status)) return false;
   const auto before = parse_notification(last.text(2));
   // Later messages do not repeat that an alert was resolved.
   if (before && std::ranges::any_of(before->alerts, &model::NotifiedAlert::resolved)) return false;
@@ -112,9 +107,8 @@ Result<bool> OutboxTables::replace(const Notification& notification, Now now) {
 }
 
 Result<void> OutboxTables::push(const Notification& notification, Now now) {
-  const auto replaced = replace(notification, now);
-  if (!replaced) return replaced.error();
-  if (*replaced) return {};
+  ETCDMON_TRY(const auto replaced, replace(notification, now));
+  if (replaced) return {};
   auto count = database_->query("SELECT count(*) FROM outbox WHERE channel = ?1");
   if (const auto row = count.bind_all(notification.channel).step(); !row) return row.error();
   if (count.number(0) >= static_cast<std::int64_t>(max_waiting_)) {
@@ -147,13 +141,11 @@ Result<void> OutboxTables::lease_due(const std::string& channel, std::size_t lim
     auto due = database_->query(select_due(urgent));
     due.bind_all(channel, nanoseconds(now.steady), static_cast<std::int64_t>(limit - known));
     while (true) {
-      const auto row = due.step();
-      if (!row) return row.error();
-      if (!*row) break;
-      auto notification = parse_notification(due.text(1));
-      if (!notification) return std::move(notification).error();
+      ETCDMON_TRY(const auto row, due.step());
+      if (!row) break;
+      ETCDMON_TRY(auto notification, parse_notification(due.text(1)));
       leases.push_back({.id = fmt::format("{}:{}", due.number(0), ++leases_),
-                        .notification = *std::move(notification),
+                        .notification = std::move(notification),
                         .attempt = static_cast<int>(due.number(2)) + 1,
                         .expires = expires});
     }
@@ -199,9 +191,8 @@ Result<void> OutboxTables::settle(const std::string& lease_id, const Settlement&
     auto held = database_->query(
         "SELECT 1 FROM outbox o JOIN temp.busy b ON b.seq = o.seq WHERE o.seq = ?1 AND b.lease = "
         "?2");
-    const auto row = held.bind_all(*entry, lease_id).step();
-    if (!row) return row.error();
-    if (!*row) return lease_expired();
+    ETCDMON_TRY(const auto row, held.bind_all(*entry, lease_id).step());
+    if (!row) return lease_expired();
   }
   if (settlement.kind == Settlement::Kind::kReleased) return block(*entry, "", 0);
   const bool saved = apply(*entry, settlement, now).has_value();
@@ -286,22 +277,17 @@ Result<void> OutboxTables::to_dead_letters(std::int64_t entry, const Settlement&
 }
 
 Result<std::vector<DeadLetter>> OutboxTables::dead_letters(std::size_t limit) {
-  std::vector<DeadLetter> letters;
   auto query = database_->query(
       "SELECT seq, body, attempts, died_at, why FROM dead_letter ORDER BY seq DESC LIMIT ?1");
   query.bind_all(static_cast<std::int64_t>(limit));
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return letters;
-    auto notification = parse_notification(query.text(1));
-    if (!notification) return std::move(notification).error();
-    letters.push_back({.id = fmt::format("{}", query.number(0)),
-                       .notification = *std::move(notification),
-                       .attempts = static_cast<int>(query.number(2)),
-                       .died_at = WallTime(std::chrono::nanoseconds(query.number(3))),
-                       .why = query.text(4)});
-  }
+  return query.rows<DeadLetter>([&]() -> Result<DeadLetter> {
+    ETCDMON_TRY(auto notification, parse_notification(query.text(1)));
+    return DeadLetter{.id = fmt::format("{}", query.number(0)),
+                      .notification = std::move(notification),
+                      .attempts = static_cast<int>(query.number(2)),
+                      .died_at = WallTime(std::chrono::nanoseconds(query.number(3))),
+                      .why = query.text(4)};
+  });
 }
 
 Result<void> OutboxTables::requeue(const std::string& dead_letter_id) {
@@ -310,58 +296,45 @@ Result<void> OutboxTables::requeue(const std::string& dead_letter_id) {
     std::string body;
     {
       auto query = database_->query("SELECT body FROM dead_letter WHERE seq = ?1");
-      const auto row = query.bind_all(letter.value_or(0)).step();
-      if (!row) return row.error();
-      if (!*row) return Error{ErrorCode::kNotFound, "no such dead letter"};
+      ETCDMON_TRY(const auto row, query.bind_all(letter.value_or(0)).step());
+      if (!row) return Error{ErrorCode::kNotFound, "no such dead letter"};
       body = query.text(0);
     }
-    const auto notification = parse_notification(body);
-    if (!notification) return notification.error();
-    if (auto appended = append(*notification); !appended) return appended;
+    ETCDMON_TRY(const auto notification, parse_notification(body));
+    if (auto appended = append(notification); !appended) return appended;
     return database_->query("DELETE FROM dead_letter WHERE seq = ?1").bind_all(*letter).run();
   });
 }
 
 Result<void> OutboxTables::drop(const std::string& dead_letter_id) {
   auto drop = database_->query("DELETE FROM dead_letter WHERE seq = ?1 RETURNING seq");
-  const auto row = drop.bind_all(entry_of(dead_letter_id).value_or(0)).step();
-  if (!row) return row.error();
-  if (!*row) return Error{ErrorCode::kNotFound, "no such dead letter"};
+  ETCDMON_TRY(const auto row, drop.bind_all(entry_of(dead_letter_id).value_or(0)).step());
+  if (!row) return Error{ErrorCode::kNotFound, "no such dead letter"};
   return {};
 }
 
 Result<std::vector<QueueCount>> OutboxTables::counts() {
-  std::vector<QueueCount> counts;
   auto query = database_->query(
       "SELECT channel, sum(dead = 0), sum(dead), min(at) FROM (SELECT channel, 0 AS dead, "
       "created_at AS at FROM outbox UNION ALL SELECT channel, 1, NULL FROM dead_letter) "
       "GROUP BY channel ORDER BY channel");
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return counts;
-    auto& count = counts.emplace_back();
+  return query.rows<QueueCount>([&] {
+    QueueCount count;
     count.channel = query.text(0);
     count.waiting = static_cast<std::uint64_t>(query.number(1));
     count.dead = static_cast<std::uint64_t>(query.number(2));
     if (count.waiting > 0) count.oldest = WallTime(std::chrono::nanoseconds(query.number(3)));
-  }
+    return count;
+  });
 }
 
 Result<std::vector<std::string>> OutboxTables::alerts_of(std::int64_t attempt) {
-  std::vector<std::string> ids;
   auto query = database_->query("SELECT alert_id FROM attempt_alert WHERE attempt = ?1");
   query.bind_all(attempt);
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return ids;
-    ids.push_back(query.text(0));
-  }
+  return query.texts();
 }
 
 Result<std::vector<Attempt>> OutboxTables::attempts(const AttemptQuery& wanted) {
-  std::vector<Attempt> attempts;
   auto query = database_->query(
       wanted.about.empty()
           ? "SELECT at, channel, message_id, dedup_key, number, took_ms, outcome, status, why, seq "
@@ -370,23 +343,20 @@ Result<std::vector<Attempt>> OutboxTables::attempts(const AttemptQuery& wanted) 
             "FROM attempt WHERE (dedup_key = ?1 OR seq IN (SELECT attempt FROM attempt_alert WHERE "
             "alert_id = ?1)) AND seq < ?3 ORDER BY seq DESC LIMIT ?2");
   query.bind_all(wanted.about, static_cast<std::int64_t>(wanted.limit), wanted.before);
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return attempts;
-    auto& attempt =
-        attempts.emplace_back(Attempt{.channel = query.text(1),
-                                      .message_id = query.text(2),
-                                      .dedup_key = query.text(3),
-                                      .number = static_cast<int>(query.number(4)),
-                                      .at = WallTime(std::chrono::nanoseconds(query.number(0))),
-                                      .took = std::chrono::milliseconds(query.number(5)),
-                                      .outcome = query.text(6),
-                                      .status = static_cast<int>(query.number(7)),
-                                      .why = query.text(8),
-                                      .id = query.number(9)});
+  return query.rows<Attempt>([&]() -> Result<Attempt> {
+    Attempt attempt{.channel = query.text(1),
+                    .message_id = query.text(2),
+                    .dedup_key = query.text(3),
+                    .number = static_cast<int>(query.number(4)),
+                    .at = WallTime(std::chrono::nanoseconds(query.number(0))),
+                    .took = std::chrono::milliseconds(query.number(5)),
+                    .outcome = query.text(6),
+                    .status = static_cast<int>(query.number(7)),
+                    .why = query.text(8),
+                    .id = query.number(9)};
     ETCDMON_TRY(attempt.alerts, alerts_of(attempt.id));
-  }
+    return attempt;
+  });
 }
 
 }  // namespace etcdmon::store::detail

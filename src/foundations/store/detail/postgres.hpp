@@ -23,6 +23,11 @@ void append_field(std::string& out, std::int64_t number);
 void append_field(std::string& out, std::string_view text);
 void append_field(std::string& out, std::span<const std::uint8_t> bytes);
 
+/// For a value of the type bytea.
+inline std::span<const std::uint8_t> as_bytea(const std::string& text) {
+  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+}
+
 /// Starts a row of COPY.
 void append_row(std::string& out, std::int16_t fields);
 

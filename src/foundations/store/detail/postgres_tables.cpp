@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "base/integer_text.hpp"
 
 namespace etcdmon::store::detail {
 
@@ -283,9 +284,7 @@ Result<void> PostgresTables::drop_partitions(HistoryResolution resolution, Epoch
                                           table)));
   for (int i = 0; i < parts.rows(); ++i) {
     const auto name = parts.text(i, 0);
-    EpochMs number = 0;
-    const auto digits = name.substr(name.rfind('_') + 1);
-    std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    const auto number = leading_integer<EpochMs>(name.substr(name.rfind('_') + 1)).value_or(0);
     if ((number + 1) * partition_span(resolution) > last + 1) continue;
     if (auto dropped = database_.script(fmt::format("DROP TABLE {}", name)); !dropped)
       return dropped;

@@ -11,13 +11,7 @@ namespace {
 
 // `query` selects key and body.
 Result<std::vector<Record>> selected_records(Query& query, Kind kind) {
-  std::vector<Record> found;
-  while (true) {
-    const auto row = query.step();
-    if (!row) return row.error();
-    if (!*row) return found;
-    found.push_back({kind, query.text(0), query.text(1)});
-  }
+  return query.rows<Record>([&] { return Record{kind, query.text(0), query.text(1)}; });
 }
 
 }  // namespace
@@ -37,12 +31,8 @@ Result<std::vector<Record>> select_records(Database& database, Kind kind, const 
 }
 
 Result<std::vector<std::string>> select_keys(Database& database, Kind kind) {
-  auto query = database.query("SELECT key, '' FROM record WHERE kind = ?1");
-  query.bind_all(name_of(kind));
-  ETCDMON_TRY(auto records, selected_records(query, kind));
-  std::vector<std::string> keys;
-  for (auto& record : records) keys.push_back(std::move(record.key));
-  return keys;
+  auto query = database.query("SELECT key FROM record WHERE kind = ?1");
+  return query.bind_all(name_of(kind)).texts();
 }
 
 Result<void> put_record(Database& database, const Record& record, WallTime now) {

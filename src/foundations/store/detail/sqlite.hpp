@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <sqlite3.h>
 
@@ -41,6 +42,30 @@ class Query {
   Result<bool> step();
   /// For statements that return no rows.
   Result<void> run();
+  /// Calls `visit` while each row is the current one.
+  template <class Visit>
+  Result<void> for_each_row(const Visit& visit) {
+    while (true) {
+      ETCDMON_TRY(const bool has_row, step());
+      if (!has_row) return {};
+      visit();
+    }
+  }
+  /// All rows. `read` returns the current one as a Row, or an error.
+  template <class Row, class Read>
+  Result<std::vector<Row>> rows(const Read& read) {
+    std::vector<Row> all;
+    while (true) {
+      ETCDMON_TRY(const bool has_row, step());
+      if (!has_row) return all;
+      ETCDMON_TRY(auto row, Result<Row>(read()));
+      all.push_back(std::move(row));
+    }
+  }
+  /// The first column of all rows.
+  Result<std::vector<std::string>> texts() {
+    return rows<std::string>([this] { return text(0); });
+  }
 
   std::int64_t number(int column) const { return sqlite3_column_int64(statement_, column); }
   std::string text(int column) const;

@@ -18,16 +18,6 @@ ByteVector copy_of(std::span<const std::uint8_t> bytes) {
   return {bytes.begin(), bytes.end()};
 }
 
-// Calls `each` for every row.
-template <class Each>
-Result<void> for_each_row(Query& query, const Each& each) {
-  while (true) {
-    ETCDMON_TRY(const bool row, query.step());
-    if (!row) return {};
-    each();
-  }
-}
-
 }  // namespace
 
 Result<std::unique_ptr<SqliteTables>> SqliteTables::open(const std::string& path) {
@@ -51,7 +41,7 @@ Result<std::map<std::string, MetricKey>> SqliteTables::metrics(
       if (auto put = insert.run(); !put) return put;
     }
     auto query = database_.query("SELECT id, name FROM metric");
-    return for_each_row(query, [&] { keys[query.text(1)] = query.number(0); });
+    return query.for_each_row([&] { keys[query.text(1)] = query.number(0); });
   });
   if (!done) return done.error();
   all_metrics_.clear();
@@ -62,7 +52,7 @@ Result<std::map<std::string, MetricKey>> SqliteTables::metrics(
 Result<std::vector<StoredSource>> SqliteTables::sources() {
   std::vector<StoredSource> found;
   auto query = database_.query("SELECT id, cluster, member, name FROM source");
-  const auto done = for_each_row(query, [&] {
+  const auto done = query.for_each_row([&] {
     found.push_back({query.number(0), query.text(1),
                      MemberId{std::bit_cast<std::uint64_t>(query.number(2))}, query.text(3)});
   });
@@ -96,7 +86,7 @@ Result<void> SqliteTables::open_rows(SourceKey source, EpochMs from, EpochMs to,
   auto query = database_.query(
       "SELECT at, body FROM open_row WHERE source=?1 AND at>=?2 AND at<?3 ORDER BY at");
   query.bind_all(source, from, to);
-  return for_each_row(query, [&] { visit(query.number(0), query.bytes(1)); });
+  return query.for_each_row([&] { visit(query.number(0), query.bytes(1)); });
 }
 
 Result<void> SqliteTables::remove_open_rows(SourceKey source, EpochMs from, EpochMs to) {
@@ -108,7 +98,7 @@ Result<void> SqliteTables::remove_open_rows(SourceKey source, EpochMs from, Epoc
 Result<std::vector<SourceKey>> SqliteTables::source_keys() {
   std::vector<SourceKey> keys;
   auto query = database_.query("SELECT id FROM source");
-  const auto done = for_each_row(query, [&] { keys.push_back(query.number(0)); });
+  const auto done = query.for_each_row([&] { keys.push_back(query.number(0)); });
   if (!done) return done.error();
   return keys;
 }
@@ -143,8 +133,8 @@ Result<StoredBlock> SqliteTables::block(const BlockId& id) {
   auto query =
       database_.query("SELECT metric, body FROM chunk WHERE source=?1 AND level=?2 AND first=?3");
   query.bind_all(id.source, number_of(id.resolution), id.first);
-  const auto done = for_each_row(
-      query, [&] { found.chunks.emplace_back(query.number(0), copy_of(query.bytes(1))); });
+  const auto done = query.for_each_row(
+      [&] { found.chunks.emplace_back(query.number(0), copy_of(query.bytes(1))); });
   if (!done) return done.error();
   return found;
 }
@@ -174,7 +164,7 @@ Result<std::vector<std::pair<SourceKey, EpochMs>>> SqliteTables::hours_to_roll_u
     auto query = database_.query(
         "SELECT first FROM block WHERE source=?1 AND level=0 AND first<?2 AND rolled=0");
     query.bind_all(source, before);
-    const auto done = for_each_row(query, [&] { hours.emplace_back(source, query.number(0)); });
+    const auto done = query.for_each_row([&] { hours.emplace_back(source, query.number(0)); });
     if (!done) return done.error();
   }
   return hours;
@@ -272,7 +262,7 @@ Result<void> SqliteTables::events(const EventFilter& filter, std::vector<EventLo
   query.bind_all(static_cast<std::int64_t>(filter.max_detail), filter.first, filter.end,
                  filter.subject, static_cast<std::int64_t>(filter.limit),
                  filter.cluster.value_or(""), filter.type.value_or(""));
-  return for_each_row(query, [&] {
+  return query.for_each_row([&] {
     out.push_back({.id = query.number(0),
                    .at = time_of_event(query.number(0)),
                    .type = query.text(1),

@@ -37,17 +37,12 @@ int rank(std::string_view table) {
 }
 
 Result<std::vector<std::string>> names(Database& database, const std::string& sql) {
-  std::vector<std::string> found;
   // Not kept as a prepared statement: its text is temporary.
   auto made = database.run("CREATE TEMP TABLE IF NOT EXISTS fleet_names(name TEXT)");
   if (made) made = database.run("DELETE FROM fleet_names; INSERT INTO fleet_names " + sql);
   if (!made) return std::move(made).error();
   auto query = database.query("SELECT name FROM fleet_names ORDER BY rowid");
-  while (true) {
-    ETCDMON_TRY(const bool row, query.step());
-    if (!row) return found;
-    found.push_back(query.text(0));
-  }
+  return query.texts();
 }
 
 /// The texts of the statements for one table.

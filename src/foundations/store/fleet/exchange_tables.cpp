@@ -31,20 +31,6 @@ constexpr const char* kExchangeTables =
          expires timestamptz NOT NULL, message bytea NOT NULL);
        CREATE INDEX IF NOT EXISTS fleet_reply_by_receiver ON fleet_reply(receiver);)";
 
-std::span<const std::uint8_t> bytes_of_message(const std::string& text) {
-  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
-Result<void> create_exchange_tables(FleetDatabase& database) {
-  ETCDMON_TRY(const auto there,
-              database.query("SELECT 1 WHERE to_regclass('fleet_reply_by_receiver') IS NOT NULL"));
-  if (there.rows() > 0) return {};
-  return database.transaction([&]() -> Result<void> {
-    if (auto locked = detail::lock_schema(database); !locked) return locked;
-    return database.script(kExchangeTables);
-  });
-}
-
 std::int64_t milliseconds_of(steady_clock::time_point time) {
   return std::chrono::floor<milliseconds>(time.time_since_epoch()).count();
 }
@@ -88,7 +74,8 @@ Result<void> ExchangeTables::Connection::connect(const char* channel, const Secr
   if (is_ready && !fresh) return {};
   is_ready = false;
   if (auto used = detail::use_schema(database); !used) return used;
-  if (auto created = create_exchange_tables(database); !created) return created;
+  if (auto created = database.create_tables(kExchangeTables, "fleet_reply_by_receiver"); !created)
+    return created;
   if (auto listens = database.script(std::string("LISTEN ") + channel); !listens) return listens;
   if (auto read = read_clock(); !read) return read;
   is_ready = true;
@@ -110,7 +97,7 @@ Result<void> ExchangeTables::Connection::send(const std::vector<FleetRequest>& r
   auto values = PgValues::of(std::string_view(requests.front().sender), expires);
   values.add_each(requests, [](const FleetRequest& each) { return std::string_view(each.id); });
   values.add_each(requests,
-                  [](const FleetRequest& each) { return bytes_of_message(each.message); });
+                  [](const FleetRequest& each) { return detail::as_bytea(each.message); });
   // Without effect if the statement arrives late.
   ETCDMON_TRY(const auto stored,
               database.query("WITH put AS (INSERT INTO fleet_request SELECT r.id, $1, "
@@ -159,7 +146,7 @@ Result<void> ExchangeTables::Connection::send(const std::vector<FleetReply>& rep
   values.add_each(replies, [](const FleetReply& each) { return std::string_view(each.id); });
   values.add_each(replies, [](const FleetReply& each) { return each.part; });
   values.add_each(replies, [](const FleetReply& each) { return std::int64_t{each.is_last}; });
-  values.add_each(replies, [](const FleetReply& each) { return bytes_of_message(each.message); });
+  values.add_each(replies, [](const FleetReply& each) { return detail::as_bytea(each.message); });
   return database.run(
       "WITH put AS (INSERT INTO fleet_reply SELECT r.receiver, r.id, r.part, r.last<>0, "
       "clock_timestamp()+$1*interval '1 second', r.message FROM unnest($2, $3, $4, $5, $6) AS "

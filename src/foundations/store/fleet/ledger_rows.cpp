@@ -23,9 +23,7 @@ detail::PgValues ledger_columns(const LedgerEntries& entries) {
   values.add_each(entries, [](const auto& each) { return std::string_view(each.first); });
   values.add_each(entries,
                   [](const auto& each) { return Ledger::checksum(each.first, each.second); });
-  values.add_each(bodies, [](const std::string& body) {
-    return std::span(reinterpret_cast<const std::uint8_t*>(body.data()), body.size());
-  });
+  values.add_each(bodies, &detail::as_bytea);
   return values;
 }
 

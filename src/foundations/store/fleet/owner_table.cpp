@@ -46,26 +46,6 @@ constexpr const char* kOrphanTable =
     R"(CREATE TABLE IF NOT EXISTS fleet_orphan(
          id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, body bytea NOT NULL);)";
 
-std::span<const std::uint8_t> bytes_of(const std::string& text) {
-  return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
-Result<bool> has_fleet_table(FleetDatabase& database, const std::string& name) {
-  ETCDMON_TRY(const auto there,
-              database.query("SELECT 1 WHERE to_regclass('" + name + "') IS NOT NULL"));
-  return there.rows() > 0;
-}
-
-// `last`: the last table that `script` creates.
-Result<void> create_tables(FleetDatabase& database, const char* script, const std::string& last) {
-  ETCDMON_TRY(const bool exists, has_fleet_table(database, last));
-  if (exists) return {};
-  return database.transaction([&]() -> Result<void> {
-    if (auto locked = detail::lock_schema(database); !locked) return locked;
-    return database.script(script);
-  });
-}
-
 Result<Owner> read_owner(FleetDatabase& database) {
   ETCDMON_TRY(const auto rows,
               database.query("SELECT holder, beat, released, about FROM fleet_owner WHERE shard=$1",
@@ -155,7 +135,7 @@ Result<void> OwnerTable::Connection::connect() {
   ETCDMON_TRY(const bool fresh, database.connect());
   if (has_tables && !fresh) return {};
   auto ready = detail::use_schema(database);
-  if (ready) ready = create_tables(database, kTables, "fleet_monitor");
+  if (ready) ready = database.create_tables(kTables, "fleet_monitor");
   has_tables = ready.has_value();
   return ready;
 }
@@ -202,7 +182,7 @@ Result<LeaseReply> OwnerTable::Connection::write(OwnerRow known, const OwnerWrit
                              std::int64_t{write.release}, write.remove_before);
   values.add_each(rows, [](const StateRow& row) { return std::string_view(row.table); });
   values.add_each(rows, [](const StateRow& row) { return std::string_view(row.key); });
-  values.add_each(rows, [](const StateRow& row) { return bytes_of(row.body); });
+  values.add_each(rows, [](const StateRow& row) { return detail::as_bytea(row.body); });
   values.add(std::string_view(write.about));
   // The statement sees `fleet_state` as it was before, so its two changes concern other rows.
   ETCDMON_TRY(
@@ -287,7 +267,7 @@ Task<Result<bool>> OwnerTable::has_audit_entry(WallTime at) {
                 connection.database.query(
                     "SELECT 1 FROM (SELECT body FROM fleet_state WHERE shard=$1 AND tab='audit' "
                     "ORDER BY key DESC LIMIT $2) AS newest WHERE position($3 IN body)>0",
-                    PgValues::of(kShard, kRowsPerRead, bytes_of(column))));
+                    PgValues::of(kShard, kRowsPerRead, detail::as_bytea(column))));
     return found.rows() > 0;
   });
 }
@@ -373,9 +353,9 @@ Task<Result<void>> OwnerTable::add_orphans(const std::vector<model::Notification
   for (const auto& each : notifications) bodies.push_back(to_json(each));
   return state_->run([bodies = std::move(bodies)](Connection& connection) -> Result<void> {
     auto& database = connection.database;
-    if (auto made = create_tables(database, kOrphanTable, "fleet_orphan"); !made) return made;
+    if (auto made = database.create_tables(kOrphanTable, "fleet_orphan"); !made) return made;
     PgValues values;
-    values.add_each(bodies, &bytes_of);
+    values.add_each(bodies, &detail::as_bytea);
     return database.run("INSERT INTO fleet_orphan(body) SELECT unnest($1)", values);
   });
 }
@@ -383,7 +363,7 @@ Task<Result<void>> OwnerTable::add_orphans(const std::vector<model::Notification
 Task<Result<std::vector<Orphan>>> OwnerTable::orphans() {
   return state_->run([](Connection& connection) -> Result<std::vector<Orphan>> {
     std::vector<Orphan> found;
-    ETCDMON_TRY(const bool exists, has_fleet_table(connection.database, "fleet_orphan"));
+    ETCDMON_TRY(const bool exists, connection.database.has_relation("fleet_orphan"));
     if (!exists) return found;
     ETCDMON_TRY(
         const auto rows,

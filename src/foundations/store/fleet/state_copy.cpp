@@ -15,6 +15,7 @@
 #include "os/temporary_file.hpp"
 #include "store/alert_json.hpp"
 #include "store/detail/file_lock.hpp"
+#include "store/detail/record_queries.hpp"
 #include "store/detail/set_aside.hpp"
 #include "store/detail/sqlite.hpp"
 #include "store/fleet/record_versions.hpp"
@@ -52,26 +53,6 @@ bool has_audit_log_of(Database& copy, const std::string& path) {
   if (!has_entry || !*has_entry) return has_entry.has_value();
   auto same = copy.query("SELECT 1 FROM audit WHERE seq = ?1 AND at = ?2");
   return same.bind_all(newest.number(0), newest.number(1)).step().value_or(false);
-}
-
-Result<void> add_records(Database& database, Kind kind, std::vector<Record>& found) {
-  auto query = database.query("SELECT key, body FROM record WHERE kind = ?1 ORDER BY key");
-  query.bind_all(name_of(kind));
-  while (true) {
-    ETCDMON_TRY(const bool has_row, query.step());
-    if (!has_row) return {};
-    found.push_back({kind, query.text(0), query.text(1)});
-  }
-}
-
-Result<void> add_queued(Database& database, std::vector<model::Notification>& found) {
-  auto query = database.query("SELECT body FROM outbox ORDER BY seq");
-  while (true) {
-    ETCDMON_TRY(const bool has_row, query.step());
-    if (!has_row) return {};
-    ETCDMON_TRY(auto notification, parse_notification(query.text(0)));
-    found.push_back(std::move(notification));
-  }
 }
 
 }  // namespace
@@ -180,9 +161,10 @@ Result<UnsharedDeliveries> StateCopy::unshared_deliveries() {
     found.keys.emplace(attempts.text(2), attempts.text(3));
   }
   if (found.keys.empty()) return found;
-  auto added = add_records(old, Kind::kGroup, found.groups);
-  if (added) added = add_queued(old, found.queued);
-  if (!added) return std::move(added).error();
+  ETCDMON_TRY(found.groups, detail::select_records(old, Kind::kGroup));
+  auto queued = old.query("SELECT body FROM outbox ORDER BY seq");
+  const auto read = [&queued] { return parse_notification(queued.text(0)); };
+  ETCDMON_TRY(found.queued, queued.rows<model::Notification>(read));
   return found;
 }
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
 #include "base/rfc3339.hpp"
 
 namespace etcdmon::backup {
@@ -34,9 +34,7 @@ std::vector<std::string_view> parts_of_name(std::string_view text, char separato
 // 0: it is not a number.
 template <class T>
 T number_in_name(std::string_view text) {
-  T number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return leading_integer<T>(text).value_or(0);
 }
 
 // "20270102T052043.120Z"

@@ -2,22 +2,16 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/integer_text.hpp"
+
 namespace etcdmon::backup::detail {
 
 namespace {
-
-std::optional<std::uint64_t> xml_number(std::string_view text, int base = 10) {
-  std::uint64_t number = 0;
-  const auto* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number, base);
-  return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(number) : std::nullopt;
-}
 
 // `name` is what stands between & and ;. Services write characters beyond ASCII as UTF-8.
 std::optional<char> referenced_character(std::string_view name) {
@@ -27,8 +21,8 @@ std::optional<char> referenced_character(std::string_view name) {
   const auto* const entity = std::ranges::find(kEntities, name, &Entity::first);
   if (entity != kEntities.end()) return entity->second;
   if (!name.starts_with('#')) return std::nullopt;
-  const auto code =
-      name.starts_with("#x") ? xml_number(name.substr(2), 16) : xml_number(name.substr(1));
+  const auto code = name.starts_with("#x") ? parse_integer<std::uint64_t>(name.substr(2), 16)
+                                           : parse_integer<std::uint64_t>(name.substr(1));
   if (!code || *code == 0 || *code > 0x7F) return std::nullopt;
   return static_cast<char>(*code);
 }
@@ -74,7 +68,7 @@ Result<ObjectList> parse_object_list(std::string_view xml) {
   ObjectList list{.next_token = element_of(xml, "NextContinuationToken")};
   if (list.next_token.empty() && element_of(xml, "IsTruncated") == "true") return invalid;
   for (const auto& object : elements_of(xml, "Contents")) {
-    const auto size = xml_number(element_of(object, "Size"));
+    const auto size = parse_integer<std::uint64_t>(element_of(object, "Size"));
     if (!size) return invalid;
     const auto key = element_of(object, "Key");
     list.sizes[key] = *size;

@@ -161,10 +161,9 @@ Result<RestoreSource> SnapshotSearch::choose(const CurrentMembers& current,
   for (const auto& file : files_)
     if (file.contents.has_checksum) snapshots.push_back(&file);
   if (snapshots.empty()) return no_snapshot();
-  const auto best = with_newest_data(std::move(snapshots), current, continues);
-  if (!best) return best.error();
-  auto chosen = **best;
-  chosen.notes = passed_over(files_, **best);
+  ETCDMON_TRY(const auto best, with_newest_data(std::move(snapshots), current, continues));
+  auto chosen = *best;
+  chosen.notes = passed_over(files_, *best);
   if (are_different_clusters(data_of(chosen).members, current.members)) {
     chosen.notes.emplace_back(
         "None of the snapshot's member ids is in the cluster. It is from before the cluster was "

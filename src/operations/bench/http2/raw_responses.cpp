@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "bench/http2/raw_transport.hpp"
+#include "bench/protobuf.hpp"
 
 namespace etcdmon::bench {
 
@@ -32,10 +33,6 @@ std::optional<std::span<const std::byte>> without_padding(const h2::FrameView& f
   }
   if (padding > payload.size()) return std::nullopt;
   return payload.first(payload.size() - padding);
-}
-
-std::string_view text_of(std::span<const std::byte> bytes) {
-  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
 }  // namespace
@@ -77,7 +74,7 @@ std::size_t RawTransport::read_frames(Payload bytes) {
 
 // Recognises other protocols, whose bytes would otherwise be reported as too large a frame.
 bool RawTransport::check_first_frame(Payload bytes) {
-  const auto text = text_of(bytes.first(std::min<std::size_t>(bytes.size(), h2::kFrameHeader)));
+  const auto text = as_text(bytes.first(std::min<std::size_t>(bytes.size(), h2::kFrameHeader)));
   Error error{ErrorCode::kUnavailable, "the server did not send HTTP/2 SETTINGS", Cause::kProtocol};
   if (text.starts_with("HTTP")) {
     error.message = "the server uses HTTP/1 instead of HTTP/2: is this the port of another server?";
@@ -423,7 +420,7 @@ bool RawTransport::on_goaway(const h2::FrameView& frame) {
     return fail_connection(h2::Code::kProtocolError, "GOAWAY with an invalid last stream");
   shutdown_.last_stream = last;
   const auto code = h2::read_u32(frame.payload.data() + 4);
-  const auto debug_data = text_of(frame.payload.subspan(8)).substr(0, kMaxDebugData);
+  const auto debug_data = as_text(frame.payload.subspan(8)).substr(0, kMaxDebugData);
   const auto debug = rpc::decode_grpc_message(debug_data);
   shutdown_.goaway = fmt::format("GOAWAY {}{}{}", rpc::name_of_http2_error(code),
                                  debug.empty() ? "" : ", ", debug);

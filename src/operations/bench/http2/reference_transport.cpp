@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "bench/http2/transport.hpp"
+#include "bench/protobuf.hpp"
 #include "rpc/http2_session.hpp"
 
 namespace etcdmon::bench {
@@ -55,7 +56,7 @@ class ReferenceTransport final : public Transport {
 
   void start(Call& call, std::string_view path, std::span<const std::byte> message,
              HalfClose half_close) override {
-    const std::string text(reinterpret_cast<const char*>(message.data()), message.size());
+    const std::string text(as_text(message));
     call.state = Call::State::kHeaders;
     if (call.kind == Call::Kind::kUnary) {
       auto unary = std::make_unique<Unary>();
@@ -80,7 +81,7 @@ class ReferenceTransport final : public Transport {
     const auto found = exchanges_.find(&call);
     if (found == exchanges_.end()) return;
     auto& stream = static_cast<Stream&>(*found->second);
-    stream.outgoing.emplace_back(reinterpret_cast<const char*>(message.data()), message.size());
+    stream.outgoing.emplace_back(as_text(message));
     send_next(stream);
   }
 

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "base/go_text.hpp"
+#include "base/split.hpp"
 #include "ctl/text/words.hpp"
 #include "os/terminal.hpp"
 
@@ -39,23 +40,13 @@ std::string header_title(std::string_view name) {
   return title;
 }
 
-std::vector<std::string_view> split(std::string_view text, char at) {
-  std::vector<std::string_view> parts;
-  for (;;) {
-    const auto end = text.find(at);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
-}
-
 // etcdctl wraps cells at this width, but never splits words.
 constexpr std::size_t kWrapWidth = 30;
 
 // Wraps a paragraph like etcdctl's table library: minimises the sum of the squares of the unused
 // widths of all lines but the last one.
 std::vector<std::string_view> wrapped(std::string_view cell) {
-  const auto words = split(cell, ' ');
+  const auto words = split_at(cell, " ");
   std::size_t limit = kWrapWidth;
   std::vector<std::size_t> widths;
   for (const auto word : words) {
@@ -88,7 +79,7 @@ std::vector<std::string_view> wrapped(std::string_view cell) {
 }
 
 std::vector<std::string_view> lines_of(std::string_view cell, bool wraps) {
-  return wraps ? wrapped(cell) : split(cell, '\n');
+  return wraps ? wrapped(cell) : split_at(cell, "\n");
 }
 
 void append_rule(std::string& out, const std::vector<std::size_t>& widths, const Rule& rule) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/go_text.hpp"
+#include "base/split.hpp"
 
 namespace etcdmon::ctl {
 
@@ -30,13 +31,7 @@ std::string upper_case(std::string_view text) {
 }
 
 std::vector<std::string> split_list(std::string_view text) {
-  std::vector<std::string> items;
-  for (;;) {
-    const auto comma = text.find(',');
-    items.emplace_back(text.substr(0, comma));
-    if (comma == std::string_view::npos) return items;
-    text.remove_prefix(comma + 1);
-  }
+  return split_at<std::string>(text, ",");
 }
 
 Result<std::vector<std::string>> split_words(std::string_view line) {

@@ -1,7 +1,6 @@
 #include "api/benchmark/process_runner.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <ranges>
 #include <span>
@@ -13,6 +12,7 @@
 #include "api/benchmark/records.hpp"
 #include "async/event.hpp"
 #include "async/when_all.hpp"
+#include "base/integer_text.hpp"
 #include "os/signals.hpp"
 
 namespace etcdmon::api {
@@ -79,11 +79,8 @@ Task<> BenchmarkProcessRunner::load_past_runs() {
   std::erase_if(runs, [this](const BenchmarkRun& run) {
     return std::ranges::any_of(children_, [&](const auto& c) { return c->run.id == run.id; });
   });
-  for (const auto& run : runs) {
-    std::uint64_t id = 0;
-    std::from_chars(run.id.data(), run.id.data() + run.id.size(), id);
-    last_id_ = std::max(last_id_, id);
-  }
+  for (const auto& run : runs)
+    last_id_ = std::max(last_id_, leading_integer<std::uint64_t>(run.id).value_or(0));
   past_runs_ = std::move(runs);
 }
 

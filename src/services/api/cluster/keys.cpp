@@ -13,6 +13,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "base/base64.hpp"
+#include "base/integer_text.hpp"
 #include "base/json_text.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/redact.hpp"
@@ -49,9 +50,8 @@ Error invalid_key_query(std::string message) {
 Result<std::int64_t> read_revision(const Request& request) {
   const auto text = request.parameter("revision");
   if (!text) return 0;
-  std::int64_t revision = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), revision);
-  if (error == std::errc() && end == text->data() + text->size() && revision > 0) return revision;
+  const auto revision = parse_integer<std::int64_t>(*text);
+  if (revision && *revision > 0) return *revision;
   return invalid_key_query("revision: must be a number of at least 1");
 }
 

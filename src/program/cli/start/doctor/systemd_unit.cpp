@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <map>
 #include <utility>
@@ -13,6 +12,8 @@
 
 #include "async/run_on.hpp"
 #include "async/subprocess.hpp"
+#include "base/integer_text.hpp"
+#include "base/split.hpp"
 #include "cli/command/exit.hpp"
 
 namespace etcdmon::cli::doctor {
@@ -30,50 +31,34 @@ constexpr auto kLinesWithoutCause = std::to_array<std::string_view>(
      "Main process exited, code=exited", "nothing was started", " INFO ", " WARN ", " DEBUG ",
      R"("level":"info")", R"("level":"warn")", R"("level":"debug")", "-- "});
 
-std::vector<std::string_view> split_lines(std::string_view text) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    if (end > 0) lines.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return lines;
-}
-
-std::int64_t number_or_zero(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 Result<std::string> output_of_program(const std::vector<std::string>& argv) {
   Loop loop(1);
   const auto deadline = std::chrono::steady_clock::now() + kSystemdTimeout;
   const auto result = run_on(loop, async::capture({.argv = argv}, {}, deadline));
   if (result && result->status.ok()) return result->out;
-  return command_error(
-      "`{}` failed: {}", fmt::join(argv, " "),
-      result ? fmt::to_string(fmt::join(split_lines(result->err), " ")) : result.error().message);
+  return command_error("`{}` failed: {}", fmt::join(argv, " "),
+                       result ? fmt::to_string(fmt::join(non_empty_parts(result->err, "\n"), " "))
+                              : result.error().message);
 }
 
 }  // namespace
 
 std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime now) {
   std::map<std::string_view, std::string_view> value;
-  for (const auto line : split_lines(properties)) {
+  for (const auto line : non_empty_parts(properties, "\n")) {
     if (const auto at = line.find('='); at != std::string_view::npos)
       value[line.substr(0, at)] = line.substr(at + 1);
   }
   if (value["LoadState"].empty() || value["LoadState"] == "not-found") return std::nullopt;
   SystemdUnit unit{.is_enabled = value["UnitFileState"] == "enabled",
-                   .pid = number_or_zero(value["MainPID"])};
+                   .pid = leading_integer<std::int64_t>(value["MainPID"]).value_or(0)};
   if (value["ActiveState"] == "failed" || value["SubState"].starts_with("auto-restart")) {
     unit.state = SystemdUnit::State::kFailing;
   } else if (value["ActiveState"] != "inactive") {
     unit.state = SystemdUnit::State::kRunning;
     // systemd and std::chrono::steady_clock both use CLOCK_MONOTONIC.
     const std::chrono::microseconds started(
-        number_or_zero(value["ExecMainStartTimestampMonotonic"]));
+        leading_integer<std::int64_t>(value["ExecMainStartTimestampMonotonic"]).value_or(0));
     if (unit.pid != 0) unit.running_for = now.time_since_epoch() - started;
   }
   return unit;
@@ -82,7 +67,7 @@ std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime no
 std::string last_error_in(std::string_view journal) {
   std::vector<std::string_view> errors;
   bool is_new_start = false;
-  for (auto line : split_lines(journal)) {
+  for (auto line : non_empty_parts(journal, "\n")) {
     if (line.starts_with("Starting ")) {
       is_new_start = true;
       continue;
