@@ -8,6 +8,7 @@
 #include "auth/detail/strict_json.hpp"
 #include "base/ascii_case.hpp"
 #include "base/base64.hpp"
+#include "base/digits.hpp"
 
 namespace etcdmon::auth {
 
@@ -176,9 +177,7 @@ std::optional<JwtFault> check_times(const json& claims, const JwtPolicy& policy,
 /// It appears in logs and is compared.
 bool is_sound_subject(std::string_view subject) {
   return !subject.empty() && subject.size() <= kMaxSubject &&
-         std::ranges::none_of(subject, [](char letter) {
-           return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f;
-         });
+         std::ranges::none_of(subject, is_ascii_control);
 }
 
 std::optional<JwtFault> check_claims(const Jwt& token, const JwtPolicy& policy, WallTime now,

@@ -1,8 +1,6 @@
 #include "auth/password.hpp"
 
-#include <algorithm>
 #include <optional>
-#include <vector>
 
 #include <fmt/format.h>
 

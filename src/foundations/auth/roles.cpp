@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "auth/detail/strict_json.hpp"
+#include "base/digits.hpp"
 #include "base/split.hpp"
 
 namespace etcdmon::auth {
@@ -179,9 +180,7 @@ std::string display_name_of(std::string_view claims, const RoleMapping& mapping)
       (*verified == json(false) || *verified == json("false")))
     return {};
   const auto& name = claim->get_ref<const std::string&>();
-  const bool sound = name.size() <= kLongest && std::ranges::none_of(name, [](char letter) {
-                       return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f;
-                     });
+  const bool sound = name.size() <= kLongest && std::ranges::none_of(name, is_ascii_control);
   return sound ? name : std::string();
 }
 

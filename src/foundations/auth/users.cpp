@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/digits.hpp"
 #include "base/json_text.hpp"
 
 namespace etcdmon::auth {
@@ -51,9 +52,7 @@ const PasswordHash& Users::password_of(std::string_view name) const {
 bool is_user_name(std::string_view name) {
   return !name.empty() && name.size() <= kMostName &&
          invalid_utf8_at(name) == std::string_view::npos &&
-         std::ranges::none_of(name, [](char letter) {
-           return static_cast<unsigned char>(letter) < 0x20 || letter == 0x7f || letter == ':';
-         });
+         std::ranges::none_of(name, [](char c) { return is_ascii_control(c) || c == ':'; });
 }
 
 }  // namespace etcdmon::auth

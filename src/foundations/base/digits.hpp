@@ -1,4 +1,4 @@
-// base/digits.hpp: ASCII digits and letters, in every locale.
+// base/digits.hpp: classes of ASCII characters, in every locale.
 #pragma once
 
 namespace etcdmon {
@@ -13,6 +13,10 @@ constexpr bool is_ascii_letter(char c) {
 
 constexpr bool is_letter_or_digit(char c) {
   return is_ascii_letter(c) || is_digit(c);
+}
+
+constexpr bool is_ascii_control(char c) {
+  return static_cast<unsigned char>(c) < 0x20 || c == 0x7F;
 }
 
 /// 0 to 15, for upper and lower case; -1 if `c` is not a hexadecimal digit.

@@ -11,6 +11,7 @@
 
 #include "base/base64.hpp"
 #include "base/integer_text.hpp"
+#include "base/json_text.hpp"
 #include "os/terminal.hpp"
 
 namespace etcdmon {
@@ -150,22 +151,14 @@ Error syntax(std::string_view function, std::string_view text, std::string_view 
 }  // namespace
 
 std::size_t decode_rune(std::string_view text, char32_t& rune) {
-  const auto byte = [text](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
   if (text.empty()) return 0;
-  const std::uint8_t first = byte(0);
-  rune = first;
-  if (first < 0x80) return 1;
-  const std::size_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first < 0xC2 || first > 0xF4 || text.size() < length) return 0;
-  rune = first & (0xFFU >> (length + 1));
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xC0U) != 0x80U) return 0;
-    rune = (rune << 6U) | (byte(i) & 0x3FU);
-  }
-  constexpr std::array<char32_t, 5> kLowest = {0, 0, 0x80, 0x800, 0x10000};
-  const bool valid =
-      rune >= kLowest[length] && rune <= 0x10FFFF && (rune < 0xD800 || rune >= 0xE000);
-  return valid ? length : 0;
+  const auto length = utf8_length(text);
+  rune = static_cast<std::uint8_t>(text.front());
+  if (length <= 1) return length;
+  rune &= 0xFFU >> (length + 1);
+  for (const char c : text.substr(1, length - 1))
+    rune = (rune << 6U) | (static_cast<std::uint8_t>(c) & 0x3FU);
+  return length;
 }
 
 void append_rune(std::string& out, char32_t rune) {

@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <filesystem>
 #include <string_view>
-#include <utility>
 
 #include <absl/time/time.h>
 #include <fmt/format.h>

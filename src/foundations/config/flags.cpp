@@ -1,7 +1,6 @@
 #include "config/flags.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <optional>
 #include <utility>

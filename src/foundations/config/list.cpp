@@ -1,7 +1,5 @@
 #include "config/list.hpp"
 
-#include <algorithm>
-
 #include "base/split.hpp"
 #include "base/trim.hpp"
 

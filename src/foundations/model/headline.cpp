@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 
 #include "base/time_text.hpp"
 #include "base/time_zone.hpp"

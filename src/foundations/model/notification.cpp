@@ -10,24 +10,23 @@ namespace etcdmon::model {
 
 namespace {
 
-constexpr std::array kKinds = {
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kNew, "new"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kChanged, "changed"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kUpdated, "updated"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kRepeat, "repeat"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kResolved, "resolved"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kEscalated, "escalated"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kDigest, "digest"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kNote, "note"},
-    std::pair<NotificationKind, std::string_view>{NotificationKind::kTest, "test"},
-};
+constexpr auto kKinds = std::to_array<std::pair<NotificationKind, std::string_view>>({
+    {NotificationKind::kNew, "new"},
+    {NotificationKind::kChanged, "changed"},
+    {NotificationKind::kUpdated, "updated"},
+    {NotificationKind::kRepeat, "repeat"},
+    {NotificationKind::kResolved, "resolved"},
+    {NotificationKind::kEscalated, "escalated"},
+    {NotificationKind::kDigest, "digest"},
+    {NotificationKind::kNote, "note"},
+    {NotificationKind::kTest, "test"},
+});
 
-constexpr std::array kStatuses = {
-    std::pair<NotificationStatus, std::string_view>{NotificationStatus::kFiring, "firing"},
-    std::pair<NotificationStatus, std::string_view>{NotificationStatus::kAcknowledged,
-                                                    "acknowledged"},
-    std::pair<NotificationStatus, std::string_view>{NotificationStatus::kResolved, "resolved"},
-};
+constexpr auto kStatuses = std::to_array<std::pair<NotificationStatus, std::string_view>>({
+    {NotificationStatus::kFiring, "firing"},
+    {NotificationStatus::kAcknowledged, "acknowledged"},
+    {NotificationStatus::kResolved, "resolved"},
+});
 
 template <class Table, class Enum>
 std::string_view name_in(const Table& table, Enum value) {

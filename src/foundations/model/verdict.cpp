@@ -1,7 +1,6 @@
 #include "model/verdict.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace etcdmon::model {
 

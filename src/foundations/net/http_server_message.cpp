@@ -68,7 +68,7 @@ bool parse_query(std::string_view text, std::vector<HttpField>& query) {
 }
 
 void append_field_value(std::string& out, std::string_view value) {
-  for (const char c : value) out += static_cast<unsigned char>(c) < 0x20 || c == 0x7F ? ' ' : c;
+  for (const char c : value) out += is_ascii_control(c) ? ' ' : c;
 }
 
 }  // namespace

@@ -6,8 +6,6 @@
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "promql/parser.hpp"
 
 namespace etcdmon::promql {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/digits.hpp"
+#include "base/go_text.hpp"
 #include "base/json_text.hpp"
 #include "config/lookalikes.hpp"
 #include "os/from_chars.hpp"
@@ -41,27 +42,6 @@ constexpr std::array kUnits = std::to_array<DurationUnit>({{"y", 31'536'000'000}
 constexpr std::array<std::string_view, 24> kSigns{"==", "!=", ">=", "<=", "=~", "!~", "(", ")",
                                                   "{",  "}",  "[",  "]",  ",",  "+",  "-", "*",
                                                   "/",  "%",  "^",  ">",  "<",  "=",  ":", "@"};
-
-void append_utf8(std::uint32_t code, std::string& out) {
-  const auto tail = [&](unsigned shift) {
-    out += static_cast<char>(0x80U | ((code >> shift) & 0x3FU));
-  };
-  if (code < 0x80) {
-    out += static_cast<char>(code);
-  } else if (code < 0x800) {
-    out += static_cast<char>(0xC0U | (code >> 6U));
-    tail(0);
-  } else if (code < 0x10000) {
-    out += static_cast<char>(0xE0U | (code >> 12U));
-    tail(6);
-    tail(0);
-  } else {
-    out += static_cast<char>(0xF0U | (code >> 18U));
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
 
 class Lexer {
  public:
@@ -204,7 +184,7 @@ class Lexer {
     if (c == 'x')
       token.value += static_cast<char>(code);
     else
-      append_utf8(code, token.value);
+      append_rune(token.value, code);
     return std::nullopt;
   }
 

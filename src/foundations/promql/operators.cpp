@@ -1,8 +1,6 @@
 // Binary operators: arithmetic, comparisons, sets, and matching of elements.
 #include <algorithm>
 #include <cmath>
-#include <map>
-#include <set>
 #include <unordered_map>
 #include <unordered_set>
 

@@ -18,7 +18,6 @@ namespace etcdmon::promql {
 namespace {
 
 using Kind = Token::Kind;
-using Fault = std::optional<Error>;
 
 constexpr std::size_t kLongestText = 16'384;
 constexpr int kDeepest = 64;

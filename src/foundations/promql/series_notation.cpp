@@ -1,7 +1,6 @@
 #include "promql/series_notation.hpp"
 
 #include <charconv>
-#include <cmath>
 
 #include <fmt/format.h>
 

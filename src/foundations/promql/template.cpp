@@ -1,7 +1,6 @@
 #include "promql/template.hpp"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 

@@ -1,6 +1,5 @@
 #include "series/labelled_series.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace etcdmon::series {

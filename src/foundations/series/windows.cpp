@@ -42,17 +42,6 @@ void GaugeWindow::add(SteadyTime at, double value) {
   last_ = value;
   min_ = std::min(min_, value);
   max_ = std::max(max_, value);
-  sum_ += value;
-}
-
-std::optional<double> GaugeWindow::average() const {
-  if (samples_ == 0) return std::nullopt;
-  return sum_ / static_cast<double>(samples_);
-}
-
-std::optional<double> GaugeWindow::delta() const {
-  if (samples_ < 2) return std::nullopt;
-  return last_ - first_;
 }
 
 std::optional<double> GaugeWindow::slope() const {

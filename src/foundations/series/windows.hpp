@@ -45,13 +45,10 @@ class GaugeWindow {
   std::size_t samples() const { return samples_; }
   std::optional<double> min() const { return samples_ == 0 ? std::nullopt : std::optional(min_); }
   std::optional<double> max() const { return samples_ == 0 ? std::nullopt : std::optional(max_); }
-  std::optional<double> average() const;
   std::optional<double> last() const { return samples_ == 0 ? std::nullopt : std::optional(last_); }
   SteadyTime first_at() const { return first_at_; }
   SteadyTime last_at() const { return last_at_; }
-  /// Last minus first; nullopt with fewer than two samples.
-  std::optional<double> delta() const;
-  /// delta() per second.
+  /// Last minus first, per second; nullopt with fewer than two samples.
   std::optional<double> slope() const;
 
  private:
@@ -62,7 +59,6 @@ class GaugeWindow {
   double last_ = 0;
   double min_ = 0;
   double max_ = 0;
-  double sum_ = 0;
 };
 
 /// As PromQL's histogram_quantile(): linear within a bucket, of which the lowest one begins at 0.

@@ -56,17 +56,14 @@ TEST(CounterWindow, AKnownRestartIsAResetEvenWhenTheValueGrew) {
 
 TEST(GaugeWindow, Summarises) {
   GaugeWindow window;
-  EXPECT_EQ(window.average(), std::nullopt);
   EXPECT_EQ(window.last(), std::nullopt);
   window.add(at(0), 4);
-  EXPECT_EQ(window.delta(), std::nullopt);
+  EXPECT_EQ(window.slope(), std::nullopt);
   window.add(at(10), -2);
   window.add(at(20), 10);
   EXPECT_EQ(window.min(), -2);
   EXPECT_EQ(window.max(), 10);
-  EXPECT_EQ(window.average(), 4);
   EXPECT_EQ(window.last(), 10);
-  EXPECT_EQ(window.delta(), 6);
   EXPECT_DOUBLE_EQ(*window.slope(), 0.3);
 }
 

@@ -1,6 +1,5 @@
 #include "backup/bucket_client.hpp"
 
-#include <algorithm>
 #include <random>
 #include <utility>
 

@@ -1,7 +1,5 @@
 #include "backup/uptime.hpp"
 
-#include <chrono>
-
 namespace etcdmon::backup {
 
 std::optional<Duration> time_between(const Uptime& earlier, const Uptime& later) {

@@ -5,8 +5,6 @@
 #include <cstdlib>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/file_error.hpp"
 #include "os/file.hpp"
 #include "os/permissions.hpp"

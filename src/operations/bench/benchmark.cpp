@@ -1,7 +1,5 @@
 #include "bench/benchmark.hpp"
 
-#include <memory>
-#include <optional>
 #include <thread>
 #include <utility>
 

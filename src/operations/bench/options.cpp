@@ -4,8 +4,6 @@
 #include <array>
 #include <chrono>
 
-#include <fmt/format.h>
-
 #include "base/units.hpp"
 
 namespace etcdmon::config {

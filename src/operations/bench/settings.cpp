@@ -1,7 +1,6 @@
 #include "bench/settings.hpp"
 
 #include <string_view>
-#include <utility>
 
 #include "bench/options.hpp"
 

@@ -1,5 +1,4 @@
 // Calls about members and their databases.
-#include <algorithm>
 #include <utility>
 
 #include "async/when_all.hpp"

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/integer_text.hpp"
+#include "base/split.hpp"
 #include "base/trim.hpp"
 #include "config/yaml.hpp"
 #include "distribution/detail/known.hpp"
@@ -35,9 +36,7 @@ std::string_view unquoted_value(std::string_view text) {
 std::string_view value_of_variable(std::string_view name, std::string_view text) {
   constexpr std::string_view kExport = "export ";
   std::string_view value;
-  while (!text.empty()) {
-    auto line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  for (auto line : split_at(text, "\n")) {
     line = trim(line);
     if (line.starts_with(kExport)) line.remove_prefix(kExport.size());
     const auto equals = line.find('=');

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/digits.hpp"
 #include "wire/rpc.pb.h"
 #include "wire/watch.pb.h"
 
@@ -53,7 +54,7 @@ bool is_placeholder(std::string_view value) {
   value.remove_prefix(kPlaceholderBegin.size());
   if (value.size() <= kPlaceholderEnd.size()) return false;
   value.remove_suffix(kPlaceholderEnd.size());
-  return std::ranges::all_of(value, [](char c) { return c >= '0' && c <= '9'; });
+  return std::ranges::all_of(value, is_digit);
 }
 
 bool redact(wire::KeyValue& kv) {

@@ -4,8 +4,6 @@
 #include <string>
 #include <tuple>
 
-#include <fmt/format.h>
-
 #include "base/file_error.hpp"
 #include "os/file.hpp"
 #include "os/temporary_file.hpp"

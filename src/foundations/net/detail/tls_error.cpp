@@ -1,7 +1,6 @@
 #include "net/detail/tls_error.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include <boost/asio/ip/address.hpp>
 #include <fmt/format.h>

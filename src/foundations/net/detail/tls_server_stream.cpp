@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <openssl/err.h>
 
+#include "base/digits.hpp"
 #include "net/detail/socket_error.hpp"
 #include "os/socket.hpp"
 
@@ -48,8 +49,7 @@ std::string common_name_of(const X509_NAME* name) {
   if (size < 0) return {};
   std::string common_name(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
   OPENSSL_free(text);
-  const bool sound = std::ranges::none_of(
-      common_name, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; });
+  const bool sound = std::ranges::none_of(common_name, is_ascii_control);
   return sound ? common_name : std::string();
 }
 

@@ -1,7 +1,6 @@
 #include "series/forecast/growth.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 namespace etcdmon::series::forecast {
 

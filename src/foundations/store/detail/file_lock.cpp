@@ -1,6 +1,5 @@
 #include "store/detail/file_lock.hpp"
 
-#include <filesystem>
 #include <system_error>
 
 #include "os/file.hpp"

@@ -1,7 +1,5 @@
 #include "store/detail/record_queries.hpp"
 
-#include <utility>
-
 #include "store/fleet/record_versions.hpp"
 #include "store/fleet/sqlite_records.hpp"
 

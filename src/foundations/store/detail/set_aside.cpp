@@ -1,14 +1,11 @@
 #include "store/detail/set_aside.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
 
 #include <fmt/format.h>
-
-#include "base/rfc3339.hpp"
 
 namespace etcdmon::store::detail {
 

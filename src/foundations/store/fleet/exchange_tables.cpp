@@ -1,7 +1,5 @@
 #include "store/fleet/exchange_tables.hpp"
 
-#include <atomic>
-#include <tuple>
 #include <utility>
 
 #include "async/blocking_pool.hpp"
@@ -13,7 +11,6 @@ namespace etcdmon::store {
 namespace {
 
 using detail::FleetDatabase;
-using detail::PgResult;
 using detail::PgValues;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;

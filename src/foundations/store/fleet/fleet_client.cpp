@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "async/timeout.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::store {

@@ -1,7 +1,6 @@
 #include "store/fleet/fleet_member.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace etcdmon::store {
 

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "async/timeout.hpp"
-
 namespace etcdmon::store {
 
 namespace {

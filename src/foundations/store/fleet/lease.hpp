@@ -81,8 +81,6 @@ class HeldLease {
   bool is_confirmed(SteadyTime now, Duration age) const { return now - confirmed_ <= age; }
   /// Whether PostgreSQL has not answered for so long that the owner decides without it.
   bool is_unavailable(SteadyTime now) const;
-  /// nullopt: PostgreSQL has answered the last write.
-  std::optional<SteadyTime> failing_since() const { return failing_since_; }
 
  private:
   OwnerRow row_;

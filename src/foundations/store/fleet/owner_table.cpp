@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
-#include <span>
 #include <stop_token>
 #include <thread>
 #include <utility>

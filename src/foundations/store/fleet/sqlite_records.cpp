@@ -1,7 +1,5 @@
 #include "store/fleet/sqlite_records.hpp"
 
-#include <utility>
-
 namespace etcdmon::store {
 
 bool SqliteRecords::step(detail::Query& query) {

@@ -6,8 +6,6 @@
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "async/task_scope.hpp"
 #include "backup/changes/coverage.hpp"
 #include "etcd/address_book.hpp"

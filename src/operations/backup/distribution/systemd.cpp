@@ -1,5 +1,4 @@
 // Members that run as a systemd service.
-#include <fmt/format.h>
 
 #include "backup/distribution/hosts.hpp"
 #include "distribution/inspect/scripts.hpp"

@@ -1,7 +1,6 @@
 #include "backup/files/local_copies.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <functional>
 #include <tuple>
 #include <vector>

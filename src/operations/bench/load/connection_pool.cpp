@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "os/poller.hpp"
 
 namespace etcdmon::bench {

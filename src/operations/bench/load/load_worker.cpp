@@ -1,7 +1,6 @@
 #include "bench/load/load_worker.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include <fmt/format.h>

@@ -1,11 +1,9 @@
 #include "bench/report/bootstrap.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <numeric>
 #include <random>
-#include <utility>
 
 namespace etcdmon::bench::report {
 

@@ -1,7 +1,6 @@
 #include "bench/report/compare.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
