@@ -363,7 +363,7 @@ Result<AlertHistoryPage> StateStore::State::Tables::history(const AlertHistoryQu
                  wanted.to ? nanoseconds(*wanted.to) : kMaxInt64,
                  static_cast<std::int64_t>(wanted.limit), wanted.before);
   while (true) {
-    ETCDMON_TRY(const auto row, query.step());
+    ETCDMON_TRY(const bool row, query.step());
     if (!row) return page;
     ETCDMON_TRY(auto event, parse_alert_event(query.text(0)));
     page.events.push_back(std::move(event));

@@ -109,10 +109,6 @@ void LeaseKeepAlive::keep(LeaseId id, std::chrono::seconds ttl) {
   if (!std::exchange(running_, true)) scope_.spawn("lease keep alive", run());
 }
 
-void LeaseKeepAlive::drop(LeaseId id) {
-  leases_.erase(id);
-}
-
 SteadyTime LeaseKeepAlive::next_due() const {
   auto due = SteadyTime::max();
   for (const auto& [id, lease] : leases_) due = std::min({due, lease.renew_at, lease.expires_at});

@@ -65,9 +65,8 @@ class LeaseKeepAlive {
   LeaseKeepAlive(const LeaseKeepAlive&) = delete;
   LeaseKeepAlive& operator=(const LeaseKeepAlive&) = delete;
 
-  /// Renews the lease now and then regularly until drop(). `ttl`: as it was granted.
+  /// Renews the lease now and then regularly until it ends. `ttl`: as it was granted.
   void keep(LeaseId id, std::chrono::seconds ttl);
-  void drop(LeaseId id);
   std::size_t size() const { return leases_.size(); }
 
   /// The next response for any of the leases. A ttl of 0 means that the lease has ended and is no

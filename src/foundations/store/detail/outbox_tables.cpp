@@ -91,7 +91,7 @@ Result<bool> OutboxTables::replace(const Notification& notification, Now now) {
       "LEFT JOIN temp.busy b ON b.seq = o.seq WHERE o.channel = ?1 AND o.dedup_key = ?2 "
       "ORDER BY o.seq DESC LIMIT 1");
   last.bind_all(notification.channel, notification.dedup_key, nanoseconds(now.steady));
-  ETCDMON_TRY(const auto found, last.step());
+  ETCDMON_TRY(const bool found, last.step());
   const bool leased = found && last.number(3) != 0;
   if (!found || leased || last.text(1) != name_of(notification.status)) return false;
   const auto before = parse_notification(last.text(2));
@@ -107,7 +107,7 @@ Result<bool> OutboxTables::replace(const Notification& notification, Now now) {
 }
 
 Result<void> OutboxTables::push(const Notification& notification, Now now) {
-  ETCDMON_TRY(const auto replaced, replace(notification, now));
+  ETCDMON_TRY(const bool replaced, replace(notification, now));
   if (replaced) return {};
   auto count = database_->query("SELECT count(*) FROM outbox WHERE channel = ?1");
   if (const auto row = count.bind_all(notification.channel).step(); !row) return row.error();
@@ -141,7 +141,7 @@ Result<void> OutboxTables::lease_due(const std::string& channel, std::size_t lim
     auto due = database_->query(select_due(urgent));
     due.bind_all(channel, nanoseconds(now.steady), static_cast<std::int64_t>(limit - known));
     while (true) {
-      ETCDMON_TRY(const auto row, due.step());
+      ETCDMON_TRY(const bool row, due.step());
       if (!row) break;
       ETCDMON_TRY(auto notification, parse_notification(due.text(1)));
       leases.push_back({.id = fmt::format("{}:{}", due.number(0), ++leases_),
@@ -191,7 +191,7 @@ Result<void> OutboxTables::settle(const std::string& lease_id, const Settlement&
     auto held = database_->query(
         "SELECT 1 FROM outbox o JOIN temp.busy b ON b.seq = o.seq WHERE o.seq = ?1 AND b.lease = "
         "?2");
-    ETCDMON_TRY(const auto row, held.bind_all(*entry, lease_id).step());
+    ETCDMON_TRY(const bool row, held.bind_all(*entry, lease_id).step());
     if (!row) return lease_expired();
   }
   if (settlement.kind == Settlement::Kind::kReleased) return block(*entry, "", 0);
@@ -296,7 +296,7 @@ Result<void> OutboxTables::requeue(const std::string& dead_letter_id) {
     std::string body;
     {
       auto query = database_->query("SELECT body FROM dead_letter WHERE seq = ?1");
-      ETCDMON_TRY(const auto row, query.bind_all(letter.value_or(0)).step());
+      ETCDMON_TRY(const bool row, query.bind_all(letter.value_or(0)).step());
       if (!row) return Error{ErrorCode::kNotFound, "no such dead letter"};
       body = query.text(0);
     }
@@ -308,7 +308,7 @@ Result<void> OutboxTables::requeue(const std::string& dead_letter_id) {
 
 Result<void> OutboxTables::drop(const std::string& dead_letter_id) {
   auto drop = database_->query("DELETE FROM dead_letter WHERE seq = ?1 RETURNING seq");
-  ETCDMON_TRY(const auto row, drop.bind_all(entry_of(dead_letter_id).value_or(0)).step());
+  ETCDMON_TRY(const bool row, drop.bind_all(entry_of(dead_letter_id).value_or(0)).step());
   if (!row) return Error{ErrorCode::kNotFound, "no such dead letter"};
   return {};
 }
