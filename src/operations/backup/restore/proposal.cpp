@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/restore_needs.hpp"
 #include "base/printable_text.hpp"
 
 namespace etcdmon::backup {
