@@ -5,75 +5,50 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/stored_codecs.hpp"
+#include "model/stored_member.hpp"
 #include "store/detail/sqlite.hpp"
 
 namespace etcdmon::store {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr std::string_view kKnownClusters = "known_clusters/";
 
-std::uint64_t id_in(const json& text) {
-  return parse_hex(text.get<std::string>()).value_or(0);
-}
+struct KnownClusterFormat {
+  using Json = nlohmann::json;
 
-model::KnownCluster parse_known_cluster(const json& saved) {
-  using Urls = std::vector<std::string>;
-  model::KnownCluster cluster{.id = ClusterId{id_in(saved.at("id"))},
-                              .distribution = saved.at("distribution").get<std::string>(),
-                              .revision = saved.at("revision").get<std::int64_t>(),
-                              .applied = saved.value("applied", std::uint64_t{0})};
-  for (const auto& member : saved.at("members")) {
-    cluster.members.push_back({.id = MemberId{id_in(member.at("id"))},
-                               .name = member.at("name").get<std::string>(),
-                               .peer_urls = member.at("peer_urls").get<Urls>(),
-                               .client_urls = member.at("client_urls").get<Urls>(),
-                               .learner = member.at("learner").get<bool>()});
+  static void fields(model::MemberEntry& member, auto& field) {
+    model::member_fields(member, field, stored::kHexOrNone<MemberId>);
   }
-  for (const auto& endpoint : saved.at("endpoints")) {
-    auto& known = cluster.endpoints.emplace_back();
-    known.url = endpoint.at("url").get<std::string>();
-    for (const auto& id : endpoint.at("answered")) known.answered.push_back(MemberId{id_in(id)});
+
+  static void fields(model::KnownCluster::Endpoint& endpoint, auto& field) {
+    field("url", endpoint.url);
+    field("answered", endpoint.answered, stored::kHexOrNone<MemberId>);
   }
-  return cluster;
-}
+
+  static void fields(model::KnownCluster& cluster, auto& field) {
+    field("id", cluster.id, stored::kHexOrNone<ClusterId>);
+    field("members", cluster.members);
+    field("endpoints", cluster.endpoints);
+    field("distribution", cluster.distribution);
+    field("revision", cluster.revision);
+    field.optional("applied", cluster.applied);
+  }
+};
 
 void add_known_cluster(const std::string& key, const std::string& body, KnownClusters& all) {
   if (!key.starts_with(kKnownClusters)) return;
-  const auto name = key.substr(kKnownClusters.size());
-  try {
-    all[name] = parse_known_cluster(json::parse(body));
-  } catch (const json::exception&) {
-    all.erase(name);
-  }
+  auto cluster =
+      stored::parse<KnownClusterFormat, model::KnownCluster>(body, {ErrorCode::kDataLoss, key});
+  if (cluster) all[key.substr(kKnownClusters.size())] = *std::move(cluster);
 }
 
 }  // namespace
 
 Change save_known_cluster(const std::string& name, const model::KnownCluster& cluster) {
-  using Urls = std::vector<std::string>;
-  json members = json::array();
-  for (const auto& member : cluster.members) {
-    members.push_back({{"id", to_hex(member.id)},
-                       {"name", member.name},
-                       {"peer_urls", Urls(member.peer_urls.begin(), member.peer_urls.end())},
-                       {"client_urls", Urls(member.client_urls.begin(), member.client_urls.end())},
-                       {"learner", member.learner}});
-  }
-  json endpoints = json::array();
-  for (const auto& endpoint : cluster.endpoints) {
-    json answered = json::array();
-    for (const auto id : endpoint.answered) answered.push_back(to_hex(id));
-    endpoints.push_back({{"url", endpoint.url}, {"answered", answered}});
-  }
-  const json saved{{"id", to_hex(cluster.id)},     {"members", members},
-                   {"endpoints", endpoints},       {"distribution", cluster.distribution},
-                   {"revision", cluster.revision}, {"applied", cluster.applied}};
-  // Names of members may contain invalid UTF-8.
   return {.put = {{Kind::kMonitor, std::string(kKnownClusters) + name,
-                   saved.dump(-1, ' ', false, json::error_handler_t::replace)}}};
+                   stored::to_text<KnownClusterFormat>(cluster)}}};
 }
 
 Result<KnownClusters> load_known_clusters(StateStore& store) {

@@ -5,46 +5,37 @@
 
 #include <nlohmann/json.hpp>
 
-#include "base/ids.hpp"
+#include "base/stored_codecs.hpp"
 
 namespace etcdmon::store {
 
 namespace {
 
-using nlohmann::json;
-
 constexpr std::string_view kFolder = "leader_changes/";
 
-MemberId member_in(const json& change, const char* key) {
-  return MemberId{parse_hex(change.at(key).get<std::string>()).value_or(0)};
-}
+struct LeaderChangeFormat {
+  using Json = nlohmann::json;
 
-model::LeaderChange parse_change(const json& change) {
-  return {.from = member_in(change, "from"),
-          .to = member_in(change, "to"),
-          .term = change.at("term").get<std::uint64_t>(),
-          .at = WallTime(Duration(change.at("at").get<std::int64_t>())),
-          .reason = change.value("reason", ""),
-          .ends_outage = change.value("ends_outage", false)};
-}
+  static void fields(model::LeaderChange& change, auto& field) {
+    field("from", change.from, stored::kHexOrNone<MemberId>);
+    field("to", change.to, stored::kHexOrNone<MemberId>);
+    field("term", change.term);
+    field("at", change.at, stored::kUnixNanos);
+    field.optional("reason", change.reason);
+    field.optional("ends_outage", change.ends_outage);
+  }
+};
 
 }  // namespace
 
 Change save_leader_changes(const std::string& cluster,
                            const std::vector<model::LeaderChange>& history) {
-  json changes = json::array();
-  for (const auto& change : history) {
-    if (change.at_steady < history.back().at_steady - std::chrono::hours(1)) continue;
-    changes.push_back({{"from", to_hex(change.from)},
-                       {"to", to_hex(change.to)},
-                       {"term", change.term},
-                       {"at", change.at.time_since_epoch().count()},
-                       {"reason", change.reason},
-                       {"ends_outage", change.ends_outage}});
-  }
-  // Names of members may contain invalid UTF-8.
+  auto changes = history;
+  std::erase_if(changes, [&](const model::LeaderChange& change) {
+    return change.at_steady < history.back().at_steady - std::chrono::hours(1);
+  });
   return {.put = {{Kind::kMonitor, std::string(kFolder) + cluster,
-                   changes.dump(-1, ' ', false, json::error_handler_t::replace)}}};
+                   stored::to_text<LeaderChangeFormat>(changes)}}};
 }
 
 Result<std::map<std::string, std::vector<model::LeaderChange>>> load_leader_changes(
@@ -53,12 +44,10 @@ Result<std::map<std::string, std::vector<model::LeaderChange>>> load_leader_chan
   std::map<std::string, std::vector<model::LeaderChange>> all;
   for (const auto& record : records) {
     if (!record.key.starts_with(kFolder)) continue;
-    try {
-      auto& changes = all[record.key.substr(kFolder.size())];
-      for (const auto& change : json::parse(record.body)) changes.push_back(parse_change(change));
-    } catch (const json::exception& error) {
-      return Error{ErrorCode::kDataLoss, record.key + ": " + error.what()};
-    }
+    auto changes = stored::parse<LeaderChangeFormat, std::vector<model::LeaderChange>>(
+        record.body, {ErrorCode::kDataLoss, record.key + ": "});
+    if (!changes) return changes.error();
+    all[record.key.substr(kFolder.size())] = *std::move(changes);
   }
   return all;
 }

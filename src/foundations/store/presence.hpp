@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "base/stored_codecs.hpp"
 #include "model/state.hpp"
 
 namespace etcdmon::store {
@@ -20,6 +21,14 @@ constexpr model::State state_of_presence(std::string_view presence) {
     if (presence == presence_of(state)) return state;
   }
   return model::State::kDown;
+}
+
+/// Declares the key in a format; see base/stored_fields.hpp.
+void presence_field(model::State& state, auto& field) {
+  constexpr stored::Codec<model::State, std::string> kPresence{
+      [](const model::State& value) { return std::string(presence_of(value)); },
+      [](const std::string& presence) { return state_of_presence(presence); }};
+  field.only_if(!presence_of(state).empty(), "presence", state, kPresence);
 }
 
 }  // namespace etcdmon::store

@@ -9,7 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "base/rfc3339.hpp"
+#include "base/stored_codecs.hpp"
 #include "model/event.hpp"
 #include "model/keyless_causes.hpp"
 #include "store/history/shared_events.hpp"
@@ -26,78 +26,57 @@ constexpr std::string_view kOpenCausesFolder = "open_causes/";
 constexpr auto kRisenLoads =
     std::to_array<std::string_view>({"writes", "reads", "sent_bytes", "other"});
 
-json time_or_null(const std::optional<WallTime>& at) {
-  return at ? json(to_rfc3339(*at)) : json();
-}
+struct CauseFormat {
+  using Json = json;
 
-std::optional<WallTime> optional_time(const json& object, const char* key) {
-  const auto text = object.value(key, json());
-  const auto at = parse_rfc3339(text.is_string() ? text.get<std::string>() : std::string());
-  return at ? std::optional(*at) : std::nullopt;
-}
+  // A damaged time is unknown.
+  static constexpr stored::Codec<std::optional<WallTime>, Json> kTimeIfValid{
+      [](const std::optional<WallTime>& at) { return at ? Json(to_rfc3339(*at)) : Json(); },
+      [](const Json& text) {
+        const auto at = parse_rfc3339(text.is_string() ? text.get<std::string>() : std::string());
+        return at ? std::optional(*at) : std::nullopt;
+      }};
 
-json cause_to_json(const RecordedCause& cause) {
-  const auto& diagnosis = cause.diagnosis;
-  auto evidence = json::array();
-  for (const auto& each : diagnosis.evidence) {
-    evidence.push_back({{"text", each.text},
-                        {"metric", each.metric},
-                        {"member", each.member},
-                        {"at", time_or_null(each.at)}});
+  static void fields(model::CauseEvidence& evidence, auto& field) {
+    field.optional("text", evidence.text);
+    field.optional("metric", evidence.metric);
+    field.optional("member", evidence.member);
+    field.optional("at", evidence.at, kTimeIfValid);
   }
-  json out{{"kind", name_of(diagnosis.kind)},
-           {"text", diagnosis.text},
-           {"certainty", name_of(diagnosis.certainty)},
-           {"member", diagnosis.member},
-           {"members", diagnosis.members},
-           {"culprit", diagnosis.culprit},
-           {"evidence", std::move(evidence)},
-           {"since", to_rfc3339(cause.since)},
-           {"until", time_or_null(cause.until)},
-           {"end_known", cause.is_end_known},
-           {"alert_ids", cause.alerts},
-           {"severity", name_of(cause.severity)}};
-  if (cause.load != model::RisenLoad::kWrites)
-    out["load"] = kRisenLoads.at(static_cast<std::size_t>(cause.load));
-  return out;
-}
+
+  static void fields(RecordedCause& cause, auto& field) {
+    using model::RisenLoad;
+    auto& diagnosis = cause.diagnosis;
+    field.optional("kind", diagnosis.kind, stored::kParsedBy<model::parse_cause_kind>);
+    field.optional("text", diagnosis.text);
+    field.optional("certainty", diagnosis.certainty, stored::kParsedBy<model::parse_certainty>);
+    field.optional("member", diagnosis.member);
+    field.optional("members", diagnosis.members);
+    field.optional("culprit", diagnosis.culprit);
+    field.when_read([&](const Json& saved) {
+      if (!saved.contains("members")) model::derive_key(diagnosis);
+      if (!saved.contains("severity")) cause.severity = model::Severity::kWarning;
+    });
+    field("evidence", diagnosis.evidence);
+    field("since", cause.since, stored::kRfc3339);
+    field.optional("until", cause.until, kTimeIfValid);
+    field.optional("end_known", cause.is_end_known);
+    field.optional("alert_ids", cause.alerts);
+    field.optional("severity", cause.severity, stored::kParsedBy<parse_severity>);
+    field.sparse("load", cause.load,
+                 stored::Names<RisenLoad>{.names = kRisenLoads, .unknown = RisenLoad::kWrites});
+  }
+};
 
 // nullopt: it is damaged, or not a record.
 std::optional<RecordedCause> cause_from_json(const json& object) {
   try {
-    const auto since = optional_time(object, "since");
-    if (!since) return std::nullopt;
-    RecordedCause cause{
-        .diagnosis = {.kind = model::parse_cause_kind(object.value("kind", "")),
-                      .text = object.value("text", ""),
-                      .certainty = model::parse_certainty(object.value("certainty", "")),
-                      .member = object.value("member", "")},
-        .since = *since,
-        .until = optional_time(object, "until"),
-        .is_end_known = object.value("end_known", true),
-        .alerts = object.value("alert_ids", std::vector<std::string>()),
-        .severity = parse_severity(object.value("severity", ""))};
-    cause.diagnosis.members = object.value("members", std::vector<std::string>());
-    cause.diagnosis.culprit = object.value("culprit", "");
-    if (!object.contains("members")) model::derive_key(cause.diagnosis);
-    const auto* const load = std::ranges::find(kRisenLoads, object.value("load", ""));
-    if (load != kRisenLoads.end())
-      cause.load = static_cast<model::RisenLoad>(load - kRisenLoads.begin());
-    for (const auto& each : object.at("evidence")) {
-      cause.diagnosis.evidence.push_back({.text = each.value("text", ""),
-                                          .metric = each.value("metric", ""),
-                                          .member = each.value("member", ""),
-                                          .at = optional_time(each, "at")});
-    }
+    RecordedCause cause;
+    stored::Reader<CauseFormat>::read(object, cause);
     return cause;
-  } catch (const json::exception&) {
+  } catch (const std::exception&) {
     return std::nullopt;
   }
-}
-
-// Names may contain invalid UTF-8.
-std::string dump_causes(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 }  // namespace
@@ -118,7 +97,7 @@ std::optional<RecordedCause> cause_of_event(const EventLogEntry& event) {
 }
 
 std::string to_event_detail(const RecordedCause& cause) {
-  return dump_causes(cause_to_json(cause));
+  return stored::to_text<CauseFormat>(cause);
 }
 
 std::vector<std::string> cause_event_types() {
@@ -170,9 +149,8 @@ Change save_open_causes(const std::string& cluster, std::span<const RecordedCaus
     change.remove.push_back({Kind::kMonitor, std::move(key)});
     return change;
   }
-  auto list = json::array();
-  for (const auto& cause : causes) list.push_back(cause_to_json(cause));
-  change.put.push_back({Kind::kMonitor, std::move(key), dump_causes(list)});
+  const std::vector list(causes.begin(), causes.end());
+  change.put.push_back({Kind::kMonitor, std::move(key), stored::to_text<CauseFormat>(list)});
   return change;
 }
 

@@ -8,205 +8,135 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "base/rfc3339.hpp"
+#include "base/stored_codecs.hpp"
 
 namespace etcdmon::repair {
 
 namespace {
 
-using nlohmann::ordered_json;
+using stored::kRfc3339;
+using stored::kTextOrNull;
 
 constexpr std::array<std::string_view, 5> kSteps{"compact", "move_leader", "defragment", "disarm",
                                                  "promote"};
 constexpr std::array<std::string_view, 6> kStates{"proposed", "running",   "done",
                                                   "failed",   "cancelled", "rejected"};
 
-template <class E, std::size_t N>
-E value_of(const std::array<std::string_view, N>& names, const ordered_json& object,
-           const char* key) {
-  const auto name = object.at(key).get<std::string>();
-  const auto found = std::ranges::find(names, std::string_view(name));
-  if (found == names.end())
-    throw std::invalid_argument(fmt::format("unknown {} \"{}\"", key, name));
-  return static_cast<E>(found - names.begin());
-}
-
-ordered_json time_or_null(const std::optional<WallTime>& time) {
-  return time ? ordered_json(to_rfc3339(*time)) : ordered_json();
-}
-
-std::optional<WallTime> time_in(const ordered_json& object, const char* key) {
-  const auto& value = object.at(key);
-  if (value.is_null()) return std::nullopt;
-  const auto time = parse_rfc3339(value.get<std::string>());
-  if (!time) throw std::invalid_argument(time.error().message);
-  return *time;
-}
-
-ordered_json text_or_null(const std::string& text) {
-  return text.empty() ? ordered_json() : ordered_json(text);
-}
-
-std::string text_in(const ordered_json& object, const char* key) {
-  const auto& value = object.at(key);
-  return value.is_null() ? std::string() : value.get<std::string>();
-}
-
-MemberId member_of(const ordered_json& value) {
-  return MemberId{value.is_null() ? 0 : parse_hex(value.get<std::string>()).value_or(0)};
-}
-
-// Fields that older releases do not write.
-std::string newer_text(const ordered_json& object, const char* key) {
-  return object.contains(key) ? text_in(object, key) : std::string();
-}
-
-Kind kind_in(const ordered_json& object) {
-  const auto name = object.at("kind").get<std::string>();
+Kind kind_named(std::string_view name) {
   const auto kind = parse_kind(name);
   if (!kind) throw std::invalid_argument(fmt::format("unknown kind \"{}\"", name));
   return *kind;
 }
 
-ordered_json document_of(const HistoryAge::Mark& mark) {
-  return {{"revision", mark.revision}, {"at", to_rfc3339(mark.at)}};
-}
+// The API serves a plan in this format, too.
+struct RepairFormat {
+  using Json = nlohmann::ordered_json;
 
-HistoryAge::Mark parse_mark(const ordered_json& object) {
-  return {.revision = object.at("revision").get<std::int64_t>(),
-          .at = time_in(object, "at").value_or(WallTime())};
-}
+  using Text = std::optional<std::string>;
+  // These three never write null, but accept it.
+  static constexpr stored::Codec<std::string, Text> kText{
+      [](const std::string& text) { return Text(text); }, kTextOrNull.decode};
+  static constexpr stored::Codec<WallTime, Text> kTime{
+      [](const WallTime& time) { return Text(to_rfc3339(time)); },
+      [](const Text& text) { return text ? kRfc3339.decode(*text) : WallTime(); }};
+  static constexpr stored::Codec<MemberId, Text> kMember{
+      [](const MemberId& id) { return Text(to_hex(id)); },
+      [](const Text& text) { return MemberId{parse_hex(text.value_or("")).value_or(0)}; }};
+  static constexpr stored::Codec<MemberId, Text> kMemberOrNull{
+      [](const MemberId& id) { return id.none() ? Text() : to_hex(id); }, kMember.decode};
+  // Unknown risks are skipped.
+  static constexpr stored::Codec<std::vector<Wait>, std::vector<std::string>> kRisks{
+      [](const std::vector<Wait>& risks) {
+        std::vector<std::string> names;
+        names.reserve(risks.size());
+        for (const auto risk : risks) names.emplace_back(definition_of(risk).name);
+        return names;
+      },
+      [](const std::vector<std::string>& names) {
+        std::vector<Wait> risks;
+        for (const auto& name : names)
+          for (const auto& known : all_waits())
+            if (known.name == name) risks.push_back(known.reason);
+        return risks;
+      }};
 
-ordered_json document_of(const StepRecord& record) {
-  const auto& step = record.step;
-  return {{"action", name_of(step.kind)},
-          {"text", to_text(step)},
-          {"member_id_hex", text_or_null(step.member.none() ? "" : to_hex(step.member))},
-          {"member", text_or_null(step.name)},
-          {"revision", step.revision == 0 ? ordered_json() : ordered_json(step.revision)},
-          {"started_at", to_rfc3339(record.started)},
-          {"ended_at", time_or_null(record.ended)},
-          {"error", text_or_null(record.error)},
-          {"interrupted", record.interrupted},
-          {"db_size_before_bytes",
-           record.db_size == 0 ? ordered_json() : ordered_json(record.db_size)}};
-}
+  static void fields(StepRecord& record, auto& field) {
+    auto& step = record.step;
+    field("action", step.kind, stored::Names<Step::Kind>{kSteps, "action"});
+    field.derived("text", to_text(step));
+    field("member_id_hex", step.member, kMemberOrNull);
+    field("member", step.name, kTextOrNull);
+    field("revision", step.revision, stored::kOrNull<std::int64_t>);
+    field("started_at", record.started, kTime);
+    field("ended_at", record.ended, kRfc3339);
+    field("error", record.error, kTextOrNull);
+    field.optional("interrupted", record.interrupted);
+    field.optional("db_size_before_bytes", record.db_size, stored::kOrNull<std::int64_t>);
+  }
 
-ordered_json document_of(const Plan& plan) {
-  auto members = ordered_json::array();
-  for (const auto member : plan.members) members.push_back(to_hex(member));
-  auto steps = ordered_json::array();
-  for (const auto& record : plan.steps) steps.push_back(document_of(record));
-  auto risks = ordered_json::array();
-  for (const auto risk : plan.risks) risks.push_back(definition_of(risk).name);
-  return {{"id", plan.id},
-          {"cluster", plan.cluster},
-          {"kind", name_of(plan.kind)},
-          {"state", name_of(plan.state)},
-          {"reason", plan.reason},
-          {"member_ids_hex", std::move(members)},
-          {"created_at", to_rfc3339(plan.created)},
-          {"started_at", time_or_null(plan.begun)},
-          {"approved_by", text_or_null(plan.approved_by)},
-          {"approval_reason", text_or_null(plan.approval_reason)},
-          {"steps", std::move(steps)},
-          {"ended_at", time_or_null(plan.ended)},
-          {"result", text_or_null(plan.result)},
-          {"rejected_by", text_or_null(plan.rejected_by)},
-          {"rejection_reason", text_or_null(plan.rejection_reason)},
-          {"backup", text_or_null(plan.backup)},
-          {"requested", plan.requested},
-          {"pause_lifted", plan.pause_lifted},
-          {"withdrawn", plan.withdrawn},
-          {"risks", std::move(risks)},
-          {"silence", text_or_null(plan.silence)}};
-}
+  static void fields(Plan& plan, auto& field) {
+    field("id", plan.id, kText);
+    field("cluster", plan.cluster, kText);
+    field("kind", plan.kind, stored::kParsedBy<kind_named>);
+    field("state", plan.state, stored::Names<Plan::State>{kStates, "state"});
+    field("reason", plan.reason, kText);
+    field("member_ids_hex", plan.members, kMember);
+    field("created_at", plan.created, kTime);
+    field("started_at", plan.begun, kRfc3339);
+    field("approved_by", plan.approved_by, kTextOrNull);
+    field.optional("approval_reason", plan.approval_reason, kTextOrNull);
+    field("steps", plan.steps);
+    field("ended_at", plan.ended, kRfc3339);
+    field("result", plan.result, kTextOrNull);
+    field.optional("rejected_by", plan.rejected_by, kTextOrNull);
+    field.optional("rejection_reason", plan.rejection_reason, kTextOrNull);
+    field.optional("backup", plan.backup, kTextOrNull);
+    field.optional("requested", plan.requested);
+    field.optional("pause_lifted", plan.pause_lifted);
+    field.optional("withdrawn", plan.withdrawn);
+    field.optional("risks", plan.risks, kRisks);
+    field("silence", plan.silence, kTextOrNull);
+  }
 
-ordered_json document_of(const FailedDefragmentation& failed) {
-  return {{"member_id_hex", to_hex(failed.member)},
-          {"db_size_bytes", failed.db_size},
-          {"error", failed.error}};
-}
+  static void fields(FailedDefragmentation& failed, auto& field) {
+    field("member_id_hex", failed.member, kMember);
+    field("db_size_bytes", failed.db_size);
+    field("error", failed.error, kText);
+  }
 
-ordered_json document_of(const DiskSpace& disk) {
-  return {{"member_id_hex", to_hex(disk.member)}, {"free_bytes", disk.free}};
-}
+  static void fields(DiskSpace& disk, auto& field) {
+    field("member_id_hex", disk.member, kMember);
+    field("free_bytes", disk.free);
+    field.when_read([&](const Json& /*saved*/) { disk.is_current = false; });
+  }
 
-ordered_json document_of(const Decided& decided) {
-  return {
-      {"at", to_rfc3339(decided.at)}, {"by", decided.by}, {"reason", text_or_null(decided.reason)}};
-}
+  static void fields(Decided& decided, auto& field) {
+    field("at", decided.at, kTime);
+    field("by", decided.by, kText);
+    field("reason", decided.reason, kTextOrNull);
+  }
 
-template <class T>
-ordered_json list_of(const std::vector<T>& values) {
-  auto list = ordered_json::array();
-  for (const auto& value : values) list.push_back(document_of(value));
-  return list;
-}
+  static void fields(HistoryAge::Mark& mark, auto& field) {
+    field("revision", mark.revision);
+    field("at", mark.at, kTime);
+  }
 
-// What older releases do not write.
-void parse_newer_fields(const ordered_json& document, Memory& memory) {
-  const auto none = ordered_json::array();
-  for (const auto& each : document.value("failed_defragmentations", none))
-    memory.failed_defragmentations.push_back(
-        {.member = member_of(each.at("member_id_hex")),
-         .db_size = each.at("db_size_bytes").get<std::int64_t>(),
-         .error = text_in(each, "error")});
-  for (const auto& each : document.value("disks", none))
-    memory.disks.push_back({.member = member_of(each.at("member_id_hex")),
-                            .free = each.at("free_bytes").get<std::int64_t>(),
-                            .is_current = false});
-  if (const auto resumed = document.value("resumed", ordered_json()); !resumed.is_null())
-    memory.resumed = {.at = time_in(resumed, "at").value_or(WallTime()),
-                      .by = text_in(resumed, "by"),
-                      .reason = text_in(resumed, "reason")};
-}
+  static void fields(HistoryAge& history, auto& field) {
+    field("compacted", history.compacted);
+    field("older", history.older);
+    field("newer", history.newer);
+  }
 
-StepRecord parse_step(const ordered_json& object) {
-  const auto& revision = object.at("revision");
-  const auto size = object.value("db_size_before_bytes", ordered_json());
-  return {.step = {.kind = value_of<Step::Kind>(kSteps, object, "action"),
-                   .member = member_of(object.at("member_id_hex")),
-                   .name = text_in(object, "member"),
-                   .revision = revision.is_null() ? 0 : revision.get<std::int64_t>()},
-          .started = time_in(object, "started_at").value_or(WallTime()),
-          .ended = time_in(object, "ended_at"),
-          .error = text_in(object, "error"),
-          .interrupted = object.value("interrupted", false),
-          .db_size = size.is_null() ? 0 : size.get<std::int64_t>()};
-}
-
-Plan parse_plan(const ordered_json& object) {
-  Plan plan{.id = text_in(object, "id"),
-            .cluster = text_in(object, "cluster"),
-            .kind = kind_in(object),
-            .state = value_of<Plan::State>(kStates, object, "state"),
-            .reason = text_in(object, "reason"),
-            .created = time_in(object, "created_at").value_or(WallTime()),
-            .begun = time_in(object, "started_at"),
-            .approved_by = text_in(object, "approved_by"),
-            .approval_reason = newer_text(object, "approval_reason"),
-            .ended = time_in(object, "ended_at"),
-            .result = text_in(object, "result"),
-            .rejected_by = newer_text(object, "rejected_by"),
-            .rejection_reason = newer_text(object, "rejection_reason"),
-            .backup = newer_text(object, "backup"),
-            .silence = text_in(object, "silence"),
-            .requested = object.value("requested", false),
-            .pause_lifted = object.value("pause_lifted", false),
-            .withdrawn = object.value("withdrawn", false)};
-  for (const auto& member : object.at("member_ids_hex")) plan.members.push_back(member_of(member));
-  for (const auto& step : object.at("steps")) plan.steps.push_back(parse_step(step));
-  for (const auto& name : object.value("risks", std::vector<std::string>()))
-    for (const auto& known : all_waits())
-      if (known.name == name) plan.risks.push_back(known.reason);
-  return plan;
-}
-
-// Names of members may contain invalid UTF-8.
-std::string text_of(const ordered_json& document) {
-  return document.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
-}
+  static void fields(Memory& memory, auto& field) {
+    field.optional("version", memory.version);
+    field("current", memory.current);
+    field("ended", memory.ended);
+    field.optional("failed_defragmentations", memory.failed_defragmentations);
+    field.optional("disks", memory.disks);
+    field.optional("history", memory.history);
+    field.only_if(memory.resumed.has_value(), "resumed", memory.resumed);
+  }
+};
 
 }  // namespace
 
@@ -275,43 +205,16 @@ void end_unreadable(Memory& memory, std::string cluster, std::string id, WallTim
 }
 
 std::string to_json(const Plan& plan) {
-  return text_of(document_of(plan));
+  return stored::to_text<RepairFormat>(plan);
 }
 
 std::string to_json(const Memory& memory) {
-  const auto& history = memory.history;
-  ordered_json document{{"version", memory.version},
-                        {"current", nullptr},
-                        {"ended", list_of(memory.ended)},
-                        {"failed_defragmentations", list_of(memory.failed_defragmentations)},
-                        {"disks", list_of(memory.disks)},
-                        {"history",
-                         {{"compacted", document_of(history.compacted)},
-                          {"older", document_of(history.older)},
-                          {"newer", document_of(history.newer)}}}};
-  if (memory.current) document["current"] = document_of(*memory.current);
-  if (memory.resumed) document["resumed"] = document_of(*memory.resumed);
-  return text_of(document);
+  return stored::to_text<RepairFormat>(memory);
 }
 
 Result<Memory> parse_memory(std::string_view text) {
-  try {
-    const auto document = ordered_json::parse(text);
-    Memory memory;
-    if (const auto& current = document.at("current"); !current.is_null())
-      memory.current = parse_plan(current);
-    for (const auto& plan : document.at("ended")) memory.ended.push_back(parse_plan(plan));
-    memory.version = document.value("version", std::uint64_t{0});
-    parse_newer_fields(document, memory);
-    if (!document.contains("history")) return memory;
-    const auto& history = document["history"];
-    memory.history = {.compacted = parse_mark(history.at("compacted")),
-                      .older = parse_mark(history.at("older")),
-                      .newer = parse_mark(history.at("newer"))};
-    return memory;
-  } catch (const std::exception& error) {
-    return Error{ErrorCode::kDataLoss, fmt::format("parsing the saved repairs: {}", error.what())};
-  }
+  return stored::parse<RepairFormat, Memory>(text,
+                                             {ErrorCode::kDataLoss, "parsing the saved repairs: "});
 }
 
 }  // namespace etcdmon::repair

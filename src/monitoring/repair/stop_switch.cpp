@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "base/rfc3339.hpp"
+#include "base/stored_codecs.hpp"
 
 namespace etcdmon::repair {
 
@@ -18,6 +18,22 @@ using namespace std::chrono_literals;
 constexpr auto kExchangeEvery = 2s;
 // Another monitor has the lock for some milliseconds.
 constexpr auto kTryAgain = 100ms;
+
+struct StopStateFormat {
+  using Json = nlohmann::json;
+
+  static constexpr stored::Codec<WallTime, std::string> kTimeIfValid{
+      stored::kRfc3339.encode,
+      [](const std::string& text) { return parse_rfc3339(text).value_or(WallTime()); }};
+
+  static void fields(StopState& state, auto& field) {
+    field("version", state.version);
+    field("stopped", state.is_stopped);
+    field("at", state.last.at, kTimeIfValid);
+    field("by", state.last.by);
+    field("reason", state.last.reason);
+  }
+};
 
 // If two monitors have changed the same version, the repairs are stopped.
 bool is_newer(const StopState& one, const StopState& other) {
@@ -34,27 +50,12 @@ std::string StopState::obstacle() const {
 }
 
 std::string to_json(const StopState& state) {
-  const nlohmann::json document{{"version", state.version},
-                                {"stopped", state.is_stopped},
-                                {"at", to_rfc3339(state.last.at)},
-                                {"by", state.last.by},
-                                {"reason", state.last.reason}};
-  return document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return stored::to_text<StopStateFormat>(state);
 }
 
 Result<StopState> parse_stop_state(std::string_view json) {
-  try {
-    const auto document = nlohmann::json::parse(json);
-    const auto at = parse_rfc3339(document.at("at").get<std::string>());
-    return StopState{.version = document.at("version").get<std::uint64_t>(),
-                     .is_stopped = document.at("stopped").get<bool>(),
-                     .last = {.at = at.value_or(WallTime()),
-                              .by = document.at("by").get<std::string>(),
-                              .reason = document.at("reason").get<std::string>()}};
-  } catch (const std::exception& error) {
-    return Error{ErrorCode::kDataLoss,
-                 fmt::format("parsing the saved stop-all state: {}", error.what())};
-  }
+  return stored::parse<StopStateFormat, StopState>(
+      json, {ErrorCode::kDataLoss, "parsing the saved stop-all state: "});
 }
 
 void StopSwitch::restore(std::string_view saved) {

@@ -12,7 +12,8 @@
 
 #include "backup/database_file.hpp"
 #include "base/digest.hpp"
-#include "base/rfc3339.hpp"
+#include "base/stored_codecs.hpp"
+#include "model/stored_member.hpp"
 #include "os/platform.hpp"
 #include "snapshot/bolt_file.hpp"
 
@@ -20,7 +21,6 @@ namespace etcdmon::backup {
 
 namespace {
 
-using nlohmann::json;
 using State = Verification::State;
 
 constexpr int kFormat = 1;
@@ -28,154 +28,130 @@ constexpr int kFormat = 1;
 // delete the record from a bucket as the rest of an interrupted upload.
 constexpr int kCompressedFormat = 2;
 constexpr std::string_view kGzip = "gzip";
-constexpr std::array kStates{State::kPending, State::kRestored, State::kNotVerified,
-                             State::kFailed};
-
 constexpr std::array<std::string_view, 4> kProofStates{"", "proven", "not_proven", "failed"};
 
-json seconds_or_null(const std::optional<Duration>& time) {
-  return time ? json(std::chrono::duration<double>(*time).count()) : json();
-}
+struct BackupRecordFormat {
+  using Json = nlohmann::json;
 
-Duration duration_of(double seconds) {
-  return std::chrono::round<Duration>(std::chrono::duration<double>(seconds));
-}
+  static constexpr stored::Codec<std::optional<Chain>, std::string> kChain{
+      [](const std::optional<Chain>& chain) { return chain ? to_string(*chain) : std::string(); },
+      [](const std::string& text) { return parse_chain(text); }};
 
-json to_json(const model::MemberEntry& member) {
-  return {{"id", to_hex(member.id)},
-          {"name", member.name},
-          {"peer_urls", member.peer_urls},
-          {"client_urls", member.client_urls},
-          {"learner", member.learner}};
-}
+  // These details of the verification read a value of another type as null: the backup is usable
+  // without them.
+  static constexpr stored::Codec<std::string, Json> kWhy{
+      [](const std::string& why) { return why.empty() ? Json() : Json(why); },
+      [](const Json& why) { return why.is_string() ? why.get<std::string>() : std::string(); }};
+  static constexpr stored::Codec<std::optional<WallTime>, Json> kVerifiedAt{
+      [](const std::optional<WallTime>& at) { return at ? Json(to_rfc3339(*at)) : Json(); },
+      [](const Json& at) {
+        return at.is_string() ? std::optional(stored::kRfc3339.decode(at.get<std::string>()))
+                              : std::nullopt;
+      }};
+  static constexpr stored::Codec<std::optional<Duration>, Json> kRestoreTime{
+      [](const std::optional<Duration>& time) {
+        return time ? Json(stored::kSeconds.encode(*time)) : Json();
+      },
+      [](const Json& time) {
+        return time.is_number() ? std::optional(stored::kSeconds.decode(time.get<double>()))
+                                : std::nullopt;
+      }};
 
-json to_json(const ChangeProof& proof) {
-  if (proof.state == ChangeProof::State::kNone) return {};
-  return {{"state", kProofStates.at(static_cast<std::size_t>(proof.state))},
-          {"first_revision", proof.first},
-          {"last_revision", proof.last},
-          {"why", proof.why.empty() ? json() : json(proof.why)}};
-}
-
-ChangeProof proof_of(const json& value) {
-  const auto state = std::ranges::find(kProofStates, value.at("state").get<std::string>());
-  if (state == kProofStates.end()) return {};
-  return {.state = static_cast<ChangeProof::State>(state - kProofStates.begin()),
-          .first = value.at("first_revision"),
-          .last = value.at("last_revision"),
-          .why = value.at("why").is_string() ? value.at("why").get<std::string>() : std::string()};
-}
-
-json to_json(const Verification& verification) {
-  return {{"state", name_of(verification.state)},
-          {"changes", to_json(verification.changes)},
-          {"why", verification.why.empty() ? json() : json(verification.why)},
-          {"at", verification.at ? json(to_rfc3339(*verification.at)) : json()},
-          {"restore_seconds", seconds_or_null(verification.restore_time)}};
-}
-
-WallTime time_of(const json& value) {
-  const auto time = parse_rfc3339(value.get<std::string>());
-  if (!time) throw std::invalid_argument(time.error().message);
-  return *time;
-}
-
-json to_json(const Compression& compression) {
-  return {{"format", kGzip}, {"bytes", compression.bytes}, {"sha256", compression.sha256}};
-}
-
-Compression compression_of(const json& value) {
-  if (value.at("format").get<std::string>() != kGzip)
-    throw std::invalid_argument("unknown compression");
-  return {.bytes = value.at("bytes"), .sha256 = value.at("sha256")};
-}
-
-json to_json(const Encryption& encryption) {
-  return {{"recipients", encryption.recipients},
-          {"bytes", encryption.bytes},
-          {"sha256", encryption.sha256}};
-}
-
-json to_json(const Uptime& uptime) {
-  return {{"boot", uptime.boot}, {"seconds", std::chrono::duration<double>(uptime.time).count()}};
-}
-
-Verification verification_of(const json& value) {
-  Verification out;
-  const auto name = value.at("state").get<std::string>();
-  for (const auto state : kStates)
-    if (name_of(state) == name) out.state = state;
-  if (value.at("why").is_string()) out.why = value.at("why");
-  if (value.at("at").is_string()) out.at = time_of(value.at("at"));
-  if (value.at("restore_seconds").is_number())
-    out.restore_time = duration_of(value.at("restore_seconds"));
-  if (const auto proof = value.value("changes", json()); proof.is_object())
-    out.changes = proof_of(proof);
-  return out;
-}
-
-std::uint64_t id_of(const json& value) {
-  const auto id = parse_hex(value.get<std::string>());
-  if (!id) throw std::invalid_argument("not an id");
-  return *id;
-}
-
-model::MemberEntry member_of(const json& value) {
-  return {.id = MemberId{id_of(value.at("id"))},
-          .name = value.at("name"),
-          .peer_urls = value.at("peer_urls").get<std::vector<std::string>>(),
-          .client_urls = value.at("client_urls").get<std::vector<std::string>>(),
-          .learner = value.at("learner")};
-}
-
-// Throws exceptions of nlohmann::json and std::invalid_argument.
-BackupRecord record_of(const json& value) {
-  const bool is_compressed = value.at("format") == kCompressedFormat;
-  if (!is_compressed && value.at("format") != kFormat)
-    throw std::invalid_argument("unknown format");
-  BackupRecord record{.cluster = value.at("cluster"),
-                      .name = value.at("name"),
-                      .taken_at = time_of(value.at("taken_at")),
-                      .took = duration_of(value.at("took_seconds")),
-                      .member = value.at("member"),
-                      .etcd_version = value.at("etcd_version"),
-                      .bytes = value.at("bytes"),
-                      .sha256 = value.at("sha256"),
-                      .revision = value.at("revision"),
-                      .keys = value.at("keys"),
-                      .has_kubernetes_keys = value.at("kubernetes"),
-                      .has_authentication = value.at("authentication"),
-                      .verification = verification_of(value.at("verification"))};
-  if (value.contains("distribution")) record.distribution = value.at("distribution");
-  if (value.contains("namespaces")) record.has_namespaces = value.at("namespaces").get<bool>();
-  if (value.contains("newest_entry"))
-    record.newest_entry = value.at("newest_entry").get<std::int64_t>();
-  if (value.contains("cluster_id")) record.cluster_id = ClusterId{id_of(value.at("cluster_id"))};
-  record.reason = parse_reason(value.value("reason", std::string()));
-  if (value.value("for_change_log", false)) record.reason = Reason::kChangeLog;
-  record.compact_revision = value.value("compact_revision", std::int64_t{0});
-  if (value.contains("lacks_v2_data")) record.lacks_v2_data = value.at("lacks_v2_data").get<bool>();
-  if (value.contains("auth_revision"))
-    record.auth_revision = value.at("auth_revision").get<std::int64_t>();
-  record.transient_keys = value.value("transient_keys", std::int64_t{0});
-  record.has_encrypted_values = value.value("encrypted_at_rest", false);
-  record.chain = parse_chain(value.value("chain", std::string()));
-  if (value.contains("loss_after")) record.loss_after = value.at("loss_after");
-  if (value.contains("corrected_time")) record.corrected_time = time_of(value.at("corrected_time"));
-  if (value.contains("uptime")) {
-    const auto& uptime = value.at("uptime");
-    record.uptime = {.boot = uptime.at("boot"), .time = duration_of(uptime.at("seconds"))};
+  static void fields(model::MemberEntry& member, auto& field) {
+    model::member_fields(member, field, stored::kHex<MemberId>);
   }
-  if (is_compressed) record.compression = compression_of(value.at("compression"));
-  if (value.contains("encryption")) {
-    const auto& encryption = value.at("encryption");
-    record.encryption = Encryption{.recipients = encryption.at("recipients"),
-                                   .bytes = encryption.at("bytes"),
-                                   .sha256 = encryption.at("sha256")};
+
+  static void fields(ChangeProof& proof, auto& field) {
+    using enum ChangeProof::State;
+    field("state", proof.state,
+          stored::Names<ChangeProof::State>{.names = kProofStates, .unknown = kNone});
+    if (proof.state == kNone) return;
+    field("first_revision", proof.first);
+    field("last_revision", proof.last);
+    field("why", proof.why, kWhy);
   }
-  for (const auto& member : value.at("members")) record.members.push_back(member_of(member));
-  return record;
-}
+
+  static void fields(Verification& verification, auto& field) {
+    field("state", verification.state,
+          stored::kParsedBy<stored::find_by_name<State::kFailed, State::kPending>>);
+    field("why", verification.why, kWhy);
+    field("at", verification.at, kVerifiedAt);
+    field("restore_seconds", verification.restore_time, kRestoreTime);
+    const bool has_proof = verification.changes.state != ChangeProof::State::kNone;
+    field.derived("changes", has_proof ? std::optional(verification.changes) : std::nullopt);
+    field.when_read([&](const Json& saved) {
+      if (const auto proof = saved.value("changes", Json()); proof.is_object())
+        stored::Reader<BackupRecordFormat>::read(proof, verification.changes);
+    });
+  }
+
+  static void fields(Compression& compression, auto& field) {
+    field.derived("format", std::string(kGzip));
+    field.when_read([](const Json& saved) {
+      if (saved.at("format").get<std::string>() != kGzip)
+        throw std::invalid_argument("unknown compression");
+    });
+    field("bytes", compression.bytes);
+    field("sha256", compression.sha256);
+  }
+
+  static void fields(Encryption& encryption, auto& field) {
+    field("recipients", encryption.recipients);
+    field("bytes", encryption.bytes);
+    field("sha256", encryption.sha256);
+  }
+
+  static void fields(Uptime& uptime, auto& field) {
+    field("boot", uptime.boot);
+    field("seconds", uptime.time, stored::kSeconds);
+  }
+
+  static void fields(BackupRecord& record, auto& field) {
+    field.derived("format", record.compression ? kCompressedFormat : kFormat);
+    field.when_read([&](const Json& saved) {
+      if (saved.at("format") == kCompressedFormat)
+        record.compression.emplace();
+      else if (saved.at("format") != kFormat)
+        throw std::invalid_argument("unknown format");
+    });
+    if (record.compression) field("compression", *record.compression);
+    field("cluster", record.cluster);
+    field("name", record.name);
+    field("taken_at", record.taken_at, stored::kRfc3339);
+    field("took_seconds", record.took, stored::kSeconds);
+    field("member", record.member);
+    field("etcd_version", record.etcd_version);
+    field("bytes", record.bytes);
+    field("sha256", record.sha256);
+    field("revision", record.revision);
+    field("keys", record.keys);
+    field("members", record.members);
+    field("kubernetes", record.has_kubernetes_keys);
+    field("authentication", record.has_authentication);
+    field("verification", record.verification);
+    field.sparse("distribution", record.distribution);
+    field.sparse("namespaces", record.has_namespaces);
+    field.sparse("newest_entry", record.newest_entry);
+    field.sparse("cluster_id", record.cluster_id, stored::kHex<ClusterId>);
+    field.only_if(record.follows_deletion(), "reason", record.reason,
+                  stored::kParsedBy<parse_reason>);
+    // Released programs take any `reason` for a deletion.
+    if (record.is_extra()) field.derived("for_change_log", true);
+    field.when_read([&](const Json& saved) {
+      if (saved.value("for_change_log", false)) record.reason = Reason::kChangeLog;
+    });
+    field.only_if(record.compact_revision > 0, "compact_revision", record.compact_revision);
+    field.sparse("lacks_v2_data", record.lacks_v2_data);
+    field.sparse("auth_revision", record.auth_revision);
+    field.only_if(record.transient_keys > 0, "transient_keys", record.transient_keys);
+    field.sparse("encrypted_at_rest", record.has_encrypted_values);
+    field.only_if(record.chain.has_value(), "chain", record.chain, kChain);
+    field.sparse("loss_after", record.loss_after);
+    field.sparse("corrected_time", record.corrected_time, stored::kRfc3339);
+    field.only_if(!record.uptime.boot.empty(), "uptime", record.uptime);
+    field.sparse("encryption", record.encryption);
+  }
+};
 
 }  // namespace
 
@@ -290,52 +266,12 @@ std::string backup_name(std::string_view cluster, WallTime taken_at, std::int64_
 }
 
 std::string to_json_text(const BackupRecord& record) {
-  json members = json::array();
-  for (const auto& member : record.members) members.push_back(to_json(member));
-  json value = {{"format", record.compression ? kCompressedFormat : kFormat},
-                {"cluster", record.cluster},
-                {"name", record.name},
-                {"taken_at", to_rfc3339(record.taken_at)},
-                {"took_seconds", seconds_or_null(record.took)},
-                {"member", record.member},
-                {"etcd_version", record.etcd_version},
-                {"bytes", record.bytes},
-                {"sha256", record.sha256},
-                {"revision", record.revision},
-                {"keys", record.keys},
-                {"members", members},
-                {"kubernetes", record.has_kubernetes_keys},
-                {"authentication", record.has_authentication},
-                {"verification", to_json(record.verification)}};
-  if (!record.distribution.empty()) value["distribution"] = record.distribution;
-  if (record.has_namespaces) value["namespaces"] = *record.has_namespaces;
-  if (record.newest_entry) value["newest_entry"] = *record.newest_entry;
-  if (record.cluster_id) value["cluster_id"] = to_hex(*record.cluster_id);
-  if (record.follows_deletion()) value["reason"] = name_of(record.reason);
-  // Released programs take any `reason` for a deletion.
-  if (record.is_extra()) value["for_change_log"] = true;
-  if (record.compact_revision > 0) value["compact_revision"] = record.compact_revision;
-  if (record.lacks_v2_data) value["lacks_v2_data"] = *record.lacks_v2_data;
-  if (record.auth_revision) value["auth_revision"] = *record.auth_revision;
-  if (record.transient_keys > 0) value["transient_keys"] = record.transient_keys;
-  if (record.has_encrypted_values) value["encrypted_at_rest"] = true;
-  if (record.chain) value["chain"] = to_string(*record.chain);
-  if (!record.loss_after.empty()) value["loss_after"] = record.loss_after;
-  if (record.corrected_time) value["corrected_time"] = to_rfc3339(*record.corrected_time);
-  if (!record.uptime.boot.empty()) value["uptime"] = to_json(record.uptime);
-  if (record.compression) value["compression"] = to_json(*record.compression);
-  if (record.encryption) value["encryption"] = to_json(*record.encryption);
-  // A member's name may contain any bytes.
-  return value.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  return stored::to_text<BackupRecordFormat>(record, 2) + "\n";
 }
 
 Result<BackupRecord> parse_record(std::string_view text) {
-  try {
-    return record_of(json::parse(text));
-  } catch (const std::exception& error) {
-    return Error{ErrorCode::kInvalidArgument, fmt::format("not a backup record: {}", error.what()),
-                 Cause::kLocal};
-  }
+  return stored::parse<BackupRecordFormat, BackupRecord>(
+      text, {ErrorCode::kInvalidArgument, "not a backup record: ", Cause::kLocal});
 }
 
 Result<std::string> sha256_of_file(const std::string& path) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "alert/headline/headline.hpp"
+#include "base/stored_codecs.hpp"
 #include "model/keyless_causes.hpp"
 #include "model/verdict.hpp"
 #include "notify/detail/json_text.hpp"
@@ -19,6 +20,8 @@ namespace {
 using alert::GroupEntry;
 using alert::SentAlert;
 using detail::Json;
+using stored::kParsedBy;
+using stored::kUnixNanos;
 using SentState = SentAlert::State;
 using Names = std::vector<std::string>;
 
@@ -188,52 +191,6 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   return entry;
 }
 
-Json encode(const model::IncidentEffect& effect) {
-  Json json{{"level", model::name_of(effect.level)},
-            {"rule", effect.rule},
-            {"subject", effect.subject},
-            {"since", count_of(effect.since)},
-            {"paused", effect.paused.count()}};
-  if (const auto presence = store::presence_of(effect.member_state); !presence.empty())
-    json["presence"] = presence;
-  if (effect.threshold) json["threshold"] = *effect.threshold;
-  if (effect.until) json["until"] = count_of(*effect.until);
-  return json;
-}
-
-model::IncidentEffect decode_effect(const Json& json) {
-  model::IncidentEffect effect{.level = model::parse_impact(json.value("level", "")),
-                               .rule = json.value("rule", ""),
-                               .subject = json.value("subject", ""),
-                               .threshold = {},
-                               .since = time_of(json.at("since")),
-                               .until = {},
-                               .paused = Duration(json.value("paused", Duration::rep{0}))};
-  effect.member_state = store::state_of_presence(json.value("presence", ""));
-  if (const auto found = json.find("threshold"); found != json.end())
-    effect.threshold = found->get<double>();
-  if (const auto found = json.find("until"); found != json.end()) effect.until = time_of(*found);
-  return effect;
-}
-
-Json encode(const model::Outages& outages) {
-  Json ended = Json::array();
-  for (const auto& outage : outages.ended)
-    ended.push_back(Json::array({count_of(outage.since), count_of(outage.until)}));
-  Json json{{"ended", std::move(ended)}};
-  if (outages.ongoing_since) json["ongoing_since"] = count_of(*outages.ongoing_since);
-  return json;
-}
-
-model::Outages decode_outages(const Json& json) {
-  model::Outages outages;
-  for (const auto& outage : json.at("ended"))
-    outages.add({time_of(outage.at(0)), time_of(outage.at(1))});
-  if (const auto found = json.find("ongoing_since"); found != json.end())
-    outages.ongoing_since = time_of(*found);
-  return outages;
-}
-
 // Release 0.3.0 saved only the times of the problem that decides the headline, and 0.2.0 none.
 std::optional<model::Outages> outages_by_effect(const model::Incident& incident) {
   const auto& effect = incident.effect;
@@ -250,112 +207,134 @@ std::optional<model::Outages> outages_by_effect(const model::Incident& incident)
   return outages;
 }
 
-Json encode(const model::IncidentNote& note) {
-  Json json{{"at", count_of(note.at)}, {"by", note.by}, {"text", note.text}};
-  if (note.acknowledges) json["acknowledges"] = true;
-  return json;
-}
+// Incidents, silences and acknowledgements. Their IDs are the keys of their records.
+struct AlertingFormat {
+  using Json = detail::Json;
 
-model::IncidentNote decode_note(const Json& json) {
-  return {.at = time_of(json.at("at")),
-          .by = json.value("by", ""),
-          .text = json.value("text", ""),
-          .acknowledges = json.value("acknowledges", false)};
+  static constexpr stored::Codec<model::Outage, Json> kOutage{
+      [](const model::Outage& outage) {
+        return Json::array({count_of(outage.since), count_of(outage.until)});
+      },
+      [](const Json& pair) { return model::Outage{time_of(pair.at(0)), time_of(pair.at(1))}; }};
+  using Matchers = std::vector<promql::LabelMatcher>;
+  static constexpr stored::Codec<Matchers, Names> kMatchers{
+      [](const Matchers& matchers) {
+        Names texts;
+        for (const auto& matcher : matchers) texts.push_back(matcher.text());
+        return texts;
+      },
+      [](const Names& texts) { return promql::parse_matchers(texts).value_or(Matchers()); }};
+
+  static void fields(model::IncidentEffect& effect, auto& field) {
+    field.optional("level", effect.level, kParsedBy<model::parse_impact>);
+    field.optional("rule", effect.rule);
+    field.optional("subject", effect.subject);
+    field("since", effect.since, kUnixNanos);
+    field.optional("paused", effect.paused, stored::kNanos);
+    store::presence_field(effect.member_state, field);
+    field.sparse("threshold", effect.threshold);
+    field.sparse("until", effect.until, kUnixNanos);
+  }
+
+  static void fields(model::Outages& outages, auto& field) {
+    field("ended", outages.ended, kOutage);
+    field.when_read([&](const Json& /*saved*/) {
+      for (const auto& outage : std::exchange(outages.ended, {})) outages.add(outage);
+    });
+    field.sparse("ongoing_since", outages.ongoing_since, kUnixNanos);
+  }
+
+  static void fields(model::IncidentNote& note, auto& field) {
+    field("at", note.at, kUnixNanos);
+    field.optional("by", note.by);
+    field.optional("text", note.text);
+    field.sparse("acknowledges", note.acknowledges);
+  }
+
+  static void fields(model::CauseEvidence& evidence, auto& field) {
+    field.optional("text", evidence.text);
+    field.optional("metric", evidence.metric);
+    field.optional("member", evidence.member);
+    field.optional("unit", evidence.unit);
+    field.sparse("before", evidence.before);
+    field.sparse("now", evidence.now);
+    field.sparse("at", evidence.at, kUnixNanos);
+  }
+
+  static void fields(model::Diagnosis& cause, auto& field) {
+    field.optional("kind", cause.kind, kParsedBy<model::parse_cause_kind>);
+    field.optional("text", cause.text);
+    field.optional("certainty", cause.certainty, kParsedBy<model::parse_certainty>);
+    field.optional("members", cause.members);
+    field.optional("culprit", cause.culprit);
+    field.when_read([&](const Json& saved) {
+      if (!saved.contains("members")) model::derive_key(cause);
+    });
+    field("evidence", cause.evidence);
+  }
+
+  static void fields(model::ErrorBudget& budget, auto& field) {
+    field.optional("left_seconds", budget.left_seconds);
+    field.optional("seconds", budget.seconds);
+    field.optional("period_seconds", budget.period_seconds);
+  }
+
+  static void fields(model::IncidentAnalysis& analysis, auto& field) {
+    field("cause", analysis.cause);
+    field.optional("ended_by", analysis.ended_by);
+    field.sparse("cause_since", analysis.cause_since, kUnixNanos);
+    field.sparse("cause_until", analysis.cause_until, kUnixNanos);
+    field.sparse("budget", analysis.budget);
+  }
+
+  static void fields(alert::IncidentRecord& record, auto& field) {
+    auto& incident = record.incident;
+    field("key", incident.key);
+    field("cluster", incident.cluster);
+    field("cause", incident.cause);
+    field.optional("title", incident.title);
+    field("severity", incident.severity, kParsedBy<store::parse_severity>);
+    field("started_at", incident.started_at, kUnixNanos);
+    field("ended_at", incident.ended_at, kUnixNanos);
+    field("alerts", incident.alerts);
+    field.optional("effect", incident.effect);  // release 0.2.0 did not save it
+    field("opened_by", record.opened_by);
+    field.sparse("began_at", incident.began_at, kUnixNanos);
+    field.sparse("outages", incident.outages);
+    field.when_read([&](const Json& saved) {
+      if (!saved.contains("outages")) incident.outages = outages_by_effect(incident);
+    });
+    field.only_if(incident.expired_leases > 0, "expired_leases", incident.expired_leases);
+    field.sparse("notes", incident.notes);
+    field.sparse("analysis", incident.analysis);
+  }
+
+  static void fields(alert::Silence& silence, auto& field) {
+    field("matchers", silence.matchers, kMatchers);
+    field("starts_at", silence.starts_at, kUnixNanos);
+    field("ends_at", silence.ends_at, kUnixNanos);
+    field.optional("created_by", silence.created_by);
+    field.optional("comment", silence.comment);
+  }
+
+  static void fields(alert::Acknowledgement& acknowledgement, auto& field) {
+    field.optional("by", acknowledgement.by);
+    field.optional("comment", acknowledgement.comment);
+    field("at", acknowledgement.at, kUnixNanos);
+    field("until", acknowledgement.until, kUnixNanos);
+    field.sparse("impact", acknowledgement.impact, kParsedBy<model::parse_impact>);
+    field.sparse("severity", acknowledgement.severity, kParsedBy<store::parse_severity>);
+  }
+};
+
+std::string damage_prefix(const store::Record& record) {
+  return std::string(name_of(record.kind)) + " " + record.key + ": ";
 }
 
 template <class T>
-void put(Json& json, const char* key, const std::optional<T>& value) {
-  if (value) json[key] = *value;
-}
-
-std::optional<double> number_in(const Json& json, const char* key) {
-  const auto found = json.find(key);
-  return found == json.end() ? std::nullopt : std::optional(found->get<double>());
-}
-
-Json encode(const model::CauseEvidence& evidence) {
-  Json json{{"text", evidence.text},
-            {"metric", evidence.metric},
-            {"member", evidence.member},
-            {"unit", evidence.unit}};
-  put(json, "before", evidence.before);
-  put(json, "now", evidence.now);
-  if (evidence.at) json["at"] = count_of(*evidence.at);
-  return json;
-}
-
-model::CauseEvidence decode_evidence(const Json& json) {
-  model::CauseEvidence evidence{.text = json.value("text", ""),
-                                .metric = json.value("metric", ""),
-                                .member = json.value("member", ""),
-                                .before = number_in(json, "before"),
-                                .now = number_in(json, "now"),
-                                .unit = json.value("unit", ""),
-                                .at = {}};
-  if (const auto at = json.find("at"); at != json.end()) evidence.at = time_of(*at);
-  return evidence;
-}
-
-Json encode(const model::IncidentAnalysis& analysis) {
-  Json evidence = Json::array();
-  for (const auto& each : analysis.cause.evidence) evidence.push_back(encode(each));
-  Json json{{"cause",
-             {{"kind", name_of(analysis.cause.kind)},
-              {"text", analysis.cause.text},
-              {"certainty", name_of(analysis.cause.certainty)},
-              {"members", analysis.cause.members},
-              {"culprit", analysis.cause.culprit},
-              {"evidence", std::move(evidence)}}},
-            {"ended_by", analysis.ended_by}};
-  if (analysis.cause_since) json["cause_since"] = count_of(*analysis.cause_since);
-  if (analysis.cause_until) json["cause_until"] = count_of(*analysis.cause_until);
-  if (const auto& budget = analysis.budget)
-    json["budget"] = {{"left_seconds", budget->left_seconds},
-                      {"seconds", budget->seconds},
-                      {"period_seconds", budget->period_seconds}};
-  return json;
-}
-
-model::IncidentAnalysis decode_analysis(const Json& json) {
-  const auto& cause = json.at("cause");
-  model::IncidentAnalysis analysis{
-      .cause = {.kind = model::parse_cause_kind(cause.value("kind", "")),
-                .text = cause.value("text", ""),
-                .certainty = model::parse_certainty(cause.value("certainty", "")),
-                .evidence = {}},
-      .ended_by = json.value("ended_by", ""),
-      .budget = {}};
-  analysis.cause.members = cause.value("members", Names());
-  analysis.cause.culprit = cause.value("culprit", "");
-  if (!cause.contains("members")) model::derive_key(analysis.cause);
-  for (const auto& each : cause.at("evidence"))
-    analysis.cause.evidence.push_back(decode_evidence(each));
-  if (const auto at = json.find("cause_since"); at != json.end())
-    analysis.cause_since = time_of(*at);
-  if (const auto at = json.find("cause_until"); at != json.end())
-    analysis.cause_until = time_of(*at);
-  if (const auto budget = json.find("budget"); budget != json.end())
-    analysis.budget = {.left_seconds = budget->value("left_seconds", 0.0),
-                       .seconds = budget->value("seconds", 0.0),
-                       .period_seconds = budget->value("period_seconds", 0.0)};
-  return analysis;
-}
-
-Json texts_of(const std::vector<promql::LabelMatcher>& matchers) {
-  Json texts = Json::array();
-  for (const auto& matcher : matchers) texts.push_back(matcher.text());
-  return texts;
-}
-
-template <class Decode>
-auto parse(const store::Record& record, Decode decode)
-    -> Result<std::invoke_result_t<Decode, const Json&>> {
-  try {
-    return decode(Json::parse(record.body));
-  } catch (const Json::exception& error) {
-    return Error{ErrorCode::kDataLoss,
-                 std::string(name_of(record.kind)) + " " + record.key + ": " + error.what()};
-  }
+Result<T> parse_stored(const store::Record& record) {
+  return stored::parse<AlertingFormat, T>(record.body,
+                                          {ErrorCode::kDataLoss, damage_prefix(record)});
 }
 
 }  // namespace
@@ -385,52 +364,22 @@ store::Record record_of(const alert::NotificationGroup& group) {
 }
 
 store::Record record_of(const alert::Silence& silence) {
-  const Json json{{"matchers", texts_of(silence.matchers)},
-                  {"starts_at", count_of(silence.starts_at)},
-                  {"ends_at", count_of(silence.ends_at)},
-                  {"created_by", silence.created_by},
-                  {"comment", silence.comment}};
-  return {store::Kind::kSilence, silence.id, detail::text_of(json)};
+  return {store::Kind::kSilence, silence.id, stored::to_text<AlertingFormat>(silence)};
 }
 
 store::Record record_of(const alert::Acknowledgement& acknowledgement) {
-  const auto& until = acknowledgement.until;
-  Json json{{"by", acknowledgement.by},
-            {"comment", acknowledgement.comment},
-            {"at", count_of(acknowledgement.at)},
-            {"until", until ? Json(count_of(*until)) : Json(nullptr)}};
-  if (acknowledgement.impact) json["impact"] = model::name_of(*acknowledgement.impact);
-  if (acknowledgement.severity) json["severity"] = model::name_of(*acknowledgement.severity);
-  return {store::Kind::kAcknowledgement, acknowledgement.alert_id, detail::text_of(json)};
+  return {store::Kind::kAcknowledgement, acknowledgement.alert_id,
+          stored::to_text<AlertingFormat>(acknowledgement)};
 }
 
 store::Record record_of(const alert::IncidentRecord& record) {
-  const auto& incident = record.incident;
-  const auto& ended = incident.ended_at;
-  Json json{{"key", incident.key},
-            {"cluster", incident.cluster},
-            {"cause", incident.cause},
-            {"title", incident.title},
-            {"severity", model::name_of(incident.severity)},
-            {"started_at", count_of(incident.started_at)},
-            {"ended_at", ended ? Json(count_of(*ended)) : Json(nullptr)},
-            {"alerts", incident.alerts},
-            {"effect", encode(incident.effect)},
-            {"opened_by", record.opened_by}};
-  if (incident.began_at) json["began_at"] = count_of(*incident.began_at);
-  if (incident.outages) json["outages"] = encode(*incident.outages);
-  if (incident.expired_leases > 0) json["expired_leases"] = incident.expired_leases;
-  if (!incident.notes.empty()) {
-    auto& notes = json["notes"] = Json::array();
-    for (const auto& note : incident.notes) notes.push_back(encode(note));
-  }
-  if (incident.analysis) json["analysis"] = encode(*incident.analysis);
-  return {store::Kind::kIncident, incident.id, detail::text_of(json)};
+  return {store::Kind::kIncident, record.incident.id, stored::to_text<AlertingFormat>(record)};
 }
 
 Result<alert::NotificationGroup> parse_group(const store::Record& record, Now now,
                                              const alert::RoutingOptions& options) {
-  return parse(record, [&](const Json& json) {
+  try {
+    const auto json = Json::parse(record.body);
     alert::NotificationGroup group;
     group.key = record.key;
     group.route = json.at("route").get<std::string>();
@@ -451,69 +400,27 @@ Result<alert::NotificationGroup> parse_group(const store::Record& record, Now no
       for (const auto& channel : channels) group.last_sent.emplace(channel, *last);
     }
     return group;
-  });
+  } catch (const Json::exception& error) {
+    return Error{ErrorCode::kDataLoss, damage_prefix(record) + error.what()};
+  }
 }
 
 Result<alert::Silence> parse_silence(const store::Record& record) {
-  return parse(record, [&](const Json& json) {
-    alert::Silence silence;
-    silence.id = record.key;
-    auto matchers = promql::parse_matchers(json.at("matchers").get<std::vector<std::string>>());
-    if (matchers) silence.matchers = *std::move(matchers);
-    silence.starts_at = time_of(json.at("starts_at"));
-    silence.ends_at = time_of(json.at("ends_at"));
-    silence.created_by = json.value("created_by", "");
-    silence.comment = json.value("comment", "");
-    return silence;
-  });
+  ETCDMON_TRY(auto silence, parse_stored<alert::Silence>(record));
+  silence.id = record.key;
+  return silence;
 }
 
 Result<alert::Acknowledgement> parse_acknowledgement(const store::Record& record) {
-  return parse(record, [&](const Json& json) {
-    alert::Acknowledgement acknowledgement;
-    acknowledgement.alert_id = record.key;
-    acknowledgement.by = json.value("by", "");
-    acknowledgement.comment = json.value("comment", "");
-    acknowledgement.at = time_of(json.at("at"));
-    if (const auto& until = json.at("until"); !until.is_null())
-      acknowledgement.until = time_of(until);
-    if (const auto impact = json.find("impact"); impact != json.end())
-      acknowledgement.impact = model::parse_impact(impact->get<std::string>());
-    if (json.contains("severity")) acknowledgement.severity = severity_in(json, "severity");
-    return acknowledgement;
-  });
+  ETCDMON_TRY(auto acknowledgement, parse_stored<alert::Acknowledgement>(record));
+  acknowledgement.alert_id = record.key;
+  return acknowledgement;
 }
 
 Result<alert::IncidentRecord> parse_incident(const store::Record& record) {
-  return parse(record, [&](const Json& json) {
-    alert::IncidentRecord read;
-    auto& incident = read.incident;
-    incident.id = record.key;
-    incident.key = json.at("key").get<std::string>();
-    incident.cluster = json.at("cluster").get<std::string>();
-    incident.cause = json.at("cause").get<std::string>();
-    incident.title = json.value("title", "");
-    incident.severity = severity_in(json, "severity");
-    if (const auto found = json.find("began_at"); found != json.end())
-      incident.began_at = time_of(*found);
-    incident.started_at = time_of(json.at("started_at"));
-    if (const auto& ended = json.at("ended_at"); !ended.is_null())
-      incident.ended_at = time_of(ended);
-    incident.alerts = json.at("alerts").get<Names>();
-    // Release 0.2.0 did not save it.
-    if (const auto found = json.find("effect"); found != json.end())
-      incident.effect = decode_effect(*found);
-    const auto outages = json.find("outages");
-    incident.outages =
-        outages == json.end() ? outages_by_effect(incident) : decode_outages(*outages);
-    incident.expired_leases = json.value("expired_leases", std::int64_t{0});
-    for (const auto& note : json.value("notes", Json::array()))
-      incident.notes.push_back(decode_note(note));
-    if (const auto found = json.find("analysis"); found != json.end())
-      incident.analysis = decode_analysis(*found);
-    read.opened_by = json.at("opened_by").get<promql::Labels>();
-    return read;
-  });
+  ETCDMON_TRY(auto read, parse_stored<alert::IncidentRecord>(record));
+  read.incident.id = record.key;
+  return read;
 }
 
 }  // namespace etcdmon::notify

@@ -4,20 +4,21 @@
 #include <array>
 #include <chrono>
 #include <cmath>
-#include <stdexcept>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
+#include "base/stored_codecs.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
 
-using nlohmann::json;
+using stored::kRfc3339;
+using stored::kTextOrNull;
 
 constexpr std::array<std::string_view, 6> kCaptureStates{
     "off", "starting", "capturing", "catching_up", "awaiting_backup", "stalled"};
@@ -95,186 +96,121 @@ std::optional<Duration> reach_of(const ChangeLogStatus& status) {
 }
 
 template <class T>
-std::span<const T> newest_of(const std::vector<T>& all) {
-  return std::span(all).last(std::min(all.size(), kMaxListed));
+std::vector<T> newest_of(const std::vector<T>& all) {
+  const auto newest = std::span(all).last(std::min(all.size(), kMaxListed));
+  return {newest.begin(), newest.end()};
 }
 
-json optional_json(const std::string& text) {
-  return text.empty() ? json() : json(text);
-}
-json optional_json(const std::optional<std::int64_t>& number) {
-  return number ? json(*number) : json();
-}
-json optional_json(const std::optional<WallTime>& time) {
-  return time ? json(to_rfc3339(*time)) : json();
-}
-json optional_json(const std::optional<Duration>& time) {
-  return time ? json(std::chrono::duration<double>(*time).count()) : json();
-}
+struct ChangeLogFormat {
+  using Json = nlohmann::json;
 
-json gap_json(const ChangeGap& gap, bool is_open) {
-  return {{"from", to_rfc3339(gap.from)},
-          {"until", is_open ? json() : json(to_rfc3339(gap.until))},
-          {"after_revision", gap.after_revision},
-          {"why", gap.why}};
-}
+  template <class T>
+  static constexpr stored::Codec<std::vector<T>, std::vector<T>> kNewest{
+      newest_of<T>, [](const std::vector<T>& all) { return all; }};
+  static constexpr stored::Codec<BacklogBasis, std::string> kBasis{
+      [](const BacklogBasis& basis) { return to_string(basis); },
+      [](const std::string& text) { return parse_backlog_basis(text).value(); }};
 
-json status_json(const ChangeLogStatus& status) {
-  auto covered = json::array();
-  for (const auto& each : newest_of(status.covered)) {
-    covered.push_back({{"from", to_rfc3339(each.from)},
-                       {"until", to_rfc3339(each.until)},
-                       {"first_revision", each.first_revision},
-                       {"last_revision", each.last_revision},
-                       {"backup", each.backup},
-                       {"proof", each.proof},
-                       {"proven_until", optional_json(each.proven_until)},
-                       {"proof_detail", optional_json(each.proof_detail)}});
+  // The open gap is listed after the others, without an end.
+  struct ListedGap {
+    ChangeGap gap{};
+    std::optional<WallTime> until{};
+  };
+
+  static void fields(ListedGap& listed, auto& field) {
+    field("from", listed.gap.from, kRfc3339);
+    field("until", listed.until, kRfc3339);
+    field("after_revision", listed.gap.after_revision);
+    field("why", listed.gap.why);
   }
-  auto gaps = json::array();
-  for (const auto& gap : newest_of(status.gaps)) gaps.push_back(gap_json(gap, false));
-  if (status.open_gap) gaps.push_back(gap_json(*status.open_gap, true));
-  auto late = json::array();
-  for (const auto& each : newest_of(status.late)) {
-    late.push_back({{"from", to_rfc3339(each.from)},
-                    {"until", to_rfc3339(each.until)},
-                    {"after_revision", each.after_revision},
-                    {"last_revision", each.last_revision}});
-  }
-  auto others = json::array();
-  for (const auto& each : newest_of(status.other_clusters)) {
-    others.push_back({{"cluster_id", each.id},
-                      {"until", to_rfc3339(each.until)},
-                      {"newest_backup", optional_json(each.newest_backup)}});
-  }
-  const auto shortfall = shortfall_of(status);
-  return {{"state", status.state ? json(name_of(*status.state)) : json()},
-          {"why", optional_json(status.why)},
-          {"member", optional_json(status.member)},
-          {"revision", optional_json(status.revision)},
-          {"stored_revision", optional_json(status.stored_revision)},
-          {"lag_revisions", optional_json(status.lag_revisions)},
-          {"lag_seconds", optional_json(status.lag)},
-          {"covered", covered},
-          {"gaps", gaps},
-          {"late", late},
-          {"other_clusters", others},
-          {"reach_seconds", optional_json(reach_of(status))},
-          {"bytes_per_day", optional_json(status.bytes_per_day)},
-          {"room_seconds", shortfall ? optional_json(std::optional(shortfall->lasts)) : json()},
-          {"needed_bytes", shortfall ? json(shortfall->needed_bytes) : json()},
-          {"segments", status.segments},
-          {"bytes", status.bytes},
-          {"max_bytes", status.max_bytes},
-          {"keep_seconds", std::chrono::duration<double>(status.keep_for).count()},
-          {"encrypted", status.is_encrypted}};
-}
 
-// These throw, as the JSON library does.
+  static void gaps_field(ChangeLogStatus& status, auto& field) {
+    std::vector<ListedGap> gaps;
+    for (const auto& gap : newest_of(status.gaps)) gaps.push_back({gap, gap.until});
+    if (status.open_gap) gaps.push_back({*status.open_gap, std::nullopt});
+    field("gaps", gaps);
+    field.when_read([&](const Json& /*saved*/) {
+      for (auto& [gap, until] : gaps) {
+        gap.until = until.value_or(WallTime());
+        if (until)
+          status.gaps.push_back(gap);
+        else
+          status.open_gap = gap;
+      }
+    });
+  }
+
+  static void fields(CoveredTime& covered, auto& field) {
+    field("from", covered.from, kRfc3339);
+    field("until", covered.until, kRfc3339);
+    field("first_revision", covered.first_revision);
+    field("last_revision", covered.last_revision);
+    field("backup", covered.backup);
+    field("proof", covered.proof);
+    field("proven_until", covered.proven_until, kRfc3339);
+    field("proof_detail", covered.proof_detail, kTextOrNull);
+  }
+
+  static void fields(LateSpan& late, auto& field) {
+    field("from", late.from, kRfc3339);
+    field("until", late.until, kRfc3339);
+    field("after_revision", late.after_revision);
+    field("last_revision", late.last_revision);
+  }
+
+  static void fields(OtherCluster& other, auto& field) {
+    field("cluster_id", other.id);
+    field("until", other.until, kRfc3339);
+    field("newest_backup", other.newest_backup, kTextOrNull);
+  }
+
+  static void fields(ChangeLogStatus& status, auto& field) {
+    field("state", status.state, stored::Names<CaptureState>{kCaptureStates});
+    field("why", status.why, kTextOrNull);
+    field("member", status.member, kTextOrNull);
+    field("revision", status.revision);
+    field("stored_revision", status.stored_revision);
+    field("covered", status.covered, kNewest<CoveredTime>);
+    gaps_field(status, field);
+    field("late", status.late, kNewest<LateSpan>);
+    field("other_clusters", status.other_clusters, kNewest<OtherCluster>);
+    field("bytes_per_day", status.bytes_per_day);
+    field("segments", status.segments);
+    field("bytes", status.bytes);
+    field("max_bytes", status.max_bytes);
+    field("keep_seconds", status.keep_for, stored::kSeconds);
+    field.when_read([&](const Json& /*saved*/) {
+      status.keep_for = std::chrono::round<std::chrono::milliseconds>(status.keep_for);
+    });
+    field("encrypted", status.is_encrypted);
+    field.derived("lag_revisions", status.lag_revisions);
+    field.derived("lag_seconds", status.lag, stored::kSeconds);
+    field.derived("reach_seconds", reach_of(status), stored::kSeconds);
+    const auto shortfall = shortfall_of(status);
+    field.derived("room_seconds",
+                  shortfall ? Json(stored::kSeconds.encode(shortfall->lasts)) : Json());
+    field.derived("needed_bytes", shortfall ? Json(shortfall->needed_bytes) : Json());
+  }
+
+  static void fields(CaptureReport& report, auto& field) {
+    fields(report.log, field);
+    field("needs_backup", report.need, stored::Names<BackupNeed>{kBackupNeeds});
+    field("base_revision", report.base_revision);
+    field("stored_until", report.stored_until, kRfc3339);
+    field("listed_at", report.listed_at, kRfc3339);
+    field("basis", report.basis, kBasis);
+    field("unsaved", report.has_unsaved);
+    field("listing", report.listing);
+    field("lacks_cluster", report.lacks_cluster);
+    field("refused", report.is_refused);
+    field("lost_revision", report.lost_revision);
+  }
+};
 
 template <class T>
-std::optional<T> optional_in(const json& object, const char* key) {
-  const auto& value = object.at(key);
-  return value.is_null() ? std::nullopt : std::optional(value.get<T>());
-}
-
-std::optional<WallTime> optional_time_in(const json& object, const char* key) {
-  const auto text = optional_in<std::string>(object, key);
-  if (!text) return std::nullopt;
-  const auto time = parse_rfc3339(*text);
-  if (!time) throw std::invalid_argument(time.error().message);
-  return *time;
-}
-
-template <class Enum, std::size_t Size>
-Enum enumerator_named(const std::array<std::string_view, Size>& names, const std::string& name) {
-  const auto index = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
-  if (index == Size) throw std::invalid_argument("unknown value " + name);
-  return static_cast<Enum>(index);
-}
-
-void read_late_and_others(const json& value, ChangeLogStatus& status) {
-  for (const auto& each : value.at("late")) {
-    status.late.push_back({.from = optional_time_in(each, "from").value(),
-                           .until = optional_time_in(each, "until").value(),
-                           .after_revision = each.at("after_revision").get<std::int64_t>(),
-                           .last_revision = each.at("last_revision").get<std::int64_t>()});
-  }
-  for (const auto& each : value.at("other_clusters")) {
-    status.other_clusters.push_back(
-        {.id = each.at("cluster_id").get<std::string>(),
-         .until = optional_time_in(each, "until").value(),
-         .newest_backup = optional_in<std::string>(each, "newest_backup").value_or("")});
-  }
-}
-
-ChangeLogStatus status_in(const json& value) {
-  const std::chrono::duration<double> keep_for(value.at("keep_seconds").get<double>());
-  ChangeLogStatus status{.why = optional_in<std::string>(value, "why").value_or(""),
-                         .member = optional_in<std::string>(value, "member").value_or(""),
-                         .revision = optional_in<std::int64_t>(value, "revision"),
-                         .stored_revision = optional_in<std::int64_t>(value, "stored_revision"),
-                         .segments = value.at("segments").get<std::uint64_t>(),
-                         .bytes = value.at("bytes").get<std::uint64_t>(),
-                         .max_bytes = value.at("max_bytes").get<std::uint64_t>(),
-                         .keep_for = std::chrono::round<std::chrono::milliseconds>(keep_for),
-                         .is_encrypted = value.at("encrypted").get<bool>()};
-  if (const auto state = optional_in<std::string>(value, "state"))
-    status.state = enumerator_named<CaptureState>(kCaptureStates, *state);
-  for (const auto& each : value.at("covered")) {
-    status.covered.push_back(
-        {.from = optional_time_in(each, "from").value(),
-         .until = optional_time_in(each, "until").value(),
-         .first_revision = each.at("first_revision").get<std::int64_t>(),
-         .last_revision = each.at("last_revision").get<std::int64_t>(),
-         .backup = each.at("backup").get<std::string>(),
-         .proof = each.at("proof").get<std::string>(),
-         .proven_until = optional_time_in(each, "proven_until"),
-         .proof_detail = optional_in<std::string>(each, "proof_detail").value_or("")});
-  }
-  for (const auto& each : value.at("gaps")) {
-    const auto until = optional_time_in(each, "until");
-    const ChangeGap gap{.from = optional_time_in(each, "from").value(),
-                        .until = until.value_or(WallTime()),
-                        .after_revision = each.at("after_revision").get<std::int64_t>(),
-                        .why = each.at("why").get<std::string>()};
-    if (until) {
-      status.gaps.push_back(gap);
-    } else {
-      status.open_gap = gap;
-    }
-  }
-  status.bytes_per_day = optional_in<std::int64_t>(value, "bytes_per_day");
-  read_late_and_others(value, status);
-  return status;
-}
-
-CaptureReport report_in(const json& value) {
-  return {.log = status_in(value),
-          .need = enumerator_named<BackupNeed>(kBackupNeeds, value.at("needs_backup")),
-          .base_revision = optional_in<std::int64_t>(value, "base_revision"),
-          .stored_until = optional_time_in(value, "stored_until"),
-          .listed_at = optional_time_in(value, "listed_at").value(),
-          .basis = parse_backlog_basis(value.at("basis").get<std::string>()).value(),
-          .has_unsaved = value.at("unsaved").get<bool>(),
-          .lacks_cluster = value.at("lacks_cluster").get<bool>(),
-          .is_refused = value.at("refused").get<bool>(),
-          .lost_revision = value.at("lost_revision").get<std::int64_t>(),
-          .listing = value.at("listing").get<std::string>()};
-}
-
-template <class T>
-Result<T> parse_with(T (*read)(const json&), std::string_view text) {
-  try {
-    return read(json::parse(text));
-  } catch (const std::exception& failure) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("invalid state of the change log: {}", failure.what())};
-  }
-}
-
-std::string one_line(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+Result<T> parse_state(std::string_view text) {
+  return stored::parse<ChangeLogFormat, T>(
+      text, {ErrorCode::kInvalidArgument, "invalid state of the change log: "});
 }
 
 std::string proof_text(const CoveredTime& covered) {
@@ -402,30 +338,19 @@ void set_off(ChangeLogStatus& status, const BackupSettings& settings) {
 }
 
 std::string to_json_text(const ChangeLogStatus& status) {
-  return one_line(status_json(status));
+  return stored::to_text<ChangeLogFormat>(status);
 }
 
 std::string to_json_text(const CaptureReport& report) {
-  auto value = status_json(report.log);
-  value["needs_backup"] = kBackupNeeds.at(static_cast<std::size_t>(report.need));
-  value["base_revision"] = optional_json(report.base_revision);
-  value["stored_until"] = optional_json(report.stored_until);
-  value["listed_at"] = to_rfc3339(report.listed_at);
-  value["basis"] = to_string(report.basis);
-  value["unsaved"] = report.has_unsaved;
-  value["listing"] = report.listing;
-  value["lacks_cluster"] = report.lacks_cluster;
-  value["refused"] = report.is_refused;
-  value["lost_revision"] = report.lost_revision;
-  return one_line(value);
+  return stored::to_text<ChangeLogFormat>(report);
 }
 
 Result<ChangeLogStatus> parse_change_log_status(std::string_view text) {
-  return parse_with(&status_in, text);
+  return parse_state<ChangeLogStatus>(text);
 }
 
 Result<CaptureReport> parse_capture_report(std::string_view text) {
-  return parse_with(&report_in, text);
+  return parse_state<CaptureReport>(text);
 }
 
 std::string to_text(const ChangeLogStatus& status) {

@@ -1,19 +1,17 @@
 #include "recovery/notices/deletion.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <functional>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
 #include "backup/mass_deletion.hpp"
+#include "base/stored_codecs.hpp"
 
 namespace etcdmon::recovery {
 
 namespace {
-
-using nlohmann::json;
 
 constexpr std::size_t kNamedPrefixes = 3;
 
@@ -33,13 +31,43 @@ void continue_deletion(NoticedDeletion& first, const NoticedDeletion& rest) {
     first.has_other_prefixes |= std::ranges::count(first.prefixes, prefix) == 0;
 }
 
-std::int64_t to_millis(WallTime time) {
-  return std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count();
-}
+struct DeletionLogFormat {
+  using Json = nlohmann::json;
 
-WallTime from_millis(const json& value) {
-  return WallTime(std::chrono::milliseconds(value.get<std::int64_t>()));
-}
+  static void fields(NoticedDeletion& deletion, auto& field) {
+    field("target", deletion.target);
+    field("from", deletion.from, stored::kUnixMillis);
+    field("until", deletion.until, stored::kUnixMillis);
+    field("intact_revision", deletion.intact_revision);
+    field("revision", deletion.revision);
+    field("compacted", deletion.is_compacted);
+    field("saved", deletion.was_saved);
+    field("keys", deletion.keys);
+    field("keys_before", deletion.keys_before);
+    field.optional("transient_before", deletion.transient_before);
+    field("percent", deletion.percent);
+    field("prefixes", deletion.prefixes);
+    field("other_prefixes", deletion.has_other_prefixes);
+    field("over", deletion.is_over);
+  }
+
+  static void fields(DeletionLog::Attempt& attempt, auto& field) {
+    field("at", attempt.at, stored::kUnixMillis);
+    field("mass", attempt.is_mass);
+  }
+
+  static void fields(backup::Drain& drain, auto& field) {
+    field("at", drain.at, stored::kUnixMillis);
+    field("keys_left", drain.keys_left);
+    field("prefix", drain.prefix);
+  }
+
+  static void fields(DeletionLog& log, auto& field) {
+    field("deletions", log.deletions);
+    field("attempts", log.attempts);
+    field("drains", log.drains);
+  }
+};
 
 }  // namespace
 
@@ -103,61 +131,11 @@ bool DeletionLog::add(NoticedDeletion deletion) {
 }
 
 std::string DeletionLog::to_json() const {
-  json out = {{"deletions", json::array()}, {"attempts", json::array()}, {"drains", json::array()}};
-  for (const auto& each : deletions) {
-    out["deletions"].push_back({{"target", each.target},
-                                {"from", to_millis(each.from)},
-                                {"until", to_millis(each.until)},
-                                {"intact_revision", each.intact_revision},
-                                {"revision", each.revision},
-                                {"compacted", each.is_compacted},
-                                {"saved", each.was_saved},
-                                {"keys", each.keys},
-                                {"keys_before", each.keys_before},
-                                {"transient_before", each.transient_before},
-                                {"percent", each.percent},
-                                {"prefixes", each.prefixes},
-                                {"other_prefixes", each.has_other_prefixes},
-                                {"over", each.is_over}});
-  }
-  for (const auto& each : attempts)
-    out["attempts"].push_back({{"at", to_millis(each.at)}, {"mass", each.is_mass}});
-  for (const auto& each : drains)
-    out["drains"].push_back(
-        {{"at", to_millis(each.at)}, {"keys_left", each.keys_left}, {"prefix", each.prefix}});
-  return out.dump(-1, ' ', false, json::error_handler_t::replace);
+  return stored::to_text<DeletionLogFormat>(*this);
 }
 
 Result<DeletionLog> DeletionLog::parse(std::string_view text) {
-  try {
-    const auto saved = json::parse(text);
-    DeletionLog log;
-    for (const auto& each : saved.at("deletions")) {
-      log.deletions.push_back({.target = each.at("target"),
-                               .from = from_millis(each.at("from")),
-                               .until = from_millis(each.at("until")),
-                               .intact_revision = each.at("intact_revision"),
-                               .revision = each.at("revision"),
-                               .is_compacted = each.at("compacted"),
-                               .was_saved = each.at("saved"),
-                               .keys = each.at("keys"),
-                               .keys_before = each.at("keys_before"),
-                               .transient_before = each.value("transient_before", std::int64_t{0}),
-                               .percent = each.at("percent"),
-                               .prefixes = each.at("prefixes").get<std::vector<std::string>>(),
-                               .has_other_prefixes = each.at("other_prefixes"),
-                               .is_over = each.at("over")});
-    }
-    for (const auto& each : saved.at("attempts"))
-      log.attempts.push_back({.at = from_millis(each.at("at")), .is_mass = each.at("mass")});
-    for (const auto& each : saved.at("drains"))
-      log.drains.push_back({.at = from_millis(each.at("at")),
-                            .keys_left = each.at("keys_left"),
-                            .prefix = each.at("prefix")});
-    return log;
-  } catch (const json::exception& error) {
-    return Error{ErrorCode::kDataLoss, error.what()};
-  }
+  return stored::parse<DeletionLogFormat, DeletionLog>(text, {ErrorCode::kDataLoss, ""});
 }
 
 }  // namespace etcdmon::recovery
