@@ -53,9 +53,9 @@ struct TimeShift {
   }
   template <class T>
   void apply(T& value) const {
-    if constexpr (requires { sizeof(app::RecordedFields<T>); })
-      app::RecordedFields<T>::for_each(value,
-                                       [this](const char*, auto& field) { this->apply(field); });
+    const auto visit = [this](const char*, auto& field) { this->apply(field); };
+    if constexpr (requires { app::StepFormat::fields(value, visit); })
+      app::StepFormat::fields(value, visit);
     if constexpr (std::is_same_v<T, model::MetricsFacts>) {
       if (value.process_start_time)
         *value.process_start_time += std::chrono::duration<double>(wall).count();

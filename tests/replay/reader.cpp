@@ -41,7 +41,7 @@ class LineReader {
       require(*at_++ == '.', "unknown field");
       const auto length = std::strcspn(at_, ". ");
       bool is_known = false;
-      app::RecordedFields<T>::for_each(value, [&](const char* name, auto& field) {
+      app::StepFormat::fields(value, [&](const char* name, auto& field) {
         if (is_known || *name != *at_ || std::strncmp(name, at_, length) != 0 ||
             name[length] != '\0')
           return;

@@ -11,6 +11,7 @@
 #include "app/recorded_fields.hpp"
 #include "base/json_text.hpp"
 #include "base/standard_streams.hpp"
+#include "base/stored_fields.hpp"
 #include "os/process.hpp"
 #include "os/terminal.hpp"
 
@@ -47,8 +48,8 @@ class StepWriter {
     } else if constexpr (std::is_same_v<T, model::MetricValues>) {
       for (const auto& each : model::metric_definitions()) field(each.name, value.get(each.metric));
     } else {
-      RecordedFields<T>::for_each(
-          value, [this](const char* name, const auto& each) { this->field(name, each); });
+      const auto visit = [this](const char* name, const auto& each) { this->field(name, each); };
+      stored::visit_fields<StepFormat>(value, visit);
     }
   }
 
