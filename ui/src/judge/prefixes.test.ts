@@ -48,8 +48,6 @@ test.each<[Partial<PrefixHistory>, string, number | null, boolean]>([
 });
 
 test("the size with old revisions is given only if it is known", () => {
-  expect(excludedText({ db_size_in_use_bytes: 69e6, db_size_bytes: 70e6 })).toContain(
-    "uses 69.0 MB with old revisions",
-  );
+  expect(excludedText({ db_size_in_use: 69e6, db_size: 70e6 })).toContain("uses 69.0 MB with old revisions");
   expect(excludedText(undefined)).toBe("Sizes exclude old revisions and free pages.");
 });

@@ -1,8 +1,7 @@
 // How much each prefix takes and how fast it grows, from the monitor's own measurements or from a reading of etcd.
-import type { Prefixes, PrefixHistory } from "../data/types";
+import type { CurrentMetrics, Prefixes, PrefixHistory } from "../data/types";
 import { parse, since } from "../text/time";
 import { integer, percent, size, UNKNOWN } from "../text/units";
-import type { Values } from "./limits";
 
 export interface PrefixRow {
   key: string;
@@ -96,7 +95,8 @@ export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">):
 }
 
 /** Why the database is larger than the sum of its keys. etcd does not report the size of old revisions alone. */
-export function excludedText({ db_size_in_use_bytes: used, db_size_bytes: file }: Values = {}): string {
+export function excludedText(metrics: Pick<CurrentMetrics, "db_size" | "db_size_in_use"> | undefined): string {
+  const { db_size_in_use: used, db_size: file } = metrics ?? {};
   const excluded = "Sizes exclude old revisions and free pages.";
   if (used == null || file == null) return excluded;
   return `${excluded} The database uses ${size(used)} with old revisions and overhead, in a file of ${size(file)}.`;

@@ -164,7 +164,7 @@ interface SourceProps {
 
 function Source({ cluster, history, answer }: SourceProps) {
   const now = useNow(MINUTE);
-  const excluded = excludedText(useCurrentMetrics(cluster).data?.totals);
+  const excluded = excludedText(useCurrentMetrics(cluster).data);
   if (answer) {
     const from = answer.read_from ? `, read from ${answer.read_from}` : "";
     return (
