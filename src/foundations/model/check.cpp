@@ -11,7 +11,7 @@ using enum CheckSubject;
 using enum CheckEffect;
 
 constexpr std::array kChecks = std::to_array<CheckDefinition>({
-#define CHECK(name, subject, effect, report) {Check::k##name, #name, subject, effect},
+#define CHECK(name, subject, effect, report, restore) {Check::k##name, #name, subject, effect},
 #include "model/checks.def"
 });
 

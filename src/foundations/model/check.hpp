@@ -10,7 +10,7 @@ namespace etcdmon::model {
 
 /// One enumerator for each row of model/checks.def: kMemberUnreachable, …
 enum class Check : std::uint8_t {
-#define CHECK(name, subject, effect, report) k##name,
+#define CHECK(name, subject, effect, report, restore) k##name,
 #include "model/checks.def"
   kCount
 };

@@ -15,7 +15,7 @@ using Report = void (*)(const CheckContext&, VerdictCollector&);
 // One for each row of model/checks.def: a function that reports several checks occurs several
 // times.
 constexpr std::array kReports = std::to_array<Report>({
-#define CHECK(name, subject, effect, report) &report_##report,
+#define CHECK(name, subject, effect, report, restore) &report_##report,
 #include "model/checks.def"
 });
 

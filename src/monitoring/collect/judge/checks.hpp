@@ -48,7 +48,7 @@ class VerdictCollector {
   std::vector<model::Verdict> found_;
 };
 
-#define CHECK(name, subject, effect, report) \
+#define CHECK(name, subject, effect, report, restore) \
   void report_##report(const CheckContext& context, VerdictCollector& verdicts);
 #include "model/checks.def"
 

@@ -1,6 +1,7 @@
 // The state after a restart of the monitor. Verdicts whose evidence takes longer to collect again
 // than alerts wait after a restart continue, until new evidence refutes them.
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "collect/judge/state.hpp"
@@ -24,33 +25,75 @@ MemberMemory& memory_of(JudgeState& state, MemberId id, SteadyTime now) {
   return memory;
 }
 
-void restore_member_verdict(const model::Alert& alert, Check check, SteadyTime since,
-                            SteadyTime now, MemberMemory& memory) {
-  switch (check) {
-    case Check::kDataDivergence:
-      memory.divergence.earlier.emplace(since, alert.detail);
-      break;
-    case Check::kCrashLoop:
-      memory.starts.recent.assign(kManyFailures, since);
-      break;
-    case Check::kMemberFlapping:
-      memory.outages.assign(kManyFailures, ShortOutage{since, since});
-      memory.stalls.flaps_until = now + kStallWindow;
-      break;
-    case Check::kLearnerLagging:
-      memory.learner = {.caught_up_since = {}, .best_lag = 0, .progress_at = since - kLongAgo};
-      break;
-    case Check::kLearnerNotPromoted:
-      memory.learner = {.caught_up_since = since, .best_lag = 0, .progress_at = now};
-      break;
-    case Check::kMemberUnstarted:
-      memory.reach.reach = model::Reach::kUnstarted;
-      memory.reach.since = since - kLongAgo;
-      break;
-    default:
-      break;
-  }
+/// An alert that was firing when the monitor stopped, and the memory that its check needs.
+struct Restored {
+  const model::Alert& alert;
+  SteadyTime since;  ///< when it fired
+  SteadyTime now;
+  JudgeState& state;
+  MemberMemory& member;  ///< of the member that it concerns
+};
+
+void restore_nothing(const Restored& /*firing*/) {}
+
+void restore_divergence(const Restored& firing) {
+  firing.member.divergence.earlier.emplace(firing.since, firing.alert.detail);
 }
+
+void restore_starts(const Restored& firing) {
+  firing.member.starts.recent.assign(kManyFailures, firing.since);
+}
+
+void restore_outages(const Restored& firing) {
+  firing.member.outages.assign(kManyFailures, ShortOutage{firing.since, firing.since});
+  firing.member.stalls.flaps_until = firing.now + kStallWindow;
+}
+
+void restore_lag(const Restored& firing) {
+  firing.member.learner = {
+      .caught_up_since = {}, .best_lag = 0, .progress_at = firing.since - kLongAgo};
+}
+
+void restore_catch_up(const Restored& firing) {
+  firing.member.learner = {
+      .caught_up_since = firing.since, .best_lag = 0, .progress_at = firing.now};
+}
+
+void restore_unstarted(const Restored& firing) {
+  firing.member.reach.reach = model::Reach::kUnstarted;
+  firing.member.reach.since = firing.since - kLongAgo;
+}
+
+void restore_versions(const Restored& firing) {
+  firing.state.mixed_versions_since = firing.since - kLongAgo;
+}
+
+void restore_removal(const Restored& firing) {
+  firing.state.cluster.majority_removed = {firing.since, firing.alert.summary, firing.alert.detail};
+}
+
+void restore_rollback(const Restored& firing) {
+  restore_older_data(firing.alert, firing.since, firing.state);
+}
+
+void restore_watches(const Restored& firing) {
+  firing.state.watches = {.usual = kManyWatches,
+                          .usual_at = firing.since,
+                          .gone_since = firing.since,
+                          .summary = firing.alert.summary};
+}
+
+void restore_rejections(const Restored& firing) {
+  firing.state.rejections = {.first_at = firing.since,
+                             .last_at = firing.now,
+                             .risen_since = firing.since,
+                             .reported = model::Severity::kWarning};
+}
+
+constexpr std::array kRestores{
+#define CHECK(name, subject, effect, report, restore) &restore_##restore,
+#include "model/checks.def"
+};
 
 }  // namespace
 
@@ -64,26 +107,15 @@ JudgeStatePtr make_judge_state(const std::vector<model::Alert>& firing, Now now)
       const auto changes = static_cast<std::size_t>(std::clamp(alert.value.value_or(0), 0.0, 1e3));
       state->leader.before_restart.assign(changes, since);
     }
-    if (alert.rule == "DataLost" || alert.rule == "DataRolledBack")
-      restore_older_data(alert, since, *state);
-    const auto check = model::parse_check(alert.rule);
+    // That check has two rules.
+    const auto check =
+        alert.rule == "DataLost" ? Check::kDataRolledBack : model::parse_check(alert.rule);
     if (!check) continue;
-    if (check == Check::kVersionSkew) state->mixed_versions_since = since - kLongAgo;
-    if (check == Check::kMajorityRemoved)
-      state->cluster.majority_removed = ReportedChange{since, alert.summary, alert.detail};
-    if (check == Check::kWatchesLost)
-      state->watches = {
-          .usual = kManyWatches, .usual_at = since, .gone_since = since, .summary = alert.summary};
-    if (check == Check::kRequestsRejected)
-      state->rejections = {.first_at = since,
-                           .last_at = now.steady,
-                           .risen_since = since,
-                           .reported = model::Severity::kWarning};
-    const auto id = alert.labels->find("member_id");
-    const auto member = id == alert.labels->end() ? std::nullopt : parse_hex(id->second);
-    if (member)
-      restore_member_verdict(alert, *check, since, now.steady,
-                             memory_of(*state, MemberId{*member}, now.steady));
+    const auto label = alert.labels->find("member_id");
+    const auto id = label == alert.labels->end() ? std::nullopt : parse_hex(label->second);
+    MemberMemory no_member;
+    auto& member = id ? memory_of(*state, MemberId{*id}, now.steady) : no_member;
+    kRestores.at(static_cast<std::size_t>(*check))({alert, since, now.steady, *state, member});
   }
   // Without a majority, several members would have an alert.
   const auto differs = [](const MemberMemory& member) {
