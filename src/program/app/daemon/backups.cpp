@@ -26,8 +26,7 @@ model::ClusterViewPtr BackupHost::view(const std::string& cluster) const {
 }
 
 const alert::EtcdAccess* BackupHost::access(const std::string& cluster) const {
-  const auto* const monitor = parts_.clusters.find(cluster);
-  return monitor == nullptr ? nullptr : &monitor->access();
+  return parts_.clusters.access(cluster);
 }
 
 std::optional<archiver::NoticedLoss> BackupHost::loss(const std::string& cluster) const {

@@ -196,11 +196,7 @@ Result<void> Daemon::load_maintenances() {
           .alerts = *notifications_,
           .store = state_->store(),
           .writer = state_->writer(),
-          .access =
-              [this](const std::string& cluster) {
-                const auto* const monitor = clusters_->find(cluster);
-                return monitor == nullptr ? nullptr : &monitor->access();
-              },
+          .access = [this](const std::string& cluster) { return clusters_->access(cluster); },
           .repair_in_progress =
               [this](const std::string& cluster) { return access_->repair_in_progress(cluster); },
           .publish = [this](const model::Event& event) { publish(event); },

@@ -28,15 +28,6 @@ namespace etcdmon::app {
 
 namespace {
 
-struct RepairBackup {
-  Executor executor;
-  const Settings& settings;
-  const Backups& backups;
-  std::string cluster{};
-  std::int64_t revision = 0;  ///< a backup of this revision has all data
-  std::uint64_t db_size = 0;  ///< bytes
-};
-
 // A full database refuses all writes meanwhile.
 constexpr std::chrono::seconds kMaxBackup{30};
 constexpr std::uint64_t kBytesPerSecond = 50'000'000;
@@ -68,23 +59,24 @@ Task<Result<archiver::BackupOutput>> run_backup(Executor executor, archiver::Bac
 
 // Takes 30 s and 20 s for each GB at most, whatever happens to the storage. Returns a sentence:
 // which backup there is, or why there is none.
-Task<std::string> back_up_for_repair(RepairBackup request) {
+//
+// `revision`: a backup of this revision has all data. `db_size` is in bytes.
+Task<std::string> back_up_for_repair(const Repairs::Parts& parts, std::string cluster,
+                                     std::int64_t revision, std::uint64_t db_size) {
   constexpr std::string_view kNone = "No backup was taken before the history was deleted: {}.";
-  if (!request.settings.backup.is_configured())
+  if (!parts.settings.backup.is_configured())
     co_return fmt::format(kNone, "`backup` is not configured");
-  const auto existing = find_backup_with(request.backups, request.cluster, request.revision);
+  const auto existing = find_backup_with(parts.backups, cluster, revision);
   if (!existing.empty())
     co_return fmt::format("Backup {} already contains all the data.", existing);
-  const std::chrono::seconds limit =
-      kMaxBackup + std::chrono::seconds(request.db_size / kBytesPerSecond);
+  const std::chrono::seconds limit = kMaxBackup + std::chrono::seconds(db_size / kBytesPerSecond);
   // Writes may be failing meanwhile, and the limit has no time for compression.
-  auto settings = request.settings;
+  auto settings = parts.settings;
   settings.backup.compression = backup::CompressionFormat::kNone;
-  auto configuration = child_configuration(settings, request.cluster);
+  auto configuration = child_configuration(settings, cluster);
   if (!configuration) co_return fmt::format(kNone, configuration.error().message);
-  archiver::BackupInput input{.cluster = request.cluster,
-                              .configuration = *std::move(configuration)};
-  const auto output = co_await run_backup(request.executor, std::move(input), limit);
+  archiver::BackupInput input{.cluster = cluster, .configuration = *std::move(configuration)};
+  const auto output = co_await run_backup(parts.executor, std::move(input), limit);
   if (!output) co_return fmt::format(kNone, output.error().message);
   std::string text = "A backup was taken before the history was deleted.";
   for (const auto& warning : output->warnings)
@@ -191,13 +183,9 @@ Task<Result<void>> Repairs::Cluster::run_step(repair::Step step, etcd::ClusterSt
 Task<std::string> Repairs::Cluster::back_up(std::int64_t revision) {
   // The repair may end with these keys as its result.
   co_await update_filling();
-  RepairBackup request{.executor = parts_.executor,
-                       .settings = parts_.settings,
-                       .backups = parts_.backups,
-                       .cluster = name_,
-                       .revision = revision};
-  if (const auto seen = view()) request.db_size = seen->metrics.db_size.value_or(0);
-  co_return co_await back_up_for_repair(std::move(request));
+  const auto seen = view();
+  const std::uint64_t db_size = seen ? seen->metrics.db_size.value_or(0) : 0;
+  co_return co_await back_up_for_repair(parts_, name_, revision, db_size);
 }
 
 void Repairs::Cluster::end_other_work() {

@@ -108,19 +108,12 @@ Task<Result<insight::Report>> Reports::make(std::vector<std::string> clusters, W
                               .backups = count_backups(parts_.backups.records(name), from, to),
                               .recovery_point = parts_.backups.recovery_point(name, facts.now)});
   }
-  const auto alerts = co_await read_alerts(facts);
-  if (!alerts) co_return alerts.error();
-  co_return insight::make_report(facts);
-}
-
-Task<Result<void>> Reports::read_alerts(ReportFacts& facts) {
-  auto& store = parts_.state.store();
-  // Shared with the thread of the database.
+  // The changes also tell when alerts were acknowledged. Shared with the thread of the database.
   const auto alerts = std::make_shared<insight::ReportedAlerts>(facts);
-  const auto visited = co_await store.visit_alert_changes(facts.from, facts.to, alerts);
-  if (!visited) co_return visited;
+  const auto visited = co_await parts_.state.store().visit_alert_changes(from, to, alerts);
+  if (!visited) co_return visited.error();
   facts.alerts = std::move(*alerts);
-  co_return Result<void>{};
+  co_return insight::make_report(facts);
 }
 
 Task<> Reports::send_when_due() {

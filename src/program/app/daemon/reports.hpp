@@ -33,8 +33,6 @@ class Reports final : public api::ReportService {
  private:
   /// Errors: state.db cannot be read.
   Task<Result<insight::Report>> make(std::vector<std::string> clusters, WallTime from, WallTime to);
-  /// Also reads when they were acknowledged.
-  Task<Result<void>> read_alerts(insight::ReportFacts& facts);
 
   Task<> send_when_due();
   /// Errors: it is still due.

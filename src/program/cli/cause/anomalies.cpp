@@ -89,16 +89,6 @@ Result<Exit> change_mute(const MonitorClient& monitor, const AnomalyOptions& opt
   return print_answer(options.output, page, print_series);
 }
 
-std::vector<Command> monitored_anomalies_commands() {
-  return {
-      {"list", "",
-       "print the unusual values that a running monitor has found, with the expected range",
-       on_monitor(list_anomalies)},
-      {"mute", "METRIC", "stop reporting unusual values of a metric, on all members or on one",
-       on_monitor(change_mute)},
-      {"unmute", "METRIC", "resume reporting unusual values of a metric", on_monitor(change_mute)}};
-}
-
 struct SeriesTestOptions : Options {
   OutputFlag output{*this, {"csv", "json"}};
   Flag<double> threshold{*this,
@@ -195,7 +185,14 @@ Command anomalies_command() {
           "  etcd-monitor history export wal_fsync_p99_seconds --member=m1 --from=30d "
           "--step=5m > fsync.csv\n"
           "  etcd-monitor anomalies test fsync.csv\n",
-      .subcommands = monitored_anomalies_commands()};
+      .subcommands = {
+          {"list", "",
+           "print the unusual values that a running monitor has found, with the expected range",
+           on_monitor(list_anomalies)},
+          {"mute", "METRIC", "stop reporting unusual values of a metric, on all members or on one",
+           on_monitor(change_mute)},
+          {"unmute", "METRIC", "resume reporting unusual values of a metric",
+           on_monitor(change_mute)}}};
   command.subcommands.push_back(
       {.name = "test",
        .arguments = "FILE.csv...",

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "base/split.hpp"
 #include "base/time_text.hpp"
 #include "base/units.hpp"
 #include "cli/command/interrupt.hpp"
@@ -188,13 +189,8 @@ std::string path_of_maintenance(const openapi::Maintenance& maintenance) {
 // The values of a flag that may be repeated, and have several names each.
 std::vector<std::string> names_in_flag(const TextFlag& flag) {
   std::vector<std::string> names;
-  for (const auto& value : flag.all()) {
-    for (std::size_t at = 0; at <= value.size();) {
-      const auto end = std::min(value.find(',', at), value.size());
-      names.push_back(value.substr(at, end - at));
-      at = end + 1;
-    }
-  }
+  for (const auto& value : flag.all())
+    for (const auto name : split_at(value, ",")) names.emplace_back(name);
   return names;
 }
 

@@ -42,13 +42,10 @@ std::string exposed(const api::ApiSettings& api) {
 void print_addresses(const app::Daemon& daemon) {
   std::string text;
   for (const auto& cluster : daemon.settings().clusters) {
-    std::string endpoints;
-    for (const auto& endpoint : cluster.endpoints)
-      endpoints += (endpoints.empty() ? "" : ", ") + endpoint;
+    auto sources = cluster.endpoints;
     if (!cluster.discovery_srv.empty())
-      endpoints +=
-          fmt::format("{}SRV records of {}", endpoints.empty() ? "" : ", ", cluster.discovery_srv);
-    text += fmt::format("watching {} ({})\n", cluster.name, endpoints);
+      sources.push_back("SRV records of " + cluster.discovery_srv);
+    text += fmt::format("watching {} ({})\n", cluster.name, fmt::join(sources, ", "));
   }
   const auto url = daemon.api_url();
   text += fmt::format("API on {}://{}  (dashboard: {}/)\n{}\n", url.substr(0, url.find(':')),

@@ -56,9 +56,7 @@ Task<Exit> run_alarm_list(CommandContext& context, const Request& request, Print
     co_return bad_arguments("alarm list command accepts no arguments");
   etcd::Maintenance maintenance(context.cluster());
   const auto reply = co_await maintenance.alarms(context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(AlarmReply{*reply});
-  co_return Exit{};
+  co_return print_reply<AlarmReply>(printer, reply);
 }
 
 Task<Exit> run_alarm_disarm(CommandContext& context, const Request& request, Printer& printer) {

@@ -72,9 +72,7 @@ Task<Exit> run_auth_status(CommandContext& context, const Request& request, Prin
     co_return bad_arguments("auth status command does not accept any arguments");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.status(context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(AuthStatusReply{*reply});
-  co_return Exit{};
+  co_return print_reply<AuthStatusReply>(printer, reply);
 }
 
 Task<Exit> run_auth_enable(CommandContext& context, const Request& request, Printer& printer) {
@@ -106,9 +104,8 @@ Task<Exit> run_role_add(CommandContext& context, const Request& request, Printer
     co_return bad_arguments("role add command requires role name as its argument");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_add(request.arguments[0], context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, fmt::format("Role {} created", request.arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply,
+                                     fmt::format("Role {} created", request.arguments[0]));
 }
 
 Task<Exit> run_role_delete(CommandContext& context, const Request& request, Printer& printer) {
@@ -116,9 +113,8 @@ Task<Exit> run_role_delete(CommandContext& context, const Request& request, Prin
     co_return bad_arguments("role delete command requires role name as its argument");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_delete(request.arguments[0], context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, fmt::format("Role {} deleted", request.arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply,
+                                     fmt::format("Role {} deleted", request.arguments[0]));
 }
 
 Task<Exit> run_role_get(CommandContext& context, const Request& request, Printer& printer) {
@@ -126,9 +122,7 @@ Task<Exit> run_role_get(CommandContext& context, const Request& request, Printer
     co_return bad_arguments("role get command requires role name as its argument");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_get(request.arguments[0], context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(RoleGetReply{*reply, request.arguments[0]});
-  co_return Exit{};
+  co_return print_reply<RoleGetReply>(printer, reply, request.arguments[0]);
 }
 
 Task<Exit> run_role_list(CommandContext& context, const Request& request, Printer& printer) {
@@ -136,9 +130,7 @@ Task<Exit> run_role_list(CommandContext& context, const Request& request, Printe
     co_return bad_arguments("role list command requires no arguments");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.role_list(context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(RoleListReply{*reply});
-  co_return Exit{};
+  co_return print_reply<RoleListReply>(printer, reply);
 }
 
 Task<Exit> run_role_grant_permission(CommandContext& context, const Request& request,
@@ -155,9 +147,7 @@ Task<Exit> run_role_grant_permission(CommandContext& context, const Request& req
   etcd::Auth auth(context.cluster());
   etcd::PermissionOptions options{arguments[0], *std::move(range), *access};
   const auto reply = co_await auth.grant_permission(std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, fmt::format("Role {} updated", arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply, fmt::format("Role {} updated", arguments[0]));
 }
 
 Task<Exit> run_role_revoke_permission(CommandContext& context, const Request& request,

@@ -27,13 +27,9 @@ std::string burst_json(const recovery::Burst& burst, const std::vector<std::stri
   if (burst.is_gap) json.field("gap", true);
   json.field("scope", burst.scope.word).field("created", burst.created);
   json.field("overwritten", burst.overwritten).field("deleted", burst.deleted);
-  json.key("first_keys").open('[');
-  for (const auto& key : burst.first_keys) json.value(key);
-  json.close(']').key("resources").open('{');
+  json.list("first_keys", burst.first_keys).key("resources").open('{');
   for (const auto& [resource, count] : burst.resources) json.field(resource, count);
-  json.close('}').key("commands").open('[');
-  for (const auto& command : commands) json.value(command);
-  json.close(']').close('}');
+  json.close('}').list("commands", commands).close('}');
   return out;
 }
 
@@ -153,10 +149,7 @@ Exit list_bursts(CommandContext& context, const Request& request, const HistoryQ
     return {ExitCode::kError,
             "the list has only what the monitor has stored, because the cluster cannot be read"};
   }
-  if (has_failed) {
-    return {ExitCode::kError,
-            "the list may be incomplete, because a backup or a segment could not be read"};
-  }
+  if (has_failed) return {ExitCode::kError, kIncompleteList};
   if (bursts > 0) return {};
   return {ExitCode::kError,
           fmt::format("no changes were found for {}", go_quoted(request.arguments[0]))};

@@ -2,8 +2,17 @@
 #pragma once
 
 #include "ctl/command.hpp"
+#include "ctl/output/printer.hpp"
 
 namespace etcdmon::ctl {
+
+/// Ends a command with the reply of etcd: prints it as `Printed`, or fails with its error.
+template <class Printed, class Message, class... Details>
+Exit print_reply(Printer& printer, const Result<Message>& reply, const Details&... details) {
+  if (!reply) return failed(reply.error());
+  printer.print(Printed{*reply, details...});
+  return {};
+}
 
 Task<Exit> run_alarm_disarm(CommandContext& context, const Request& request, Printer& printer);
 Task<Exit> run_alarm_list(CommandContext& context, const Request& request, Printer& printer);

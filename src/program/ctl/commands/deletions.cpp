@@ -36,9 +36,7 @@ std::string deletions_json(const recovery::KeyHistory& history,
         .close('}');
   }
   json.close(']').field("compact_revision", history.newest().compact_revision());
-  json.key("notes").open('[');
-  for (const auto& note : notes) json.value(note);
-  json.close(']').close('}');
+  json.list("notes", notes).close('}');
   return out;
 }
 
@@ -95,8 +93,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
   // Without a compaction, the cluster itself has all deletions.
   const bool needs_files = history.newest().compact_revision() > 0;
   if (needs_files ? reader.is_complete() : !reader.has_failed()) co_return Exit{};
-  co_return Exit{ExitCode::kError,
-                 "the list may be incomplete, because a backup or a segment could not be read"};
+  co_return Exit{ExitCode::kError, kIncompleteList};
 }
 
 }  // namespace etcdmon::ctl

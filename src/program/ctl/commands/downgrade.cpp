@@ -15,9 +15,7 @@ Task<Exit> downgrade(CommandContext& context, etcd::DowngradeOptions options, Do
                      Printer& printer) {
   etcd::Maintenance maintenance(context.cluster());
   const auto reply = co_await maintenance.downgrade(std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(DowngradeReply{*reply, step});
-  co_return Exit{};
+  co_return print_reply<DowngradeReply>(printer, reply, step);
 }
 
 std::optional<Exit> check_target_version(const Request& request) {

@@ -381,10 +381,7 @@ Exit finish_history(const Request& request, const recovery::HistoryReader& reade
             fmt::format("the list ends at revision {}, because the cluster cannot be read",
                         reader.history().newest().revision())};
   }
-  if (reader.has_failed() || earlier.has_failed) {
-    return {ExitCode::kError,
-            "the list may be incomplete, because a backup or a segment could not be read"};
-  }
+  if (reader.has_failed() || earlier.has_failed) return {ExitCode::kError, kIncompleteList};
   if (lines.has_printed() || earlier.are_printed) return {};
   return {ExitCode::kError,
           fmt::format("{} has no stored versions{}", go_quoted(request.arguments[0]),

@@ -50,6 +50,10 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
 inline constexpr const char* kUnprovenValues =
     "the values may be wrong, because the change log has failed its proof";
 
+/// The error of a command that lists changes.
+inline constexpr const char* kIncompleteList =
+    "the list may be incomplete, because a backup or a segment could not be read";
+
 /// Shows the progress of writes on a terminal.
 recovery::WriteProgress key_progress();
 

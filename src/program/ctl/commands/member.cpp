@@ -126,9 +126,7 @@ Task<Exit> run_member_list(CommandContext& context, const Request& request, Prin
   if (!consistency) co_return consistency.error();
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.list(*consistency, context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(MemberListReply{*reply});
-  co_return Exit{};
+  co_return print_reply<MemberListReply>(printer, reply);
 }
 
 Task<Exit> run_member_add(CommandContext& context, const Request& request, Printer& printer) {
@@ -159,9 +157,7 @@ Task<Exit> run_member_remove(CommandContext& context, const Request& request, Pr
   if (stop) co_return *stop;
   etcd::Membership membership(context.cluster());
   const auto reply = co_await membership.remove(*id, context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(MemberChangeReply{*reply, id->value, "removed from"});
-  co_return Exit{};
+  co_return print_reply<MemberChangeReply>(printer, reply, id->value, "removed from");
 }
 
 Task<Exit> run_member_update(CommandContext& context, const Request& request, Printer& printer) {
@@ -172,9 +168,7 @@ Task<Exit> run_member_update(CommandContext& context, const Request& request, Pr
   etcd::Membership membership(context.cluster());
   etcd::MemberUpdateOptions options{*id, *std::move(urls)};
   const auto reply = co_await membership.update(std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(MemberChangeReply{*reply, id->value, "updated in"});
-  co_return Exit{};
+  co_return print_reply<MemberChangeReply>(printer, reply, id->value, "updated in");
 }
 
 Task<Exit> run_member_promote(CommandContext& context, const Request& request, Printer& printer) {
@@ -187,9 +181,7 @@ Task<Exit> run_member_promote(CommandContext& context, const Request& request, P
     connection = context.connect_to_member(leader->endpoint).value_or(connection);
   etcd::Membership membership(*connection);
   const auto reply = co_await membership.promote(*id, context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(MemberChangeReply{*reply, id->value, "promoted in"});
-  co_return Exit{};
+  co_return print_reply<MemberChangeReply>(printer, reply, id->value, "promoted in");
 }
 
 Task<Exit> run_move_leader(CommandContext& context, const Request& request, Printer& printer) {

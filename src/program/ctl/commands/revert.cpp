@@ -318,9 +318,7 @@ void append_patch_summary(GoJsonWriter& json, const recovery::ObjectPatch& patch
   json.close(']').key("kept").open('[');
   for (const auto& each : patch.kept)
     json.open('{').field("field", each.name).field("reason", each.reason).close('}');
-  json.close(']').key("notes").open('[');
-  for (const auto& note : patch.notes) json.value(note);
-  json.close(']');
+  json.close(']').list("notes", patch.notes);
 }
 
 void append_changes(GoJsonWriter& json, const Reversion& reversion, bool shows_secrets) {
@@ -355,9 +353,7 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
     json.close(']');
   }
   append_changes(json, reversion, printer.shows_secrets());
-  json.field("unchanged", plan.unchanged).key("newer").open('[');
-  for (const auto key : plan.newer) json.value(key);
-  json.close(']').key("left_out").open('[');
+  json.field("unchanged", plan.unchanged).list("newer", plan.newer).key("left_out").open('[');
   for (const auto& each : plan.left_out) {
     json.open('{').field("key", each.key).field("reason", each.reason);
     if (!each.command.empty()) json.field("command", each.command);
@@ -377,9 +373,7 @@ std::string revert_json(const Reversion& reversion, const recovery::WrittenKeys*
   } else {
     json.null();
   }
-  json.key("notes").open('[');
-  for (const auto& note : reversion.notes) json.value(note);
-  json.close(']').close('}');
+  json.list("notes", reversion.notes).close('}');
   return out;
 }
 

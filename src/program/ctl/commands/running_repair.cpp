@@ -1,7 +1,6 @@
 #include "ctl/commands/running_repair.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <exception>
 #include <utility>
 
@@ -12,17 +11,13 @@
 #include "config/secret_text.hpp"
 #include "etcd/defragmentation.hpp"
 #include "net/http_client.hpp"
+#include "os/process.hpp"
 
 namespace etcdmon::ctl {
 
 namespace {
 
 using nlohmann::json;
-
-std::string environment_value(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? std::string() : std::string(value);
-}
 
 bool has_member(const json& repair, const etcd::ClusterState& state) {
   const auto is_member = [&state](const json& id) {
@@ -43,10 +38,9 @@ net::HttpRequest request_to(std::string server) {
   while (server.ends_with('/')) server.pop_back();
   net::HttpRequest request{.method = "GET",
                            .url = Secret(server + "/api/v1/repairs"),
-                           .tls = {.ca_file = environment_value("ETCD_MONITOR_SERVER_CACERT")},
+                           .tls = {.ca_file = os::variable("ETCD_MONITOR_SERVER_CACERT")},
                            .max_response_body = 16U << 20U};
-  if (const auto token = config::decode_secret(environment_value("ETCD_MONITOR_TOKEN"));
-      !token.empty())
+  if (const auto token = config::decode_secret(os::variable("ETCD_MONITOR_TOKEN")); !token.empty())
     request.headers.emplace_back("Authorization", Secret("Bearer " + token.reveal()));
   return request;
 }
@@ -81,7 +75,7 @@ std::string find_running_repair_in(const std::string& answer, const etcd::Cluste
 }
 
 Task<std::string> find_running_repair(CommandContext& context, const etcd::ClusterState& state) {
-  if (auto server = environment_value("ETCD_MONITOR_SERVER"); !server.empty()) {
+  if (auto server = os::variable("ETCD_MONITOR_SERVER"); !server.empty()) {
     const auto answer = co_await ask_monitor(context, server);
     if (!answer)
       Terminal::note(

@@ -315,9 +315,7 @@ std::string undelete_json(const recovery::UndeletePlan& plan, const WrittenKeys*
     json.open('{').field("key", each.key).field("revision", each.revision);
     json.field("command", each.command).close('}');
   }
-  json.close(']').key("notes").open('[');
-  for (const auto& note : plan.notes) json.value(note);
-  json.close(']').close('}');
+  json.close(']').list("notes", plan.notes).close('}');
   return out;
 }
 

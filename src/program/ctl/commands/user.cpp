@@ -75,9 +75,7 @@ Task<Exit> run_user_add(CommandContext& context, const Request& request, Printer
   const auto name = options->name;
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_add(*std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, fmt::format("User {} created", name)});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply, fmt::format("User {} created", name));
 }
 
 Task<Exit> run_user_delete(CommandContext& context, const Request& request, Printer& printer) {
@@ -85,9 +83,8 @@ Task<Exit> run_user_delete(CommandContext& context, const Request& request, Prin
     co_return bad_arguments("user delete command requires user name as its argument");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_delete(request.arguments[0], context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, fmt::format("User {} deleted", request.arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply,
+                                     fmt::format("User {} deleted", request.arguments[0]));
 }
 
 Task<Exit> run_user_get(CommandContext& context, const Request& request, Printer& printer) {
@@ -107,9 +104,7 @@ Task<Exit> run_user_list(CommandContext& context, const Request& request, Printe
     co_return bad_arguments("user list command requires no arguments");
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.user_list(context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(UserListReply{*reply});
-  co_return Exit{};
+  co_return print_reply<UserListReply>(printer, reply);
 }
 
 Task<Exit> run_user_passwd(CommandContext& context, const Request& request, Printer& printer) {
@@ -120,9 +115,7 @@ Task<Exit> run_user_passwd(CommandContext& context, const Request& request, Prin
   if (!password) co_return std::move(password).error();
   etcd::Auth auth(context.cluster());
   const auto reply = co_await auth.change_password(name, *password, context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{*reply, "Password updated"});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(printer, reply, "Password updated");
 }
 
 Task<Exit> run_user_grant_role(CommandContext& context, const Request& request, Printer& printer) {
@@ -132,10 +125,8 @@ Task<Exit> run_user_grant_role(CommandContext& context, const Request& request, 
   etcd::Auth auth(context.cluster());
   etcd::UserRole options{arguments[0], arguments[1]};
   const auto reply = co_await auth.grant_role(std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{
-      *reply, fmt::format("Role {} is granted to user {}", arguments[1], arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(
+      printer, reply, fmt::format("Role {} is granted to user {}", arguments[1], arguments[0]));
 }
 
 Task<Exit> run_user_revoke_role(CommandContext& context, const Request& request, Printer& printer) {
@@ -145,10 +136,8 @@ Task<Exit> run_user_revoke_role(CommandContext& context, const Request& request,
   etcd::Auth auth(context.cluster());
   etcd::UserRole options{arguments[0], arguments[1]};
   const auto reply = co_await auth.revoke_role(std::move(options), context.deadline());
-  if (!reply) co_return failed(reply.error());
-  printer.print(HeaderReply{
-      *reply, fmt::format("Role {} is revoked from user {}", arguments[1], arguments[0])});
-  co_return Exit{};
+  co_return print_reply<HeaderReply>(
+      printer, reply, fmt::format("Role {} is revoked from user {}", arguments[1], arguments[0]));
 }
 
 }  // namespace etcdmon::ctl

@@ -1,7 +1,6 @@
 // `ctl watch`.
 #include "etcd/watch.hpp"
 
-#include <cstdlib>
 #include <memory>
 #include <utility>
 
@@ -10,27 +9,23 @@
 #include "async/subprocess.hpp"
 #include "async/task_scope.hpp"
 #include "base/go_text.hpp"
+#include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/input/watch_input.hpp"
+#include "os/process.hpp"
 #include "wire/watch.pb.h"
 
 namespace etcdmon::ctl {
 
 namespace {
 
-std::string variable(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? std::string{} : value;
-}
-
 WatchEnvironment watch_environment() {
-  return {variable("ETCDCTL_WATCH_KEY"), variable("ETCDCTL_WATCH_RANGE_END")};
+  return {os::variable("ETCDCTL_WATCH_KEY"), os::variable("ETCDCTL_WATCH_RANGE_END")};
 }
 
-tl::expected<etcd::WatchOptions, Exit> options_of(const CommandContext& context,
-                                                  const Request& request,
-                                                  const WatchTarget& target) {
+Parsed<etcd::WatchOptions> options_of(const CommandContext& context, const Request& request,
+                                      const WatchTarget& target) {
   const auto& flags = request.flags;
   etcd::WatchOptions options{.range = {target.key, target.range_end.value_or("")},
                              .start_revision = flags.number("rev"),
@@ -38,8 +33,7 @@ tl::expected<etcd::WatchOptions, Exit> options_of(const CommandContext& context,
                              .progress_notify = flags.on("progress-notify"),
                              .fragment = etcd::needs_fragments(context.connection_options())};
   if (flags.on("prefix")) {
-    if (target.range_end)
-      return tl::unexpected(bad_arguments("`range_end` and `--prefix` are mutually exclusive"));
+    if (target.range_end) return misuse("`range_end` and `--prefix` are mutually exclusive");
     options.range = etcd::KeyRange::prefix(target.key);
   }
   return options;

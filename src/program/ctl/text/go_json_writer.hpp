@@ -73,6 +73,13 @@ class GoJsonWriter {
   GoJsonWriter& field(std::string_view name, const T& v) {
     return key(name).value(v);
   }
+  /// A field with an array of texts or numbers.
+  template <class Range>
+  GoJsonWriter& list(std::string_view name, const Range& values) {
+    key(name).open('[');
+    for (const auto& each : values) value(each);
+    return close(']');
+  }
   /// A field with `omitempty`: not written if it is zero, false or empty.
   template <std::integral T>
   GoJsonWriter& some(std::string_view name, T v) {
