@@ -89,6 +89,7 @@ Rows maintenance_page(const ClusterData& cluster, const Size& size) {
   return rows;
 }
 
+// The open incident of the cluster: its cause, the next step and its timeline.
 std::vector<Row> incident_page(const ClusterData& cluster, const Size& size) {
   const auto& incident = cluster.incident;
   std::vector<Row> rows;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "alert/advice/facts.hpp"
 #include "alert/advice/own_command.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "app/cluster_options.hpp"
@@ -19,6 +20,74 @@
 namespace etcdmon::app {
 
 using std::chrono::steady_clock;
+
+namespace {
+
+constexpr std::size_t kLargeHeap = 32U << 20U;
+constexpr std::chrono::milliseconds kBetweenPages{50};
+constexpr std::chrono::milliseconds kUntilHeapGrows{10'000};
+
+std::uint64_t common_applied_index(const model::Observation& seen) {
+  std::uint64_t common = 0;
+  for (const auto& member : seen.members) {
+    if (!member.status || member.status->learner || member.missed > 0) continue;
+    const auto applied = member.status->raft_applied_index;
+    if (common == 0 || applied < common) common = applied;
+  }
+  return common;
+}
+
+}  // namespace
+
+std::optional<store::Change> ClusterMemory::update(const model::ClusterView& view) {
+  return save(view, std::chrono::minutes(5));
+}
+
+std::optional<store::Change> ClusterMemory::finish(const model::ClusterView& view) {
+  saved_[view.cluster].health_check.reset();
+  return save(view, Duration(0));
+}
+
+std::optional<store::Change> ClusterMemory::save(const model::ClusterView& view,
+                                                 Duration revision_every) {
+  const auto& seen = view.observation;
+  const auto& list = seen.membership;
+  if (!list.confirmed_at || !list.cluster_id || view.assessment.quorum.has_quorum != true)
+    return std::nullopt;
+  auto& saved = saved_[view.cluster];
+  if (saved.health_check == seen.last_health_check && saved.cluster.members == list.members)
+    return std::nullopt;
+  saved.health_check = seen.last_health_check;
+  model::KnownCluster known{.id = *list.cluster_id,
+                            .members = list.members,
+                            .distribution = seen.distribution,
+                            .revision = saved.cluster.revision,
+                            .applied = saved.cluster.applied};
+  for (const auto& endpoint : seen.endpoints)
+    known.endpoints.push_back({endpoint.url, endpoint.answered});
+  const auto revision = alert::common_revision(seen);
+  const bool is_due = revision < known.revision ||
+                      (revision > known.revision && seen.at.steady - saved.at >= revision_every);
+  if (known == saved.cluster && !is_due) return std::nullopt;
+  known.revision = revision;
+  known.applied = common_applied_index(seen);
+  saved.cluster = std::move(known);
+  saved.at = seen.at.steady;
+  return store::save_known_cluster(view.cluster, saved.cluster);
+}
+
+Task<> LargeHeap::run() {
+  while (true) {
+    const auto heap = os::heap_range();
+    bool has_moved = false;
+    if (heap.end - heap.begin >= kLargeHeap) {
+      if (!pool_) pool_.emplace(async::BlockingPool::Options{.name = "huge pages", .threads = 1});
+      auto move = [pages = pages_, heap] { return pages->move_next(heap); };
+      has_moved = (co_await pool_->run(std::move(move))).value_or(false);
+    }
+    co_await async::sleep_for(has_moved ? kBetweenPages : kUntilHeapGrows);
+  }
+}
 
 MonitoredClusters::MonitoredClusters(Parts parts, const Logger& logger)
     : executor_(parts.executor),

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -12,16 +13,60 @@
 #include "api/alerts/rules.hpp"
 #include "api/view_source.hpp"
 #include "app/cluster_monitor.hpp"
-#include "app/daemon/cluster_memory.hpp"
-#include "app/daemon/large_heap.hpp"
 #include "app/settings.hpp"
+#include "async/blocking_pool.hpp"
 #include "async/task_scope.hpp"
+#include "model/cluster_view.hpp"
+#include "model/known_cluster.hpp"
 #include "notify/heartbeat/cluster_status.hpp"
+#include "os/huge_pages.hpp"
+#include "store/state_store.hpp"
 
 namespace etcdmon::app {
 
 class Notifications;
 class StateDatabase;
+
+/// Moves the heap of a monitor of many members into huge pages.
+///
+/// The system may search for free memory, so the pages are moved by a thread of their own. It is
+/// started only for large heaps: smaller ones gain nothing, and huge pages take more memory.
+///
+/// Threads:  the loop only.
+/// Lifetime: that of BlockingPool.
+class LargeHeap {
+ public:
+  /// Until it is cancelled.
+  Task<> run();
+
+ private:
+  std::shared_ptr<os::HugePages> pages_ = std::make_shared<os::HugePages>();
+  std::optional<async::BlockingPool> pool_;
+};
+
+/// Decides when the members and the revision of a cluster are saved.
+///
+/// Threads: one owner.
+class ClusterMemory {
+ public:
+  /// The change of state.db: at once for other members or addresses, else every five minutes if the
+  /// revision has changed.
+  std::optional<store::Change> update(const model::ClusterView& view);
+  /// When the monitor stops, so that it notices a rollback of the last minutes too.
+  std::optional<store::Change> finish(const model::ClusterView& view);
+  void forget(const std::string& cluster) { saved_.erase(cluster); }
+
+ private:
+  struct Saved {
+    model::KnownCluster cluster;
+    SteadyTime at;
+    std::optional<SteadyTime> health_check;  ///< the last one that was looked at
+  };
+
+  std::optional<store::Change> save(const model::ClusterView& view, Duration revision_every);
+
+  std::map<std::string, Saved> saved_;
+};
 
 /// Owns one ClusterMonitor for each cluster of the configuration, and what they share.
 ///

@@ -1,4 +1,4 @@
-// `member`: adds, removes or replaces a member, one safe step at a time.
+// `member`: lists the members; adds, removes or replaces one, one safe step at a time.
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -41,6 +41,7 @@ namespace {
 using membership::ChangeRequest;
 using membership::Step;
 
+// `member list`: the members as a running monitor sees them, or as they answer now.
 struct DirectListOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection"}};
   ClusterFlag cluster{*this};
@@ -128,6 +129,8 @@ Result<Exit> list_members_of_settings(DirectListOptions& options) {
   }
   return print_member_pages(fetch, names, options.output);
 }
+
+Command member_list_command();
 
 Command direct_list_command() {
   auto command = member_list_command();
