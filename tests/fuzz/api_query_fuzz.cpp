@@ -119,16 +119,16 @@ struct Server {
     silences.add_to(rest.router());
     alertmanager.add_to(rest.router());
     letters.add_to(rest.router());
-    rules.add_to(rest.router());
+    api::add_rules(rest.router(), desk, views);
     benchmarks.add_to(rest.router());
     history.add_to(rest.router());
     stream.add_to(rest.router());
-    backups.add_to(rest.router());
+    api::add_backups(rest.router(), desk, clock);
     keys.add_to(rest.router());
     key_usage.add_to(rest.router());
     explanations.add_to(rest.router());
     events.add_to(rest.router());
-    audit.add_to(rest.router());
+    api::add_audit(rest.router(), *store);
     login.add_to(rest.router());
     // One event, so that the answers are not empty.
     store::Change change;
@@ -148,13 +148,11 @@ struct Server {
   api::Silences silences{desk, desk, views, clock};
   api::alertmanager::AlertmanagerApi alertmanager{desk, silences, views, clock, {}};
   api::DeadLetters letters{desk};
-  api::Rules rules{desk, views};
   api::Benchmarks benchmarks{desk, views};
   api::MetricsHistory history{nullptr, views, clock};
   api::EventStream stream{views, clock, registry};
-  api::Backups backups{desk, views, clock};
   prefixes::test::FakeKeyUsage usage;
-  prefixes::KeyUsageHistory key_usage{usage, views, clock};
+  prefixes::KeyUsageHistory key_usage{usage, clock};
   api::Keys keys{desk, key_usage, views};
   std::unique_ptr<store::StateStore> store =
       *store::StateStore::open({.path = ":memory:", .clock = {}});
@@ -163,7 +161,6 @@ struct Server {
                      [this](store::AuditQuery query) { return store->audit(std::move(query)); },
                      views, clock};
   api::Explanations explanations{log, false, views, clock};
-  api::Audit audit{*store};
   Door door{rest, registry};
   api::Login login{door.gate, door.issuers, views, clock, {}};
 };

@@ -80,21 +80,15 @@ struct ApiServer::Endpoints {
   IncidentAnalyzer incident_analyzer;
   Silences silences;
   alertmanager::AlertmanagerApi alertmanager;
-  Rules rules;
-  Backups backups;
   DeadLetters dead_letters;
   MetricsHistory metrics_history;
   Events events;
   Benchmarks benchmarks;
   Repairs repairs;
   MaintenanceEndpoints maintenance;
-  Audit audit;
   Login login;
   Keys keys;
   EventStream stream;
-  Objectives objectives;
-  Report report;
-  Anomalies anomalies;
   Explanations explanations;
 };
 
@@ -105,8 +99,6 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
       silences(server.parts_.alerts, server.parts_.rules, server.parts_.views, server.clock_),
       alertmanager(server.parts_.alerts, silences, server.parts_.views, server.clock_,
                    public_url(server.options_)),
-      rules(server.parts_.rules, server.parts_.views),
-      backups(server.parts_.backups, server.parts_.views, server.clock_),
       dead_letters(server.parts_.dead_letters),
       metrics_history(server.parts_.keeps_metrics ? &server.parts_.history : nullptr,
                       server.parts_.views, server.clock_),
@@ -120,43 +112,39 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
       repairs(server.parts_.repairs),
       maintenance(server.parts_.maintenance, server.parts_.alerts, server.parts_.views,
                   server.clock_),
-      audit(server.parts_.state),
       login(*server.access_, server.credentials_->issuers(), server.parts_.views, server.clock_,
             public_url(server.options_)),
       keys(server.key_reader_, server.parts_.insight.trends, server.parts_.views),
       stream(server.parts_.views, server.clock_, server.parts_.registry,
              {.max_clients = server.options_.api.limits.max_streams}),
-      objectives(server.parts_.insight.objectives, server.parts_.views),
-      report(server.parts_.insight.reports, server.parts_.views, server.clock_),
-      anomalies(server.parts_.insight.anomalies, server.parts_.views, server.clock_),
       explanations(server.parts_.history, server.parts_.keeps_metrics, server.parts_.views,
                    server.clock_) {
   // In the order of the index page.
   alerts.add_to(router);
   incidents.add_to(router);
   silences.add_to(router);
-  rules.add_to(router);
-  add_metric_limits(router, server.parts_.rules, server.parts_.views);
-  backups.add_to(router);
+  add_rules(router, server.parts_.rules, server.parts_.views);
+  add_metric_limits(router, server.parts_.rules);
+  add_backups(router, server.parts_.backups, server.clock_);
   dead_letters.add_to(router);
   metrics_history.add_to(router);
   events.add_to(router);
   benchmarks.add_to(router);
   repairs.add_to(router);
   maintenance.add_to(router);
-  audit.add_to(router);
+  add_audit(router, server.parts_.state);
   login.add_to(router);
   keys.add_to(router);
-  add_deletions(router, server.parts_.deletions, server.parts_.views);
+  add_deletions(router, server.parts_.deletions);
   stream.add_to(router);
   alertmanager.add_to(router);
   add_what_if(router, server.parts_.views);
   add_configuration(router, server.parts_.configuration);
-  add_setup(router, server.parts_.setup, server.parts_.views);
+  add_setup(router, server.parts_.setup);
   add_monitors(router, server.parts_.views, server.parts_.fleet);
-  objectives.add_to(router);
-  report.add_to(router);
-  anomalies.add_to(router);
+  add_objectives(router, server.parts_.insight.objectives, server.parts_.views);
+  add_report(router, server.parts_.insight.reports, server.parts_.views, server.clock_);
+  add_anomalies(router, server.parts_.insight.anomalies, server.clock_);
   explanations.add_to(router);
   add_explain_log(router, server.clock_);
   server.parts_.insight.add_routes(router);

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "base/key_prefix.hpp"
@@ -36,18 +35,14 @@ std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::str
 void KeyUsageHistory::add_to(api::HttpRouter& router) {
   router.add({"GET", "/api/v1/kv/prefixes/history", api::Access::cluster(auth::Action::kKeys),
               "keys, bytes, growth and writes of each prefix, as measured on a schedule"},
-             [this](const net::Request& request, const api::PathParameters&,
-                    const api::Caller& caller) { return api::answered(answer(request, caller)); });
+             this, &KeyUsageHistory::answer);
   router.add({"POST", "/api/v1/kv/prefixes/count", api::Access::cluster(auth::Action::kOperate),
               "count the keys of each prefix now", api::HttpRouter::Changes::kNothingSaved},
-             [this](const net::Request& request, const api::PathParameters&,
-                    const api::Caller& caller) { return api::answered(count(request, caller)); });
+             this, &KeyUsageHistory::count);
 }
 
-net::Response KeyUsageHistory::count(const net::Request& request, const api::Caller& caller) {
-  std::string cluster;
-  if (auto refused = api::choose_cluster(request, views_, caller, cluster))
-    return *std::move(refused);
+net::Response KeyUsageHistory::count(const net::Request& request, api::RequestedCluster wanted) {
+  const auto& cluster = wanted.name;
   if (const auto requested = source_.request_count(cluster); !requested)
     return net::problem(409, net::reason_phrase(409), requested.error().message, request.path);
   api::JsonWriter out;
@@ -64,10 +59,8 @@ std::optional<api::PrefixTrend> KeyUsageHistory::trend(std::string_view cluster,
 }
 
 net::Response KeyUsageHistory::answer(const net::Request& request,
-                                      const api::Caller& caller) const {
-  std::string cluster;
-  if (auto refused = api::choose_cluster(request, views_, caller, cluster))
-    return *std::move(refused);
+                                      api::RequestedCluster wanted) const {
+  const auto& cluster = wanted.name;
   const auto now = clock_.now().wall;
   const auto from = api::time_parameter(request, "from", now, now - kTrendSpan);
   if (!from) return api::refusal(request, from.error());

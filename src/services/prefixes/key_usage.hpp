@@ -7,7 +7,6 @@
 
 #include "api/cluster/keys.hpp"
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
 #include "prefixes/history.hpp"
 #include "prefixes/page.hpp"
@@ -45,19 +44,17 @@ std::optional<api::PrefixTrend> find_trend(const UsageHistory& history, std::str
 /// Lifetime: outlives the router that it was added to; so do the references.
 class KeyUsageHistory final : public api::TrendSource {
  public:
-  KeyUsageHistory(KeyUsageSource& source, const api::ViewSource& views, const Clock& clock)
-      : source_(source), views_(views), clock_(clock) {}
+  KeyUsageHistory(KeyUsageSource& source, const Clock& clock) : source_(source), clock_(clock) {}
 
   void add_to(api::HttpRouter& router);
   std::optional<api::PrefixTrend> trend(std::string_view cluster,
                                         std::string_view prefix) const override;
 
  private:
-  net::Response answer(const net::Request& request, const api::Caller& caller) const;
-  net::Response count(const net::Request& request, const api::Caller& caller);
+  net::Response answer(const net::Request& request, api::RequestedCluster wanted) const;
+  net::Response count(const net::Request& request, api::RequestedCluster wanted);
 
   KeyUsageSource& source_;
-  const api::ViewSource& views_;
   const Clock& clock_;
 };
 

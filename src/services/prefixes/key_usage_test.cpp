@@ -43,7 +43,7 @@ class KeyUsageTest : public testing::Test {
   api::test::FakeViews views_;
   api::test::FixedClock clock_;
   api::HttpRouter router_{views_};
-  KeyUsageHistory endpoint_{source_, views_, clock_};
+  KeyUsageHistory endpoint_{source_, clock_};
 };
 
 TEST_F(KeyUsageTest, ShowsTheGrowthOfTheLastWeekByDefault) {

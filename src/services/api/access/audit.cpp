@@ -38,19 +38,11 @@ void write_entry(JsonWriter& out, const store::AuditEntry& entry) {
   out.member_or_null("why", entry.why).end_object();
 }
 
-}  // namespace
-
-void Audit::add_to(HttpRouter& router) {
-  router.add({"GET", "/api/v1/audit", Access::monitor(auth::Action::kAdmin),
-              "changes and logins with their users, newest first"},
-             this, &Audit::list);
-}
-
-Task<net::Response> Audit::list(const net::Request& request) {
+Task<net::Response> list_audit(const net::Request& request, store::StateStore& store) {
   auto query = read_audit_query(request);
   if (!query) co_return refusal(request, query.error());
   const auto limit = query->limit;
-  const auto entries = co_await store_.audit(*std::move(query));
+  const auto entries = co_await store.audit(*std::move(query));
   if (!entries) co_return refusal(request, entries.error());
   JsonWriter out;
   out.begin_object().key("entries").begin_array();
@@ -60,6 +52,14 @@ Task<net::Response> Audit::list(const net::Request& request) {
   out.member_or_null("next_cursor", more ? fmt::format("{}", entries->back().id) : std::string());
   out.end_object();
   co_return json_response(200, out.take());
+}
+
+}  // namespace
+
+void add_audit(HttpRouter& router, store::StateStore& store) {
+  router.add({"GET", "/api/v1/audit", Access::monitor(auth::Action::kAdmin),
+              "changes and logins with their users, newest first"},
+             [&store](const net::Request& request) { return list_audit(request, store); });
 }
 
 }  // namespace etcdmon::api

@@ -2,22 +2,11 @@
 #pragma once
 
 #include "api/http/http_router.hpp"
-#include "async/task.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::api {
 
-/// Lifetime: outlives the router that it was added to; so does the store.
-class Audit {
- public:
-  explicit Audit(store::StateStore& store) : store_(store) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  Task<net::Response> list(const net::Request& request);
-
-  store::StateStore& store_;
-};
+/// `store` outlives the router.
+void add_audit(HttpRouter& router, store::StateStore& store);
 
 }  // namespace etcdmon::api

@@ -27,9 +27,7 @@ void AlertmanagerApi::add_to(HttpRouter& router) {
   using auth::Action;
   router.add({"GET", "/api/v2/status", Access::any_cluster(Action::kRead),
               "Alertmanager's API for amtool and Grafana: version"},
-             [this](const Request&, const PathParameters&) {
-               return answered(json_response(200, status_page(views_.monitor())));
-             });
+             [this] { return json_response(200, status_page(views_.monitor())); });
   router.add(
       {"GET", "/api/v2/receivers", Access::monitor(Action::kRead), "Alertmanager's API: channels"},
       this, &AlertmanagerApi::receivers);

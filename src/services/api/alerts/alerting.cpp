@@ -171,8 +171,8 @@ void Alerting::add_to(HttpRouter& router) {
              this, &Alerting::channels);
   router.add({"GET", "/api/v1/alerts/routes", Access::monitor(Action::kRead),
               "channels that are notified of an alert, by route"},
-             [this](const Request& r, const PathParameters&) {
-               return answered(show_routes(r, service_.notification_router(), clock_.now().wall));
+             [this](const Request& r) {
+               return show_routes(r, service_.notification_router(), clock_.now().wall);
              });
   router.add(
       {"GET", "/api/v1/alerts/acks", Access::any_cluster(Action::kRead), "acknowledged alerts"},

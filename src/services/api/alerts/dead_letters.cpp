@@ -1,7 +1,6 @@
 #include "api/alerts/dead_letters.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
@@ -34,17 +33,13 @@ std::string cursor_of(const store::DeadLetter& letter) {
 // Removes the letters of the previous pages. The last one of them may no longer exist, since the
 // client may have retried or deleted it.
 Result<void> skip_previous(std::vector<store::DeadLetter>& letters, std::string_view cursor) {
-  const auto dot = std::min(cursor.find('.'), cursor.size());
-  std::int64_t moment = 0;
-  const auto [end, error] = std::from_chars(cursor.data(), cursor.data() + dot, moment);
-  if (error != std::errc() || end != cursor.data() + dot || dot == cursor.size())
-    return Error{ErrorCode::kInvalidArgument, "cursor: use the next_cursor of the previous page"};
-  auto last = std::ranges::find(letters, cursor.substr(dot + 1), &store::DeadLetter::id);
+  ETCDMON_TRY(const auto position, parse_list_position(cursor));
+  auto last = std::ranges::find(letters, position.second, &store::DeadLetter::id);
   if (last != letters.end()) {
     ++last;
   } else {
-    last = std::ranges::find_if(letters,
-                                [&](const auto& letter) { return died_at(letter) <= moment; });
+    last = std::ranges::find_if(
+        letters, [&](const auto& letter) { return died_at(letter) <= position.first; });
   }
   letters.erase(letters.begin(), last);
   return {};

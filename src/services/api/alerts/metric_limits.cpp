@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "api/alerts/rules.hpp"
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 
@@ -43,18 +42,14 @@ std::string metric_limits_page(std::span<const alert::ActiveRule> rules) {
   return out.take();
 }
 
-void add_metric_limits(HttpRouter& router, const RuleSource& rules, const ViewSource& views) {
-  router.add(
-      {"GET", "/api/v1/metrics/limits", Access::cluster(auth::Action::kRead),
-       "limits that the alert rules set on metrics"},
-      [&rules, &views](const net::Request& request, const PathParameters&, const Caller& caller) {
-        std::string cluster;
-        if (auto refused = choose_cluster(request, views, caller, cluster))
-          return answered(*std::move(refused));
-        std::vector<alert::ActiveRule> active;
-        for (const auto& status : rules.rules(cluster)) active.push_back(*status.rule);
-        return answered(json_response(200, metric_limits_page(active)));
-      });
+void add_metric_limits(HttpRouter& router, const RuleSource& rules) {
+  router.add({"GET", "/api/v1/metrics/limits", Access::cluster(auth::Action::kRead),
+              "limits that the alert rules set on metrics"},
+             [&rules](RequestedCluster cluster) {
+               std::vector<alert::ActiveRule> active;
+               for (const auto& status : rules.rules(cluster.name)) active.push_back(*status.rule);
+               return json_response(200, metric_limits_page(active));
+             });
 }
 
 }  // namespace etcdmon::api

@@ -10,13 +10,12 @@ namespace etcdmon::api {
 
 class HttpRouter;
 class RuleSource;
-class ViewSource;
 
 /// The upper limits of the enabled rules, in the units of their metrics. The dashboard and `top`
 /// mark the values that exceed them.
 std::string metric_limits_page(std::span<const alert::ActiveRule> rules);
 
-/// Lifetime: `rules` and `views` outlive the router.
-void add_metric_limits(HttpRouter& router, const RuleSource& rules, const ViewSource& views);
+/// Lifetime: `rules` outlives the router.
+void add_metric_limits(HttpRouter& router, const RuleSource& rules);
 
 }  // namespace etcdmon::api

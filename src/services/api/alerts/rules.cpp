@@ -76,27 +76,30 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
   out.member_or_null("fault", status.fault).end_object();
 }
 
-}  // namespace
-
-void Rules::add_to(HttpRouter& router) {
-  router.add({"GET", "/api/v1/rules", Access::optional_cluster(auth::Action::kRead),
-              "alert rules with their values, thresholds and state"},
-             this, &Rules::answer);
-}
-
-Task<Response> Rules::answer(const Request& request, const Caller& caller) const {
+Task<Response> list_rules(const net::Request& request, const Caller& caller,
+                          const RuleSource& rules, const ViewSource& views) {
   std::vector<std::string> clusters;
-  if (auto unknown = requested_clusters(request, views_, caller, clusters))
+  if (auto unknown = requested_clusters(request, views, caller, clusters))
     co_return *std::move(unknown);
   JsonWriter out;
   out.begin_object().key("rules").begin_array();
   for (const auto& cluster : clusters) {
-    for (const auto& status : rules_.rules(cluster)) write_rule(out, cluster, status);
+    for (const auto& status : rules.rules(cluster)) write_rule(out, cluster, status);
     // There may be a thousand clusters, with dozens of rules each.
     if (clusters.size() > 1) co_await async::yield();
   }
   out.end_array().end_object();
   co_return json_response(200, out.take());
+}
+
+}  // namespace
+
+void add_rules(HttpRouter& router, const RuleSource& rules, const ViewSource& views) {
+  router.add({"GET", "/api/v1/rules", Access::optional_cluster(auth::Action::kRead),
+              "alert rules with their values, thresholds and state"},
+             [&rules, &views](const net::Request& request, const Caller& caller) {
+               return list_rules(request, caller, rules, views);
+             });
 }
 
 }  // namespace etcdmon::api

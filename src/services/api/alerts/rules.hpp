@@ -7,7 +7,6 @@
 #include "alert/engine.hpp"
 #include "api/http/http_router.hpp"
 #include "api/view_source.hpp"
-#include "async/task.hpp"
 
 namespace etcdmon::api {
 
@@ -21,18 +20,7 @@ class RuleSource {
 
 /// `?cluster=NAME`; by default the rules of all clusters.
 ///
-/// Lifetime: outlives the router that it was added to; so do `rules` and `views`.
-class Rules {
- public:
-  Rules(const RuleSource& rules, const ViewSource& views) : rules_(rules), views_(views) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  Task<net::Response> answer(const net::Request& request, const Caller& caller) const;
-
-  const RuleSource& rules_;
-  const ViewSource& views_;
-};
+/// The references outlive the router.
+void add_rules(HttpRouter& router, const RuleSource& rules, const ViewSource& views);
 
 }  // namespace etcdmon::api

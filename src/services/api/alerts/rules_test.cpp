@@ -49,7 +49,7 @@ struct TwoRules final : RuleSource {
 
 class RulesTest : public testing::Test {
  protected:
-  RulesTest() { rules_.add_to(router_); }
+  RulesTest() { add_rules(router_, two_, views_); }
   net::Response ask(const std::string& query) {
     return test::answer_of(
         router_.dispatch(test::request_to("GET", "/api/v1/rules" + query), Caller::unrestricted()));
@@ -57,7 +57,6 @@ class RulesTest : public testing::Test {
 
   Views views_;
   TwoRules two_;
-  Rules rules_{two_, views_};
   HttpRouter router_{views_};
 };
 

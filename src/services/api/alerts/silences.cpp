@@ -1,7 +1,6 @@
 #include "api/alerts/silences.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <limits>
 #include <utility>
@@ -59,21 +58,14 @@ Result<Silence> read_silence(const Request& request, WallTime now) {
   return silence;
 }
 
-using Position = std::pair<std::int64_t, std::string_view>;
-
-Position position_of(const Silence& silence) {
+ListPosition position_of(const Silence& silence) {
   return {std::chrono::nanoseconds(silence.starts_at.time_since_epoch()).count(), silence.id};
 }
 
 // "TIME.ID" of the last silence of the previous page, which may no longer exist.
-Result<Position> read_position(std::string_view cursor) {
-  if (cursor.empty()) return Position{std::numeric_limits<std::int64_t>::min(), {}};
-  const auto dot = std::min(cursor.find('.'), cursor.size());
-  std::int64_t time = 0;
-  const auto [end, error] = std::from_chars(cursor.data(), cursor.data() + dot, time);
-  if (error == std::errc() && end == cursor.data() + dot && dot < cursor.size())
-    return Position{time, cursor.substr(dot + 1)};
-  return Error{ErrorCode::kInvalidArgument, "cursor: use the next_cursor of the previous page"};
+Result<ListPosition> read_position(std::string_view cursor) {
+  if (cursor.empty()) return ListPosition{std::numeric_limits<std::int64_t>::min(), {}};
+  return parse_list_position(cursor);
 }
 
 bool names_one_of(const LabelMatcher& matcher, const std::vector<std::string>& names) {

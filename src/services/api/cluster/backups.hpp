@@ -5,7 +5,6 @@
 #include <string>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
@@ -26,21 +25,7 @@ class BackupService {
   virtual std::string page(const std::string& cluster, WallTime now) const = 0;
 };
 
-/// Lifetime: outlives the router that it was added to; so do the references.
-class Backups {
- public:
-  Backups(BackupService& service, const ViewSource& views, const Clock& clock)
-      : service_(service), views_(views), clock_(clock) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  net::Response start(const net::Request& request, const Caller& caller);
-  Task<net::Response> answer(const net::Request& request, const Caller& caller);
-
-  BackupService& service_;
-  const ViewSource& views_;
-  const Clock& clock_;
-};
+/// The references outlive the router.
+void add_backups(HttpRouter& router, BackupService& service, const Clock& clock);
 
 }  // namespace etcdmon::api

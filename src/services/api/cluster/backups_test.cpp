@@ -38,8 +38,7 @@ TEST(Backups, SavesTheTimeThatWasReported) {
   test::FixedClock clock;
   HttpRouter router{views};
   FakeBackups service;
-  Backups backups(service, views, clock);
-  backups.add_to(router);
+  add_backups(router, service, clock);
   const struct {
     const char* body;
     std::optional<WallTime> saved;  // nullopt: refused
@@ -74,8 +73,7 @@ TEST(Backups, StartsOneBackupAtATime) {
   test::FixedClock clock;
   HttpRouter router{views};
   FakeBackups service;
-  Backups backups(service, views, clock);
-  backups.add_to(router);
+  add_backups(router, service, clock);
   const struct {
     const char* cluster;
     int status;
@@ -95,8 +93,7 @@ TEST(Backups, ReturnsThePageOfTheCluster) {
   test::FixedClock clock;
   HttpRouter router{views};
   FakeBackups service;
-  Backups backups(service, views, clock);
-  backups.add_to(router);
+  add_backups(router, service, clock);
   const struct {
     const char* cluster;
     int status;

@@ -1,6 +1,5 @@
 #include "api/cluster/deletions.hpp"
 
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/rest/common.hpp"
 
@@ -30,16 +29,12 @@ std::string deletions_json(const std::string& cluster, const DeletionSource& sou
 
 }  // namespace
 
-void add_deletions(HttpRouter& router, const DeletionSource& source, const ViewSource& views) {
-  router.add(
-      {"GET", "/api/v1/kv/deletions", Access::cluster(auth::Action::kKeys),
-       "recent deletions, and the commands to undo them"},
-      [&source, &views](const net::Request& request, const PathParameters&, const Caller& caller) {
-        std::string cluster;
-        if (auto refused = choose_cluster(request, views, caller, cluster))
-          return answered(*std::move(refused));
-        return answered(json_response(200, deletions_json(cluster, source)));
-      });
+void add_deletions(HttpRouter& router, const DeletionSource& source) {
+  router.add({"GET", "/api/v1/kv/deletions", Access::cluster(auth::Action::kKeys),
+              "recent deletions, and the commands to undo them"},
+             [&source](RequestedCluster cluster) {
+               return json_response(200, deletions_json(cluster.name, source));
+             });
 }
 
 }  // namespace etcdmon::api

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::api {
@@ -35,7 +34,7 @@ class DeletionSource {
   virtual std::vector<ListedDeletion> deletions(const std::string& cluster) const = 0;
 };
 
-/// `source` and `views` must outlive the router.
-void add_deletions(HttpRouter& router, const DeletionSource& source, const ViewSource& views);
+/// `source` outlives the router.
+void add_deletions(HttpRouter& router, const DeletionSource& source);
 
 }  // namespace etcdmon::api

@@ -67,9 +67,14 @@ void Repairs::add_to(HttpRouter& router) {
     router.add({"POST", std::string(kPath) + (is_stopped ? "/stop-all" : "/start-all"),
                 Access::any_cluster(Action::kOperate),
                 is_stopped ? "stop all repairs of all clusters" : "allow repairs again"},
-               [this, is_stopped](const Request& r, const PathParameters&, const Caller& caller) {
+               [this, is_stopped](const Request& r, const Caller& caller) {
                  return stop_all(is_stopped, r, caller);
                });
+  const auto decide = [this](Change decision) {
+    return [this, decision](const Request& r, const Caller& caller, std::string_view id) {
+      return change(r, caller, id, decision);
+    };
+  };
   const std::string one = std::string(kPath) + "/{id}";
   router.add({"GET", std::string(kPath), Access::any_cluster(Action::kRead),
               "repairs of the clusters, and what they are waiting for"},
@@ -79,14 +84,10 @@ void Repairs::add_to(HttpRouter& router) {
              this, &Repairs::request_repair);
   router.add(
       {"POST", one + "/approve", Access::any_cluster(Action::kOperate), "start a proposed repair"},
-      [this](const Request& r, const PathParameters& path, const Caller& caller) {
-        return answered(change(r, caller, path["id"], &RepairService::approve));
-      });
+      decide(&RepairService::approve));
   router.add({"POST", one + "/reject", Access::any_cluster(Action::kOperate),
               "reject a repair, or stop it after its current step"},
-             [this](const Request& r, const PathParameters& path, const Caller& caller) {
-               return answered(change(r, caller, path["id"], &RepairService::reject));
-             });
+             decide(&RepairService::reject));
 }
 
 net::Response Repairs::list(const net::Request& request, const Caller& caller) {

@@ -1,6 +1,5 @@
 #include "api/cluster/what_if.hpp"
 
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/what_if.hpp"
 
@@ -9,9 +8,7 @@ namespace etcdmon::api {
 namespace {
 
 net::Response what_if_response(const net::Request& request, const ViewSource& views,
-                               const Caller& caller) {
-  std::string cluster;
-  if (auto refused = choose_cluster(request, views, caller, cluster)) return *std::move(refused);
+                               const std::string& cluster) {
   const auto down = list_parameter(request, "down");
   if (!down) return refusal(request, down.error());
   const auto view = views.view(cluster);
@@ -28,8 +25,8 @@ net::Response what_if_response(const net::Request& request, const ViewSource& vi
 void add_what_if(HttpRouter& router, const ViewSource& views) {
   router.add({"GET", "/api/v1/cluster/whatif", Access::cluster(auth::Action::kRead),
               "what would still work if some members were down"},
-             [&views](const net::Request& request, const PathParameters&, const Caller& caller) {
-               return answered(what_if_response(request, views, caller));
+             [&views](const net::Request& request, RequestedCluster cluster) {
+               return what_if_response(request, views, cluster.name);
              });
 }
 

@@ -48,8 +48,8 @@ std::string monitors_page(const net::Request& request, const ViewSource& views,
 void add_monitors(HttpRouter& router, const ViewSource& views, const store::Ownership* fleet) {
   router.add({"GET", "/api/v1/monitors", Access::any_cluster(auth::Action::kRead),
               "the active monitor and its standbys"},
-             [&views, fleet](const net::Request& request, const PathParameters&) {
-               return answered(json_response(200, monitors_page(request, views, fleet)));
+             [&views, fleet](const net::Request& request) {
+               return json_response(200, monitors_page(request, views, fleet));
              });
 }
 

@@ -75,7 +75,7 @@ void PathParameters::set(std::string name, std::string value) {
   values_.emplace_back(std::move(name), std::move(value));
 }
 
-void HttpRouter::add(Route route, Handler handler) {
+void HttpRouter::add_handler(Route route, Handler handler) {
   Path* path = nullptr;
   if (route.pattern.find('{') == std::string::npos) {
     path = &exact_[route.pattern];
@@ -88,12 +88,6 @@ void HttpRouter::add(Route route, Handler handler) {
   }
   path->methods.push_back({route.method, routes_.size(), std::move(handler)});
   routes_.push_back(std::move(route));
-}
-
-void HttpRouter::add(Route route, PlainHandler handler) {
-  add(std::move(route), Handler([handler = std::move(handler)](
-                                    const net::Request& request, const PathParameters& parameters,
-                                    const Caller&) { return handler(request, parameters); }));
 }
 
 net::Response HttpRouter::method_not_allowed(const Path& path, const net::Request& request) {

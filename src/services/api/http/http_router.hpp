@@ -14,6 +14,7 @@
 
 #include "api/access/access.hpp"
 #include "api/http/caller.hpp"
+#include "api/http/cluster_parameter.hpp"
 #include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "net/http_server_message.hpp"
@@ -29,6 +30,11 @@ class PathParameters {
 
  private:
   std::vector<std::pair<std::string, std::string>> values_;
+};
+
+/// The cluster of choose_cluster(). A handler with this parameter runs only if there is one.
+struct RequestedCluster {
+  std::string name;
 };
 
 /// A task that is already complete.
@@ -48,9 +54,6 @@ class HttpRouter {
   /// The request, parameters and caller live until the returned task ends.
   using Handler =
       std::function<Task<net::Response>(const net::Request&, const PathParameters&, const Caller&)>;
-  /// For responses that are the same for every caller with access.
-  using PlainHandler =
-      std::function<Task<net::Response>(const net::Request&, const PathParameters&)>;
 
   /// What a route that is no GET changes.
   enum class Changes : std::uint8_t {
@@ -77,17 +80,20 @@ class HttpRouter {
 
   explicit HttpRouter(const ViewSource& views) : views_(views) {}
 
-  void add(Route route, Handler handler);
-  void add(Route route, PlainHandler handler);
-  /// Serves the route with a method that returns a response, or a task for one. The type of each
-  /// parameter selects its argument: the request, the caller, or (a string) the segment `{id}`.
+  /// Serves the route with a function that returns a response, or a task for one. The type of each
+  /// parameter selects its argument: the request, the caller, the PathParameters, the
+  /// RequestedCluster, or (a string) the segment `{id}`.
+  void add(Route route, auto function) {
+    add_handler(std::move(route), handler_for(std::function(std::move(function))));
+  }
+  /// The same for a method.
   template <class Endpoints, class Answer, class... Parameters>
   void add(Route route, Endpoints* endpoints, Answer (Endpoints::*method)(Parameters...)) {
-    add(std::move(route), handler_for<Answer, Parameters...>(std::bind_front(method, endpoints)));
+    add(std::move(route), std::function<Answer(Parameters...)>(std::bind_front(method, endpoints)));
   }
   template <class Endpoints, class Answer, class... Parameters>
   void add(Route route, Endpoints* endpoints, Answer (Endpoints::*method)(Parameters...) const) {
-    add(std::move(route), handler_for<Answer, Parameters...>(std::bind_front(method, endpoints)));
+    add(std::move(route), std::function<Answer(Parameters...)>(std::bind_front(method, endpoints)));
   }
 
   Match match(const net::Request& request) const;
@@ -120,26 +126,37 @@ class HttpRouter {
   template <class Parameter>
   static Parameter argument([[maybe_unused]] const net::Request& request,
                             [[maybe_unused]] const PathParameters& path,
-                            [[maybe_unused]] const Caller& caller) {
+                            [[maybe_unused]] const Caller& caller,
+                            [[maybe_unused]] const RequestedCluster& cluster) {
     if constexpr (std::is_same_v<Parameter, const net::Request&>)
       return request;
     else if constexpr (std::is_same_v<Parameter, const Caller&>)
       return caller;
+    else if constexpr (std::is_same_v<Parameter, const PathParameters&>)
+      return path;
+    else if constexpr (std::is_same_v<Parameter, RequestedCluster>)
+      return cluster;
     else
       return std::remove_cvref_t<Parameter>(path["id"]);
   }
   template <class Answer, class... Parameters>
-  static Handler handler_for(auto method) {
-    return [method]([[maybe_unused]] const net::Request& request,
-                    [[maybe_unused]] const PathParameters& path,
-                    [[maybe_unused]] const Caller& caller) {
+  Handler handler_for(std::function<Answer(Parameters...)> function) const {
+    return [function = std::move(function), views = &views_](
+               const net::Request& request, [[maybe_unused]] const PathParameters& path,
+               const Caller& caller) {
+      RequestedCluster cluster;
+      if ((std::is_same_v<Parameters, RequestedCluster> || ...)) {
+        if (auto refused = choose_cluster(request, *views, caller, cluster.name))
+          return answered(*std::move(refused));
+      }
       if constexpr (std::is_same_v<Answer, net::Response>)
-        return answered(method(argument<Parameters>(request, path, caller)...));
+        return answered(function(argument<Parameters>(request, path, caller, cluster)...));
       else
-        return method(argument<Parameters>(request, path, caller)...);
+        return function(argument<Parameters>(request, path, caller, cluster)...);
     };
   }
 
+  void add_handler(Route route, Handler handler);
   const Path* find_path(const net::Request& request, PathParameters& parameters) const;
   static net::Response method_not_allowed(const Path& path, const net::Request& request);
   static Task<net::Response> with_parameters(const Handler& handler, const net::Request& request,

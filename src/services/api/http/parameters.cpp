@@ -9,10 +9,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/ascii_case.hpp"
+#include "base/integer_text.hpp"
 #include "base/moment.hpp"
 #include "base/trim.hpp"
 #include "config/suggest.hpp"
-#include "os/from_chars.hpp"
 
 namespace etcdmon::api {
 
@@ -45,13 +45,6 @@ ParameterNames read_described_parameters() {
 
 Error bad_parameter(std::string message) {
   return Error{ErrorCode::kInvalidArgument, std::move(message)};
-}
-
-template <class T>
-bool read_whole(std::string_view text, T& number) {
-  const auto* const end = text.data() + text.size();
-  const auto [stopped, error] = os::from_chars(text.data(), end, number);
-  return error == std::errc() && stopped == end;
 }
 
 }  // namespace
@@ -103,8 +96,8 @@ Result<std::size_t> number_parameter(const net::Request& request, std::string_vi
                                      std::size_t default_value, std::size_t max) {
   const auto text = request.parameter(name);
   if (!text) return default_value;
-  std::size_t number = 0;
-  if (read_whole(*text, number) && number >= 1 && number <= max) return number;
+  const auto number = parse_integer<std::size_t>(*text);
+  if (number && *number >= 1 && *number <= max) return *number;
   return bad_parameter(fmt::format("{}: must be a number from 1 to {}", name, max));
 }
 
@@ -116,8 +109,14 @@ Result<std::size_t> limit_parameter(const net::Request& request, std::size_t def
 Result<std::int64_t> cursor_parameter(const net::Request& request, std::int64_t first) {
   const auto text = request.parameter("cursor").value_or("");
   if (text.empty()) return first;
-  std::int64_t cursor = 0;
-  if (read_whole(text, cursor) && cursor > 0) return cursor;
+  if (const auto cursor = parse_integer<std::int64_t>(text); cursor && *cursor > 0) return *cursor;
+  return bad_parameter("cursor: use the next_cursor of the previous page");
+}
+
+Result<ListPosition> parse_list_position(std::string_view cursor) {
+  const auto dot = cursor.find('.');
+  const auto number = parse_integer<std::int64_t>(cursor.substr(0, dot));
+  if (number && dot != std::string_view::npos) return ListPosition{*number, cursor.substr(dot + 1)};
   return bad_parameter("cursor: use the next_cursor of the previous page");
 }
 

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -44,6 +45,9 @@ Result<std::size_t> limit_parameter(const net::Request& request, std::size_t def
 /// `?cursor=`: the `next_cursor` of the previous page; `first` for the first page, also if it is
 /// empty.
 Result<std::int64_t> cursor_parameter(const net::Request& request, std::int64_t first);
+/// A cursor "NUMBER.TEXT", for lists that are sorted by a time or a revision, and then by name.
+using ListPosition = std::pair<std::int64_t, std::string_view>;
+Result<ListPosition> parse_list_position(std::string_view cursor);
 /// "true" or "false", also as Python, shells and forms write them. `?name` is true; missing: false.
 Result<bool> boolean_parameter(const net::Request& request, std::string_view name);
 /// A filter. Empty only if it is missing: `?alert=` from a script without a value must not select

@@ -1,42 +1,21 @@
 #include "api/past/anomalies.hpp"
 
 #include "api/detail/json_body.hpp"
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/parameters.hpp"
 
 namespace etcdmon::api {
 
-void Anomalies::add_to(HttpRouter& router) {
-  using auth::Action;
-  using net::Request;
-  const std::string path(kPath);
-  router.add({"GET", path, Access::cluster(Action::kRead),
-              "unusual values of a cluster, with the expected range"},
-             this, &Anomalies::list);
-  router.add({"POST", path + "/mute", Access::cluster(Action::kOperate),
-              "stop reporting unusual values of a series"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answered(change(request, caller, true));
-             });
-  router.add({"POST", path + "/unmute", Access::cluster(Action::kOperate),
-              "report unusual values of a muted series again"},
-             [this](const Request& request, const PathParameters&, const Caller& caller) {
-               return answered(change(request, caller, false));
-             });
-}
+namespace {
 
-net::Response Anomalies::list(const net::Request& request, const Caller& caller) const {
-  std::string cluster;
-  if (auto refused = choose_cluster(request, views_, caller, cluster)) return *std::move(refused);
-  const auto range = range_parameters(request, clock_.now().wall);
+net::Response list_anomalies(const net::Request& request, const std::string& cluster,
+                             const AnomalyService& service, const Clock& clock) {
+  const auto range = range_parameters(request, clock.now().wall);
   if (!range) return refusal(request, range.error());
-  return json_response(200, service_.page(cluster, range->from, range->to));
+  return json_response(200, service.page(cluster, range->from, range->to));
 }
 
-net::Response Anomalies::change(const net::Request& request, const Caller& caller, bool mutes) {
-  AnomalyService::Series series;
-  if (auto refused = choose_cluster(request, views_, caller, series.cluster))
-    return *std::move(refused);
+net::Response change_muting(const net::Request& request, AnomalyService::Series series, bool mutes,
+                            AnomalyService& service, const Clock& clock) {
   auto body = JsonBody::read(request);
   if (!body) return refusal(request, body.error());
   series.metric = body->text("metric");
@@ -44,12 +23,36 @@ net::Response Anomalies::change(const net::Request& request, const Caller& calle
   if (series.metric.empty()) body->fail("metric: missing; GET /api/v1/anomalies lists the series");
   const auto duration = mutes ? body->duration("duration") : std::nullopt;
   if (const auto error = body->error()) return refusal(request, *error);
-  const auto now = clock_.now().wall;
+  const auto now = clock.now().wall;
   const auto changed =
-      mutes ? service_.mute(series, duration ? std::optional(now + *duration) : std::nullopt)
-            : service_.unmute(series);
+      mutes ? service.mute(series, duration ? std::optional(now + *duration) : std::nullopt)
+            : service.unmute(series);
   if (!changed) return refusal(request, changed.error());
-  return json_response(200, service_.page(series.cluster, now, now));
+  return json_response(200, service.page(series.cluster, now, now));
+}
+
+}  // namespace
+
+void add_anomalies(HttpRouter& router, AnomalyService& service, const Clock& clock) {
+  using auth::Action;
+  const std::string path = "/api/v1/anomalies";
+  const auto change = [&service, &clock](bool mutes) {
+    return [&service, &clock, mutes](const net::Request& request, RequestedCluster cluster) {
+      return change_muting(request, {.cluster = std::move(cluster.name), .metric = {}}, mutes,
+                           service, clock);
+    };
+  };
+  router.add({"GET", path, Access::cluster(Action::kRead),
+              "unusual values of a cluster, with the expected range"},
+             [&service, &clock](const net::Request& request, RequestedCluster cluster) {
+               return list_anomalies(request, cluster.name, service, clock);
+             });
+  router.add({"POST", path + "/mute", Access::cluster(Action::kOperate),
+              "stop reporting unusual values of a series"},
+             change(true));
+  router.add({"POST", path + "/unmute", Access::cluster(Action::kOperate),
+              "report unusual values of a muted series again"},
+             change(false));
 }
 
 }  // namespace etcdmon::api

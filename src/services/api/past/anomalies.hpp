@@ -3,10 +3,8 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "api/http/http_router.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 
@@ -33,23 +31,7 @@ class AnomalyService {
   virtual Result<void> unmute(const Series& series) = 0;
 };
 
-/// Lifetime: outlives the router that it was added to; so do the service, `views` and `clock`.
-class Anomalies {
- public:
-  static constexpr std::string_view kPath = "/api/v1/anomalies";
-
-  Anomalies(AnomalyService& service, const ViewSource& views, const Clock& clock)
-      : service_(service), views_(views), clock_(clock) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  net::Response list(const net::Request& request, const Caller& caller) const;
-  net::Response change(const net::Request& request, const Caller& caller, bool mutes);
-
-  AnomalyService& service_;
-  const ViewSource& views_;
-  const Clock& clock_;
-};
+/// The references outlive the router.
+void add_anomalies(HttpRouter& router, AnomalyService& service, const Clock& clock);
 
 }  // namespace etcdmon::api

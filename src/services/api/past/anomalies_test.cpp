@@ -43,7 +43,7 @@ class AnomalyRoutes : public testing::Test {
   AnomalyRoutes() {
     views_.set("prod", nullptr);
     views_.set("test", nullptr);
-    endpoints_.add_to(router_);
+    add_anomalies(router_, service_, clock_);
   }
 
   net::Response ask(std::string method, const std::string& path, std::string body = {},
@@ -58,7 +58,6 @@ class AnomalyRoutes : public testing::Test {
   test::FixedClock clock_;
   test::FakeViews views_;
   HttpRouter router_{views_};
-  Anomalies endpoints_{service_, views_, clock_};
 };
 
 TEST_F(AnomalyRoutes, ShowOneCluster) {

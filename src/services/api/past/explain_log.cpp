@@ -27,9 +27,7 @@ net::Response explain_log(const net::Request& request, const Clock& clock) {
 void add_explain_log(HttpRouter& router, const Clock& clock) {
   router.add({"POST", "/api/v1/explain-log", Access::any_cluster(auth::Action::kRead),
               "explain lines from etcd's log", HttpRouter::Changes::kNothingSaved},
-             [&clock](const net::Request& request, const PathParameters&, const Caller&) {
-               return answered(explain_log(request, clock));
-             });
+             [&clock](const net::Request& request) { return explain_log(request, clock); });
 }
 
 }  // namespace etcdmon::api

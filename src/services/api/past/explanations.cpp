@@ -9,7 +9,6 @@
 
 #include "alert/advice/clients.hpp"
 #include "alert/headline/ranking.hpp"
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
@@ -205,10 +204,8 @@ void Explanations::add_to(HttpRouter& router) {
              this, &Explanations::answer);
 }
 
-Task<net::Response> Explanations::answer(const net::Request& request, const Caller& caller) {
-  std::string cluster;
-  if (auto refused = choose_cluster(request, views_, caller, cluster))
-    co_return *std::move(refused);
+Task<net::Response> Explanations::answer(const net::Request& request, RequestedCluster requested) {
+  const auto& cluster = requested.name;
   const auto now = clock_.now().wall;
   const auto at = parse_moment(request.parameter("at").value_or("0s"), now);
   if (!at) co_return refusal(request, with_context(at.error(), "at"));

@@ -25,7 +25,7 @@ class Explanations {
   void add_to(HttpRouter& router);
 
  private:
-  Task<net::Response> answer(const net::Request& request, const Caller& caller);
+  Task<net::Response> answer(const net::Request& request, RequestedCluster requested);
 
   PastReader past_;
   const ViewSource& views_;

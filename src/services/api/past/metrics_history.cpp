@@ -177,10 +177,7 @@ Response MetricsHistory::status() const {
       out.member("size_bytes", memory->bytes).member("notice", store::kHistoryInMemoryNotice);
     }
   }
-  Response response;
-  response.headers.push_back({"Cache-Control", "no-store"});
-  response.body = out.end_object().take() + '\n';
-  return response;
+  return json_response(200, out.end_object().take());
 }
 
 Result<MemberId> MetricsHistory::member(std::string_view text, std::string_view cluster) const {

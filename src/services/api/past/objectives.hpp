@@ -22,19 +22,7 @@ class ObjectiveService {
   virtual std::optional<model::ErrorBudget> error_budget(std::string_view cluster) const = 0;
 };
 
-/// Lifetime: outlives the router that it was added to; so do the references.
-class Objectives {
- public:
-  Objectives(const ObjectiveService& service, const ViewSource& views)
-      : service_(service), views_(views) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  net::Response list(const net::Request& request, const Caller& caller) const;
-
-  const ObjectiveService& service_;
-  const ViewSource& views_;
-};
+/// The references outlive the router.
+void add_objectives(HttpRouter& router, const ObjectiveService& service, const ViewSource& views);
 
 }  // namespace etcdmon::api

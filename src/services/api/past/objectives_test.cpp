@@ -32,8 +32,8 @@ struct FakeLevels final : ObjectiveService, ReportService {
 class LevelRoutes : public testing::Test {
  protected:
   LevelRoutes() {
-    objectives_.add_to(router_);
-    report_.add_to(router_);
+    add_objectives(router_, service_, views_);
+    add_report(router_, service_, views_, clock_);
   }
 
   net::Response get(std::string path, std::vector<net::HttpField> query,
@@ -54,8 +54,6 @@ class LevelRoutes : public testing::Test {
   }();
   HttpRouter router_{views_};
   test::FixedClock clock_;
-  Objectives objectives_{service_, views_};
-  Report report_{service_, views_, clock_};
 };
 
 TEST_F(LevelRoutes, ShowOnlyTheClustersOfTheCaller) {

@@ -45,21 +45,15 @@ Result<ReportQuery> read_report_query(const net::Request& request, WallTime now)
   return query;
 }
 
-}  // namespace
-
-void Report::add_to(HttpRouter& router) {
-  router.add({"GET", "/api/v1/report", Access::optional_cluster(auth::Action::kRead),
-              "objectives, incidents, noisy rules, capacity and pending work of a period"},
-             this, &Report::show);
-}
-
-Task<net::Response> Report::show(const net::Request& request, const Caller& caller) {
-  auto query = read_report_query(request, clock_.now().wall);
+Task<net::Response> show_report(const net::Request& request, const Caller& caller,
+                                ReportService& service, const ViewSource& views,
+                                const Clock& clock) {
+  auto query = read_report_query(request, clock.now().wall);
   if (!query) co_return refusal(request, query.error());
-  if (auto unknown = requested_clusters(request, views_, caller, query->clusters))
+  if (auto unknown = requested_clusters(request, views, caller, query->clusters))
     co_return *std::move(unknown);
   const auto format = static_cast<std::size_t>(query->format);
-  auto report = co_await service_.report(*std::move(query));
+  auto report = co_await service.report(*std::move(query));
   if (!report) co_return refusal(request, report.error());
   auto response = json_response(200, *std::move(report));
   response.content_type = std::string(kReportMedia.at(format).media);
@@ -68,6 +62,17 @@ Task<net::Response> Report::show(const net::Request& request, const Caller& call
                               "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; "
                               "form-action 'none'; frame-ancestors 'none'"});
   co_return response;
+}
+
+}  // namespace
+
+void add_report(HttpRouter& router, ReportService& service, const ViewSource& views,
+                const Clock& clock) {
+  router.add({"GET", "/api/v1/report", Access::optional_cluster(auth::Action::kRead),
+              "objectives, incidents, noisy rules, capacity and pending work of a period"},
+             [&service, &views, &clock](const net::Request& request, const Caller& caller) {
+               return show_report(request, caller, service, views, clock);
+             });
 }
 
 }  // namespace etcdmon::api

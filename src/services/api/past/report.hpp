@@ -30,20 +30,8 @@ class ReportService {
   virtual Task<Result<std::string>> report(ReportQuery query) = 0;
 };
 
-/// Lifetime: outlives the router that it was added to; so do the references.
-class Report {
- public:
-  Report(ReportService& service, const ViewSource& views, const Clock& clock)
-      : service_(service), views_(views), clock_(clock) {}
-
-  void add_to(HttpRouter& router);
-
- private:
-  Task<net::Response> show(const net::Request& request, const Caller& caller);
-
-  ReportService& service_;
-  const ViewSource& views_;
-  const Clock& clock_;
-};
+/// The references outlive the router.
+void add_report(HttpRouter& router, ReportService& service, const ViewSource& views,
+                const Clock& clock);
 
 }  // namespace etcdmon::api

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
@@ -75,7 +74,7 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   router_.add({"GET", "/docs/runbooks/{rule}", Access::open(),
                "runbook of an alert; notifications link to it"},
               [this](const Request& r, const PathParameters& path, const Caller& caller) {
-                return answered(rest::runbook_page(r, path["rule"], caller, source_));
+                return rest::runbook_page(r, path["rule"], caller, source_);
               });
   router_.add(
       {"GET", "/api/v1/clusters", Access::any_cluster(Action::kRead), "summary of all clusters"},
@@ -83,17 +82,14 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   for (std::size_t i = 0; i < kPages; ++i) {
     router_.add({"GET", std::string(kRows[i].path), Access::cluster(Action::kRead),
                  std::string(kRows[i].about)},
-                [this, i](const Request& r, const PathParameters&, const Caller& caller) {
-                  return answered(cluster_page(r, i, caller));
+                [this, i](const Request& r, RequestedCluster cluster) {
+                  return cluster_page(r, i, cluster.name);
                 });
   }
 }
 
 net::Response RestApi::cluster_page(const net::Request& request, std::size_t page,
-                                    const Caller& caller) {
-  std::string name;
-  if (auto refused = choose_cluster(request, source_, caller, name)) return *std::move(refused);
-
+                                    const std::string& name) {
   const auto view = source_.view(name);
   auto& cached = pages_of(name)[page];
   const auto version = view ? view->version : 0;
@@ -158,15 +154,9 @@ net::Response RestApi::health(const net::Request& request, const Caller& caller)
     visible.clear();
     for (const auto& name : names) visible.push_back(source_.view(name));
   }
-  net::Response response;
-  response.headers.push_back({"Cache-Control", "no-store"});
-  response.body = rest::health_page(source_.monitor(), std::ranges::all_of(all, rest::is_ready),
-                                    names, visible) +
-                  "\n";
-  if (*asks_ready && !std::ranges::all_of(all, rest::is_ready)) {
-    response.status = 503;
-  }
-  return response;
+  const bool is_ready = std::ranges::all_of(all, rest::is_ready);
+  return json_response(*asks_ready && !is_ready ? 503 : 200,
+                       rest::health_page(source_.monitor(), is_ready, names, visible));
 }
 
 // Browsers get the dashboard instead.

@@ -60,7 +60,8 @@ class RestApi {
   };
   using Pages = std::array<Page, kPages>;
 
-  net::Response cluster_page(const net::Request& request, std::size_t page, const Caller& caller);
+  net::Response cluster_page(const net::Request& request, std::size_t page,
+                             const std::string& name);
   net::Response clusters_page(const net::Request& request, const Caller& caller);
   net::Response health(const net::Request& request, const Caller& caller) const;
   net::Response index(const Caller& caller) const;

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "api/detail/json_body.hpp"
-#include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 
@@ -43,10 +42,8 @@ Task<net::Response> compare_setup(const net::Request& request, SetupService& ser
   co_return json_response(200, out.end_array().end_object().take());
 }
 
-Task<net::Response> test_permissions(const net::Request& request, const Caller& caller,
-                                     SetupService& service, const ViewSource& views) {
-  std::string cluster;
-  if (auto refused = choose_cluster(request, views, caller, cluster)) co_return *std::move(refused);
+Task<net::Response> test_permissions(const net::Request& request, std::string cluster,
+                                     SetupService& service) {
   const auto features = co_await service.permissions(cluster);
   if (!features) co_return refusal(request, features.error());
   JsonWriter out;
@@ -61,18 +58,15 @@ Task<net::Response> test_permissions(const net::Request& request, const Caller& 
 
 }  // namespace
 
-void add_setup(HttpRouter& router, SetupService& service, const ViewSource& views) {
+void add_setup(HttpRouter& router, SetupService& service) {
   router.add({"POST", "/api/v1/setup", Access::monitor(auth::Action::kOperate),
               "compare a configuration with the one in effect", HttpRouter::Changes::kNothingSaved},
-             [&service](const net::Request& request, const PathParameters&) {
-               return compare_setup(request, service);
+             [&service](const net::Request& request) { return compare_setup(request, service); });
+  router.add({"POST", "/api/v1/cluster/permissions", Access::cluster(auth::Action::kOperate),
+              "test whether etcd allows what is configured", HttpRouter::Changes::kNothingSaved},
+             [&service](const net::Request& request, RequestedCluster cluster) {
+               return test_permissions(request, std::move(cluster.name), service);
              });
-  router.add(
-      {"POST", "/api/v1/cluster/permissions", Access::cluster(auth::Action::kOperate),
-       "test whether etcd allows what is configured", HttpRouter::Changes::kNothingSaved},
-      [&service, &views](const net::Request& request, const PathParameters&, const Caller& caller) {
-        return test_permissions(request, caller, service, views);
-      });
 }
 
 }  // namespace etcdmon::api

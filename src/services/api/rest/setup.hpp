@@ -53,7 +53,7 @@ class SetupService {
   virtual Task<Result<std::vector<FeaturePermission>>> permissions(std::string cluster) = 0;
 };
 
-/// `service` and `views` outlive the router.
-void add_setup(HttpRouter& router, SetupService& service, const ViewSource& views);
+/// `service` outlives the router.
+void add_setup(HttpRouter& router, SetupService& service);
 
 }  // namespace etcdmon::api

@@ -13,8 +13,7 @@ namespace etcdmon::prefixes {
 void WriteHistory::add_to(api::HttpRouter& router) {
   router.add({"GET", "/api/v1/writes", api::Access::cluster(auth::Action::kRead),
               "writes by resource or prefix over time, estimated from samples"},
-             [this](const net::Request& request, const api::PathParameters&,
-                    const api::Caller& caller) { return answer(request, caller); });
+             this, &WriteHistory::answer);
 }
 
 Task<net::Response> WriteHistory::answer(const net::Request& request,
