@@ -234,8 +234,7 @@ Insight::Insight(const Parts& parts)
       anomalies_(std::make_unique<Anomalies>(parts)),
       growth_(std::make_unique<prefixes::GrowthFindings>()),
       key_counter_(make_key_counter(parts, *growth_)),
-      key_usage_(
-          std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, parts.clusters, clock_)),
+      key_usage_(std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, clock_)),
       write_sampler_(make_write_sampler(parts, *key_counter_, *growth_)),
       write_history_(
           std::make_unique<prefixes::WriteHistory>(*write_sampler_, parts.clusters, clock_)),

@@ -261,8 +261,7 @@ Task<Response> AccessControl::with_authentication(const Request& request) {
 
   auto verdict = co_await authenticate(request);
   if (auto* refusal = std::get_if<Refusal>(&verdict)) {
-    const bool is_public =
-        match.route != nullptr && match.route->access.scope == Access::Scope::kPublic;
+    const bool is_public = match.route->access.scope == Access::Scope::kPublic;
     if (is_public && refusal->reason == Reason::kNoCredentials)
       co_return co_await parts_.router.answer(std::move(match), request, Caller::unauthenticated());
     co_return refuse(request, std::move(*refusal));

@@ -37,6 +37,22 @@ std::vector<Issuers::Issuer> issuers_of(const auth::AuthSettings& settings) {
 
 }  // namespace
 
+Result<std::vector<store::Record>> StoredAccounts::load() {
+  ETCDMON_TRY(auto records, store_.load(store::Kind::kUser));
+  ETCDMON_TRY(const auto tokens, store_.load(store::Kind::kApiToken));
+  records.insert(records.end(), tokens.begin(), tokens.end());
+  return records;
+}
+
+Task<Result<std::vector<store::Record>>> StoredAccounts::read() {
+  auto records = co_await store_.records(store::Kind::kUser);
+  if (!records) co_return std::move(records).error();
+  const auto tokens = co_await store_.records(store::Kind::kApiToken);
+  if (!tokens) co_return tokens.error();
+  records->insert(records->end(), tokens->begin(), tokens->end());
+  co_return records;
+}
+
 CredentialSync::CredentialSync(Parts parts, auth::AuthSettings settings, bool secure)
     : parts_(std::move(parts)),
       settings_(std::move(settings)),

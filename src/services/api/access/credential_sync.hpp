@@ -6,13 +6,40 @@
 #include <vector>
 
 #include "api/access/access_control.hpp"
-#include "api/access/account_source.hpp"
 #include "api/access/issuers.hpp"
+#include "async/task.hpp"
 #include "async/task_scope.hpp"
 #include "auth/accounts.hpp"
 #include "base/log.hpp"
+#include "base/result.hpp"
+#include "store/state_store.hpp"
 
 namespace etcdmon::api {
+
+/// Records of Kind::kUser and Kind::kApiToken. Threads: the loop only.
+class AccountSource {
+ public:
+  virtual ~AccountSource() = default;
+
+  /// Blocks.
+  virtual Result<std::vector<store::Record>> load() = 0;
+  virtual Task<Result<std::vector<store::Record>>> read() = 0;
+  /// Whether they may have changed since the last call.
+  virtual Task<Result<bool>> changed() = 0;
+};
+
+/// Those of the monitor that watches the clusters. Lifetime: the store outlives it.
+class StoredAccounts final : public AccountSource {
+ public:
+  explicit StoredAccounts(store::StateStore& store) : store_(store) {}
+
+  Result<std::vector<store::Record>> load() override;
+  Task<Result<std::vector<store::Record>>> read() override;
+  Task<Result<bool>> changed() override { return store_.changed_by_other_process(); }
+
+ private:
+  store::StateStore& store_;
+};
 
 /// Loads the users and tokens of the configuration and of state.db. Changes by `etcd-monitor user`
 /// and `etcd-monitor token` apply within two seconds.

@@ -6,7 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "api/alertmanager/pages.hpp"
+#include "alert/routing/alert_routing.hpp"
+#include "api/alertmanager/requests.hpp"
 #include "api/alerts/alerting.hpp"
 #include "api/alerts/silences.hpp"
 #include "api/http/http_router.hpp"
@@ -14,8 +15,15 @@
 #include "api/view_source.hpp"
 #include "async/task.hpp"
 #include "base/clock.hpp"
+#include "model/alert.hpp"
 
 namespace etcdmon::api::alertmanager {
+
+struct ListedAlert {
+  model::AlertPtr alert;
+  alert::AlertRouting routing;  ///< with at least one target
+  WallTime updated_at;
+};
 
 /// Lists the firing alerts and channels of the monitor, and changes its silences, with the same
 /// permissions as /api/v1.

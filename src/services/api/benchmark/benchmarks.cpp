@@ -239,15 +239,12 @@ net::Response Benchmarks::start(const net::Request& request, const Caller& calle
 }
 
 net::Response Benchmarks::list(const Caller& caller) const {
-  std::string body = "{\"benchmarks\":[";
-  bool first = true;
+  JsonWriter out;
+  out.begin_object().key("benchmarks").begin_array();
   for (const auto* run : runner_.runs()) {
-    if (!caller.may_see(run->parameters.cluster)) continue;
-    if (!first) body += ',';
-    first = false;
-    body += to_json(*run, false);
+    if (caller.may_see(run->parameters.cluster)) out.json(to_json(*run, false));
   }
-  return json_response(200, body + "]}");
+  return json_response(200, out.end_array().end_object().take());
 }
 
 Task<net::Response> Benchmarks::show(const net::Request& request, const Caller& caller,

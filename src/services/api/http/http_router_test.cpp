@@ -11,7 +11,7 @@ namespace {
 
 using test::answer_of;
 
-HttpRouter::PlainHandler says(const std::string& text) {
+auto says(const std::string& text) {
   return [text](const net::Request&, const PathParameters& parameters) {
     net::Response response;
     response.body = text + std::string(parameters["id"]) + std::string(parameters["other"]);

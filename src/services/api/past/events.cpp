@@ -129,12 +129,7 @@ std::string Events::as_json(const store::EventPage& page) const {
     rest::write_id(out, "member_id", event.member);
     out.member_or_null("member", view ? rest::name_in(*view, event.member) : std::string());
     out.member("subject", event.subject).member("text", event.text).key("detail");
-    if (event.detail.empty()) {
-      out.null();
-    } else {
-      out.json(event.detail);
-    }
-    out.end_object();
+    out.json(event.detail.empty() ? "null" : std::string_view(event.detail)).end_object();
   }
   out.end_array();
   out.member_or_null("next_cursor", page.next == 0 ? std::string() : fmt::to_string(page.next));

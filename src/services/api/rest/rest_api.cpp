@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/advice/own_command.hpp"
+#include "alert/runbooks.hpp"
+#include "api/http/caller.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/http/time_slice.hpp"
@@ -14,7 +18,8 @@
 #include "api/metrics/prometheus.hpp"
 #include "api/openapi.hpp"
 #include "api/rest/pages.hpp"
-#include "api/rest/runbook_page.hpp"
+#include "distribution/distribution.hpp"
+#include "net/http_server_message.hpp"
 
 namespace etcdmon::api {
 
@@ -22,6 +27,61 @@ namespace {
 
 using model::ClusterView;
 using model::ClusterViewPtr;
+
+net::Response text(std::string body) {
+  net::Response response;
+  response.content_type = "text/plain; charset=utf-8";
+  response.headers = {{"Cache-Control", "no-store"}, {"Vary", "Accept"}};
+  response.body = std::move(body);
+  return response;
+}
+
+// The distribution that all of these clusters have. A null view has none.
+const distribution::Distribution& common_distribution(
+    const std::vector<model::ClusterViewPtr>& views) {
+  std::set<std::string> names;
+  for (const auto& view : views) names.insert(view ? view->observation.distribution : "");
+  return names.size() == 1 ? distribution::find(*names.begin()) : distribution::unknown();
+}
+
+// Empty if no member has this name or hexadecimal id.
+distribution::Member member_for_commands(const model::ClusterView& view, std::string_view wanted) {
+  const auto facts = alert::advice_facts(view.observation, view.assessment);
+  for (const auto& member : facts.members) {
+    if (member.name == wanted || to_hex(member.id) == wanted)
+      return {.name = member.name, .host = member.host};
+  }
+  return {};
+}
+
+/// `name` is "QuorumLost.md", as in links, or "QuorumLost". The request may name a `cluster` and a
+/// `member`. A cluster that the caller may not read has no effect on the text.
+net::Response runbook_page(const net::Request& request, std::string_view name, const Caller& caller,
+                           const ViewSource& source) {
+  if (name.ends_with(".md")) name.remove_suffix(3);
+  const auto* const page = alert::find_runbook(name);
+  if (page == nullptr)
+    return net::problem(
+        404, net::reason_phrase(404),
+        fmt::format("there is no runbook \"{}\"; /docs/runbooks/README.md lists them", name),
+        request.path);
+
+  const auto wanted_cluster = request.parameter("cluster");
+  std::vector<model::ClusterViewPtr> views;
+  const alert::EtcdAccess* access = nullptr;
+  for (const auto& cluster : caller.visible(source.clusters())) {
+    if (wanted_cluster && *wanted_cluster != cluster) continue;
+    views.push_back(source.view(cluster));
+    access = views.size() == 1 ? source.access(cluster) : nullptr;
+  }
+  distribution::Member member;
+  if (const auto wanted = request.parameter("member"); wanted && views.size() == 1 && views.front())
+    member = member_for_commands(*views.front(), *wanted);
+
+  auto body = alert::runbook_for(*page, common_distribution(views), member);
+  if (access != nullptr) body = alert::with_own_commands(body, *access);
+  return text(std::move(body));
+}
 
 struct PageRow {
   std::string_view path;
@@ -41,14 +101,6 @@ constexpr std::array kRows = std::to_array<PageRow>({
 });
 
 constexpr std::size_t kPathColumn = 26;  // of the index
-
-net::Response text(std::string body) {
-  net::Response response;
-  response.content_type = "text/plain; charset=utf-8";
-  response.headers = {{"Cache-Control", "no-store"}, {"Vary", "Accept"}};
-  response.body = std::move(body);
-  return response;
-}
 
 std::string joined(const std::vector<std::string>& names) {
   return fmt::format("{}", fmt::join(names, ", "));
@@ -74,7 +126,7 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   router_.add({"GET", "/docs/runbooks/{rule}", Access::open(),
                "runbook of an alert; notifications link to it"},
               [this](const Request& r, const PathParameters& path, const Caller& caller) {
-                return rest::runbook_page(r, path["rule"], caller, source_);
+                return runbook_page(r, path["rule"], caller, source_);
               });
   router_.add(
       {"GET", "/api/v1/clusters", Access::any_cluster(Action::kRead), "summary of all clusters"},
@@ -94,13 +146,9 @@ net::Response RestApi::cluster_page(const net::Request& request, std::size_t pag
   auto& cached = pages_of(name)[page];
   const auto version = view ? view->version : 0;
   if (!cached.body || cached.version != version) {
-    if (view) {
-      render(cached, version, kRows[page].render(*view));
-    } else {
-      ClusterView none_yet;
-      none_yet.cluster = name;
-      render(cached, version, kRows[page].render(none_yet));
-    }
+    ClusterView none_yet;
+    none_yet.cluster = name;
+    render(cached, version, kRows[page].render(view ? *view : none_yet));
   }
   return conditional(request, cached);
 }

@@ -53,9 +53,7 @@ void write_partition(JsonWriter& json, const ClusterView& view) {
     json.end_array();
   }
   json.end_array();
-  json.key("cut_off").begin_array();
-  for (const auto& name : partition.cut_off) json.value(name);
-  json.end_array().end_object();
+  json.member("cut_off", partition.cut_off).end_object();
 }
 
 void write_verdicts(JsonWriter& json, const ClusterView& view) {
