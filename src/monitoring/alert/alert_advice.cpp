@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "alert/advice/advice.hpp"
-#include "alert/advice/title.hpp"
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/diagnosis.hpp"
 #include "alert/headline/cause_problem.hpp"

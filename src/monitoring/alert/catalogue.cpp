@@ -8,7 +8,7 @@
 
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "alert/rules/subjects.hpp"
+#include "alert/rules/declare.hpp"
 #include "alert/user_rule.hpp"
 
 namespace etcdmon::alert {

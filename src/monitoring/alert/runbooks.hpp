@@ -25,4 +25,15 @@ const Runbook* find_runbook(std::string_view name);
 std::string runbook_for(const Runbook& page, const distribution::Distribution& run_by,
                         const distribution::Member& member = {});
 
+/// For text without links: the command that prints a built-in runbook, from the result of
+/// runbook_of(). The URL in a user's rule is unchanged.
+inline std::string runbook_reference(std::string_view runbook) {
+  constexpr std::string_view kFolder = "docs/runbooks/";
+  constexpr std::string_view kEnding = ".md";
+  if (!runbook.starts_with(kFolder) || !runbook.ends_with(kEnding)) return std::string(runbook);
+  runbook.remove_prefix(kFolder.size());
+  runbook.remove_suffix(kEnding.size());
+  return "etcd-monitor rules show " + std::string(runbook);
+}
+
 }  // namespace etcdmon::alert

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "alert/rule.hpp"
-#include "alert/runbook_reference.hpp"
+#include "alert/runbooks.hpp"
 #include "base/printable_text.hpp"
 #include "notify/text.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/notified_problem.hpp"
-#include "alert/runbook_reference.hpp"
+#include "alert/runbooks.hpp"
 #include "base/units.hpp"
 #include "model/texts.hpp"
 #include "net/percent_encoding.hpp"

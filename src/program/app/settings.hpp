@@ -20,7 +20,7 @@
 #include "bench/settings.hpp"
 #include "collect/monitoring_options.hpp"
 #include "config/schema.hpp"
-#include "insight/anomalies/settings.hpp"
+#include "insight/anomalies/watched_metric.hpp"
 #include "insight/objectives/settings.hpp"
 #include "model/known_cluster.hpp"
 #include "net/tls.hpp"

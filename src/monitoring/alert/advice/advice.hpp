@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "alert/advice/facts.hpp"
 #include "alert/basis.hpp"
 #include "model/advice.hpp"
+#include "model/alert.hpp"
 
 namespace etcdmon::alert {
 
@@ -36,5 +38,8 @@ struct AdviceCase {
 ///
 /// No command restarts a running member, and none works without a majority if it needs one.
 model::Advice advise(const AdviceCase& about);
+
+/// For model::Advice::title. Keeps a title from naming another member than its cause does.
+std::string title_for(const model::Alert& alert, const AdviceFacts& facts);
 
 }  // namespace etcdmon::alert

@@ -10,7 +10,6 @@
 #include "alert/advice/advice.hpp"
 #include "alert/advice/command.hpp"
 #include "alert/advice/own_command.hpp"
-#include "alert/advice/places.hpp"
 
 namespace etcdmon::alert {
 

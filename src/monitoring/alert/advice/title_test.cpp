@@ -1,7 +1,6 @@
-#include "alert/advice/title.hpp"
-
 #include <gtest/gtest.h>
 
+#include "alert/advice/advice.hpp"
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/headline/headline.hpp"

@@ -9,7 +9,6 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
-#include "alert/maintenance/next_stop.hpp"
 #include "alert/maintenance/progress.hpp"
 #include "alert/maintenance/steps.hpp"
 #include "alert/maintenance/texts.hpp"

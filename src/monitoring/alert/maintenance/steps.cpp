@@ -7,7 +7,6 @@
 
 #include "alert/advice/command.hpp"
 #include "alert/advice/own_command.hpp"
-#include "alert/advice/places.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
 namespace etcdmon::alert {

@@ -19,7 +19,6 @@
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/due_groups.hpp"
 #include "alert/routing/group.hpp"
-#include "alert/routing/inhibit.hpp"
 #include "alert/routing/replaced_incidents.hpp"
 #include "alert/routing/route.hpp"
 #include "alert/routing/silence_set.hpp"

@@ -1,4 +1,5 @@
-// alert/rules/declare.hpp: short forms for the declarations of rules, and for their texts.
+// alert/rules/declare.hpp: the built-in rules of each subject, and short forms for their
+// declarations and texts.
 #pragma once
 
 #include <chrono>
@@ -12,10 +13,33 @@
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/readings.hpp"
-#include "alert/rules/subjects.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
+
+std::vector<Rule> quorum_rules();
+std::vector<Rule> leader_rules();
+std::vector<Rule> network_rules();
+std::vector<Rule> data_rules();
+std::vector<Rule> member_rules();
+std::vector<Rule> busy_member_rules();
+std::vector<Rule> spare_member_rules();
+std::vector<Rule> access_rules();
+std::vector<Rule> version_rules();
+std::vector<Rule> certificate_rules();
+std::vector<Rule> monitor_rules();
+std::vector<Rule> disk_rules();
+std::vector<Rule> election_rules();
+std::vector<Rule> request_rules();
+std::vector<Rule> client_rules();
+std::vector<Rule> queue_rules();
+std::vector<Rule> failed_request_rules();
+std::vector<Rule> database_rules();
+std::vector<Rule> prefix_growth_rules();
+std::vector<Rule> backup_rules();
+std::vector<Rule> repair_rules();
+std::vector<Rule> trend_rules();
+std::vector<Rule> dead_rule_rules();
 
 inline constexpr std::nullopt_t kOff = std::nullopt;
 

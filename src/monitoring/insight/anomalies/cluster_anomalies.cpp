@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ranges>
+#include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -11,9 +12,18 @@
 
 namespace etcdmon::insight {
 
+using nlohmann::json;
+using nlohmann::ordered_json;
+
 namespace {
 
-using nlohmann::json;
+constexpr std::chrono::minutes kWindow{10};
+
+bool is_being_defragmented(const model::MemberAssessment& member, const model::MemberView& view) {
+  return member.reach == model::Reach::kDefragmenting ||
+         view.values.get(model::Metric::kDefragInflight).value_or(0) > 0;
+}
+
 using Extent = WatchedMetric::Extent;
 
 // Of members that have left.
@@ -45,7 +55,66 @@ std::string folder_of(const std::string& cluster, std::string_view folder) {
   return fmt::format("anomalies/{}/{}/", cluster, folder);
 }
 
+ordered_json time_text(std::optional<WallTime> time) {
+  return time ? ordered_json(to_rfc3339(*time)) : ordered_json();
+}
+
+ordered_json document_of(const ClusterAnomalies& anomalies, const WatchedMetric& metric,
+                         MemberId member, const SeriesWatch& series, WallTime now) {
+  const auto* const mute = anomalies.find_mute(metric, series.member(), now);
+  const auto missing = SeriesWatch::kFirstValues -
+                       std::min<std::uint64_t>(series.values(), SeriesWatch::kFirstValues);
+  ordered_json document{{"metric", metric.name()},
+                        {"text", metric.text},
+                        {"member", nullptr},
+                        {"member_id_hex", nullptr},
+                        {"state", name_of(series.state(now))},
+                        {"muted", mute != nullptr},
+                        {"muted_until", mute == nullptr ? ordered_json() : time_text(mute->until)},
+                        {"values", series.values()},
+                        {"missing_values", missing},
+                        {"last_at", time_text(series.last_at())}};
+  if (member.none()) return document;
+  document["member"] = series.member();
+  document["member_id_hex"] = to_hex(member);
+  return document;
+}
+
+ordered_json mark_of(const Anomaly& anomaly, const ordered_json& series) {
+  ordered_json mark{{"anomaly_id", anomaly.id}};
+  for (const auto* const name : {"metric", "member", "member_id_hex", "began_at", "last_at",
+                                 "value", "expected_min", "expected_max", "score", "why"})
+    mark[name] = series.at(name);
+  return mark;
+}
+
 }  // namespace
+
+void Disturbances::add(const model::ClusterView& view, bool is_benchmarked) {
+  const auto now = view.observation.at.steady;
+  bool is_disturbed = !until_ || is_benchmarked;
+  const auto& judged = view.assessment.members;
+  for (std::size_t i = 0; i < std::min(judged.size(), view.members.size()); ++i) {
+    if (judged[i].id.none() || judged[i].state.contact == model::Contact::kUntried) continue;
+    auto& member = members_[judged[i].id];
+    const bool is_up = judged[i].state.responds();
+    if (!is_up) member.until = now + kWindow;
+    const auto start = view.members[i].values.get(model::Metric::kProcessStartTime);
+    // A member that stays down disturbs the others only at first.
+    is_disturbed = is_disturbed || is_up != member.is_up ||
+                   (start && member.process_start && *start != *member.process_start) ||
+                   is_being_defragmented(judged[i], view.members[i]);
+    member.is_up = is_up;
+    if (start) member.process_start = start;
+  }
+  if (is_disturbed) until_ = now + kWindow;
+}
+
+bool Disturbances::affect(MemberId member, SteadyTime now) const {
+  if (!until_ || now < *until_) return true;
+  const auto found = members_.find(member);
+  return found != members_.end() && now < found->second.until;
+}
 
 ClusterAnomalies::ClusterAnomalies(std::string cluster, const AnomalySettings& settings)
     : cluster_(std::move(cluster)),
@@ -221,6 +290,27 @@ Result<void> ClusterAnomalies::restore_mutes(std::string_view saved) {
   } catch (const std::exception& error) {
     return Error{ErrorCode::kDataLoss, fmt::format("the muted series: {}", error.what())};
   }
+}
+
+std::string make_page(const ClusterAnomalies& anomalies, std::optional<WallTime> from,
+                      std::optional<WallTime> to, WallTime now) {
+  auto findings = ordered_json::array();
+  auto marks = ordered_json::array();
+  for (const auto& anomaly : anomalies.anomalies() | std::views::reverse) {
+    if ((from && anomaly.ended && *anomaly.ended < *from) || (to && anomaly.began() > *to))
+      continue;
+    auto document = ordered_json::parse(to_json(anomaly));
+    for (const auto& series : document["series"]) marks.push_back(mark_of(anomaly, series));
+    if (anomaly.is_alert) findings.push_back(std::move(document));
+  }
+  auto series = ordered_json::array();
+  for (const auto& [key, watch] : anomalies.series())
+    series.push_back(document_of(anomalies, *key.first, key.second, watch, now));
+  const ordered_json page{{"cluster", anomalies.cluster()},
+                          {"findings", std::move(findings)},
+                          {"marks", std::move(marks)},
+                          {"series", std::move(series)}};
+  return page.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
 }
 
 }  // namespace etcdmon::insight

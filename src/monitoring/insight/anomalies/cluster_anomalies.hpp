@@ -9,14 +9,37 @@
 #include <utility>
 #include <vector>
 
-#include "insight/anomalies/anomaly_list.hpp"
-#include "insight/anomalies/disturbances.hpp"
+#include "base/clock.hpp"
+#include "insight/anomalies/anomaly.hpp"
 #include "insight/anomalies/series_watch.hpp"
-#include "insight/anomalies/settings.hpp"
+#include "insight/anomalies/watched_metric.hpp"
 #include "model/cluster_view.hpp"
 #include "store/state_store.hpp"
 
 namespace etcdmon::insight {
+
+/// Times in which the values of a cluster prove nothing.
+/// Restarts, defragmentations and benchmarks change the values of all members. Rates and quantiles
+/// cover up to ten minutes, so they are disturbed for as long afterwards.
+class Disturbances {
+ public:
+  /// Each published view. The first one after the start of the monitor counts as a disturbance,
+  /// because there are no rates yet.
+  void add(const model::ClusterView& view, bool is_benchmarked);
+
+  /// `member` none(): the values of the whole cluster.
+  bool affect(MemberId member, SteadyTime now) const;
+
+ private:
+  struct Member {
+    std::optional<double> process_start{};  ///< unix seconds
+    bool is_up = true;
+    SteadyTime until{};
+  };
+
+  std::optional<SteadyTime> until_;  ///< of the whole cluster
+  std::map<MemberId, Member> members_;
+};
 
 /// Takes a value of each series every five minutes, and none while the cluster is disturbed.
 class ClusterAnomalies {
@@ -85,5 +108,10 @@ class ClusterAnomalies {
   Disturbances disturbances_;
   std::optional<std::int64_t> last_interval_;  ///< since 1970
 };
+
+/// For the API: the anomalies that were open at some time from `from` until `to`, and all series
+/// with their state, as JSON.
+std::string make_page(const ClusterAnomalies& anomalies, std::optional<WallTime> from,
+                      std::optional<WallTime> to, WallTime now);
 
 }  // namespace etcdmon::insight

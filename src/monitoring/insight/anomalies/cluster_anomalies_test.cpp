@@ -8,7 +8,6 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "insight/anomalies/page.hpp"
 #include "insight/anomalies/testing/simulated_cluster.hpp"
 #include "model/testing/states.hpp"
 

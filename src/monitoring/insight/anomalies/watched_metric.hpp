@@ -5,8 +5,10 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/error.hpp"
+#include "config/schema.hpp"
 #include "model/metric.hpp"
 
 namespace etcdmon::insight {
@@ -43,5 +45,16 @@ Error unknown_metric(const std::string& name);
 
 /// "48 ms"
 std::string to_text(const WatchedMetric& metric, double value);
+
+/// The configuration section `anomalies`: which metrics are compared with their own past.
+struct AnomalySettings {
+  AnomalySettings();
+
+  std::vector<std::string> metrics;  ///< empty: none
+  double alert_score = 9;
+
+  bool operator==(const AnomalySettings&) const = default;
+  static const config::Schema& schema();
+};
 
 }  // namespace etcdmon::insight

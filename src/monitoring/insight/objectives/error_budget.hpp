@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -63,5 +64,9 @@ BudgetStatus latency_budget(const ServiceLevel& level, const ObjectiveSettings& 
 std::vector<alert::Finding> find_burning_budgets(std::string_view cluster,
                                                  const ServiceLevel& level,
                                                  const ObjectiveSettings& objective, WallTime now);
+
+/// For the API: an object with the budgets and the days of the period.
+std::string objectives_json(std::string_view cluster, const ServiceLevel& level,
+                            const ObjectiveSettings& objective, WallTime now);
 
 }  // namespace etcdmon::insight

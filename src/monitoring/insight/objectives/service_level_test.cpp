@@ -6,7 +6,6 @@
 
 #include "alert/rules/reported.hpp"
 #include "insight/objectives/error_budget.hpp"
-#include "insight/objectives/objectives_json.hpp"
 
 namespace etcdmon::insight {
 namespace {

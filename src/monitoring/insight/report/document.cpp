@@ -9,7 +9,6 @@
 #include "alert/headline/problem.hpp"
 #include "base/units.hpp"
 #include "insight/report/formats.hpp"
-#include "insight/report/parts.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::insight {

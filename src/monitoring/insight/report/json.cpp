@@ -1,8 +1,10 @@
 #include <cmath>
+#include <optional>
+#include <string>
 
 #include <nlohmann/json.hpp>
 
-#include "insight/detail/or_null.hpp"
+#include "base/clock.hpp"
 #include "insight/report/document.hpp"
 #include "insight/report/formats.hpp"
 
@@ -11,6 +13,14 @@ namespace etcdmon::insight {
 namespace {
 
 using Object = nlohmann::ordered_json;
+
+Object text_or_null(const std::string& text) {
+  return text.empty() ? Object() : Object(text);
+}
+
+Object time_or_null(const std::optional<WallTime>& time) {
+  return time ? Object(to_rfc3339(*time)) : Object();
+}
 
 Object seconds_or_null(const std::optional<Duration>& time) {
   return time ? Object(std::chrono::duration<double>(

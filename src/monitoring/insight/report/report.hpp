@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,11 +13,43 @@
 #include "insight/objectives/error_budget.hpp"
 #include "insight/objectives/service_level.hpp"
 #include "insight/objectives/settings.hpp"
-#include "insight/report/reported_alerts.hpp"
 #include "model/cluster_view.hpp"
 #include "model/incident.hpp"
+#include "store/alert_changes.hpp"
 
 namespace etcdmon::insight {
+
+struct ReportFacts;
+
+/// The alerts of a rule in the period of the report.
+struct RuleAlerts {
+  std::size_t count = 0;  ///< that fired
+  bool has_critical = false;
+  std::vector<Duration> lasted{};  ///< of those that have ended
+  std::vector<Duration> pauses{};  ///< between two alerts with the same id
+};
+
+/// Sums up the alert history. Keeps some bytes of each alert, so that a report may cover years.
+/// Info alerts do not count: they wait for the daily digest.
+class ReportedAlerts final : public store::AlertChangeVisitor {
+ public:
+  ReportedAlerts() = default;
+  /// For the period and the clusters of `facts`.
+  explicit ReportedAlerts(const ReportFacts& facts);
+
+  /// Oldest first.
+  void visit(const store::AlertChange& change) override;
+
+  using Rules = std::map<std::string, RuleAlerts, std::less<>>;
+  /// By cluster and name of the rule.
+  const std::map<std::string, Rules, std::less<>>& rules() const { return rules_; }
+
+ private:
+  WallTime from_{};
+  WallTime to_{};
+  std::map<std::string, Rules, std::less<>> rules_{};
+  std::map<std::string, WallTime, std::less<>> ended_{};  ///< by id of the alert
+};
 
 /// One objective in the period of the report.
 struct ObjectiveResult {
@@ -138,6 +171,9 @@ struct ReportFacts {
   std::vector<model::Incident> incidents;
   ReportedAlerts alerts{};
 };
+
+/// 0 if there are none.
+Duration median_of(std::vector<Duration> spans);
 
 /// Pure.
 Report make_report(const ReportFacts& facts);

@@ -1,5 +1,3 @@
-#include "insight/report/reported_alerts.hpp"
-
 #include <algorithm>
 #include <map>
 #include <random>

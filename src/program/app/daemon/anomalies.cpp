@@ -13,7 +13,7 @@
 #include "app/notifications.hpp"
 #include "app/state_directory.hpp"
 #include "collect/schedule.hpp"
-#include "insight/anomalies/page.hpp"
+#include "insight/anomalies/cluster_anomalies.hpp"
 #include "store/history/history_recorder.hpp"
 
 namespace etcdmon::app {

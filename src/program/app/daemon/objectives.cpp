@@ -9,7 +9,6 @@
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/notifications.hpp"
 #include "insight/objectives/error_budget.hpp"
-#include "insight/objectives/objectives_json.hpp"
 
 namespace etcdmon::app {
 

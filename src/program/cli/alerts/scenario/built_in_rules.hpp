@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "alert/scenario/run.hpp"
+#include "alert/scenario/test_file.hpp"
 
 namespace etcdmon::cli::scenario {
 
