@@ -6,7 +6,7 @@
 #include "async/when_all.hpp"
 #include "collect/discovery.hpp"
 #include "collect/request_counter.hpp"
-#include "collect/wake_grid.hpp"
+#include "collect/schedule.hpp"
 #include "distribution/distribution.hpp"
 
 namespace etcdmon::collect {

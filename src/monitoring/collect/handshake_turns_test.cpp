@@ -1,6 +1,6 @@
-#include "collect/handshake_turns.hpp"
-
 #include <gtest/gtest.h>
+
+#include "collect/schedule.hpp"
 
 namespace etcdmon::collect {
 namespace {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "async/when_all.hpp"
-#include "collect/wake_grid.hpp"
+#include "collect/schedule.hpp"
 #include "model/periods.hpp"
 
 namespace etcdmon::collect {

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "collect/own_delay.hpp"
+#include "collect/stopwatch.hpp"
 
 namespace etcdmon::collect {
 

@@ -12,12 +12,41 @@
 
 #include "async/task.hpp"
 #include "base/clock.hpp"
-#include "collect/handshake_turns.hpp"
 #include "collect/pace.hpp"
 #include "collect/probe_budget.hpp"
 #include "collect/stopwatch.hpp"
+#include "model/member.hpp"
 
 namespace etcdmon::collect {
+
+/// The moments at which the requests of all clusters start.
+/// Each wake-up begins with cold processor caches, so clusters share them. With a coarser grid,
+/// requests would wait for each other, and that time would count as latency.
+inline constexpr std::chrono::milliseconds kWakeGrid{20};
+
+inline SteadyTime next_wake_up(SteadyTime earliest) {
+  return earliest + kWakeGrid - earliest.time_since_epoch() % kWakeGrid;
+}
+
+/// Spreads the routine TLS handshakes of many members over time.
+/// A full handshake costs as much as all other work for a member between two health checks. So if
+/// there are hundreds of members, those without a sign of trouble take turns. Pure.
+class HandshakeTurns {
+ public:
+  /// After this time, the member's next health check has a handshake in any case.
+  static constexpr std::chrono::minutes kLongestPause{5};
+
+  /// Called by each health check that would open a new TLS connection. `interval`: between them.
+  bool is_turn_of(const model::MemberFacts& member, Duration interval, Now now);
+
+ private:
+  SteadyTime period_began_;
+  std::uint64_t requests_ = 0;  ///< in this period
+  std::uint64_t checks_per_turn_ = 1;
+};
+
+/// When the monitor last tried a new connection to the member.
+SteadyTime last_new_connection(const model::MemberFacts& member);
 
 /// Which factor of a Slowdown stretches the interval of a job.
 enum class Paced : std::uint8_t { kNever, kAsPulse, kAsOthers };

@@ -2,15 +2,48 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "base/result.hpp"
-#include "collect/own_delay.hpp"
 #include "model/member.hpp"
 
 namespace etcdmon::collect {
+
+/// How long requests and their answers wait inside the monitor.
+/// While requests are in flight, a timer beats on the event loop. A beat that is on time proves
+/// that nothing was waiting for the loop at that moment. So only the late beats at the start of a
+/// request can have delayed it, and only those at its end can have delayed its answer. Pure.
+class OwnDelay {
+ public:
+  /// The time between two beats, and so the shortest delay that is noticed.
+  static constexpr std::chrono::milliseconds kBeat{10};
+  /// A request and its answer each pass the loop's queue at most this often.
+  static constexpr int kPasses = 4;
+
+  /// Starts the beats. False: they are already running.
+  bool start(SteadyTime now);
+  /// SteadyTime::max(): the beats have stopped.
+  SteadyTime next_beat() const { return last_ ? *last_ + kBeat : SteadyTime::max(); }
+  /// Call it from next_beat() on. `continues`: requests are still in flight.
+  void beat(SteadyTime now, bool continues);
+
+  /// The longest time that a request of this period can have waited inside the monitor.
+  Duration waited(SteadyTime sent, SteadyTime now) const;
+
+ private:
+  /// The time between two beats, of which the second was late.
+  struct Gap {
+    SteadyTime from;
+    SteadyTime to;
+  };
+
+  std::optional<SteadyTime> last_{};
+  std::deque<Gap> gaps_{};  ///< oldest first
+};
 
 /// If the monitor itself takes more of a request's timeout, the timeout proves nothing.
 inline constexpr std::chrono::milliseconds kMaxOwnDelay{225};

@@ -1,6 +1,6 @@
-#include "collect/twin_check.hpp"
-
 #include <gtest/gtest.h>
+
+#include "collect/rival_check.hpp"
 
 namespace etcdmon::collect {
 namespace {

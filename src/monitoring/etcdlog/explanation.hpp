@@ -10,7 +10,6 @@
 #include "base/clock.hpp"
 #include "distribution/distribution.hpp"
 #include "etcdlog/known_message.hpp"
-#include "etcdlog/next_step.hpp"
 #include "etcdlog/slow_requests.hpp"
 #include "etcdlog/start/start_log.hpp"
 

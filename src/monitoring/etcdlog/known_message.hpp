@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "distribution/distribution.hpp"
 #include "model/diagnosis.hpp"
 #include "model/verdict.hpp"
 
@@ -71,5 +72,15 @@ std::string versions_of(const KnownMessage& message);
 /// All messages. If a line contains several, the first one in this order explains it, so causes
 /// come before what they lead to.
 std::span<const KnownMessage> known_messages();
+
+/// The advice for a message, with a command that fits how etcd is run.
+struct NextStep {
+  std::string text;
+  std::string command;  ///< empty: there is none
+};
+
+/// `host`: from the peer URL of the member that wrote the message; empty: unknown.
+NextStep next_step(const KnownMessage& message, const distribution::Distribution& run_by,
+                   std::string_view host = {});
 
 }  // namespace etcdmon::etcdlog

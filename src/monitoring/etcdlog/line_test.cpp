@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 
 #include "base/rfc3339.hpp"
-#include "etcdlog/line_splitter.hpp"
 
 namespace etcdmon::etcdlog {
 

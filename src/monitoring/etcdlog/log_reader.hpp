@@ -13,7 +13,6 @@
 #include "etcdlog/episodes.hpp"
 #include "etcdlog/explanation.hpp"
 #include "etcdlog/line.hpp"
-#include "etcdlog/line_splitter.hpp"
 #include "etcdlog/origin.hpp"
 #include "etcdlog/slow_requests.hpp"
 

@@ -11,7 +11,6 @@
 #include "base/stable_hash.hpp"
 #include "net/endpoint.hpp"
 #include "notify/email/mail_document.hpp"
-#include "notify/email/mail_html.hpp"
 #include "notify/email/mail_sender.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/markup.hpp"

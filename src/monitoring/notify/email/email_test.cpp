@@ -5,7 +5,6 @@
 
 #include "base/testing/design_tokens.hpp"
 #include "notify/email/mail_document.hpp"
-#include "notify/email/mail_html.hpp"
 #include "notify/email/mail_sender.hpp"
 #include "notify/email/mailbox.hpp"
 #include "notify/testing/samples.hpp"

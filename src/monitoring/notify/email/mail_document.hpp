@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "model/notification.hpp"
 #include "net/mailer.hpp"
 #include "notify/email/email.hpp"
 
@@ -41,5 +42,10 @@ std::string mail_body(const MailDocument& document);
 /// A mail that is no notification.
 net::Mail to_mail(const EmailOptions& options, const std::vector<std::string>& to,
                   const MailDocument& document, WallTime now);
+
+/// A notification as the HTML part of a mail. Pure.
+/// For phones and wide windows, in light and dark mode. Colours and sizes are also in the elements
+/// themselves, for mail programs that ignore style sheets.
+std::string mail_html(const model::Notification& notification, std::string_view external_url);
 
 }  // namespace etcdmon::notify
