@@ -2,16 +2,22 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <cstddef>
+#include <cstdint>
 #include <mutex>
+#include <span>
 #include <stop_token>
+#include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "async/blocking_pool.hpp"
+#include "base/result.hpp"
 #include "os/signals.hpp"
 #include "store/alert_json.hpp"
 #include "store/detail/fleet_database.hpp"
-#include "store/fleet/ledger_rows.hpp"
+#include "store/fleet/ledger.hpp"
 
 namespace etcdmon::store {
 
@@ -88,6 +94,73 @@ Result<LeaseReply> reply(FleetDatabase& database, const detail::PgResult& change
   }
   ETCDMON_TRY(auto owner, read_owner(database));
   return LeaseReply{false, std::move(owner.row)};
+}
+
+// The ledger is shard 0 of `fleet_state`, which earlier releases do not read. So an upgrade does
+// not need the right to create tables, and every dump of the state has the ledger too. `tab` is the
+// bucket, `key` the subject, `beat` the checksum, and `body` the text of the entry.
+
+std::int64_t bucket_number(std::size_t bucket) {
+  return static_cast<std::int64_t>(bucket);
+}
+
+// The arrays of buckets, subjects, checksums and bodies.
+PgValues ledger_columns(const LedgerEntries& entries) {
+  std::vector<std::string> bodies;
+  for (const auto& [subject, entry] : entries) bodies.push_back(to_text(entry));
+  PgValues values;
+  values.add_each(entries,
+                  [](const auto& each) { return bucket_number(Ledger::bucket_of(each.first)); });
+  values.add_each(entries, [](const auto& each) { return std::string_view(each.first); });
+  values.add_each(entries,
+                  [](const auto& each) { return Ledger::checksum(each.first, each.second); });
+  values.add_each(bodies, &detail::as_bytea);
+  return values;
+}
+
+Result<Ledger::Checksums> read_ledger_checksums(FleetDatabase& database) {
+  ETCDMON_TRY(const auto rows, database.query("SELECT tab::bigint, sum(beat)::bigint FROM "
+                                              "fleet_state WHERE shard=0 GROUP BY tab"));
+  Ledger::Checksums checksums{};
+  for (int i = 0; i < rows.rows(); ++i)
+    if (const auto bucket = static_cast<std::size_t>(rows.number(i, 0)); bucket < checksums.size())
+      checksums[bucket] = rows.number(i, 1);
+  return checksums;
+}
+
+Result<LedgerEntries> read_ledger_entries(FleetDatabase& database,
+                                          std::span<const std::size_t> buckets) {
+  PgValues values;
+  values.add_each(buckets, &bucket_number);
+  ETCDMON_TRY(
+      const auto rows,
+      database.query("SELECT key, body FROM fleet_state WHERE shard=0 AND tab=ANY($1::text[])",
+                     values));
+  LedgerEntries entries;
+  for (int i = 0; i < rows.rows(); ++i)
+    if (auto entry = parse_ledger_entry(rows.text(i, 1)))
+      entries.emplace(rows.text(i, 0), *std::move(entry));
+  return entries;
+}
+
+// An entry replaces only a smaller one.
+// All monitors lock the rows in the order of their subjects, so they cannot deadlock.
+Result<void> store_ledger_entries(FleetDatabase& database, const LedgerEntries& entries) {
+  if (entries.empty()) return {};
+  return database.run(
+      "INSERT INTO fleet_state AS s SELECT 0, r.bucket::text, r.key, r.checksum, r.body FROM "
+      "unnest($1, $2, $3, $4) AS r(bucket, key, checksum, body) ON CONFLICT(shard, tab, key) DO "
+      "UPDATE SET beat=excluded.beat, body=excluded.body WHERE excluded.body>s.body",
+      ledger_columns(entries));
+}
+
+// Leaves the stored entries that are greater.
+Result<void> delete_ledger_entries(FleetDatabase& database, const LedgerEntries& entries) {
+  if (entries.empty()) return {};
+  return database.run(
+      "DELETE FROM fleet_state s USING unnest($1, $2, $3, $4) AS r(bucket, key, checksum, body) "
+      "WHERE s.shard=0 AND s.tab=r.bucket::text AND s.key=r.key AND s.body<=r.body",
+      ledger_columns(entries));
 }
 
 }  // namespace

@@ -1,22 +1,143 @@
 #include "store/history/memory_history.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <limits>
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "series/chunk.hpp"
-#include "store/detail/memory_block.hpp"
+#include "store/history/buckets.hpp"
+#include "store/history/duration_sums.hpp"
 #include "store/history/merged_quantiles.hpp"
 
 namespace etcdmon::store {
 
 namespace {
+
+constexpr EpochMs kSumsStep = 60'000;
+// What the allocator and a list add to an object.
+constexpr std::size_t kAllocationOverhead = 32;
+
+void append_with_length(std::span<const std::uint8_t> chunk, std::vector<std::uint8_t>& out) {
+  auto length = chunk.size();
+  for (; length >= 128; length >>= 7U) out.push_back(static_cast<std::uint8_t>(length | 128U));
+  out.push_back(static_cast<std::uint8_t>(length));
+  out.insert(out.end(), chunk.begin(), chunk.end());
+}
+
+// A row that is not compressed yet.
+struct MemoryRow {
+  explicit MemoryRow(const MetricsRow& row) : at(to_ms(row.at)), durations(row.durations) {
+    for (std::size_t i = 0; i < model::kMetricCount; ++i) {
+      const auto metric = static_cast<model::Metric>(i);
+      if (const auto value = row.values.get(metric)) values.set(metric, rounded(*value));
+    }
+  }
+
+  // The memory that it takes in a list.
+  std::size_t bytes() const {
+    const auto own = sizeof(MemoryRow) + kAllocationOverhead;
+    if (!durations) return own;
+    return own + durations->capacity() * sizeof(model::DurationBucket) + 2 * kAllocationOverhead;
+  }
+
+  void read(model::Metric metric, Buckets& out) const {
+    if (const auto value = values.get(metric)) out.add(at, *value);
+  }
+
+  void read(model::Timed timed, DurationSums& out) const {
+    if (!durations) return;
+    for (const auto& bucket : *durations) {
+      if (bucket.timed == timed) out.add(at, bucket.up_to, bucket.count);
+    }
+  }
+
+  EpochMs at;
+  model::MetricValues values;  // rounded
+  std::shared_ptr<const model::Durations> durations;
+};
+
+// The chunks that a database has for an hour, in one allocation: the times, each metric, and the
+// durations of each operation. Each follows its length as a varint, which is 0 if it is missing.
+class MemoryBlock {
+ public:
+  // At least one row, and at most series::kMaxChunkRows within an hour.
+  explicit MemoryBlock(const std::list<MemoryRow>& rows) {
+    std::vector<EpochMs> times;
+    for (const auto& row : rows) times.push_back(row.at);
+    first_minute_ = floor_to(std::ranges::min(times), kSumsStep);
+    last_ = std::ranges::max(times);
+    std::vector<std::uint8_t> all;
+    append_with_length(encode_times(first_minute_, times), all);
+    std::vector<double> column;
+    std::vector<std::uint8_t> encoded;
+    for (std::size_t i = 0; i < model::kMetricCount; ++i) {
+      column.clear();
+      encoded.clear();
+      for (const auto& row : rows) {
+        column.push_back(row.values.get(static_cast<model::Metric>(i))
+                             .value_or(std::numeric_limits<double>::quiet_NaN()));
+      }
+      if (!std::ranges::all_of(column, [](double value) { return std::isnan(value); }))
+        series::encode_chunk(column, encoded);
+      append_with_length(encoded, all);
+    }
+    for (std::size_t i = 0; i < model::kTimedCount; ++i) {
+      DurationSums sums(first_minute_, last_ + 1, kSumsStep);
+      for (const auto& row : rows) row.read(static_cast<model::Timed>(i), sums);
+      append_with_length(sums.encode(), all);
+    }
+    // A copy has no spare capacity.
+    chunks_.assign(all.begin(), all.end());
+  }
+
+  std::size_t bytes() const {
+    return sizeof(MemoryBlock) + chunks_.capacity() + 2 * kAllocationOverhead;
+  }
+
+  bool overlaps(EpochMs from, EpochMs to) const { return first_minute_ < to && last_ >= from; }
+
+  // Errors: kDataLoss.
+  Result<void> read(model::Metric metric, Buckets& out) const {
+    const auto encoded = chunk(1 + static_cast<std::size_t>(metric));
+    if (encoded.empty()) return {};
+    ETCDMON_TRY(const auto times, decode_times(first_minute_, chunk(0)));
+    series::ChunkReader reader(encoded);
+    double value = 0;
+    for (std::size_t i = 0; i < times.size() && reader.next(value); ++i) out.add(times[i], value);
+    return {};
+  }
+
+  Result<void> read(model::Timed timed, DurationSums& out) const {
+    return out.add_encoded(first_minute_, kSumsStep,
+                           chunk(1 + model::kMetricCount + static_cast<std::size_t>(timed)));
+  }
+
+ private:
+  std::span<const std::uint8_t> chunk(std::size_t index) const {
+    series::ChunkBytes rest(chunks_);
+    for (std::uint64_t length = 0; rest.take_varint(length); --index) {
+      const auto size = static_cast<std::size_t>(length);
+      const auto* const begin = rest.take_bytes(size);
+      if (index == 0) return {begin, size};
+    }
+    return {};
+  }
+
+  EpochMs first_minute_ = 0;
+  EpochMs last_ = 0;
+  std::vector<std::uint8_t> chunks_;
+};
 
 // The metrics of all members. Their rows are compressed together, into a generation of blocks, and
 // deleted together. So the history of every member starts at the same time.
@@ -24,11 +145,11 @@ class MemoryMetrics {
  public:
   // Longer blocks compress better, but their rows need more memory until they are compressed.
   explicit MemoryMetrics(std::size_t max_bytes)
-      : max_open_bytes_(std::min(max_bytes / 3, series::kMaxChunkRows * sizeof(detail::MemoryRow))),
+      : max_open_bytes_(std::min(max_bytes / 3, series::kMaxChunkRows * sizeof(MemoryRow))),
         max_block_bytes_(max_bytes - max_open_bytes_) {}
 
   void add(const MetricsRow& added) {
-    detail::MemoryRow row(added);
+    MemoryRow row(added);
     // An hour in either direction, because the clock may be set back.
     if (open_ && (open_->bytes + row.bytes() > max_open_bytes_ ||
                   std::max(open_->last, row.at) - std::min(open_->first, row.at) >= kLongestBlock))
@@ -106,8 +227,8 @@ class MemoryMetrics {
     }
 
     std::string name;
-    std::list<std::pair<std::uint64_t, detail::MemoryBlock>> blocks;  // by generation
-    std::list<detail::MemoryRow> rows;
+    std::list<std::pair<std::uint64_t, MemoryBlock>> blocks;  // by generation
+    std::list<MemoryRow> rows;
   };
 
   std::size_t block_bytes() const {
@@ -121,7 +242,7 @@ class MemoryMetrics {
     for (auto& [id, source] : sources_) {
       if (source.rows.empty()) continue;
       next.bytes +=
-          source.blocks.emplace_back(next.number, detail::MemoryBlock(source.rows)).second.bytes();
+          source.blocks.emplace_back(next.number, MemoryBlock(source.rows)).second.bytes();
       source.rows.clear();
     }
     open_.reset();
