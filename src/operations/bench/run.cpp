@@ -1,20 +1,24 @@
 #include "bench/run.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/clock.hpp"
 #include "base/units.hpp"
 #include "bench/cluster/cluster_client.hpp"
 #include "bench/cluster/prefix_claim.hpp"
-#include "bench/load/growth_sampler.hpp"
 #include "bench/load/load_generator.hpp"
 #include "bench/load/rate_search.hpp"
-#include "bench/load/run_monitor.hpp"
+#include "bench/result.hpp"
 
 namespace etcdmon::bench {
 
@@ -30,6 +34,142 @@ double share_of(Duration part, Duration whole) {
              ? 0
              : static_cast<double>(part.count()) / static_cast<double>(whole.count());
 }
+
+constexpr std::chrono::milliseconds kMembersCheckInterval{1'000};
+constexpr Milliseconds kMemberTimeout{250};
+constexpr int kMaxSlowSeconds = 3;
+
+std::uint64_t largest_db_size(const std::vector<MemberStatus>& members) {
+  std::uint64_t size = 0;
+  for (const auto& member : members) size = std::max(size, member.status.db_size);
+  return size;
+}
+
+void set_reason(std::string& reason, std::string text) {
+  if (reason.empty()) reason = std::move(text);
+}
+
+// Watches the cluster and the load during a run, and decides when the run must be aborted.
+// Threads: one.
+class RunMonitor {
+ public:
+  // `members`: their status before the run.
+  RunMonitor(const RunSpec& spec, ClusterClient& cluster, const LoadGenerator& load,
+             const std::vector<MemberStatus>& members)
+      : spec_(spec), cluster_(cluster), load_(load), db_size_(largest_db_size(members)) {}
+
+  // To be called every 100 ms. `at` is the time since the start of the measurement. Returns the
+  // abort limit that was exceeded; empty: the run may continue.
+  std::string check(const LoadGenerator::Status& status, Duration at) {
+    std::string reason;
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= next_members_check_) {
+      next_members_check_ = now + kMembersCheckInterval;
+      check_members(at, reason);
+    }
+    check_latency(status, reason);
+    if (spec_.abort.no_space && load_.no_space())
+      set_reason(reason, "the database is full (NOSPACE)");
+    const auto term = std::max(load_.raft_term(), raft_term_);
+    if (first_term_ == 0) first_term_ = term;
+    if (spec_.abort.leader_change && term != first_term_) set_reason(reason, "the leader changed");
+    return reason;
+  }
+
+  // The changes that the status of the members has shown. Responses to the load may show more.
+  const std::vector<LeaderChange>& leader_changes() const { return leader_changes_; }
+
+ private:
+  // Without a leader, no operation gets a response, so only the members' status shows the change.
+  void check_members(Duration at, std::string& reason) {
+    const auto members = cluster_.members(kMemberTimeout);
+    if (!members) return;
+    const auto size = largest_db_size(*members);
+    // The member with the largest database may be missing in one check, so compare with the
+    // maximum.
+    const auto growth = size > db_size_ ? size - db_size_ : 0;
+    db_size_ = std::max(db_size_, size);
+    // Another growth of this size before the next check would reach the limit.
+    if (spec_.abort.db_size > 0 && size + growth >= spec_.abort.db_size) {
+      set_reason(reason,
+                 fmt::format("the database uses {} and is close to its quota", human_bytes(size)));
+    }
+    std::uint64_t term = 0;
+    for (const auto& member : *members) {
+      // A member without a leader increases its term with each election that it starts.
+      if (member.status.leader != MemberId{}) term = std::max(term, member.status.raft_term);
+    }
+    if (raft_term_ != 0 && term > raft_term_)
+      leader_changes_.push_back({.at = at, .term_before = raft_term_, .term_after = term});
+    raft_term_ = std::max(raft_term_, term);
+  }
+
+  void check_latency(const LoadGenerator::Status& status, std::string& reason) {
+    const auto current = status.totals.current();
+    if (spec_.abort.p99 && current.seconds > seconds_) {
+      // A second without responses has no P99: use the age of the oldest open operation instead.
+      const auto p99 =
+          current.p99 > 0 ? Duration(static_cast<std::int64_t>(current.p99)) : load_.longest_wait();
+      slow_seconds_ = p99 > *spec_.abort.p99 ? slow_seconds_ + 1 : 0;
+      if (slow_seconds_ >= kMaxSlowSeconds) {
+        set_reason(reason, fmt::format("P99 was above {} for three seconds",
+                                       format_duration(*spec_.abort.p99)));
+      }
+    }
+    seconds_ = current.seconds;
+  }
+
+  const RunSpec& spec_;
+  ClusterClient& cluster_;
+  const LoadGenerator& load_;
+  SteadyTime next_members_check_{};
+  std::uint64_t db_size_ = 0;     // the largest so far
+  std::uint64_t raft_term_ = 0;   // the latest from the status of the members
+  std::uint64_t first_term_ = 0;  // 0: not known yet
+  std::size_t seconds_ = 0;       // complete ones, at the last check
+  int slow_seconds_ = 0;          // in a row
+  std::vector<LeaderChange> leader_changes_;
+};
+
+// Samples latency and server size while the workload `scale` writes its keys.
+// Threads: one.
+class GrowthSampler {
+ public:
+  GrowthSampler(const RunSpec& spec, ClusterClient& cluster) : spec_(spec), cluster_(cluster) {}
+
+  // To be called every 100 ms. Takes a sample at the first whole second after each step, and at
+  // the end of the pass.
+  void update(const LoadGenerator::Status& status) {
+    const auto seconds = status.totals.current().seconds;
+    const auto next = spec_.ops * (steps_ + 1) / spec_.workload_options.steps;
+    if (!status.is_finished && (status.ended_operations < next || seconds == last_second_)) return;
+    last_second_ = seconds;
+    steps_ = status.ended_operations * spec_.workload_options.steps / spec_.ops;
+    const auto latency = status.totals.sample();
+    ServerSample sample{.at = status.elapsed - spec_.warm_up,
+                        .keys = latency.succeeded,
+                        .p50 = latency.p50,
+                        .p99 = latency.p99};
+    if (const auto members = cluster_.members()) {
+      for (const auto& member : *members) {
+        sample.db_size = std::max(sample.db_size, member.status.db_size);
+        sample.db_size_in_use =
+            std::max(sample.db_size_in_use, member.status.db_size_in_use.value_or(0));
+      }
+    }
+    sample.resident = cluster_.resident_memory();
+    samples_.push_back(sample);
+  }
+
+  std::vector<ServerSample> take_samples() { return std::move(samples_); }
+
+ private:
+  const RunSpec& spec_;
+  ClusterClient& cluster_;
+  std::uint64_t steps_ = 0;
+  std::size_t last_second_ = 0;
+  std::vector<ServerSample> samples_;
+};
 
 /// One run. Each function is one of its phases.
 class Run {
