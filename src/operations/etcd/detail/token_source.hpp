@@ -6,15 +6,42 @@
 #include <set>
 #include <string>
 
+#include "async/event.hpp"
 #include "async/retry.hpp"
 #include "etcd/client.hpp"
-#include "etcd/detail/login_turns.hpp"
 #include "etcd/token_rejections.hpp"
 
 namespace etcdmon::etcd {
 
 /// Whether a call has failed because its deadline passed.
 bool has_expired(const Error& error, Deadline deadline);
+
+/// One login runs at a time. But a member without a leader never completes its login, so after
+/// some seconds one may begin at another member.
+class LoginTurns {
+ public:
+  /// Marks a login at `address` as in progress, until it ends or is cancelled.
+  class Turn {
+   public:
+    Turn(LoginTurns& turns, const std::string& address);
+    ~Turn();
+    Turn(const Turn&) = delete;
+    Turn& operator=(const Turn&) = delete;
+
+   private:
+    LoginTurns& turns_;
+    std::multiset<std::string>::iterator entry_;
+  };
+
+  /// Waits until a login at `address` may begin, or until another login has changed `token`.
+  /// Returns false if neither happens before `deadline`.
+  Task<bool> wait(std::string address, const std::string& token, Deadline deadline);
+
+ private:
+  std::multiset<std::string> in_progress_;  ///< addresses of members
+  SteadyTime last_began_{};
+  async::Event ended_;
+};
 
 /// Authenticate is a raft proposal. So a token is requested only after a member rejected a call, by
 /// one coroutine at a time, and not again until a back-off has passed after a failure. Only a
