@@ -7,6 +7,13 @@ namespace etcdmon::backup {
 
 namespace {
 
+// nullopt: the machine was restarted in between, or it is another one.
+std::optional<Duration> time_between(const Uptime& earlier, const Uptime& later) {
+  if (earlier.boot.empty() || earlier.boot != later.boot || earlier.time > later.time)
+    return std::nullopt;
+  return later.time - earlier.time;
+}
+
 struct Gap {
   Duration length{0};
   bool is_measured = false;  ///< by the machine's uptime; otherwise the clock may have jumped

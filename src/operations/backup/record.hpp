@@ -8,12 +8,15 @@
 #include <vector>
 
 #include "backup/changes/segment_name.hpp"
-#include "backup/uptime.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/member.hpp"
+#include "os/machine.hpp"
 
 namespace etcdmon::backup {
+
+using os::read_uptime;
+using os::Uptime;
 
 /// Whether the previous backup and the change log lead to the keys of a backup.
 struct ChangeProof {

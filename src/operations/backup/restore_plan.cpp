@@ -1,22 +1,27 @@
 #include "backup/restore_plan.hpp"
 
 #include <algorithm>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "backup/distribution/common_steps.hpp"
-#include "backup/restored_members.hpp"
 #include "base/printable_text.hpp"
 #include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
+#include "model/observation.hpp"
+#include "model/texts.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
 
 namespace {
+
+using model::MemberEntry;
 
 // As etcd's documentation recommends: more than a week of 1,500 writes a second.
 constexpr std::int64_t kUnseenRevisions = 1'000'000'000;
@@ -29,7 +34,7 @@ std::string assumed_release(const std::string& cluster_version) {
 }
 
 // The name of a Service is not the host of a member.
-std::vector<model::MemberEntry> without_shared_urls(std::vector<model::MemberEntry> members) {
+std::vector<MemberEntry> without_shared_urls(std::vector<MemberEntry> members) {
   const etcd::AddressBook book(members);
   for (auto& member : members) {
     std::vector<std::string> urls = member.client_urls;
@@ -139,7 +144,7 @@ Error needs_snapshot(const Distribution& distribution) {
                       distribution.name)};
 }
 
-Result<void> add_members(const std::vector<model::MemberEntry>& members, PlanFacts& facts) {
+Result<void> add_members(const std::vector<MemberEntry>& members, PlanFacts& facts) {
   for (const auto& member : without_shared_urls(members)) {
     if (member.name.empty() || member.peer_urls.empty()) continue;
     if (member.learner) {
@@ -228,6 +233,114 @@ void require_access(const BackupRecord& backup, const CheckAccess& access,
   }
 }
 
+// Every host has a loopback address, so only its port tells members apart.
+bool is_at(const MemberEntry& member, const std::string& url) {
+  const auto wanted = net::parse_endpoint(url);
+  const auto is_same = [&wanted](const std::string& own) {
+    const auto endpoint = net::parse_endpoint(own);
+    return wanted && endpoint && endpoint->host == wanted->host &&
+           (!net::is_loopback(wanted->host) || endpoint->port == wanted->port);
+  };
+  return std::ranges::any_of(member.peer_urls, is_same) ||
+         std::ranges::any_of(member.client_urls, is_same);
+}
+
+const MemberEntry* member_at(const std::vector<MemberEntry>& members, const std::string& url) {
+  const auto found = std::ranges::find_if(
+      members, [&url](const MemberEntry& member) { return is_at(member, url); });
+  return found == members.end() ? nullptr : &*found;
+}
+
+// How the members of a restored cluster differ from the old ones.
+// Members are compared by host, since a restore replaces the data of a host under any name.
+class RestoredMembers {
+ public:
+  // Each of `restored` has a peer URL.
+  RestoredMembers(std::vector<MemberEntry> old, std::vector<MemberEntry> restored)
+      : old_(std::move(old)), restored_(std::move(restored)) {
+    std::erase_if(old_, [](const MemberEntry& member) {
+      return member.learner || member.name.empty() || member.peer_urls.empty();
+    });
+    for (const auto& member : old_) {
+      const auto replaces = [&member](const MemberEntry& each) {
+        return is_at(member, each.peer_urls.front());
+      };
+      if (std::ranges::none_of(restored_, replaces)) left_out_.push_back(member);
+    }
+    std::ranges::sort(left_out_, {}, &MemberEntry::name);
+  }
+
+  // Names the voters that keep their old data, and the risk. Empty: there are none.
+  std::string about_left_out() const {
+    if (left_out_.empty()) return {};
+    std::vector<std::string> names;
+    for (const auto& member : left_out_)
+      names.push_back(printable_line(fmt::format("{} ({})", member.name, host_of(member))));
+    if (leaves_out_all()) {
+      return fmt::format(
+          "This restore creates a second cluster, and does not change {}. If this is a rehearsal, "
+          "leave etcd running there. Otherwise clients must not reach both clusters.",
+          model::join_names(names));
+    }
+    return fmt::format("This restore leaves out {}. If etcd runs there with the old data, {}.",
+                       model::join_names(names),
+                       2 * left_out_.size() > old_.size()
+                           ? "it forms a second cluster that accepts writes"
+                           : "its clients get errors or stale data");
+  }
+
+  // Whether the old voters are known, and the restore changes none of their hosts.
+  bool leaves_out_all() const { return !old_.empty() && left_out_.size() == old_.size(); }
+
+  // One for each restored member. A new host is assumed to use the scheme and port of the old
+  // ones.
+  std::vector<std::string> client_urls() const {
+    std::vector<std::string> urls;
+    for (const auto& member : restored_) urls.push_back(client_url(member));
+    return urls;
+  }
+
+  // False: all of them are guessed from the peer URLs.
+  bool knows_client_urls() const {
+    const auto has_some = [](const MemberEntry& member) { return !member.client_urls.empty(); };
+    return std::ranges::any_of(old_, has_some) || std::ranges::any_of(restored_, has_some);
+  }
+
+  // Adds the new hosts, and drops the endpoints that only lead to the old cluster.
+  std::vector<std::string> replace_endpoints(const std::vector<std::string>& configured) const {
+    std::vector<std::string> endpoints;
+    for (const auto& member : restored_) {
+      const auto is_its_own = [&member](const std::string& url) { return is_at(member, url); };
+      if (member_at(old_, member.peer_urls.front()) == nullptr &&
+          std::ranges::none_of(configured, is_its_own))
+        endpoints.push_back(client_url(member));
+    }
+    for (const auto& url : configured)
+      if (member_at(left_out_, url) == nullptr) endpoints.push_back(url);
+    return endpoints.empty() ? client_urls() : endpoints;
+  }
+
+ private:
+  std::string client_url(const MemberEntry& member) const {
+    if (!member.client_urls.empty()) return member.client_urls.front();
+    const auto* const before = member_at(old_, member.peer_urls.front());
+    if (before != nullptr && !before->client_urls.empty()) return before->client_urls.front();
+    auto endpoint = net::parse_endpoint(member.peer_urls.front());
+    if (!endpoint) return member.name;
+    endpoint->port = 2379;
+    if (!old_.empty() && !old_.front().client_urls.empty()) {
+      const auto usual = net::parse_endpoint(old_.front().client_urls.front()).value_or(*endpoint);
+      endpoint->tls = usual.tls;
+      endpoint->port = usual.port;
+    }
+    return endpoint->url();
+  }
+
+  std::vector<MemberEntry> old_;
+  std::vector<MemberEntry> restored_;
+  std::vector<MemberEntry> left_out_;
+};
+
 void compare_members(const BackupRecord& backup, const RestorePlanOptions& options,
                      const Distribution& distribution, PlanFacts& facts, RestorePlan& plan) {
   const RestoredMembers members(
@@ -307,8 +420,8 @@ std::vector<std::string> as_one_command(const std::vector<std::string>& lines) {
   return joined;
 }
 
-Result<std::vector<model::MemberEntry>> parse_initial_cluster(std::string_view text) {
-  std::vector<model::MemberEntry> members;
+Result<std::vector<MemberEntry>> parse_initial_cluster(std::string_view text) {
+  std::vector<MemberEntry> members;
   while (!text.empty()) {
     const auto word = text.substr(0, text.find(','));
     text.remove_prefix(std::min(word.size() + 1, text.size()));
@@ -317,7 +430,7 @@ Result<std::vector<model::MemberEntry>> parse_initial_cluster(std::string_view t
     const std::string url(equals == std::string_view::npos ? "" : word.substr(equals + 1));
     if (name.empty() || url.find("://") == std::string::npos || !net::parse_endpoint(url))
       return Error{ErrorCode::kInvalidArgument, fmt::format("\"{}\" is not NAME=PEER_URL", word)};
-    const auto known = std::ranges::find(members, name, &model::MemberEntry::name);
+    const auto known = std::ranges::find(members, name, &MemberEntry::name);
     if (known == members.end()) {
       members.push_back({.name = name, .peer_urls = {url}});
     } else {

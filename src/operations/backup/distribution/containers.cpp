@@ -1,10 +1,14 @@
 // Members in containers without a shell. All commands run on the machine that has the backup.
+#include <optional>
+#include <string>
+#include <vector>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "backup/distribution/common_steps.hpp"
-#include "backup/distribution/container_volume.hpp"
 #include "backup/distribution/data_directory.hpp"
+#include "base/ids.hpp"
 #include "distribution/inspect/scripts.hpp"
 #include "net/endpoint.hpp"
 
@@ -31,6 +35,68 @@ std::string container_name(const model::MemberEntry& member) {
     }
   }
   return member.name;
+}
+
+// What a switch changes in a volume besides etcd's data.
+// These are lines for the shell of BusyBox. Each may be interrupted and run again.
+
+// etcd refuses a data directory that has both `member` and `proxy`. With `proxy` alone, 3.6 and
+// later exit too, and earlier releases fail to create the directory of a v2 proxy in its place.
+constexpr std::string_view kBlockingFile = "proxy";
+
+// Makes etcd exit when it starts, before it opens any data, since a controller may start a
+// container at any time. An etcd that already runs is not affected.
+std::string block_start(const DataDirectory& data) {
+  return "touch " + data.file(kBlockingFile);
+}
+
+std::string unblock_start(const DataDirectory& data) {
+  return "rm -f " + data.file(kBlockingFile);
+}
+
+// Keeps the block between two renames, where etcd would start a new, empty cluster.
+std::string unblock_if_complete(const DataDirectory& data) {
+  return fmt::format("[ ! -d {} ] || {}", data.member(), unblock_start(data));
+}
+
+// Fails if an etcd has the database open, even in a container that the plan does not know.
+// Debian's BusyBox lacks flock. NFS grants only shared locks on a file that is open for reading.
+std::string require_unlocked(const DataDirectory& data) {
+  return require(
+      fmt::format("[ ! -e {0} ] || ! command -v flock >/dev/null || flock -s -n {0} true",
+                  data.database()),
+      "etcd is still running: its database is locked.");
+}
+
+// Bitnami's images keep the member's ID in the file `member_id`, and exit if the cluster does not
+// know that ID. This follows the switch: it keeps the file with the old data, and writes the new
+// ID. If that is unknown, the file is removed, and the image starts etcd without using an ID.
+// The copies keep the owner and the mode, and get their names only when they are complete.
+Lines store_member_id(const DataDirectory& data, std::optional<MemberId> restored) {
+  const auto file = data.file("member_id");
+  const auto draft = data.file("member_id.new");
+  const auto keep = fmt::format(
+      "[ ! -s {0} ] || [ ! -d {2} ] || [ -e {2}/member_id ] || {{ cp -p {0} {1} && sync {1} && mv "
+      "{1} {2}/member_id; }}",
+      file, draft, data.old_data());
+  if (!restored) return {keep, "rm -f " + file};
+  // An image may create the file after the first start. It then has the new ID already.
+  const auto is_current = fmt::format("grep -qsx {} {}", to_hex(*restored), file);
+  return {fmt::format("{} || {}", is_current, keep),
+          fmt::format("{0} || [ ! -s {1} ] || {{ cp -p {1} {2} && echo {3} >{2} && sync {2} && mv "
+                      "{2} {1}; }}",
+                      is_current, file, draft, to_hex(*restored))};
+}
+
+// Follows the renames of a rollback.
+Lines bring_back_member_id(const DataDirectory& data, std::optional<MemberId> restored) {
+  const auto file = data.file("member_id");
+  std::vector lines{
+      fmt::format("[ ! -e {0} ] || mv -f {0} {1}", data.file("member/member_id"), file),
+      "rm -f " + data.file("member_id.new")};
+  if (restored)
+    lines.push_back(fmt::format("! grep -qsx {0} {1} || rm {1}", to_hex(*restored), file));
+  return lines;
 }
 
 class ContainerPlan {
