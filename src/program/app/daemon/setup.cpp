@@ -64,11 +64,11 @@ std::shared_ptr<etcd::TokenSource> tokens_for(const etcd::Credentials& login) {
 // The first denied call decides, otherwise the first one without an answer.
 FeaturePermission judge_monitoring(const std::vector<etcd::Permission>& calls,
                                    const std::string& user) {
-  using Answer = etcd::Permission::Verdict;
+  using Answer = etcd::Permission::Answer;
   FeaturePermission result{.feature = "monitoring", .user = user, .is_allowed = true};
   for (const auto& call : calls) {
-    if (!call.needed || call.verdict == Answer::kAllowed) continue;
-    const bool is_denied = call.verdict == Answer::kDenied;
+    if (!call.needed || call.answer == Answer::kAllowed) continue;
+    const bool is_denied = call.answer == Answer::kDenied;
     if (!is_denied && !result.is_allowed) continue;
     result.is_allowed = is_denied ? std::optional(false) : std::nullopt;
     result.why = fmt::format("{}: {}", call.rpc, call.message);
