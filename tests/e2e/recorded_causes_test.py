@@ -57,7 +57,7 @@ class RecordedCauses(MonitorCase):
         self.assertRegex(findings()[0]["text"], rf"diagnosed: {stopped}.*\(ended after ")
         self.assertRegex(self.printed("explain", "--all"), rf"(?s)Earlier.* to .*{victim}.*Most likely cause: {stopped}")
         self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"\n  \S+ to \S+ +{victim} ")
-        self.assertRegex(self.printed("incident", "show", incident()["id"]), rf"Most likely cause \(until .*\): {stopped}")
+        self.assertRegex(self.printed("incident", "show", incident()["id"]), rf'Most likely cause \(until .*\) was: "{stopped}')
         self.assertIn(stopped, json.dumps(self.api("report?format=json")["incidents"]))
 
 

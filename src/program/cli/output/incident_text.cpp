@@ -124,10 +124,14 @@ class IncidentPage {
         out_ += prose("  Meanwhile: ", evidence_text(change), 4);
       return;
     }
-    // The text of a cause is in the present tense.
-    const auto until = cause.ended_at ? fmt::format(" (until {})", times_.of(*cause.ended_at)) : "";
     const auto label = cause_label(cause.certainty);
-    out_ += prose(fmt::format("  {}{}: ", label, until), cause.text, 4);
+    // The text of a cause is in the present tense, so one that has ended is quoted.
+    if (cause.ended_at) {
+      out_ += prose(fmt::format("  {} (until {}) was: ", label, times_.of(*cause.ended_at)),
+                    fmt::format("\"{}\"", cause.text), 4);
+    } else {
+      out_ += prose(fmt::format("  {}: ", label), cause.text, 4);
+    }
     if (detail_ == Detail::kBrief) return;
     for (const auto& evidence : cause.evidence) out_ += prose("    ", evidence_text(evidence), 4);
   }

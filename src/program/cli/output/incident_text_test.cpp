@@ -92,7 +92,8 @@ TEST(IncidentText, OfAnOlderMonitorOmitsTheEventsOfOtherIncidents) {
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
-  EXPECT_THAT(printed(story), testing::HasSubstr("Possible cause (until 00:56:00): "));
+  EXPECT_THAT(printed(story),
+              testing::HasSubstr(R"(Possible cause (until 00:56:00) was: "The disk was full.")"));
 }
 
 TEST(IncidentText, DoesNotSayNeverForStepsThatAnOlderMonitorOmits) {

@@ -46,6 +46,7 @@ export function Cause({ story }: { story: IncidentStory }) {
   const { likely_cause: cause, cluster, headline, started_at: started } = story;
   const evidence = cause?.evidence ?? story.changes ?? [];
   const none = story.ended_at === null ? "No cause has been diagnosed yet." : "No cause was diagnosed.";
+  const text = cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`;
   const ended = parse(cause?.ended_at ?? null);
   return (
     <div>
@@ -54,8 +55,7 @@ export function Cause({ story }: { story: IncidentStory }) {
         {ended !== undefined && <small> ended {moment(ended, now)}</small>}
       </h2>
       <p className={ended === undefined ? undefined : "second"}>
-        {ended !== undefined && "At the time: "}
-        {cause ? cause.text : `${none}${evidence.length > 0 ? " Meanwhile:" : ""}`}
+        {ended === undefined ? text : `The diagnosis was: “${text}”`}
       </p>
       {evidence.length > 0 && (
         <table className="evidence">
