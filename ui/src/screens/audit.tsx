@@ -15,6 +15,9 @@ import { UNKNOWN } from "../text/units";
 // Releases up to 0.8.0 recorded dry runs. These routes answer them with 200, and a real change with 201.
 const WITH_DRY_RUN = ["/api/v1/silences", "/api/v1/maintenance"];
 
+// The monitor records a change without a login as made by "an operator". A refused request may come from anyone.
+const unnamed = ({ status }: AuditEntry) => (status !== null && status >= 400 ? "anonymous" : "an operator");
+
 function Result({ entry: { what, target, status, why } }: { entry: AuditEntry }) {
   if (what === "POST" && status === 200 && WITH_DRY_RUN.includes(target)) return <span className="muted">dry run</span>;
   // Changes from the command line have no status.
@@ -48,7 +51,7 @@ function Entries({ who }: { who: string | null }) {
               <td className="muted">
                 <Moment at={entry.at} now={now} />
               </td>
-              <td title={entry.how ?? undefined}>{entry.who ?? <span className="muted">anonymous</span>}</td>
+              <td title={entry.how ?? undefined}>{entry.who ?? <span className="muted">{unnamed(entry)}</span>}</td>
               <td className="wrap">
                 {entry.what}{" "}
                 <code>
