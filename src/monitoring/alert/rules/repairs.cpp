@@ -35,7 +35,9 @@ std::vector<Rule> repair_rules() {
        .problem = ProblemKind::kProposedRepair,
        .meaning = {.headline = "A repair is waiting for approval.",
                    .past = {"A repair was waiting for approval."}},
-       .ended = {Condition::kNone, "The repair of {cluster} is no longer waiting for approval."},
+       .ended = {Condition::kNone,
+                 "The repair of {cluster} is no longer waiting for approval. "
+                 "`etcd-monitor repair list` shows why."},
        .next = on_monitor("Approve the repair, or reject it.", "etcd-monitor repair list")}};
 }
 

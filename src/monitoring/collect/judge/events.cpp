@@ -278,12 +278,16 @@ bool holds(const std::vector<model::Verdict>& verdicts, const model::Verdict& ve
   });
 }
 
-std::string describe_cleared(const model::Verdict& verdict) {
+std::string describe_cleared(const model::Verdict& verdict,
+                             const std::vector<model::Verdict>& now) {
   const auto where = verdict.subject.empty() ? "" : " on " + verdict.subject;
   if (!is_alarm(verdict.check))
     return fmt::format("{}{} has ended.", name_of(verdict.check), where);
-  return fmt::format("The {} alarm{} was cleared.",
-                     verdict.check == Check::kAlarmNospace ? "NOSPACE" : "CORRUPT", where);
+  // Lists of distinct events and the resolution of an incident show only the last of these events.
+  const bool remains = std::ranges::find(now, verdict.check, &model::Verdict::check) != now.end();
+  return fmt::format("The {} alarm{} was cleared.{}",
+                     verdict.check == Check::kAlarmNospace ? "NOSPACE" : "CORRUPT", where,
+                     remains ? "" : " No member has it any more.");
 }
 
 void add_verdict_events(const std::vector<model::Verdict>& now,
@@ -296,7 +300,7 @@ void add_verdict_events(const std::vector<model::Verdict>& now,
   for (const auto& verdict : before) {
     if (has_own_event(verdict.check) || has_no_end(verdict.check) || holds(now, verdict)) continue;
     recorder.add(is_alarm(verdict.check) ? EventKind::kAlarmCleared : EventKind::kVerdictCleared,
-                 Severity::kInfo, verdict.member, verdict.subject, describe_cleared(verdict));
+                 Severity::kInfo, verdict.member, verdict.subject, describe_cleared(verdict, now));
   }
 }
 
