@@ -129,7 +129,7 @@ export class FakeMaintenance {
       members: chosen,
       safe: {
         ...work.safe,
-        reason: `${up} of ${up} members are up, no alerts are firing, and the newest backup is 25 min old.`,
+        reason: `${up} of ${up} members are up, no alert needs attention, and the newest backup is 25 min old.`,
       },
       judgement: { tone: "ok", text: "Safe to start now." },
       while_stopped: chosen.map((member) => ({

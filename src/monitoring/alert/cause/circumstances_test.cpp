@@ -170,6 +170,7 @@ TEST(StatedBy, IsNeitherAPlanNorAnObservation) {
     const char* detail;
     bool is_cause;
   } table[] = {{"CertificateExpiry", "It expires in 9 days.", true},
+               {"RuleOfAUser", "Pages the storage team.", false},
                {"RepairProposed", "Steps: defragment m1.", false},
                {"LeaderDisputed", "Only one of them is known to serve linearizable reads.", false},
                {"SplitBrain", "Both complete linearizable reads (split brain).", false}};

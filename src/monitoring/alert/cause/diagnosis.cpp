@@ -140,14 +140,15 @@ Diagnosis stated_by(const model::Alert& alert) {
                              kCutOffMember | kPartition | kMonitorIsolated | kNoQuorum |
                              kFullDatabase | kTwoLeaders | kDisputedLeader | kProposedRepair;
   const auto* const rule = find_rule(alert.rule);
+  // The description of a user's rule says what the rule is for, not why it fires.
+  if (rule == nullptr) return {};
   // Such an alert is the only record of what has happened, and of how much was lost.
-  if (rule != nullptr && rule->problem == kExpiredLeases &&
-      alert.state == model::AlertState::kFiring) {
+  if (rule->problem == kExpiredLeases && alert.state == model::AlertState::kFiring) {
     return {.kind = CauseKind::kAlert,
             .text = alert.summary + ' ' + alert.detail,
             .certainty = Certainty::kCertain};
   }
-  const bool only_observes = rule != nullptr && (rule->measures() || kObserved.has(rule->problem));
+  const bool only_observes = rule->measures() || kObserved.has(rule->problem);
   if (only_observes || alert.detail.empty()) return {};
   return {.kind = CauseKind::kAlert, .text = alert.detail, .certainty = Certainty::kCertain};
 }

@@ -15,8 +15,8 @@ std::optional<model::Headline> headline_of(const model::NextStop& next);
 /// Of a maintenance in any state.
 model::Headline headline_of(const model::Maintenance& maintenance, WallTime now);
 
-/// Why a maintenance may start now: "3 of 3 members are up, nothing fires, and the newest backup is
-/// 25 min old."
+/// Why a maintenance may start now: "3 of 3 members are up, no alert needs attention, and the
+/// newest backup is 25 min old."
 std::string describe_start(const model::ClusterView& view);
 
 }  // namespace etcdmon::alert

@@ -433,6 +433,22 @@ TEST(QuotaSteps, NamesNoTimeForAFullDatabase) {
       << "etcd refuses what would exceed the quota";
 }
 
+TEST(QuotaSteps, WarnsOfRefusedWritesOnlyBeforeTheDatabaseIsFull) {
+  for (const auto& [share, warns] : {std::pair(0.9, true), std::pair(1.02, false)}) {
+    auto scene = Scene::of(1);
+    scene.set(Metric::kDbSize, share * kGiB).set(Metric::kDbQuota, kGiB);
+    const auto alert = scene.fires("QuotaSteps", 1min);
+    ASSERT_TRUE(alert) << share;
+    EXPECT_EQ(alert->detail.ends_with("When it is full, etcd refuses writes."), warns) << share;
+  }
+}
+
+// A benchmark that was started by hand is not compared, so "no benchmarks" could be false.
+TEST(BenchmarkRegression, SaysWhichBenchmarksItLacks) {
+  EXPECT_EQ(find_rule("BenchmarkRegression")->values.missing_because,
+            "too few scheduled benchmarks");
+}
+
 TEST(AvailableNodes, FloorIsTheQuorumAndCeilingTheVoters) {
   struct Row {
     int voters, available, flag;

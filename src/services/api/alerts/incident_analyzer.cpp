@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "alert/cause/observations.hpp"
-#include "alert/rule.hpp"
 #include "insight/incident/neighbours.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"
@@ -188,8 +187,7 @@ Task<> IncidentAnalyzer::update_cause(const Incident& incident, model::IncidentA
     analysis.cause.evidence.push_back({.text = one.text, .member = one.member, .at = one.since});
   if (!is_scheduled) co_return;
   const auto alert = co_await first_alert(incident);
-  // The description of a user's rule says what the rule is for, not why it fires.
-  if (!alert || alert::find_rule(alert->rule) == nullptr) co_return;
+  if (!alert) co_return;
   if (auto stated = alert::stated_by(*alert); stated.is_known()) analysis.cause = std::move(stated);
 }
 

@@ -6,6 +6,8 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/testing/cluster_state.hpp"
+#include "api/rest/pages.hpp"
+#include "model/recorded_cause.hpp"
 
 namespace etcdmon::api::rest {
 namespace {
@@ -117,6 +119,24 @@ TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
     fill_database(cluster);
     EXPECT_FALSE(ended_problem(cluster.view)) << "another problem needs attention";
   }
+}
+
+TEST(StatusCause, OfAFullDatabaseIsTheRecordedOne) {
+  ClusterState cluster(3);
+  fill_database(cluster);
+  auto& view = cluster.view;
+  view.next = model::NextStep{.rule = "AlarmNospace", .subject = "infra1", .advice = {}};
+  for (auto& member : view.members) {
+    member.values.set(model::Metric::kKeys, 10);
+    member.values.set(model::Metric::kRevision, 1e6);
+    member.values.set(model::Metric::kCompactRevision, 0);
+  }
+  EXPECT_THAT(cause_json(view), testing::HasSubstr("Old revisions of keys"));
+  const model::RecordedCause record{
+      .diagnosis = {.kind = model::CauseKind::kDatabase, .text = "As it was recorded."},
+      .since = view.assessment.at.wall - 1h};
+  view.causes = std::make_shared<const std::vector<model::RecordedCause>>(1, record);
+  EXPECT_THAT(cause_json(view), testing::HasSubstr("As it was recorded."));
 }
 
 TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
