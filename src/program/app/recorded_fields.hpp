@@ -100,7 +100,8 @@ struct StepFormat {
                  version_before, process_start);
   ETCDMON_FIELDS(model::NextStop, member, obstacle, reason, wait);
   ETCDMON_FIELDS(model::UnsentAlert, alert_id, rule, subject, severity, is_resolved, text, at);
-  ETCDMON_FIELDS(model::Advice, text, host, command, touches, title, where, then, then_command);
+  ETCDMON_FIELDS(model::Advice, text, host, command, touches, title, where, then, then_command,
+                 instruction_at);
 };
 
 #undef ETCDMON_FIELDS
