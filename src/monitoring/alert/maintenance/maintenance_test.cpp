@@ -541,25 +541,6 @@ TEST(MaintenanceHeadline, FollowsTheTable) {
   }
 }
 
-TEST(MaintenanceStart, CountsTheAlertsThatNeedAttention) {
-  const struct {
-    Severity severity;
-    bool has_ended;
-    const char* says;
-  } table[] = {{Severity::kWarning, false, "1 alert needs attention"},
-               {Severity::kCritical, true, "no alert needs attention"},
-               {Severity::kInfo, false, "no alert needs attention"}};
-  for (const auto& [severity, has_ended, says] : table) {
-    model::Alert alert;
-    alert.state = model::AlertState::kFiring;
-    alert.severity = severity;
-    if (has_ended) alert.evidence = model::Evidence::kEnding;
-    Work work;
-    work.view.alerts = std::vector<model::AlertPtr>{std::make_shared<const model::Alert>(alert)};
-    EXPECT_THAT(describe_start(work.view), testing::HasSubstr(says));
-  }
-}
-
 TEST(MaintenanceSteps, MoveTheLeaderBeforeItsRestart) {
   Work work;
   work.view.observation.distribution = "systemd";

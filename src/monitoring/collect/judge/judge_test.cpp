@@ -458,7 +458,6 @@ TEST(Judge, NospaceRaisedAndCleared) {
   cluster.run(1);
   expect_healthy(cluster);
   EXPECT_THAT(cluster.events(), ElementsAre(EventKind::kAlarmRaised, EventKind::kAlarmCleared));
-  EXPECT_TRUE(cluster.event_texts().ends_with("on b was cleared. No member has it any more.\n"));
 }
 
 TEST(Judge, DefragmentationIsNoFailure) {

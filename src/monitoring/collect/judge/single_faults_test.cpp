@@ -546,5 +546,18 @@ TEST_F(SingleFaults, AnUnknownTokenIsReportedAtTheSecondRefusal) {
   EXPECT_EQ(cluster.problems(), "");
 }
 
+TEST(ClearedAlarm, SaysWhetherItWasTheLast) {
+  TestCluster cluster(3);
+  cluster.run(30);
+  const auto report = [&cluster](const std::vector<std::string>& errors) {
+    for (const auto* name : {"a", "b", "c"}) cluster[name].errors = errors;
+    cluster.run(1);
+    return cluster.event_texts();
+  };
+  report({"memberID:1 alarm:NOSPACE ", "memberID:2 alarm:NOSPACE "});
+  EXPECT_TRUE(report({"memberID:2 alarm:NOSPACE "}).ends_with("on a was cleared.\n"));
+  EXPECT_TRUE(report({}).ends_with("on b was cleared. No member has it any more.\n"));
+}
+
 }  // namespace
 }  // namespace etcdmon::collect
