@@ -25,7 +25,8 @@ std::string_view ReplayedMonitor::step(const app::RecordedStep& step) {
   circumstances_.had_slow_disk = alert::is_slow_disk(cause);
   alert::RuleInput input{view_.observation, view_.assessment, view_.members, thresholds_};
   input.circumstances = view_.circumstances.get();
-  if (app::is_ready_for_rules(view_, started_)) engine_->step(step.seen.at, input);
+  events_.clear();
+  if (app::is_ready_for_rules(view_, started_)) events_ = engine_->step(step.seen.at, input);
   view_.alerts = engine_->active();
   view_.next = engine_->next_step(view_, input, cause);
   return change;

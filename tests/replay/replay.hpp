@@ -22,6 +22,8 @@ class ReplayedMonitor {
   /// "starts" or "reloads" if the monitor did so before this step; otherwise empty.
   std::string_view step(const app::RecordedStep& step);
   const model::ClusterView& view() const { return view_; }
+  /// Of the last step.
+  const std::vector<model::AlertEvent>& events() const { return events_; }
   /// After the first step.
   alert::Engine& engine() { return *engine_; }
 
@@ -35,6 +37,7 @@ class ReplayedMonitor {
   std::optional<alert::Engine> engine_;
   alert::Circumstances circumstances_;
   model::ClusterView view_;
+  std::vector<model::AlertEvent> events_;
 };
 
 /// Calls `on_step` for each step. `note`: of the story; if it is not empty, the step is not new.

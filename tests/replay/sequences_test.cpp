@@ -1,17 +1,113 @@
 // The classifier of the score reads the timelines of its recorded sequences of faults.
+#include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "alert/headline/headline.hpp"
 #include "base/testing/folders.hpp"
+#include "insight/incident/recorded_cause.hpp"
+#include "insight/incident/times.hpp"
+#include "notify/sending/alert_notifier.hpp"
+#include "notify/text.hpp"
 #include "replay/replay.hpp"
 #include "replay/stories.hpp"
+#include "replay/timeline.hpp"
 
 namespace etcdmon::replay {
 namespace {
+
+/// A replay whose timeline also has the messages, and each change of an incident.
+class NotifyingMonitor final : private Clock {
+ public:
+  NotifyingMonitor()
+      : notifier_([this](const store::Change& change) { add_messages(change); }, *this, routes()) {}
+
+  std::string timeline_of(std::string_view recording) {
+    play(recording, [this](const app::RecordedStep& recorded, std::string_view note) {
+      now_ = recorded.seen.at;
+      if (note.empty())
+        step(recorded);
+      else
+        timeline_.add_line(now_.wall, "STORY", note);
+    });
+    return timeline_.text();
+  }
+
+ private:
+  static alert::RoutingOptions routes() {
+    alert::RoutingOptions options;
+    options.root.channels = {"slack"};
+    return options;
+  }
+  Now now() const override { return now_; }
+
+  void step(const app::RecordedStep& recorded) {
+    monitor_.step(recorded);
+    const auto& view = monitor_.view();
+    timeline_.add(view);
+    auto& engine = monitor_.engine();
+    notifier_.handle_judgement(view.cluster, view.assessment, {});
+    engine.set_incidents(notifier_.handle_step(view.cluster, monitor_.events(), engine.state()));
+    notifier_.route();
+    for (const auto* const incident : notifier_.router().incidents().all()) {
+      if (!incident->ended_at) analyze(*incident);
+      add_incident(*incident);
+    }
+  }
+
+  // As api::IncidentAnalyzer.
+  void analyze(const model::Incident& incident) {
+    const auto record = insight::recorded_cause_of(incident, timeline_.causes());
+    if (!record) return;
+    notifier_.set_analysis(
+        incident.id,
+        {.cause = record->diagnosis, .cause_since = record->since, .cause_until = record->until});
+  }
+
+  void add_incident(const model::Incident& incident) {
+    std::vector<model::AlertPtr> firing;
+    double newest = 0;
+    for (const auto& alert : *monitor_.engine().active()) {
+      if (alert->incident != incident.id) continue;
+      firing.push_back(alert);
+      newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
+    }
+    const auto headline = alert::headline_of(incident, firing, &monitor_.view());
+    const auto text = fmt::format(
+        "{} since [{:.1f}], newest alert [{:.1f}]: {} {} {} | {}", incident.id,
+        timeline_.seconds_of(insight::times_of(incident, now_.wall).began), newest, incident.title,
+        headline.text, headline.impact, incident.analysis ? incident.analysis->cause.text : "");
+    if (std::exchange(incidents_[incident.id], text) != text)
+      timeline_.add_line(now_.wall, "incident", text);
+  }
+
+  void add_messages(const store::Change& change) {
+    for (const auto& message : change.notifications) {
+      timeline_.add_line(now_.wall, "message", notify::title(message));
+      for (const auto& alert : message.alerts) {
+        if (alert.resolved) continue;
+        timeline_.add_line(
+            now_.wall, "sent",
+            fmt::format("since [{:.1f}]: {} {}", timeline_.seconds_of(alert.starts_at),
+                        alert.summary, alert.next.text));
+      }
+    }
+  }
+
+  Now now_;
+  ReplayedMonitor monitor_;
+  Timeline timeline_;
+  std::map<std::string, std::string> incidents_;  ///< the last line about each, by id
+  notify::AlertNotifier notifier_;
+};
 
 TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
@@ -28,7 +124,8 @@ TEST(Sequences, HaveNoNewWrongAnswer) {
     const auto command = "python3 -B '" + testing_folders::source() +
                          "/tests/matrix/score.py' --timeline - --wrong " +
                          std::to_string(wrong_answers.at(name));
-    const auto timeline = timeline_of(recording_of("sequences/" + name));
+    const auto timeline = NotifyingMonitor().timeline_of(recording_of("sequences/" + name));
+    if (std::getenv("ETCDMON_PRINT_TIMELINES") != nullptr) fmt::print("{}", timeline);
     auto* const classifier = ::popen(command.c_str(), "w");
     ASSERT_NE(classifier, nullptr);
     EXPECT_EQ(std::fwrite(timeline.data(), 1, timeline.size(), classifier), timeline.size());

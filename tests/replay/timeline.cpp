@@ -1,5 +1,6 @@
 #include "replay/timeline.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -70,11 +71,19 @@ void Timeline::add_record(const model::ClusterView& view) {
   std::vector<model::Event> events;
   recorder_.note(view, alert::diagnose(alert::symptoms_of(view)), events);
   for (const auto& event : events) {
+    if (event.cause->until) ended_causes_.push_back(*event.cause);
     const auto& cause = event.cause->diagnosis;
     add_line(view.observation.at.wall, "record",
              fmt::format("{} [{:.1f}], {}: {}", event.cause->until ? "until" : "since",
                          seconds_of(event.at), name_of(cause.certainty), cause.text));
   }
+}
+
+std::vector<model::RecordedCause> Timeline::causes() const {
+  auto all = ended_causes_;
+  if (const auto& open = recorder_.current()) all.insert(all.end(), open->begin(), open->end());
+  std::ranges::stable_sort(all, {}, &model::RecordedCause::since);
+  return all;
 }
 
 void Timeline::add_line(WallTime at, std::string_view topic, std::string_view text) {

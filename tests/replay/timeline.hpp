@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "alert/cause/cause_recorder.hpp"
 #include "model/cluster_view.hpp"
@@ -17,6 +18,9 @@ class Timeline {
   void add(const model::ClusterView& view);
   void add_line(WallTime at, std::string_view topic, std::string_view text);
   const std::string& text() const { return text_; }
+  /// Those that have ended, and those that are still recorded. The oldest first.
+  std::vector<model::RecordedCause> causes() const;
+  double seconds_of(WallTime at) const;
 
  private:
   /// The state of each subject of a topic.
@@ -26,12 +30,12 @@ class Timeline {
   void add_sentence(WallTime at, const std::string& topic, const std::string& text);
   void add_record(const model::ClusterView& view);
   std::string headline_text(const model::ClusterView& view) const;
-  double seconds_of(WallTime at) const;
 
   std::optional<WallTime> began_;
   std::map<std::string, States> states_;
   std::map<std::string, std::string> sentences_;
   alert::CauseRecorder recorder_;
+  std::vector<model::RecordedCause> ended_causes_;
   std::string text_;
 };
 

@@ -83,6 +83,15 @@ def present_at(at, faults):
     return [fault for fault in faults if fault.began <= at <= fault.ended + GRACE]
 
 
+def overlapping(fault, faults):
+    return [other for other in faults if other.began <= fault.ended and fault.began <= other.ended]
+
+
+def next_fault_after(fault, faults, default):
+    """When it begins."""
+    return min((other.began for other in faults if other.began > fault.ended and other.cause not in TRAFFIC), default=default)
+
+
 def allows_past(at, present, since=None):
     """Whether a view may lead with an ended problem. `since`: when that began, if the view says so."""
     return any((fault.ended < at or fault.cause in MOMENTARY) and (since is None or is_since(since, fault.began)) for fault in present)
@@ -103,7 +112,7 @@ def is_since(alert_time, began):
 
 def read_messages(fault, look, record):
     """Those with a firing alert that were sent until the next fault, or are about an alert that began in that time."""
-    until = min((other.began for other in record.faults if other.began > fault.ended and other.cause not in TRAFFIC), default=record.ended)
+    until = next_fault_after(fault, record.faults, record.ended)
     for at, message in record.messages:
         own = [alert for alert in firing(message) if fault.began <= seconds_of(alert["starts_at"]) < until]
         if not (firing(message) and fault.began <= at <= look.at and (at < until or own)):
@@ -130,7 +139,7 @@ def read_incidents(fault, during, look, record):
     """Those that began during the fault, or took up one of its alerts."""
     alerts = {alert["id"] for alert in during.alerts if alert["state"] == "firing" and is_since(alert["pending_since"], fault.began)}
     collected = {page["id"] for page in during.incidents if not page["ended_at"] and alerts & {alert["id"] for alert in page["alerts"]}}
-    present = [other for other in record.faults if other.began <= fault.ended and fault.began <= other.ended]
+    present = overlapping(fault, record.faults)
     for page in look.incidents:
         if page["id"] in collected or fault.began - EARLY <= seconds_of(page["began_at"]) <= fault.ended:
             cause = page["likely_cause"]
