@@ -31,17 +31,11 @@ constexpr std::size_t kMostExplainedAlerts = 64;
 // A storm raises most values of all members.
 constexpr std::size_t kMostRecordedObservations = 4;
 
-std::size_t sentences_in(std::string_view text) {
-  std::size_t count = 1;
-  for (auto at = text.find(". "); at != std::string_view::npos; at = text.find(". ", at + 1))
-    ++count;
-  return count;
-}
-
 // The record keeps the evidence from the start of the problem, unless more has become known.
 bool says_more(const model::Diagnosis& later, const model::Diagnosis& earlier) {
-  return std::tuple(later.certainty, later.blocks, sentences_in(later.text)) >
-         std::tuple(earlier.certainty, earlier.blocks, sentences_in(earlier.text));
+  return std::tuple(later.certainty, later.blocks, later.culprit.size(), later.evidence.size()) >
+         std::tuple(earlier.certainty, earlier.blocks, earlier.culprit.size(),
+                    earlier.evidence.size());
 }
 
 // What an alert has counted had a cause of its own, and not the one that is found minutes later.
@@ -134,10 +128,6 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
     entry = &entries_.emplace_back(Entry{.record = fresh, .first_found = now.steady});
     note_change(*entry);
   }
-  if (auto& culprit = entry->record.diagnosis.culprit; culprit.size() < diagnosis.culprit.size()) {
-    culprit = diagnosis.culprit;
-    note_change(*entry);
-  }
   if (std::exchange(entry->record.until, std::nullopt)) note_change(*entry);
   entry->record.is_end_known = true;
   entry->is_found = true;
@@ -155,11 +145,12 @@ void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* 
   const bool is_critical_now = alert != nullptr && alert->severity == model::Severity::kCritical &&
                                record.severity < alert->severity &&
                                !says_more(record.diagnosis, diagnosis);
-  if (is_critical_now || says_more(diagnosis, record.diagnosis)) {
-    diagnosis.culprit = record.diagnosis.culprit;
-    record.diagnosis = std::move(diagnosis);
-    note_change(entry);
-  }
+  // One culprit begins with the other, so the greater one is the more specific.
+  auto culprit = std::max(diagnosis.culprit, record.diagnosis.culprit);
+  const bool is_better = is_critical_now || says_more(diagnosis, record.diagnosis);
+  if (is_better || culprit != record.diagnosis.culprit) note_change(entry);
+  if (is_better) record.diagnosis = std::move(diagnosis);
+  record.diagnosis.culprit = std::move(culprit);
   if (alert == nullptr) return;
   // While a problem ends, its diagnosis may change for a moment.
   const auto explains_alert = [alert](const Entry& each) {

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "alert/cause/explains.hpp"
+#include "alert/rule.hpp"
 #include "alert/rule_input.hpp"
 #include "model/periods.hpp"
 
@@ -24,7 +25,7 @@ bool has_explaining_alert(const model::Alert& failures, const model::AlertList& 
 bool shows_present_failures(const model::Alert& alert, const model::Observation& seen,
                             const std::vector<model::MemberView>& members) {
   using model::Period;
-  if (alert.rule != kFailedRequests || !alert.threshold) return false;
+  if (alert.rule != error_ratio_rule() || !alert.threshold) return false;
   const auto found = std::ranges::find(seen.members, alert.subject, &subject_of);
   const auto index = static_cast<std::size_t>(found - seen.members.begin());
   if (index >= members.size()) return false;
@@ -40,6 +41,13 @@ bool shows_present_failures(const model::Alert& alert, const model::Observation&
 }
 
 }  // namespace
+
+std::string_view error_ratio_rule() {
+  static const auto kName = std::ranges::find_if(catalogue(), [](const Rule& rule) {
+                              return rule.chart && rule.chart->metric == model::Metric::kErrorRatio;
+                            })->name;
+  return kName;
+}
 
 bool requests_fail_now(const model::Alert& alert, const model::Observation& seen,
                        const std::vector<model::MemberView>& members,

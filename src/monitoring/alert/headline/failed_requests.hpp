@@ -9,7 +9,8 @@
 
 namespace etcdmon::alert {
 
-inline constexpr std::string_view kFailedRequests = "etcdHighNumberOfFailedGRPCRequests";
+/// The rule that measures the share of requests that fail.
+std::string_view error_ratio_rule();
 
 /// The rule waits for minutes before it notifies, but a cluster is not healthy while the chart of
 /// its failed requests is above the rule's limit. True: `alert` is of that rule, and its member is

@@ -40,7 +40,8 @@ class FailedRequests : public testing::Test {
   Engine engine_{"prod", [] {
                    auto rules = default_rules();
                    std::erase_if(rules, [](const ActiveRule& each) {
-                     return each.rule->name != kFailedRequests && each.rule->name != kLeasesExpired;
+                     return each.rule->name != error_ratio_rule() &&
+                            each.rule->name != kLeasesExpired;
                    });
                    return rules;
                  }()};
@@ -57,7 +58,7 @@ TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
   EXPECT_EQ(headline.tone, model::Tone::kCritical);
   EXPECT_EQ(headline.level, model::Impact::kSomeFail);
   EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kPending);
-  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, kFailedRequests);
+  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, error_ratio_rule());
   EXPECT_EQ(after(10s, 0.06, 0).text, "Healthy.");
   EXPECT_FALSE(engine_.next_step(view_, scene_.input()));
 }
@@ -66,7 +67,7 @@ TEST_F(FailedRequests, ComeBeforeAnEarlierExpiryOfLeases) {
   scene_.reported[std::string(kLeasesExpired)] = {{.summary = "30 leases expired.", .value = 75}};
   EXPECT_EQ(after(10s, 0, 0).text, "Many leases have expired.");
   EXPECT_EQ(after(30s, 0.02, 0.22).text, "Requests are failing.");
-  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, kFailedRequests);
+  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, error_ratio_rule());
   EXPECT_EQ(headline_of(*view_.alerts->at(0), &view_).impact,
             "Their clients have lost their locks and registrations.");
 }

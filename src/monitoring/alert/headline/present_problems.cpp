@@ -112,7 +112,7 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.since = expired->not_after;
       return;
     case kOther:
-      if (problem.rule == kFailedRequests) problem.method = cluster.metrics.failing_method;
+      if (problem.rule == error_ratio_rule()) problem.method = cluster.metrics.failing_method;
       if (ref_of(problem).kind == ProblemKind::kPartition) {
         problem.members = cluster.assessment.partition.cut_off;
         if (!problem.members.empty())

@@ -1,5 +1,4 @@
 // Rules on requests that fail.
-#include "alert/headline/failed_requests.hpp"
 
 #include <fmt/format.h>
 
@@ -78,7 +77,7 @@ std::vector<Rule> failed_request_rules() {
        .next = {&find_why_slow},
        .chart = Chart{Metric::kProposalsFailedRate},
        .relations = relations},
-      {.name = kFailedRequests,
+      {.name = "etcdHighNumberOfFailedGRPCRequests",
        .help = "Requests are failing with server-side errors, or are canceled by their clients.",
        .tuning = beyond({kOff, 1.0, 5.0}, {0s, 10min, 5min}),
        .measure = &failed_share,

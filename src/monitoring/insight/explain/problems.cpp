@@ -34,7 +34,7 @@ std::vector<Problem> all_problems(const RecordedPast& past) {
   auto all = past.problems;
   for (const auto& failed : past.failures) {
     auto& problem = all.emplace_back(
-        alert::problem_of(alert::kFailedRequests, {}, model::Severity::kWarning, failed.since));
+        alert::problem_of(alert::error_ratio_rule(), {}, model::Severity::kWarning, failed.since));
     problem.until = failed.until;
     problem.summary = failed.text();
     problem.fires = false;

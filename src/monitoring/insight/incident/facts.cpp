@@ -270,7 +270,7 @@ FactLines lines_of_failures(const std::vector<FailedRequests>& failures) {
                            .kind = FactKind::kProblem,
                            .severity = model::Severity::kWarning,
                            .text = failed.text()},
-                  .topic = topic_of(alert::kFailedRequests, {})};
+                  .topic = topic_of(alert::error_ratio_rule(), {})};
     line.end_at(failed.until);
     lines.push_back(std::move(line));
   }
