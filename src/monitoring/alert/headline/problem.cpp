@@ -176,12 +176,6 @@ void describe_other(const Problem& problem, Headline& out) {
   }
 }
 
-// Empty: its rule has no such text.
-std::string past_text_of(const Problem& problem) {
-  if (problem.kind != kOther) return fit(texts_of(problem).past_text, problem, kLongestText);
-  return fill(problem.meaning == nullptr ? "" : problem.meaning->past.headline, problem, {}, {});
-}
-
 // What applications noticed although the problem did not affect them; empty: not known.
 std::string_view past_otherwise(const Problem& problem, std::string_view unaffected) {
   constexpr auto kPastImpacts = std::to_array<std::pair<Impact, std::string_view>>(
@@ -320,6 +314,11 @@ Headline describe(const Problem& problem) {
   return out;
 }
 
+std::string past_text_of(const Problem& problem) {
+  if (problem.kind != kOther) return fit(texts_of(problem).past_text, problem, kLongestText);
+  return fill(problem.meaning == nullptr ? "" : problem.meaning->past.headline, problem, {}, {});
+}
+
 Headline describe_recovery(const Problem& problem) {
   auto text = past_text_of(problem);
   if (text.empty()) return describe(problem);
@@ -359,7 +358,10 @@ Headline describe_end(const Problem& problem, WallTime ended) {
   if (had_outage && out.level < Impact::kWritesFail)
     out.impact = fmt::format("Applications could not write for at least {}.",
                              exact_duration(problem.without_writes));
-  if (out.impact.empty()) out.impact = fmt::format("It lasted {}.", exact_duration(lasted));
+  if (!out.impact.empty()) return out;
+  out.impact = problem.paused < kShortest
+                   ? fmt::format("It lasted {}.", exact_duration(lasted))
+                   : fmt::format("It came and went for {}.", exact_duration(ended - since));
   return out;
 }
 

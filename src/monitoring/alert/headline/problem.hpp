@@ -89,6 +89,8 @@ model::Tone tone_of(const Problem& problem);
 bool have_same_text(const Problem& one, const Problem& other);
 
 model::Headline describe(const Problem& problem);
+/// "Quorum was lost."; empty: its rule has no such text.
+std::string past_text_of(const Problem& problem);
 /// The problem is over, but its alert still fires.
 model::Headline describe_recovery(const Problem& problem);
 model::Headline describe_end(const Problem& problem, WallTime ended);

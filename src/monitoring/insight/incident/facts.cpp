@@ -26,7 +26,7 @@ using FactEnd = IncidentFact::End;
 // Checks, alerts and diagnoses notice the same thing up to this far apart.
 constexpr std::chrono::seconds kNoticedWithin{30};
 // What happens this often is one line.
-constexpr std::size_t kRepeated = 3;
+constexpr std::ptrdiff_t kRepeated = 3;
 
 // Lines about the same problem at the same time are one fact. The members of a symptom share one.
 ProblemRef topic_of(std::string_view rule, std::string_view subject) {
@@ -40,23 +40,25 @@ struct FactEvent {
   std::string_view type;
   std::string_view ends_with{};            ///< a type of event; empty: it happens at one moment
   ProblemKind kind = ProblemKind::kOther;  ///< of the alerts that report the same
+  std::string_view past{};  ///< its text once it has ended, with the subject; empty: the same
 };
 constexpr auto kFactEvents = std::to_array<FactEvent>({
     {"alarm_raised", "alarm_cleared", kinds::kAnyAlarm},
     {"auth_required"},
     {"clock_stepped"},
     {"cluster_restored"},
-    {"defrag_started", "defrag_ended"},
+    {"defrag_started", "defrag_ended", kinds::kOther, "{} was defragmenting its database."},
     {"keys_deleted", {}, kinds::kDeletedKeys},
     {"leader_changed", {}, kinds::kElections},
-    {"leader_lost", "leader_changed", kinds::kNoQuorum},
+    {"leader_lost", "leader_changed", kinds::kNoQuorum, "The cluster had no leader."},
     {"leases_expired", {}, kinds::kExpiredLeases},
     {"maintenance_started", "maintenance_ended"},
     {"member_added"},
-    {"member_down", "member_up", kinds::kMemberDown},
+    {"member_down", "member_up", kinds::kMemberDown, "{} did not respond."},
     {"member_promoted"},
     {"member_removed"},
     {"member_restarted"},
+    {"repair_ended"},
     {"repair_step", "repair_ended"},
     {"version_changed"},
 });
@@ -70,6 +72,8 @@ struct FactLine {
   /// What the line is about, without times. Its rule may be a type of event or a kind of cause.
   ProblemRef topic{};
   std::vector<std::string> members{};  ///< of its alerts; its text is that of the first
+  std::string past{};  ///< replaces the text if the fact has ended; empty: it has no other text
+  bool has_restart = false;
 
   bool has_topic_of(const FactLine& other) const { return is_same_problem(topic, other.topic); }
   WallTime last() const {
@@ -85,6 +89,7 @@ struct FactLine {
   }
   void extend_to(const FactLine& other) {
     fact.since = std::min(fact.since, other.fact.since);
+    fact.kind = std::min(fact.kind, other.fact.kind);
     fact.severity = std::max(fact.severity, other.fact.severity);
     if (other.last() <= last()) return;
     end_at(other.fact.end == FactEnd::kOngoing ? std::nullopt : std::optional(other.last()));
@@ -125,14 +130,15 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
     FactLine line{.fact = {.since = event.at,
                            .severity = event.severity,
                            .text = opening_sentence(event.text)},
-                  .topic = {row->kind, row->type}};
+                  .topic = {row->kind, row->type},
+                  .past = fmt::format(fmt::runtime(row->past), event.subject)};
     if (is_of_one_member(event.type)) line.topic.subject = event.subject;
     if (!row->ends_with.empty()) {
       const auto* const end = end_of_event(event, *row, all);
       line.end_at(end == nullptr ? std::nullopt : std::optional(end->at));
       if (end == nullptr && incident.ended_at) line.fact.end = FactEnd::kUnknown;
-      // A repair is one fact, and its end has the result.
-      if (end != nullptr && end->type == "repair_ended") line.fact.text = end->text;
+      // A repair that has ended is one fact: its result.
+      if (end != nullptr && end->type == "repair_ended") continue;
       // What is reported again before its end has not begun again.
       const auto same = std::ranges::find_if(lines, [&line](const FactLine& earlier) {
         return earlier.has_topic_of(line) && earlier.fact.until == line.fact.until;
@@ -156,7 +162,10 @@ FactLine line_of_problem(const alert::Problem& problem, const model::Incident& i
                 .topic = topic_of(problem.rule, problem.subject),
                 .members = problem.members};
   // The alert about a loss fires for some time, but the loss took a moment.
-  if (!alert::is_loss(problem)) line.end_at(problem.until ? problem.until : incident.ended_at);
+  if (alert::is_loss(problem)) return line;
+  line.end_at(problem.until ? problem.until : incident.ended_at);
+  line.past = alert::past_text_of(problem);
+  if (problem.kind == alert::HeadlineKind::kMemberNotServing) line.members.clear();
   return line;
 }
 
@@ -213,12 +222,6 @@ FactLines lines_of_problems(const model::Incident& incident,
         if (std::ranges::count(same->members, member) == 0) same->members.push_back(member);
     }
   }
-  // All members have the same database, and often the same certificate.
-  constexpr auto kAllMembers = kinds::kOutages | kinds::kLittleSpace | kinds::kCertificates;
-  for (auto& line : lines) {
-    if (line.members.size() > 1 && !kAllMembers.has(line.topic.kind))
-      line.fact.text += fmt::format(" This concerns {}.", model::join_names(line.members));
-  }
   return lines;
 }
 
@@ -228,8 +231,10 @@ ProblemRef topic_of(const model::Diagnosis& cause) {
   return {kind, name_of(cause.kind), cause.member};
 }
 
+// The cause of the incident is shown above its timeline. That of a database names the writes.
 FactLines lines_of_causes(const model::Incident& incident,
                           const std::vector<model::RecordedCause>& records) {
+  const auto shown = incident.analysis ? incident.analysis->cause.key() : model::CauseKey();
   FactLines lines;
   for (const auto& record : records) {
     const auto& cause = record.diagnosis;
@@ -246,16 +251,20 @@ FactLines lines_of_causes(const model::Incident& incident,
                              cause.kind == CauseKind::kLeader;
       const bool is_own =
           std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end();
-      if (has_event || !is_own || alert::correction_of(record, records) != nullptr) continue;
+      if (has_event || !is_own || cause.key().agrees_with(shown) ||
+          alert::correction_of(record, records) != nullptr)
+        continue;
       line.topic = topic_of(cause);
       line.fact.kind = FactKind::kCause;
       line.fact.severity = model::Severity::kWarning;
-      line.fact.text =
-          (cause.is_confident() ? "" : "Possible cause: ") + opening_sentence(cause.text);
+      line.fact.text = fmt::format("{}: {}", label_of(cause.certainty), cause.statement());
     } else {
-      if (record.load == model::RisenLoad::kOther) continue;
+      const bool is_of_writes = record.load == model::RisenLoad::kWrites;
+      if (record.load == model::RisenLoad::kOther ||
+          (is_of_writes && shown.kind == CauseKind::kDatabase))
+        continue;
       line.topic.rule = name_of(record.start_event());
-      line.fact.is_to_the_minute = record.load == model::RisenLoad::kWrites;
+      line.fact.is_to_the_minute = is_of_writes;
     }
     lines.push_back(std::move(line));
   }
@@ -289,7 +298,8 @@ void add_source(FactLines& known, FactLines source) {
       fact.severity = std::max(fact.severity, line.fact.severity);
       if (fact.end == FactEnd::kUnknown && line.fact.until) other.end_at(line.fact.until);
       // Only the alert names the requests that failed.
-      if (line.fact.kind == FactKind::kImpact && line.topic.kind == kinds::kFailingRequests)
+      if (line.fact.kind == FactKind::kImpact && line.topic.kind == kinds::kFailingRequests &&
+          !fact.until)
         fact.text = line.fact.text;
     }
     return is_known;
@@ -323,33 +333,45 @@ FactLines without_consequences(FactLines lines) {
     for (const auto& part : all) {
       if (!is_implied(part, line)) continue;
       line.fact.kind = std::min(line.fact.kind, part.fact.kind);
-      if (part.topic.rule == "member_restarted" && !line.fact.text.ends_with("restarted."))
-        line.fact.text += " It was restarted.";
+      line.has_restart |= part.topic.rule == "member_restarted";
     }
   }
   return lines;
 }
 
+std::string text_of(const FactLine& line) {
+  const bool is_past = line.fact.end != FactEnd::kOngoing && !line.past.empty();
+  auto text = is_past ? line.past : line.fact.text;
+  // All members have the same database, and often the same certificate.
+  constexpr auto kAllMembers = kinds::kOutages | kinds::kFilling | kinds::kCertificates;
+  // The summary of an alert names its member, but the past text of its rule does not.
+  if (line.members.size() > (is_past ? 0 : 1) && !kAllMembers.has(line.topic.kind))
+    text +=
+        fmt::format(" This concern{} {}.", is_past ? "ed" : "s", model::join_names(line.members));
+  return line.has_restart ? text + " It was restarted." : text;
+}
+
 // `lines` is sorted.
-FactLines fold_repetitions(const FactLines& lines) {
-  FactLines folded;
+std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
+  std::vector<IncidentFact> facts;
   for (const auto& line : lines) {
     const auto is_same = [&line](const FactLine& other) { return other.has_topic_of(line); };
     const auto count = std::ranges::count_if(lines, is_same);
-    const bool is_repeated = std::cmp_greater_equal(count, kRepeated);
-    const auto first = std::ranges::find_if(folded, is_same);
-    if (is_repeated && first != folded.end()) {
-      first->extend_to(line);
-      first->fact.kind = std::min(first->fact.kind, line.fact.kind);
+    if (count < kRepeated) {
+      facts.emplace_back(line.fact).text = text_of(line);
       continue;
     }
-    auto& text = folded.emplace_back(line).fact.text;
-    if (!is_repeated) continue;
-    text = line.topic.kind == kinds::kElections
-               ? fmt::format("The leader changed {} times.", count)
-               : fmt::format("{} ({} times in this period)", text, count);
+    if (&line != &*std::ranges::find_if(lines, is_same)) continue;
+    auto all = line;
+    for (const auto& other : lines) {
+      if (is_same(other)) all.extend_to(other);
+    }
+    facts.emplace_back(all.fact).text =
+        line.topic.kind == kinds::kElections
+            ? fmt::format("The leader changed {} times.", count)
+            : fmt::format("{} ({} times in this period)", text_of(all), count);
   }
-  return folded;
+  return facts;
 }
 
 void add_handling(const model::Incident& incident, const std::vector<store::Attempt>& attempts,
@@ -404,8 +426,7 @@ std::vector<IncidentFact> facts_of(const model::Incident& incident, const Incide
   add_source(lines, within({}, lines_of_causes(incident, records.causes)));
   lines = without_consequences(std::move(lines));
   std::ranges::stable_sort(lines, {}, [](const FactLine& line) { return line.fact.since; });
-  std::vector<IncidentFact> facts;
-  for (auto& line : fold_repetitions(lines)) facts.push_back(std::move(line.fact));
+  auto facts = fold_repetitions(lines);
   add_handling(incident, logs.attempts, facts);
   std::ranges::stable_sort(facts, {}, &IncidentFact::since);
   return facts;

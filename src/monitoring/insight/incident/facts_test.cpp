@@ -89,11 +89,11 @@ TEST(IncidentFacts, StateEachPartOfAnOutageOnce) {
   story.logs.attempts = {{.channel = "slack", .at = kFirstSign + 61s, .outcome = "delivered"}};
   story.incident.notes = {{.at = kFirstSign + 90s, .by = "ann", .text = "on it"}};
   story.incident.ended_at = kFirstSign + 200s;
-  EXPECT_THAT(
-      story.lines(),
-      ElementsAre("0..170 problem: m3 is down.", "61 notification: slack notified",
-                  "70..150 problem: m2 is down. It was restarted.", "71..152 impact: prod is down.",
-                  "90 note: on it", "152 event: m1 was re-elected leader (term 3)."));
+  EXPECT_THAT(story.lines(),
+              ElementsAre("0..170 problem: m3 did not respond.", "61 notification: slack notified",
+                          "70..150 problem: m2 did not respond. It was restarted.",
+                          "71..152 impact: Quorum was lost.", "90 note: on it",
+                          "152 event: m1 was re-elected leader (term 3)."));
 }
 
 TEST(IncidentFacts, FoldTheGrowthThatHasFilledADatabase) {
@@ -109,7 +109,7 @@ TEST(IncidentFacts, ShowFailuresThatOutlastTheProblem) {
       .alert(5s, 300s, "etcdHighNumberOfFailedGRPCRequests", "m1", "9 % fail on m1.");
   story.records.failures = {{kFirstSign - 4min, kFirstSign - 3min, 0.1, 10s},
                             {kFirstSign + 10s, kFirstSign + 130s, 0.59, 10s}};
-  EXPECT_THAT(story.lines(), ElementsAre("0..80 impact: m2 hangs.",
+  EXPECT_THAT(story.lines(), ElementsAre("0..80 impact: m2 did not respond.",
                                          "10..130 problem: Up to 59 % of all requests failed."));
 }
 
@@ -123,8 +123,17 @@ TEST(IncidentFacts, HaveOneLineForARiseAndOnlyTheirOwnCauses) {
   EXPECT_THAT(
       story.lines(),
       ElementsAre("-20..100 roughly event: Writes rose to 600 a second.",
-                  "-10..200 cause: The disk of m1 is slow.",
+                  "-10..200 cause: Most likely cause: The disk of m1 is slow.",
                   "0..ongoing impact: Reads through m1 are slow. This concerns m1 and m2."));
+}
+
+TEST(IncidentFacts, DoNotRepeatTheCauseOfTheIncident) {
+  Story story("AlarmNospace");
+  story.alert(0s, 90s, "AlarmNospace", "m1", "It is full.");
+  story.record(-20s, 0s, CauseKind::kUnknown, "Writes rose to 600 a second.");
+  story.incident.analysis.emplace().cause =
+      story.record(0s, 90s, CauseKind::kDatabase, "Old revisions fill it.").diagnosis;
+  EXPECT_THAT(story.lines(), ElementsAre("0..90 impact: The database was full."));
 }
 
 TEST(IncidentFacts, CountWhatIsRepeated) {
@@ -135,8 +144,9 @@ TEST(IncidentFacts, CountWhatIsRepeated) {
         .event(i * 10s + 1s, "member_down", "m2", "m2 is down.")
         .event(i * 10s + 4s, "member_up", "m2", "m2 is responding again.");
   }
-  EXPECT_THAT(story.lines(), ElementsAre("0..390 impact: The leader changed 40 times.",
-                                         "1..394 event: m2 is down. (40 times in this period)"));
+  EXPECT_THAT(story.lines(),
+              ElementsAre("0..390 impact: The leader changed 40 times.",
+                          "1..394 event: m2 did not respond. (40 times in this period)"));
 }
 
 TEST(IncidentFacts, DoNotCountTheTimeBetweenTwoOutages) {
@@ -145,7 +155,7 @@ TEST(IncidentFacts, DoNotCountTheTimeBetweenTwoOutages) {
   story.incident.outages = {.ended = {{kFirstSign, kFirstSign + 20s}},
                             .ongoing_since = kFirstSign + 45s};
   EXPECT_THAT(story.lines(),
-              ElementsAre("0..20 impact: prod is down.", "45..ongoing impact: prod is down."));
+              ElementsAre("0..20 impact: Quorum was lost.", "45..ongoing impact: prod is down."));
 }
 
 TEST(IncidentFacts, OfADeletionAndARepairHaveNoBookkeeping) {
@@ -156,7 +166,7 @@ TEST(IncidentFacts, OfADeletionAndARepairHaveNoBookkeeping) {
       .event(25s, "repair_step", "prod", "Repair 1: disarming.")
       .event(26s, "repair_ended", "prod", "Repair 1 is done.");
   EXPECT_THAT(story.lines(),
-              ElementsAre("0 impact: 900 keys were deleted.", "20..26 event: Repair 1 is done."));
+              ElementsAre("0 impact: 900 keys were deleted.", "26 event: Repair 1 is done."));
 }
 
 TEST(IncidentFacts, DoNotInventAnEndThatWasNotRecorded) {
@@ -164,8 +174,8 @@ TEST(IncidentFacts, DoNotInventAnEndThatWasNotRecorded) {
   story.event(-30s, "defrag_started", "m1", "m1 is defragmenting.");
   story.incident.effect.until = kFirstSign + 50s;
   story.incident.ended_at = kFirstSign + 80s;
-  EXPECT_THAT(story.lines(), ElementsAre("-30..unknown event: m1 is defragmenting.",
-                                         "0..50 impact: The saved title."));
+  EXPECT_THAT(story.lines(), ElementsAre("-30..unknown event: m1 was defragmenting its database.",
+                                         "0..50 impact: Reads were slow."));
 }
 
 TEST(FailedRequests, EndWithTheLastIntervalThatHadThem) {
