@@ -171,12 +171,6 @@ TEST_P(SecondStory, GetsTheSameDiagnosisAndNewsAsAlone) {
     EXPECT_EQ(paired.status, alone.status);
     EXPECT_EQ(paired.explained, alone.explained);
     EXPECT_EQ(paired.answers, alone.answers);
-    // A known fault: large reads get no cause, so nothing tells them from the slowness before them,
-    // whose alert still fires. They continue its incident, and nobody is notified again.
-    if (GetParam() == "large-reads" && (first == "slow-disk" || first == "little-cpu")) {
-      EXPECT_NE(paired.incident, alone.incident) << "the fault is fixed: remove this exception";
-      continue;
-    }
     EXPECT_EQ(paired.incident, alone.incident);
     // An alert that still fires does not wait again, so it may be sent before its cause is known.
     EXPECT_THAT(paired.news, testing::IsSupersetOf(alone.news));

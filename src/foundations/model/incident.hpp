@@ -67,7 +67,7 @@ struct Incident {
   std::string cluster;  ///< its alerts are all of this cluster
   std::string cause;    ///< id of the alert that explains the others
   std::string title;    ///< the summary of that alert when it fired or became more severe
-  Severity severity = Severity::kInfo;  ///< the highest of its firing alerts; at the end: of all
+  Severity severity = Severity::kInfo;  ///< the highest that any of its alerts has had
   /// When the earliest of its alerts became pending. Releases up to 0.3.0 did not save it.
   std::optional<WallTime> began_at{};
   WallTime started_at;               ///< when its first alert fired

@@ -37,6 +37,9 @@ struct RuleStatus {
 /// found. Each severity has its own wait, so a warning can become critical by time alone. All times
 /// use the steady clock, so a changed wall clock has no effect.
 ///
+/// An alert reports one problem at a time. If the next fault keeps it firing, it fires anew from
+/// the start of that fault, without being resolved in between.
+///
 /// Threads: the loop only.
 // lint: allow(members): two of them are buffers
 class Engine {

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,8 @@ struct AlertRecord {
   /// How long its findings have had each of kSilentStates. Even a dead member seems to work for a
   /// few seconds: until its peers notice, and between its start and the monitor's next attempt.
   std::array<Duration, kSilentStates.size()> time_by_state{};
+  /// Since when its problem has not shown the cause that it had. It may be the next fault.
+  std::optional<Now> in_doubt_since{};
   Basis basis{};              ///< of the next step of `alert`
   bool remembered = false;    ///< restored after a restart and not found since
   bool has_own_next = false;  ///< the last Finding had a next step

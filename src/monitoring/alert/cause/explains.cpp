@@ -207,6 +207,11 @@ bool is_same_problem(const ProblemRef& one, const ProblemRef& other) {
          (!kByRule.has(one.kind) || one.rule == other.rule);
 }
 
+bool is_same_cause(const model::CauseKey& one, const model::CauseKey& other) {
+  return one.agrees_with(other) &&
+         (one.kind != CauseKind::kNetwork || one.members == other.members);
+}
+
 bool explains(const ProblemRef& cause, const ProblemRef& effect) {
   // Symptoms have so many causes that one which began earlier must have another. Any other problem
   // may be an earlier stage of its cause: a database is nearly full before it is full.

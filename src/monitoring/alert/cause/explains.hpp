@@ -35,6 +35,8 @@ ProblemRef ref_of(std::string_view rule, std::string_view subject, WallTime sinc
 bool is_same_kind(const ProblemRef& one, const ProblemRef& other);
 /// Several rules, and the alerts of several members, may report one problem. Ignores the times.
 bool is_same_problem(const ProblemRef& one, const ProblemRef& other);
+/// As CauseKey::agrees_with(), but a cut link is another fault than a member that is cut off.
+bool is_same_cause(const model::CauseKey& one, const model::CauseKey& other);
 
 bool explains(const ProblemRef& cause, const ProblemRef& effect);
 /// A cause that was diagnosed for the problem's own alert may have been found at any time during

@@ -215,7 +215,12 @@ Headline headline_of(const model::Incident& incident, std::span<const model::Ale
   }
   std::vector<Problem> problems;
   for (const auto& alert : firing) problems.push_back(problem_of(*alert, cluster));
-  if (problems.empty()) problems.push_back(leading_problem(incident));
+  auto leading = leading_problem(incident);
+  if (!problems.empty()) leading.otherwise = problems.front().otherwise;
+  leading.until = incident.effect.until;
+  // What an outage leaves behind, such as a database that has grown, does not rename it.
+  if (!is_standing(leading)) std::erase_if(problems, is_standing);
+  if (problems.empty() || leading.until) problems.push_back(std::move(leading));
   const auto now = cluster == nullptr ? incident.started_at : cluster->assessment.at.wall;
   return with_expired_leases(describe_first(rank_problems(std::move(problems), now)),
                              incident.expired_leases);

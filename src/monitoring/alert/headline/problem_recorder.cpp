@@ -52,10 +52,10 @@ std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
       if (problem.until && has_ended_before) continue;
       if (has_ended_before || is_repetition(problem)) problem.since = problem.until.value_or(now);
       open_.push_back(std::move(problem));
-    } else if (!problem.until && is_next_fault(problem, *record, now)) {
-      problem.since = now;
+    } else if (record->fires && problem.since > *record->since + kRecordContinues) {
+      // Its alert has fired anew, for the next fault.
+      record->until = record->until.value_or(*problem.since);
       complete.push_back(std::exchange(*record, std::move(problem)));
-      complete.back().until = complete.back().until.value_or(now);
     } else {
       continue_record(*record, std::move(problem));
     }

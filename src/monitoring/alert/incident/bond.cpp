@@ -22,6 +22,15 @@ bool is_symptom(const Problem& problem) {
   return kinds::kSymptoms.has(ref_of(problem).kind);
 }
 
+bool has_root_cause(const Problem& problem) {
+  return problem.confirmed_cause && !model::is_symptom(problem.confirmed_cause->kind);
+}
+
+bool causes_differ(const Problem& one, const Problem& other) {
+  return has_root_cause(one) && has_root_cause(other) &&
+         !one.confirmed_cause->agrees_with(*other.confirmed_cause);
+}
+
 // Users are not notified of info alerts, so these must not hide others.
 bool would_hide(const Problem& known, const Problem& added) {
   return known.severity == model::Severity::kInfo && added.severity > model::Severity::kInfo;
@@ -62,15 +71,15 @@ bool occur_together(const Problem& added, const Problem& known) {
   return is_same_kind(ref_of(added), ref_of(known));
 }
 
-// A slow member may show one sign after the other: its reads are fast while nothing is written, but
-// its heartbeats are late once it leads.
-bool is_still_slow(const Problem& added, const Problem& known) {
-  return added.subject == known.subject && ref_of(added).kind == ProblemKind::kEarlySign &&
-         ref_of(known).kind == ProblemKind::kSlowRequests && !causes_differ(added, known);
+// A cause that was measured the first time would be measured again.
+bool may_have_same_cause(const Problem& added, const Problem& known) {
+  if (has_root_cause(added) && has_root_cause(known))
+    return is_same_cause(*added.confirmed_cause, *known.confirmed_cause);
+  return has_root_cause(added) == has_root_cause(known) || kinds::kFilling.has(ref_of(added).kind);
 }
 
-// Both alerts fire, and they report different problems. `overlap`: so do the problems.
-Bond causal_bond(const Problem& added, const Problem& known, bool overlap) {
+// Of different problems that overlap.
+Bond causal_bond(const Problem& added, const Problem& known) {
   const bool may_hide = would_hide(known, added);
   if (!may_hide && explains_problem(known, added)) {
     // A member that fails disturbs the others only briefly, so any other explanation is better.
@@ -79,7 +88,6 @@ Bond causal_bond(const Problem& added, const Problem& known, bool overlap) {
     return is_brief ? Bond::kSharesCause : Bond::kIsExplained;
   }
   if (may_hide && is_symptom(added)) return Bond::kNone;
-  if (!overlap) return is_still_slow(added, known) ? Bond::kSharesCause : Bond::kNone;
   if (joins_its_effect(ref_of(added), ref_of(known)) && explains_problem(added, known))
     return Bond::kExplains;
   const bool are_alike = shares_cause(added, known) || occur_together(added, known);
@@ -96,19 +104,21 @@ Bond bond_between(const Problem& added, const Problem& known) {
                        (is_same_problem(one, other) && !would_hide(known, added));
   // A count of past events says nothing about the present.
   const bool fires = known.fires && !counts_past(other.kind);
-  const bool overlap = fires && (!known.until || added.since <= known.until);
+  // A series of failures is known to be over only when the next one is overdue.
+  const bool follows_series = (kinds::kFlapping | kinds::kCrashLoop).has(other.kind) &&
+                              kinds::kFailures.has(one.kind) &&
+                              (known.until || causes_differ(added, known));
+  const bool overlap = fires && !follows_series && (!known.until || added.since <= known.until);
   if (overlap || (known.fires && known.is_hidden)) {
     if (is_same) return Bond::kSameProblem;
     if (are_one_outage(one.kind, other.kind) && !would_hide(known, added))
       return is_alarm(one.kind) || is_alarm(other.kind) ? Bond::kOtherOutage : Bond::kSameOutage;
   }
   if (known.is_hidden) return Bond::kNone;
-  if (const auto bond = fires ? causal_bond(added, known, overlap) : Bond::kNone;
-      overlap || bond != Bond::kNone)
-    return bond;
+  if (overlap) return causal_bond(added, known);
   const bool is_related = is_same || (one.subject == other.subject && may_return_as(one, other) &&
                                       (one.rule == other.rule || !would_hide(known, added)));
-  return is_related && !causes_differ(added, known) ? Bond::kReturns : Bond::kNone;
+  return is_related && may_have_same_cause(added, known) ? Bond::kReturns : Bond::kNone;
 }
 
 bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect) {

@@ -17,10 +17,6 @@ using model::Severity;
 
 namespace {
 
-std::size_t index_of(Severity severity) {
-  return static_cast<std::size_t>(severity);
-}
-
 // Of two alerts about a database that fills up, the later stage names the incident, unless it is
 // only an info alert. Of two groups of keys that grow, the later one does.
 bool is_closer_to_full(const Problem& added, const Problem& known) {
@@ -38,7 +34,18 @@ Problem part_of(const model::Alert& alert) {
   auto problem = problem_of(alert, nullptr);
   problem.fires = true;
   problem.until = alert.cleared_at;
+  // Whether the host or its network is down is never confirmed, but both rule out other causes.
+  if (alert.cause && alert.cause->culprit == model::culprits::kHost)
+    problem.confirmed_cause = alert.cause->key();
   return problem;
+}
+
+// A diagnosis may fade before its problem. A host that returns refuses connections at first.
+std::optional<model::CauseKey> lasting_cause(const Problem& current, const Problem& earlier) {
+  const auto& known = earlier.confirmed_cause;
+  const bool stays =
+      !current.confirmed_cause || (known && known->culprit == model::culprits::kHost);
+  return stays ? known : current.confirmed_cause;
 }
 
 }  // namespace
@@ -46,9 +53,17 @@ Problem part_of(const model::Alert& alert) {
 const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   forget_old(now);
   const auto known = parts_.find(alert.id);
+  std::string left;
+  if (known != parts_.end() && known->second.problem.fires &&
+      known->second.fired_at < alert.firing_since) {
+    auto ended = alert;
+    ended.cleared_at = alert.pending_since;
+    resolve(ended, now);
+    left = known->second.incident;
+  }
   const auto earlier = known == parts_.end() ? Part{} : known->second;
   const bool continues = earlier.problem.fires || earlier.is_restored;
-  auto& part = continues ? known->second : join(alert, now);
+  auto& part = continues ? known->second : join(alert, left, now);
   auto& entry = entries_.at(part.incident);
   auto& incident = entry.record.incident;
   const auto state = [&incident] {
@@ -63,34 +78,36 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   const bool was_part = earlier.incident == incident.id;
   const bool was_known = was_part && !earlier.problem.rule.empty();
   if (find_rule(alert.rule) != nullptr) built_in_[alert.cluster].insert(alert.id);
-  count(entry, part, true, alert.severity);
+  count(entry, part, true);
+  incident.severity = std::max(incident.severity, alert.severity);
+  part.fired_at = alert.firing_since;
   part.is_restored = false;
   part.problem = part_of(alert);
-  // The next fault keeps the alert firing, but does not take over its incident.
-  const bool keeps_cause = continues && is_next_fault(part.problem, earlier.problem, now.wall);
-  if (keeps_cause) part.problem.confirmed_cause = earlier.problem.confirmed_cause;
+  if (continues) part.problem.confirmed_cause = lasting_cause(part.problem, earlier.problem);
   // A problem that returns continues: what began before its return may be its consequence.
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
   const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
-  if (!part.problem.is_hidden && !keeps_cause) name_after(alert, is_news, incident);
+  if (!part.problem.is_hidden) name_after(alert, is_news, incident);
   if (state() != before) note_change(incident.id);
   if (!continues) take_consequences(alert, now);
   return entry.record;
 }
 
-// The alert begins to fire, for the first time or again.
-IncidentBook::Part& IncidentBook::join(const model::Alert& alert, Now now) {
+// The alert begins to fire, for the first time or again. `left`: an incident that it cannot join.
+IncidentBook::Part& IncidentBook::join(const model::Alert& alert, std::string_view left, Now now) {
   const auto added = part_of(alert);
-  const auto match = best_match(alert.cluster, alert.id, added);
+  const auto match = best_match(alert.cluster, alert.id, added, left);
   auto& entry = match.bond == Bond::kNone ? open(alert, now) : entries_.at(match.incident);
   auto& incident = entry.record.incident;
   const auto cause = parts_.find(incident.cause);
   if (cause != parts_.end() && names_better(added, cause->second.problem))
     incident.cause = alert.id;
-  if (incident.began_at) incident.began_at = std::min(*incident.began_at, alert.pending_since);
+  // A count of elections goes back to those of earlier incidents.
+  if (incident.began_at && (match.bond == Bond::kNone || !counts_past(ref_of(added).kind)))
+    incident.began_at = std::min(*incident.began_at, alert.pending_since);
   auto& part = parts_[alert.id];
   move(alert.id, part, entry);
   return part;
@@ -98,8 +115,8 @@ IncidentBook::Part& IncidentBook::join(const model::Alert& alert, Now now) {
 
 // Of equal bonds, that to an open incident counts, then to the more severe one, then to the older.
 IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
-                                             const std::string& alert_id,
-                                             const Problem& added) const {
+                                             const std::string& alert_id, const Problem& added,
+                                             std::string_view left) const {
   const auto rank = [this](const Match& match) {
     const auto& incident = entries_.at(match.incident).record.incident;
     return std::tuple(match.bond, !incident.ended_at, incident.severity,
@@ -108,7 +125,8 @@ IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
   Match best;
   const auto consider = [&](const std::string& id) {
     Match match{bond_to(id, added), parts_.at(id).incident};
-    if (match.bond != Bond::kNone && (best.bond == Bond::kNone || rank(match) > rank(best)))
+    if (match.bond != Bond::kNone && match.incident != left &&
+        (best.bond == Bond::kNone || rank(match) > rank(best)))
       best = std::move(match);
   };
   if (parts_.contains(alert_id)) consider(alert_id);
@@ -161,8 +179,7 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   if (known != parts_.end() && known->second.problem.fires) {
     auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    if (const auto current = part_of(alert); alert.cause && !is_next_fault(current, part, now.wall))
-      part.confirmed_cause = current.confirmed_cause;
+    part.confirmed_cause = lasting_cause(part_of(alert), part);
     const auto& incident = entries_.at(known->second.incident).record.incident;
     const bool has_only_new_texts =
         part.severity == alert.severity &&
@@ -253,26 +270,20 @@ void IncidentBook::take_consequences(const model::Alert& cause, Now now) {
     if (ref_of(part.problem).kind != ProblemKind::kFewerMembers || !part.problem.fires ||
         old.record.incident.key == id || std::ranges::any_of(ids, is_its_cause))
       continue;
-    count(old, part, false, part.problem.severity);
-    if (old.firing == decltype(old.firing){}) end(old, now);
+    count(old, part, false);
+    if (old.firing == 0) end(old, now);
     auto& entry = entries_.at(added.incident);
     move(id, part, entry);
-    count(entry, part, true, part.problem.severity);
+    count(entry, part, true);
+    auto& severity = entry.record.incident.severity;
+    severity = std::max(severity, part.problem.severity);
     moved_.push_back(id);
   }
 }
 
-void IncidentBook::count(Entry& entry, Part& part, bool fires, Severity severity) {
-  if (part.problem.fires) --entry.firing[index_of(part.problem.severity)];
-  if (fires) ++entry.firing[index_of(severity)];
-  part.problem.fires = fires;
-  part.problem.severity = severity;
-  entry.highest = std::max(entry.highest, severity);
-  auto& shown = entry.record.incident.severity;
-  shown = entry.highest;
-  for (const auto each : {Severity::kInfo, Severity::kWarning, Severity::kCritical}) {
-    if (entry.firing[index_of(each)] > 0) shown = each;
-  }
+void IncidentBook::count(Entry& entry, Part& part, bool fires) {
+  if (std::exchange(part.problem.fires, fires)) --entry.firing;
+  if (fires) ++entry.firing;
 }
 
 IncidentBook::Entry& IncidentBook::open(const model::Alert& alert, Now now) {
@@ -306,14 +317,14 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   const auto before = incident;
   part.problem.until = alert.cleared_at.value_or(now.wall);
   part.problem.is_hidden = false;
-  count(entry, part, false, part.problem.severity);
+  count(entry, part, false);
   count_outage(alert, part, incident);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
   if (effect.subject == alert.subject && kind_of(alert.rule, {}) == HeadlineKind::kMemberDown)
     effect.member_state = alert.member_state;
-  if (entry.firing == decltype(entry.firing){}) {
+  if (entry.firing == 0) {
     end(entry, now);
   } else if (incident != before) {
     note_change(part.incident);
@@ -333,7 +344,7 @@ void IncidentBook::end(Entry& entry, Now now) {
 void IncidentBook::end_missing(Now now) {
   for (auto& [id, part] : parts_) part.is_restored = false;
   for (auto& [id, entry] : entries_) {
-    if (entry.firing == decltype(entry.firing){}) end(entry, now);
+    if (entry.firing == 0) end(entry, now);
   }
 }
 
@@ -421,8 +432,7 @@ void IncidentBook::restore(std::vector<IncidentRecord> records) {
       for (const auto& alert : record.incident.alerts)
         parts_[alert] = {.incident = id, .is_restored = true};
     }
-    const auto severity = record.incident.severity;
-    entries_.insert_or_assign(id, Entry{.record = std::move(record), .highest = severity});
+    entries_.insert_or_assign(id, Entry{.record = std::move(record)});
   }
 }
 

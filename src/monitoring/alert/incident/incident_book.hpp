@@ -1,7 +1,6 @@
 // alert/incident/incident_book.hpp: which alerts belong to one incident.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -42,7 +41,9 @@ class IncidentBook {
   /// Of one incident.
   static constexpr std::size_t kMostNotes = 200;
 
-  /// The alert fires, or fires with another severity or text.
+  /// The alert fires, or fires with another severity or text. If it fires anew for the next fault,
+  /// it
+  /// leaves its incident.
   const IncidentRecord& put(const model::Alert& alert, Now now);
   /// The same for an alert that has fired before, and usually has only a new value.
   void update(const model::Alert& alert, Now now);
@@ -86,6 +87,7 @@ class IncidentBook {
   struct Part {
     std::string incident;  ///< its id
     Problem problem{.fires = false};
+    std::optional<WallTime> fired_at{};
     bool is_restored = false;  ///< it was saved as part of its incident, and put() is still to come
     std::optional<WallTime> stops_writes_since{};  ///< if it does now
   };
@@ -95,20 +97,19 @@ class IncidentBook {
   };
   struct Entry {
     IncidentRecord record;
-    std::array<std::size_t, 3> firing{};  ///< numbers of its alerts, by severity
-    model::Severity highest = model::Severity::kInfo;
+    std::size_t firing = 0;  ///< the number of its alerts that fire
   };
   using Parts = std::map<std::string, Part, std::less<>>;
 
-  Part& join(const model::Alert& alert, Now now);
-  Match best_match(const std::string& cluster, const std::string& alert_id,
-                   const Problem& added) const;
+  Part& join(const model::Alert& alert, std::string_view left, Now now);
+  Match best_match(const std::string& cluster, const std::string& alert_id, const Problem& added,
+                   std::string_view left = {}) const;
   Bond bond_to(const std::string& known_id, const Problem& added) const;
   void name_after(const model::Alert& alert, bool is_news, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
   void move(const std::string& alert_id, Part& part, Entry& to);
   void take_consequences(const model::Alert& cause, Now now);
-  void count(Entry& entry, Part& part, bool fires, model::Severity severity);
+  void count(Entry& entry, Part& part, bool fires);
   void count_outage(const model::Alert& alert, Part& part, model::Incident& incident);
   void claim_outages(const model::Alert& alert, model::Incident& incident);
   void end(Entry& entry, Now now);

@@ -207,9 +207,8 @@ TEST(IncidentBook, KeepsTheKeyWhenTheCauseChanges) {
   EXPECT_EQ(incident.cause, cause.id);
   EXPECT_EQ(incident.severity, Severity::kCritical);
   book.resolve(cause, now);
-  EXPECT_EQ(book.find(incident.id)->severity, Severity::kWarning);
-  book.resolve(first, now);
   EXPECT_EQ(book.find(incident.id)->severity, Severity::kCritical) << "of the whole incident";
+  book.resolve(first, now);
   EXPECT_EQ(book.find(incident.id)->ended_at, now.wall);
 }
 
@@ -336,6 +335,18 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
   }
 }
 
+TEST(IncidentBook, AnOutageKeepsItsHeadlineWhileItsAftermathFires) {
+  IncidentBook book;
+  const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
+  for (const auto* const step : {"PrefixGrowth/p", "AlarmNospace/a!", "-AlarmNospace/a"})
+    play(book, step, now);
+  const std::vector firing{std::make_shared<const model::Alert>(
+      alert_of("shop", "PrefixGrowth", "p", Severity::kWarning))};
+  const auto& incident = *book.all().at(0);
+  EXPECT_EQ(headline_of(incident, firing, nullptr).text, "The database was full.");
+  EXPECT_EQ(incident.severity, Severity::kCritical);
+}
+
 TEST(IncidentBook, BeginsWithTheEarliestOfItsAlerts) {
   IncidentBook book;
   const Now now{SteadyTime(1000s), WallTime(1'760'000'000s)};
@@ -399,18 +410,20 @@ TEST(IncidentBook, KeepsNotesUntilThereAreTooMany) {
   EXPECT_EQ(book.take_changes().at(id)->incident.notes.size(), IncidentBook::kMostNotes);
 }
 
-TEST(IncidentBook, ACauseExplainsNothingThatBeginsLongAfterItsEnd) {
+TEST(IncidentBook, ACauseExplainsNothingThatBeginsAfterItsEnd) {
   const struct {
     std::chrono::seconds later;
     bool has_resolved;
     std::size_t incidents;
     const char* cause = "CrashLoop";
     const char* slow_member = "s1";
-  } table[] = {{20s, false, 1},
+  } table[] = {{-20s, false, 1},
+               {20s, false, 2},
                {20s, true, 2},
                {200s, false, 2},
                {200s, true, 2},
-               {20s, false, 1, "FsyncSlow"},
+               {-20s, false, 1, "FsyncSlow"},
+               {20s, false, 2, "FsyncSlow"},
                {200s, false, 2, "FsyncSlow"},
                {20s, false, 2, "FsyncSlow", "s2"}};
   for (const auto& row : table) {

@@ -106,8 +106,7 @@ std::optional<Reason> reason_to_send(const NotifiedProblem& problem,
 
 bool revises(const NotifiedProblem& problem, const NotifiedProblems& known) {
   const auto* const basis = problem.basis;
-  if (basis == nullptr || basis->text.empty() || basis->is_tentative || counts_past(problem.kind))
-    return false;
+  if (basis == nullptr || basis->text.empty() || counts_past(problem.kind)) return false;
   const auto agrees = [basis](const std::string& sent) { return basis->agrees_with(sent); };
   // A diagnosis that keeps alternating between answers is sent twice for each.
   const auto has_it = [&agrees, &problem](const NotifiedProblem& told) {
@@ -120,6 +119,9 @@ bool revises(const NotifiedProblem& problem, const NotifiedProblems& known) {
   };
   // The next step of a worse problem comes first.
   const auto has_another = [&problem](const NotifiedProblem& told) {
+    // A guess revises nothing, unless the answer was about an earlier fault.
+    if (problem.basis->is_tentative && (told.rule != problem.rule || told.sent_at >= problem.since))
+      return false;
     return !told.sent_bases.empty() && !counts_past(told.kind) && is_covered(problem, told) &&
            told.impact <= problem.impact;
   };
