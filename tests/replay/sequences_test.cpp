@@ -116,8 +116,7 @@ TEST(Sequences, HaveNoNewWrongAnswer) {
       // Of two slow disks, one is still named alone 26 s after their repair.
       {"seed8081-part2", 1},
       {"seed8081-part3", 0},
-      // After a member was cut off, the link that recovers last is recorded as a cause of its own.
-      {"seed8081-part4", 1}};
+      {"seed8081-part4", 0}};
   std::size_t replayed = 0;
   for (const auto& file : std::filesystem::directory_iterator(stories_folder() / "sequences")) {
     const auto name = file.path().stem().string();

@@ -17,6 +17,8 @@
 
 namespace etcdmon::alert {
 
+class RuleDiagnoses;  // alert/cause/diagnosis.hpp
+
 /// The status of a rule, for lists of rules.
 struct RuleStatus {
   const ActiveRule* rule = nullptr;
@@ -37,8 +39,8 @@ struct RuleStatus {
 /// found. Each severity has its own wait, so a warning can become critical by time alone. All times
 /// use the steady clock, so a changed wall clock has no effect.
 ///
-/// An alert reports one problem at a time. If the next fault keeps it firing, it fires anew from
-/// the start of that fault, without being resolved in between.
+/// If a problem ends and the next fault begins before the alert has resolved, the alert fires anew
+/// from the start of that fault.
 ///
 /// Threads: the loop only.
 // lint: allow(members): two of them are buffers
@@ -146,6 +148,8 @@ class Engine {
   void resolve(AlertRecord& record, std::string summary, Now now, Events& events);
   void resolve_missing(Slot& slot, Now now, const RuleInput& input, Events& events);
   void resolve_unknown_rules(Now now, Events& events);
+  void renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news, Now now,
+                     Events& events);
   void renew_advice(const RuleInput& input, Events& events);
   void index();
   void touch(AlertRecord& record);

@@ -1,7 +1,6 @@
 // What the engine shows: its alerts with their next steps, and the status of its rules.
 #include <algorithm>
 #include <chrono>
-#include <cstdint>
 #include <tuple>
 #include <utility>
 
@@ -18,47 +17,61 @@ using model::Severity;
 
 namespace {
 
-// Until then, another diagnosis corrects the first one.
-constexpr std::chrono::seconds kCorrectedWithin{90};
-// A diagnosis wavers while a problem begins or ends.
-constexpr std::chrono::seconds kDoubtLasts{15};
+// The cause of the previous fault is still found while its values fade.
+constexpr std::chrono::seconds kIdentifiedAfter{15};
 
 // Many faults raise the alerts of these kinds, so the next one may begin before they resolve.
-constexpr auto kOfManyFaults =
-    kinds::kFailingRequests | kinds::kSlowRequests | kinds::kEarlySign | kinds::kPartition;
+constexpr auto kOfManyFaults = kinds::kSlowRequests | kinds::kEarlySign | kinds::kPartition;
 
-enum class CauseChange : std::uint8_t { kNone, kRevised, kNextFault };
-
-bool is_root(const model::Diagnosis& cause) {
-  return cause.is_confident() && !is_symptom(cause.kind);
+// An alert that fires keeps its cause while the diagnosis finds none. True: it has another one now.
+bool renew_cause(Alert& alert, model::Diagnosis found) {
+  if (!found.is_known())
+    return alert.state == AlertState::kPending && std::exchange(alert.cause, nullptr) != nullptr;
+  if (alert.cause && alert.cause->key() == found.key() && alert.cause->certainty == found.certainty)
+    return false;
+  alert.cause = std::make_shared<const model::Diagnosis>(std::move(found));
+  return true;
 }
 
-// An alert that fires keeps its cause while the diagnosis finds none.
-CauseChange renew_cause(AlertRecord& record, model::Diagnosis found, Now now) {
+// A problem that returns without its first cause is another fault. True: the alert begins anew.
+bool identify_fault(AlertRecord& record, const model::Diagnosis& found, Now now) {
   auto& alert = record.alert;
-  const auto known = alert.cause ? *alert.cause : model::Diagnosis();
-  const bool fires = alert.state == AlertState::kFiring;
-  const bool differs = kOfManyFaults.has(ref_of(alert.rule, {}).kind) &&
-                       (is_root(known) || is_root(found)) &&
-                       !is_same_cause(known.key(), found.key());
-  const bool is_settled = is_root(known) && now.wall - alert.pending_since >= kCorrectedWithin;
-  auto& doubt = record.in_doubt_since;
-  if (!differs) doubt.reset();
-  if (differs && is_settled && is_root(found) && !doubt) doubt = now;
-  if (doubt && now.steady - doubt->steady < kDoubtLasts) return CauseChange::kNone;
-  const bool keeps = fires && (!found.is_known() || (differs && is_settled));
-  if (!doubt && (keeps || (known.key() == found.key() && known.certainty == found.certainty)))
-    return CauseChange::kNone;
-  alert.cause =
-      found.is_known() ? std::make_shared<const model::Diagnosis>(std::move(found)) : nullptr;
-  if (!doubt) return CauseChange::kRevised;
-  alert.pending_since = std::exchange(doubt, std::nullopt)->wall;
+  auto& first = record.first_cause;
+  const auto returned = std::exchange(record.paused_until, std::nullopt);
+  const bool is_root = found.is_confident() && !is_symptom(found.kind);
+  const bool had_root = first.kind != CauseKind::kUnknown;
+  if (!returned || !(had_root || is_root) || is_same_cause(first, found.key())) {
+    const bool may_correct = !had_root || now.wall - alert.pending_since < kCorrectedWithin;
+    if (is_root && may_correct && !is_healing(first, found.key())) first = found.key();
+    return false;
+  }
+  first = is_root ? found.key() : model::CauseKey();
+  alert.pending_since = returned->wall;
+  alert.cause.reset();
   alert.incident.clear();
-  if (fires) alert.firing_since = now.wall;
-  return CauseChange::kNextFault;
+  if (alert.firing_since) alert.firing_since = now.wall;
+  return true;
 }
 
 }  // namespace
+
+// `has_news`: the facts of diagnoses have changed.
+void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news, Now now,
+                           Events& events) {
+  using enum model::Evidence;
+  auto& alert = record.alert;
+  auto& pause = record.paused_until;
+  if (alert.evidence == kEnding && kOfManyFaults.has(ref_of(alert.rule, {}).kind)) pause = now;
+  if (alert.evidence == kHidden) pause.reset();
+  const bool is_due =
+      pause ? now.steady - pause->steady >= kIdentifiedAfter : has_news || !events.empty();
+  if (alert.evidence != kFound || !is_due) return;
+  auto found = diagnoses.of(alert.rule, alert.subject);
+  const bool is_next = identify_fault(record, found, now);
+  if (renew_cause(alert, std::move(found)) || is_next) touch(record);
+  using enum model::AlertEvent::What;
+  if (is_next) events.push_back({alert.firing_since ? kFiring : kPending, alert, now.wall});
+}
 
 // Reminders and escalations send the next step without a new event.
 void Engine::renew_advice(const RuleInput& input, Events& events) {
@@ -66,22 +79,12 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
     const bool is_urgent = !events.empty() || std::ranges::any_of(state_, [](const auto& entry) {
       return entry.second.alert.severity > Severity::kInfo;
     });
-    const auto now = input.seen.at;
     const bool changed = advice_.update(input, is_urgent);
     RuleDiagnoses diagnoses({input.seen, input.assessment, input.members, input.circumstances});
     for (const auto& slot : std::span(slots_).first(built_in_)) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
-        auto change = CauseChange::kNone;
-        if (alert.evidence != model::Evidence::kFound) record->in_doubt_since = now;
-        if (alert.evidence == model::Evidence::kFound &&
-            (changed || !events.empty() || record->in_doubt_since))
-          change = renew_cause(*record, diagnoses.of(alert.rule, alert.subject), now);
-        if (change != CauseChange::kNone) touch(*record);
-        if (change == CauseChange::kNextFault) {
-          using enum model::AlertEvent::What;
-          events.push_back({alert.firing_since ? kFiring : kPending, alert, now.wall});
-        }
+        renew_problem(*record, diagnoses, changed, input.seen.at, events);
         const bool is_current =
             !changed && alert.evidence != model::Evidence::kEnding && !alert.next->text.empty();
         if (record->has_own_next || is_current) continue;

@@ -10,6 +10,7 @@
 #include "alert/basis.hpp"
 #include "alert/rule.hpp"
 #include "model/alert.hpp"
+#include "model/diagnosis.hpp"
 
 namespace etcdmon::alert {
 
@@ -32,12 +33,12 @@ struct AlertRecord {
   /// How long its findings have had each of kSilentStates. Even a dead member seems to work for a
   /// few seconds: until its peers notice, and between its start and the monitor's next attempt.
   std::array<Duration, kSilentStates.size()> time_by_state{};
-  /// Since when its problem has not shown the cause that it had. It may be the next fault.
-  std::optional<Now> in_doubt_since{};
-  Basis basis{};              ///< of the next step of `alert`
-  bool remembered = false;    ///< restored after a restart and not found since
-  bool has_own_next = false;  ///< the last Finding had a next step
-  model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
+  model::CauseKey first_cause{};      ///< the first confirmed one of its problem, after corrections
+  std::optional<Now> paused_until{};  ///< unless the problem that has returned was identified
+  Basis basis{};                      ///< of the next step of `alert`
+  bool remembered = false;            ///< restored after a restart and not found since
+  bool has_own_next = false;          ///< the last Finding had a next step
+  model::AlertPtr shown;  ///< `alert` as it was last published; null: it has changed since
 };
 using EngineState = std::map<std::string, AlertRecord>;  ///< by alert id
 using IncidentIds = std::map<std::string, std::string>;  ///< by alert id

@@ -102,6 +102,8 @@ inline constexpr auto kGrowing = kGrowth | kUnreclaimedSpace;
 inline constexpr auto kFilling = kGrowing | kLittleSpace | kFullDatabase;
 /// Almost any fault of a cluster shows in these.
 inline constexpr auto kSymptoms = kFailingRequests | kSlowRequests | kEarlySign | kElections;
+/// Their alerts are dated from the first of several events.
+inline constexpr auto kRepetitions = kCrashLoop | kFlapping | kElections;
 /// The monitor finds these when a member does not respond or does not follow its leader.
 inline constexpr auto kSideEffects =
     kSuspectedPartition | kDisputedLeader | kLag | kUnusableEndpoint | kMissingMetrics;

@@ -160,8 +160,6 @@ TEST(RecordedProblems, AreSeveralIfOneAlertSpansSeveralFaults) {
         alert.cleared_at =
             phase->is_true ? std::nullopt : std::optional(alert.cleared_at.value_or(now));
         alert.cause = std::make_shared<const model::Diagnosis>(phase->cause);
-        // As the engine dates the next fault.
-        if (phase->cause == cpu && second >= 90) alert.pending_since = now;
         if (phase->monitor_restarts) recorder = {};
       }
       cluster.view.alerts = std::vector{std::make_shared<const model::Alert>(alert)};

@@ -121,7 +121,8 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
     // A disk that has stalled is not the same cause as one that is merely slow.
     if (known.blocks && !diagnosis.blocks && diagnosis.culprit != known.culprit) return false;
     return each.may_continue && each.record.start_event() == fresh.start_event() &&
-           known.members == diagnosis.members && known.key().agrees_with(diagnosis.key());
+           (is_same_cause(known.key(), diagnosis.key()) ||
+            (!each.record.until && is_healing(known.key(), diagnosis.key())));
   });
   auto* entry = last == entries_.rend() ? nullptr : &*last;
   if (entry == nullptr) {

@@ -208,8 +208,12 @@ bool is_same_problem(const ProblemRef& one, const ProblemRef& other) {
 }
 
 bool is_same_cause(const model::CauseKey& one, const model::CauseKey& other) {
-  return one.agrees_with(other) &&
-         (one.kind != CauseKind::kNetwork || one.members == other.members);
+  return one.agrees_with(other) && one.members == other.members;
+}
+
+bool is_healing(const model::CauseKey& known, const model::CauseKey& found) {
+  return known.kind == CauseKind::kNetwork && known.members.size() == 1 &&
+         found.members.size() == 2 && known.agrees_with(found);
 }
 
 bool explains(const ProblemRef& cause, const ProblemRef& effect) {

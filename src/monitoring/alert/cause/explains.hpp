@@ -18,6 +18,8 @@ namespace etcdmon::alert {
 
 /// A problem that rules measure over a minute may begin this long after the end of its cause.
 inline constexpr std::chrono::seconds kMeasuredWithin{75};
+/// Until a problem is this old, another diagnosis corrects its first one.
+inline constexpr std::chrono::seconds kCorrectedWithin{90};
 
 /// What the table needs to know about a problem. The strings belong to the caller.
 struct ProblemRef {
@@ -35,8 +37,10 @@ ProblemRef ref_of(std::string_view rule, std::string_view subject, WallTime sinc
 bool is_same_kind(const ProblemRef& one, const ProblemRef& other);
 /// Several rules, and the alerts of several members, may report one problem. Ignores the times.
 bool is_same_problem(const ProblemRef& one, const ProblemRef& other);
-/// As CauseKey::agrees_with(), but a cut link is another fault than a member that is cut off.
+/// As CauseKey::agrees_with(), but on the same members.
 bool is_same_cause(const model::CauseKey& one, const model::CauseKey& other);
+/// Whether `found` is the link that recovers last, of a member that is `known` to be cut off.
+bool is_healing(const model::CauseKey& known, const model::CauseKey& found);
 
 bool explains(const ProblemRef& cause, const ProblemRef& effect);
 /// A cause that was diagnosed for the problem's own alert may have been found at any time during

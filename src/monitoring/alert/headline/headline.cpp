@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/engine_state.hpp"
 #include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "alert/rule.hpp"
@@ -33,6 +34,12 @@ Problem leading_problem(const model::Incident& incident) {
   problem.worst_of_incident = effect.level;
   problem.summary = incident.title;
   add_past_state(effect.member_state, problem);
+  if (!incident.analysis || ref_of(problem).kind != ProblemKind::kFlapping) return problem;
+  for (const auto& member : incident.analysis->cause.members) {
+    if (member != effect.subject &&
+        std::ranges::count(incident.alerts, fingerprint(incident.cluster, effect.rule, member)) > 0)
+      problem.members.push_back(member);
+  }
   return problem;
 }
 

@@ -254,6 +254,22 @@ ProblemRef ref_of(const Problem& problem) {
                 problem.alert_id);
 }
 
+bool has_root_cause(const Problem& problem) {
+  return problem.confirmed_cause && !model::is_symptom(problem.confirmed_cause->kind);
+}
+
+bool causes_differ(const Problem& one, const Problem& other) {
+  return has_root_cause(one) && has_root_cause(other) &&
+         !one.confirmed_cause->agrees_with(*other.confirmed_cause);
+}
+
+bool is_next_fault(const Problem& current, const Problem& earlier, WallTime now) {
+  // The cause of a missing member, or the content of a database, changes while it is repaired.
+  const bool has_many_causes = kinds::kSymptoms.has(ref_of(current).kind);
+  return causes_differ(current, earlier) && earlier.since < now - kCorrectedWithin &&
+         (has_many_causes || current.confirmed_cause->members != earlier.confirmed_cause->members);
+}
+
 bool is_proposal(std::string_view rule) {
   return ref_of(rule, {}).kind == ProblemKind::kProposedRepair;
 }

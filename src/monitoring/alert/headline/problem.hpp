@@ -72,6 +72,12 @@ void add_past_state(model::State state, Problem& problem);
 WallTime estimated_end(std::string_view rule, WallTime resolved_at);
 
 ProblemRef ref_of(const Problem& problem);
+/// Whether its confirmed cause says more than its symptoms do.
+bool has_root_cause(const Problem& problem);
+bool causes_differ(const Problem& one, const Problem& other);
+/// The first diagnosis of a problem may be corrected. If its alert has another cause after that,
+/// then `current` is a new problem that keeps the alert of `earlier` firing.
+bool is_next_fault(const Problem& current, const Problem& earlier, WallTime now);
 
 /// Whether the alerts of this rule only ask for the approval of a step.
 bool is_proposal(std::string_view rule);

@@ -15,12 +15,6 @@ constexpr std::chrono::seconds kRecordContinues{30};
 // An election, or one late check, is an event and not a problem.
 constexpr std::chrono::seconds kShortestWithoutAlert{5};
 
-// The alert about repeated restarts or elections is dated from the first one. But they were not a
-// problem until there were too many.
-bool is_repetition(const Problem& problem) {
-  return (kinds::kCrashLoop | kinds::kFlapping | kinds::kElections).has(ref_of(problem).kind);
-}
-
 void continue_record(Problem& record, Problem problem) {
   problem.since = record.since;
   if (record.fires) {
@@ -50,10 +44,14 @@ std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
     const bool has_ended_before = ended_.contains(problem.alert_id);
     if (record == open_.end()) {
       if (problem.until && has_ended_before) continue;
-      if (has_ended_before || is_repetition(problem)) problem.since = problem.until.value_or(now);
+      // Restarts or elections were not a problem until there were too many.
+      if (has_ended_before || kinds::kRepetitions.has(ref_of(problem).kind))
+        problem.since = problem.until.value_or(now);
       open_.push_back(std::move(problem));
-    } else if (record->fires && problem.since > *record->since + kRecordContinues) {
-      // Its alert has fired anew, for the next fault.
+    } else if (const bool fires_anew =
+                   record->fires && problem.since > *record->since + kRecordContinues;
+               fires_anew || (!problem.until && is_next_fault(problem, *record, now))) {
+      if (!fires_anew) problem.since = now;
       record->until = record->until.value_or(*problem.since);
       complete.push_back(std::exchange(*record, std::move(problem)));
     } else {

@@ -22,15 +22,6 @@ bool is_symptom(const Problem& problem) {
   return kinds::kSymptoms.has(ref_of(problem).kind);
 }
 
-bool has_root_cause(const Problem& problem) {
-  return problem.confirmed_cause && !model::is_symptom(problem.confirmed_cause->kind);
-}
-
-bool causes_differ(const Problem& one, const Problem& other) {
-  return has_root_cause(one) && has_root_cause(other) &&
-         !one.confirmed_cause->agrees_with(*other.confirmed_cause);
-}
-
 // Users are not notified of info alerts, so these must not hide others.
 bool would_hide(const Problem& known, const Problem& added) {
   return known.severity == model::Severity::kInfo && added.severity > model::Severity::kInfo;
@@ -75,7 +66,9 @@ bool occur_together(const Problem& added, const Problem& known) {
 bool may_have_same_cause(const Problem& added, const Problem& known) {
   if (has_root_cause(added) && has_root_cause(known))
     return is_same_cause(*added.confirmed_cause, *known.confirmed_cause);
-  return has_root_cause(added) == has_root_cause(known) || kinds::kFilling.has(ref_of(added).kind);
+  const auto kind = ref_of(added).kind;
+  if (kinds::kLostMember.has(kind) && kind != ref_of(known).kind) return false;
+  return has_root_cause(added) == has_root_cause(known) || kinds::kFilling.has(kind);
 }
 
 // Of different problems that overlap.
@@ -105,9 +98,9 @@ Bond bond_between(const Problem& added, const Problem& known) {
   // A count of past events says nothing about the present.
   const bool fires = known.fires && !counts_past(other.kind);
   // A series of failures is known to be over only when the next one is overdue.
-  const bool follows_series = (kinds::kFlapping | kinds::kCrashLoop).has(other.kind) &&
-                              kinds::kFailures.has(one.kind) &&
-                              (known.until || causes_differ(added, known));
+  const bool follows_series =
+      (kinds::kFlapping | kinds::kCrashLoop).has(other.kind) && kinds::kFailures.has(one.kind) &&
+      (known.until ? !shares_cause(added, known) : causes_differ(added, known));
   const bool overlap = fires && !follows_series && (!known.until || added.since <= known.until);
   if (overlap || (known.fires && known.is_hidden)) {
     if (is_same) return Bond::kSameProblem;

@@ -34,18 +34,19 @@ Problem part_of(const model::Alert& alert) {
   auto problem = problem_of(alert, nullptr);
   problem.fires = true;
   problem.until = alert.cleared_at;
-  // Whether the host or its network is down is never confirmed, but both rule out other causes.
-  if (alert.cause && alert.cause->culprit == model::culprits::kHost)
-    problem.confirmed_cause = alert.cause->key();
+  // A silent host and disks that pause are never confirmed, but they tell faults apart.
+  if (const auto& cause = alert.cause; cause && (cause->culprit == model::culprits::kHost ||
+                                                 cause->culprit == model::culprits::kStall))
+    problem.confirmed_cause = cause->key();
   return problem;
 }
 
-// A diagnosis may fade before its problem. A host that returns refuses connections at first.
-std::optional<model::CauseKey> lasting_cause(const Problem& current, const Problem& earlier) {
+// A diagnosis may fade before its problem does, and the next fault does not take over an incident.
+// A host that returns refuses connections at first.
+bool keeps_cause(const Problem& current, const Problem& earlier, WallTime now) {
   const auto& known = earlier.confirmed_cause;
-  const bool stays =
-      !current.confirmed_cause || (known && known->culprit == model::culprits::kHost);
-  return stays ? known : current.confirmed_cause;
+  return known && (!current.confirmed_cause || known->culprit == model::culprits::kHost ||
+                   is_next_fault(current, earlier, now));
 }
 
 }  // namespace
@@ -83,14 +84,16 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
   part.fired_at = alert.firing_since;
   part.is_restored = false;
   part.problem = part_of(alert);
-  if (continues) part.problem.confirmed_cause = lasting_cause(part.problem, earlier.problem);
+  const bool is_next = continues && is_next_fault(part.problem, earlier.problem, now.wall);
+  if (continues && keeps_cause(part.problem, earlier.problem, now.wall))
+    part.problem.confirmed_cause = earlier.problem.confirmed_cause;
   // A problem that returns continues: what began before its return may be its consequence.
   if (was_known) part.problem.since = std::min(part.problem.since, earlier.problem.since);
   add_effect(alert, incident.effect);
   claim_outages(alert, incident);
   count_outage(alert, part, incident);
   const bool is_news = !was_part || (was_known && alert.severity > earlier.problem.severity);
-  if (!part.problem.is_hidden) name_after(alert, is_news, incident);
+  if (!part.problem.is_hidden && !is_next) name_after(alert, is_news, incident);
   if (state() != before) note_change(incident.id);
   if (!continues) take_consequences(alert, now);
   return entry.record;
@@ -105,8 +108,9 @@ IncidentBook::Part& IncidentBook::join(const model::Alert& alert, std::string_vi
   const auto cause = parts_.find(incident.cause);
   if (cause != parts_.end() && names_better(added, cause->second.problem))
     incident.cause = alert.id;
-  // A count of elections goes back to those of earlier incidents.
-  if (incident.began_at && (match.bond == Bond::kNone || !counts_past(ref_of(added).kind)))
+  // A count of restarts or elections goes back to those of earlier incidents.
+  if (incident.began_at &&
+      (match.bond == Bond::kNone || !kinds::kRepetitions.has(ref_of(added).kind)))
     incident.began_at = std::min(*incident.began_at, alert.pending_since);
   auto& part = parts_[alert.id];
   move(alert.id, part, entry);
@@ -179,7 +183,8 @@ void IncidentBook::update(const model::Alert& alert, Now now) {
   if (known != parts_.end() && known->second.problem.fires) {
     auto& part = known->second.problem;
     part.until = alert.cleared_at;
-    part.confirmed_cause = lasting_cause(part_of(alert), part);
+    if (auto current = part_of(alert); !keeps_cause(current, part, now.wall))
+      part.confirmed_cause = std::move(current.confirmed_cause);
     const auto& incident = entries_.at(known->second.incident).record.incident;
     const bool has_only_new_texts =
         part.severity == alert.severity &&

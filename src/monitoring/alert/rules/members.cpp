@@ -106,7 +106,7 @@ std::vector<Rule> member_rules() {
        .meaning = {.headline = "{number} {keep} dropping out.",
                    .level = Impact::kSomeFail,
                    .impact = "Requests to {it} have failed repeatedly since {since}.",
-                   .past = {"One member kept dropping out.",
+                   .past = {"{number} kept dropping out.",
                             "Requests to it failed repeatedly for {lasted}."}},
        .ended = {Condition::kMemberWorks,
                  "{subject} of {cluster} is stable again. It kept failing for {duration}."},

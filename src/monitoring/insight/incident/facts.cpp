@@ -189,7 +189,10 @@ FactLines lines_of_problems(const model::Incident& incident,
   const auto began = times_of(incident, incident.started_at).began;
   // An alert may have been part of other incidents.
   std::erase_if(problems, [&](const alert::Problem& problem) {
-    return std::ranges::count(incident.alerts, problem.alert_id) == 0 ||
+    const bool is_impact = problem.rule == incident.effect.rule &&
+                           problem.subject == incident.effect.subject &&
+                           problem.since < incident.effect.until;
+    return (!is_impact && std::ranges::count(incident.alerts, problem.alert_id) == 0) ||
            problem.until.value_or(began) < began ||
            problem.since > incident.ended_at.value_or(WallTime::max());
   });
