@@ -210,6 +210,27 @@ void IncidentBook::note_outage(const std::string& cluster, model::Outage outage)
   note_change(incident.id);
 }
 
+void IncidentBook::add_expired_leases(std::string_view cluster, std::int64_t leases,
+                                      WallTime since) {
+  // A client that has lost its session stops renewing, and its lease expires one TTL later.
+  constexpr std::chrono::seconds kExpiresWithin{90};
+  model::Incident* last = nullptr;
+  for (auto& [id, entry] : entries_) {
+    auto& incident = entry.record.incident;
+    const auto& effect = incident.effect;
+    const auto until = effect.until ? effect.until : incident.ended_at;
+    const bool has_stalled = effect.level > model::Impact::kNone ||
+                             ref_of(effect.rule, {}).kind == ProblemKind::kMonitorIsolated;
+    if (incident.cluster == cluster && has_stalled &&
+        (!until || since - *until <= kExpiresWithin) &&
+        (last == nullptr || incident.started_at > last->started_at))
+      last = &incident;
+  }
+  if (last == nullptr) return;
+  last->expired_leases += leases;
+  note_change(last->id);
+}
+
 // A member that flaps has often caused several short outages before its alert fires.
 void IncidentBook::claim_outages(const model::Alert& alert, model::Incident& incident) {
   const auto found = unclaimed_.find(alert.cluster);
@@ -444,9 +465,9 @@ void IncidentBook::restore(std::vector<IncidentRecord> records) {
 IncidentBook::Changes IncidentBook::take_changes() {
   Changes changes;
   for (const auto& id : changed_) {
-    const auto found = entries_.find(id);
-    changes.emplace(id,
-                    found == entries_.end() ? std::nullopt : std::optional(found->second.record));
+    auto& record = changes[id];
+    if (const auto found = entries_.find(id); found != entries_.end())
+      record = found->second.record;
   }
   changed_.clear();
   return changes;

@@ -62,9 +62,7 @@ class NewsFinder {
   const SentAlert* sent_about(const GroupEntry& entry) const {
     return entry.sent_to(view_.channel);
   }
-  bool is_known(const GroupEntry& entry) const {
-    return sent_about(entry) != nullptr && sent_about(entry)->is_known();
-  }
+  bool is_known(const GroupEntry& entry) const { return entry.is_known_to(view_.channel); }
   Thread& thread_of(const GroupEntry& entry) { return threads_[alert::thread_of(group_, entry)]; }
 
   std::string_view page_of(const GroupEntry& entry) const {

@@ -28,11 +28,10 @@ NotifiedProblems known_outside(const ClusterAlerts& alerts, const NotificationGr
                                const std::string& channel) {
   NotifiedProblems known;
   for (const auto& other : alerts) {
-    const auto* const sent = other.entry->sent_to(channel);
-    if (other.group == &group || other.entry->alert.resolved || sent == nullptr ||
-        !sent->is_known())
-      continue;
-    if (const auto problem = what_still_holds(known_problem(*other.entry, *sent), other.evidence))
+    const auto& entry = *other.entry;
+    if (other.group == &group || entry.alert.resolved || !entry.is_known_to(channel)) continue;
+    if (const auto problem =
+            what_still_holds(known_problem(entry, entry.sent.at(channel)), other.evidence))
       known.push_back(*problem);
   }
   return known;

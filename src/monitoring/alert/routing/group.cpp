@@ -411,14 +411,13 @@ void GroupStepper::record_firing(const ChannelNews& news) {
   const bool needs_each_end = filter.keeps_groups || filter.keeps_incidents;
   for (auto* entry : news.firing) {
     const auto problem = notified_problem_of(entry->alert);
-    const auto* const sent = entry->sent_to(news.channel);
     const auto is_cause = [&](const GroupEntry* other) {
       const auto cause = notified_problem_of(other->alert);
       return other->incident() == entry->incident() && !is_consequence(cause) &&
              accounts_for(cause, problem) && cause.severity >= problem.severity;
     };
     const bool is_implied = is_consequence(problem) && !needs_each_end &&
-                            (sent == nullptr || !sent->is_known()) &&
+                            !entry->is_known_to(news.channel) &&
                             std::ranges::any_of(news.firing, is_cause);
     mark_firing(*entry, news.channel, is_implied);
   }
@@ -548,6 +547,10 @@ bool GroupEntry::is_firing_somewhere() const {
 const SentAlert* GroupEntry::sent_to(const std::string& channel) const {
   const auto found = sent.find(channel);
   return found == sent.end() ? nullptr : &found->second;
+}
+
+bool GroupEntry::is_known_to(const std::string& channel) const {
+  return sent_to(channel) != nullptr && sent_to(channel)->is_known();
 }
 
 NotifiedProblem known_problem(const GroupEntry& entry, const SentAlert& sent) {

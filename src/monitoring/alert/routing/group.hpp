@@ -68,6 +68,8 @@ struct GroupEntry {
   bool is_firing_somewhere() const;
   /// nullptr: nothing.
   const SentAlert* sent_to(const std::string& channel) const;
+  /// Whether the readers of the channel believe that it fires.
+  bool is_known_to(const std::string& channel) const;
   /// Its key. Release 0.1.0 saved none, and each alert was an incident.
   const std::string& incident() const { return alert.incident.empty() ? alert.id : alert.incident; }
 };

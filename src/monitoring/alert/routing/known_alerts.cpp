@@ -9,6 +9,7 @@
 #include "alert/alerts_source.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "base/ascii_case.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::alert {
@@ -163,10 +164,8 @@ class UnmetConditions {
 
 // A severity of a user rule that is none of these counts as a warning. Teams have their own, such
 // as "ticket", so only similar ones are errors.
-std::string misspelt_severity(std::string severity) {
-  std::ranges::transform(severity, severity.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
+std::string misspelt_severity(std::string_view written) {
+  const auto severity = to_lower(written);
   static const Names kSeverities{"info", "warning", "critical"};
   if (severity.find("{{") != std::string::npos) return {};
   const auto abbreviated = std::ranges::find_if(kSeverities, [&severity](const auto& known) {

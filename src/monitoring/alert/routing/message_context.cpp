@@ -57,11 +57,10 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
              fades_after(notified_problem_of(cause.entry->alert), problem);
     };
     if (std::ranges::any_of(alerts, is_ending_cause)) continue;
-    const auto* const sent = other.entry->sent_to(message.channel);
     const bool matters = alert.incident == end.incident || kinds::kLostMember.has(problem.kind) ||
                          problem.impact > model::Impact::kNone;
-    const bool is_about_to_be_sent = sent == nullptr || !sent->is_known();
-    if (matters && (!is_about_to_be_sent || !is_sent_to(*other.group, alert, message)))
+    if (matters &&
+        (other.entry->is_known_to(message.channel) || !is_sent_to(*other.group, alert, message)))
       remaining.push_back(&alert);
   }
   message.remains =

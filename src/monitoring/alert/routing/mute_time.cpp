@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <charconv>
 #include <chrono>
 #include <optional>
@@ -10,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/ascii_case.hpp"
 #include "config/time_zones.hpp"
 
 namespace etcdmon::alert {
@@ -38,8 +38,7 @@ std::optional<int> number(std::string_view text) {
 // Accepts full names and their first three letters.
 template <std::size_t N>
 std::optional<int> find_name(const std::array<std::string_view, N>& names, std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
+  const auto lower = to_lower(text);
   for (std::size_t i = 0; i < N; ++i) {
     if (names[i] == lower || (lower.size() == 3 && names[i].starts_with(lower)))
       return static_cast<int>(i);
@@ -76,16 +75,7 @@ std::optional<int> day_of_month(std::string_view text) {
   return valid ? value : std::nullopt;
 }
 
-// A range that passes the end of the week or year becomes two ranges.
 using Ranges = std::vector<std::pair<int, int>>;
-void add_range(Ranges& ranges, int from, int to, int least, int most) {
-  if (from <= to) {
-    ranges.emplace_back(from, to);
-    return;
-  }
-  ranges.emplace_back(from, most);
-  ranges.emplace_back(least, to);
-}
 
 template <class Parse>
 Result<Ranges> parse_ranges(const std::vector<std::string>& texts, Parse parse, int least, int most,
@@ -96,7 +86,9 @@ Result<Ranges> parse_ranges(const std::vector<std::string>& texts, Parse parse, 
     const std::optional<int> from = parse(first);
     const std::optional<int> to = parse(last);
     if (!from || !to) return wrong(what, text, expected);
-    add_range(ranges, *from, *to, least, most);
+    // A range that passes the end of the week or year becomes two ranges.
+    ranges.emplace_back(*from, *from <= *to ? *to : most);
+    if (*from > *to) ranges.emplace_back(least, *to);
   }
   return ranges;
 }

@@ -109,8 +109,6 @@ NotificationRouter::NotificationRouter(RoutingOptions options)
   index(options_.root, routes_);
 }
 
-NotificationRouter::~NotificationRouter() = default;
-
 void NotificationRouter::handle(const AlertEvent& event, Now now) {
   const auto& alert = event.alert;
   if (alert.state == AlertState::kPending) {
@@ -127,9 +125,8 @@ void NotificationRouter::handle(const AlertEvent& event, Now now) {
   }
   auto [entry, is_new] = firing_.try_emplace(alert.id);
   auto& firing = entry->second;
-  if (!is_new) {
-    if (firing.alert.labels != alert.labels) inhibitor_.remove(alert.id, *firing.alert.labels);
-  }
+  if (!is_new && firing.alert.labels != alert.labels)
+    inhibitor_.remove(alert.id, *firing.alert.labels);
   firing.alert = alert;
   inhibitor_.add(alert.id, *alert.labels);
   // Routes match labels, and the severity is one of them.
@@ -161,13 +158,10 @@ void NotificationRouter::leave_group(FiringAlert& firing, const std::set<std::st
     }
   }
   if (left.handed_to.empty()) left.handed_to.emplace_back(kNoChannel);
-  const auto incident = std::move(left.alert.incident);
-  const auto page = std::move(left.alert.page);
-  const auto incident_id = std::move(left.alert.incident_id);
-  left.alert = to_notified(firing.alert);
-  left.alert.incident = incident;
-  left.alert.page = page;
-  left.alert.incident_id = incident_id;
+  auto before = std::exchange(left.alert, to_notified(firing.alert));
+  left.alert.incident = std::move(before.incident);
+  left.alert.page = std::move(before.page);
+  left.alert.incident_id = std::move(before.incident_id);
   firing.groups.insert(key);
   changed_groups_.insert(key);
   schedule(key, now.steady);
@@ -222,20 +216,16 @@ void NotificationRouter::set_basis(const model::Alert& alert, const Basis& basis
   for (const auto& key : firing.groups) schedule(key, now.steady);
 }
 
-void NotificationRouter::join_groups(FiringAlert& firing, Now now) {
+void NotificationRouter::rejoin_groups(FiringAlert& firing, Now now) {
+  const auto groups_before = std::exchange(firing.groups, {});
   const auto& incident = incidents_.put(firing.alert, now);
   for (const auto* route : routes_for(options_.root, *firing.alert.labels))
     join_group(*route, incident, firing, now);
   // Consequences of another problem that has ended belong to this one now.
   for (const auto& id : incidents_.take_moved()) {
-    const auto moved = firing_.find(id);
-    if (moved != firing_.end()) rejoin_groups(moved->second, now);
+    if (const auto moved = firing_.find(id); moved != firing_.end())
+      rejoin_groups(moved->second, now);
   }
-}
-
-void NotificationRouter::rejoin_groups(FiringAlert& firing, Now now) {
-  const auto groups_before = std::exchange(firing.groups, {});
-  join_groups(firing, now);
   const auto joined = firing.groups;
   for (const auto& key : groups_before) {
     if (!joined.contains(key)) leave_group(firing, joined, key, now);
@@ -286,30 +276,23 @@ void NotificationRouter::resolve(const std::string& alert_id, Now now) {
   pass_on_acknowledgement(firing.alert, now);
   incidents_.resolve(firing.alert, now);
   for (const auto& key : firing.groups) {
-    auto& shown = groups_.at(key).entries.at(alert_id).alert;
+    auto& entry = groups_.at(key).entries.at(alert_id);
+    auto& shown = entry.alert;
     const bool has_text = firing.alert.state == AlertState::kResolved;
     shown.summary = has_text ? firing.alert.summary : forgotten_text(shown.rule, shown.cluster);
     if (const auto* const record = incidents_.of(alert_id))
       shown.summary += describe_total(firing.alert, record->incident, now);
     shown.detail = has_text ? firing.alert.detail : std::string();
     shown.next = {};
-    resolve_in(key, alert_id, now);
+    shown.resolved = true;
+    shown.ends_at = now.wall;
+    entry.end_refuted_at.reset();
+    changed_groups_.insert(key);
+    schedule(key, now.steady);
   }
   if (find_rule(firing.alert.rule) != nullptr) schedule_cluster(firing.alert.cluster, now);
   // Alerts that this one inhibited may be due.
   if (inhibitor_.remove(alert_id, *firing.alert.labels)) schedule_all(now);
-}
-
-void NotificationRouter::resolve_in(const std::string& group_key, const std::string& alert_id,
-                                    Now now) {
-  const auto group = groups_.find(group_key);
-  if (group == groups_.end()) return;
-  auto& entry = group->second.entries[alert_id];
-  entry.alert.resolved = true;
-  entry.alert.ends_at = now.wall;
-  entry.end_refuted_at.reset();
-  changed_groups_.insert(group_key);
-  schedule(group_key, now.steady);
 }
 
 void NotificationRouter::note_judgement(const std::string& cluster,
@@ -371,7 +354,7 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
   for (auto& message : step.notifications) {
     // A resolved message would close the incident that another group keeps open under this key.
     std::erase_if(message.alerts, [&](const model::NotifiedAlert& alert) {
-      return alert.resolved && open_keys(alert.id, message.channel).contains(message.dedup_key);
+      return alert.resolved && is_open_under(message, alert.id);
     });
     for (auto& alert : message.alerts)
       alert.fires_elsewhere = alert.resolved && fires_elsewhere(alert, message.channel);
@@ -384,18 +367,15 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
   return step;
 }
 
-std::set<std::string> NotificationRouter::open_keys(const std::string& alert_id,
-                                                    const std::string& channel) const {
-  std::set<std::string> keys;
+bool NotificationRouter::is_open_under(const model::Notification& message,
+                                       const std::string& alert_id) const {
   const auto firing = firing_.find(alert_id);
-  if (firing == firing_.end()) return keys;
-  for (const auto& key : firing->second.groups) {
-    const auto& group = groups_.at(key);
-    const auto& sent = group.entries.at(alert_id).sent;
-    const auto found = sent.find(channel);
-    if (found != sent.end() && found->second.is_known()) keys.insert(dedup_key_of(group));
-  }
-  return keys;
+  return firing != firing_.end() &&
+         std::ranges::any_of(firing->second.groups, [&](const std::string& key) {
+           const auto& group = groups_.at(key);
+           return group.entries.at(alert_id).is_known_to(message.channel) &&
+                  dedup_key_of(group) == message.dedup_key;
+         });
 }
 
 // Whether another group keeps the alert open. For pagers, the incident counts: the alert may belong
@@ -407,8 +387,7 @@ bool NotificationRouter::fires_elsewhere(const model::NotifiedAlert& alert,
   const bool is_pager = options_.filter_of(channel).keeps_incidents;
   return std::ranges::any_of(firing->second.groups, [&](const std::string& key) {
     const auto& entry = groups_.at(key).entries.at(alert.id);
-    const auto sent = entry.sent.find(channel);
-    if (sent == entry.sent.end() || !sent->second.is_known()) return false;
+    if (!entry.is_known_to(channel)) return false;
     return !is_pager || (entry.alert.incident == alert.incident && entry.alert.page == alert.page);
   });
 }
@@ -495,13 +474,6 @@ bool NotificationRouter::is_muted_by_user(const promql::Labels& labels, WallTime
          inhibitor_.inhibited_by(labels, Inhibitor::Rules::kOfUser);
 }
 
-std::string NotificationRouter::muted_by_labels(const promql::Labels& labels, WallTime at) const {
-  if (const auto silences = silences_.matching(labels, at); !silences.empty())
-    return "silence " + silences.front()->id;
-  if (const auto by = inhibitor_.inhibited_by(labels)) return "inhibited by " + *by;
-  return {};
-}
-
 std::string NotificationRouter::muted_by_route(const Route& route, WallTime at) const {
   const auto times = muting_times(options_, route, at);
   if (times.empty()) return {};
@@ -558,12 +530,8 @@ void NotificationRouter::reload(RoutingOptions options, Now now) {
   routes_.clear();
   index(options_.root, routes_);
   inhibitor_ = Inhibitor(options_.inhibit);
-  for (const auto& id : firing_ids()) {
-    const auto& firing = firing_.at(id);
-    inhibitor_.add(id, *firing.alert.labels);
-    const AlertEvent event{AlertEvent::What::kFiring, firing.alert, now.wall};
-    handle(event, now);
-  }
+  for (const auto& id : firing_ids())
+    handle({AlertEvent::What::kFiring, firing_.at(id).alert, now.wall}, now);
   schedule_all(now);
 }
 

@@ -37,7 +37,7 @@ namespace etcdmon::alert {
 class NotificationRouter {
  public:
   explicit NotificationRouter(RoutingOptions options);
-  ~NotificationRouter();
+  ~NotificationRouter() = default;
   NotificationRouter(const NotificationRouter&) = delete;
   NotificationRouter& operator=(const NotificationRouter&) = delete;
 
@@ -147,7 +147,6 @@ class NotificationRouter {
     SteadyTime basis_since{};
   };
 
-  void join_groups(FiringAlert& firing, Now now);
   void rejoin_groups(FiringAlert& firing, Now now);
   void leave_group(FiringAlert& firing, const std::set<std::string>& joined, const std::string& key,
                    Now now);
@@ -156,7 +155,6 @@ class NotificationRouter {
   Contexts contexts_of(const NotificationGroup& group, Now now) const;
   void add_acknowledgements(const NotificationGroup& group, Now now, Contexts& contexts) const;
   void pass_on_acknowledgement(const model::Alert& ended, Now now);
-  model::Impact present_impact(const model::Incident& incident) const;
   const PreviousMessage* previous_message(const std::string& cluster,
                                           const std::string& channel) const;
   void relate_to_previous(model::Notification& message);
@@ -164,19 +162,18 @@ class NotificationRouter {
   bool is_sent_to(const NotificationGroup& group, const model::NotifiedAlert& alert,
                   const model::Notification& message) const;
   void resolve(const std::string& alert_id, Now now);
-  void resolve_in(const std::string& group_key, const std::string& alert_id, Now now);
   void schedule(const std::string& group_key, SteadyTime at);
   void schedule_cluster(const std::string& cluster, Now now);
   void schedule_all(Now now);
   /// The groups with an alert that the silence matches.
   void schedule_matching(const Silence& silence, Now now);
   void step_group(const std::string& key, Now now, Step& step);
-  /// The deduplication keys under which this channel shows the alert as firing.
-  std::set<std::string> open_keys(const std::string& alert_id, const std::string& channel) const;
+  /// Whether the channel of the message shows the alert as firing, under the same deduplication
+  /// key.
+  bool is_open_under(const model::Notification& message, const std::string& alert_id) const;
   bool fires_elsewhere(const model::NotifiedAlert& alert, const std::string& channel) const;
   bool is_muted_by_user(const promql::Labels& labels, WallTime at) const;
   std::string muted_by_route(const Route& route, WallTime at) const;
-  std::string muted_by_labels(const promql::Labels& labels, WallTime at) const;
   const Route& route_named(const std::string& name) const;
 
   RoutingOptions options_;

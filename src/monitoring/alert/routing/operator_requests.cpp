@@ -76,8 +76,16 @@ Result<void> NotificationRouter::acknowledge(Acknowledgement acknowledgement, No
     schedule(key, now.steady);
   }
   if (const auto* const record = incidents_.of(acknowledgement.alert_id)) {
-    acknowledgement.impact = present_impact(record->incident);
-    acknowledgement.severity = record->incident.severity;
+    // It covers the incident as it is now, and not as it was at its worst.
+    auto& impact = acknowledgement.impact.emplace(model::Impact::kNone);
+    auto& severity = acknowledgement.severity.emplace(model::Severity::kInfo);
+    for (const auto& id : record->incident.alerts) {
+      const auto* const alert = find_firing(id);
+      if (alert == nullptr || incidents_.of(id) != record) continue;
+      severity = std::max(severity, alert->severity);
+      if (alert->evidence == model::Evidence::kFound && alert->severity > model::Severity::kInfo)
+        impact = std::max(impact, impact_of(alert->rule, alert->subject));
+    }
     // A full incident is acknowledged too; only its timeline lacks the entry.
     (void)incidents_.add_note(record->incident.id, {.at = acknowledgement.at,
                                                     .by = acknowledgement.by,

@@ -27,8 +27,7 @@ std::vector<model::Notification> ReplacedIncidents::take(
     // It may replace a message that still waits, so it has everything that fires.
     if (const auto group = groups.find(group_key); group != groups.end()) {
       for (const auto& [id, entry] : group->second.entries) {
-        const auto sent = entry.sent.find(channel);
-        if (!entry.alert.resolved && sent != entry.sent.end() && sent->second.is_known())
+        if (!entry.alert.resolved && entry.is_known_to(channel))
           message.alerts.push_back(entry.alert);
       }
     }

@@ -3,7 +3,6 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/headline/headline.hpp"
 #include "alert/routing/notification_router.hpp"
 
 namespace etcdmon::alert {
@@ -11,21 +10,6 @@ namespace etcdmon::alert {
 const model::Alert* NotificationRouter::find_firing(std::string_view alert_id) const {
   const auto found = firing_.find(alert_id);
   return found == firing_.end() ? nullptr : &found->second.alert;
-}
-
-// What applications cannot do because of the incident. Some of its alerts may belong to another one
-// by now.
-model::Impact NotificationRouter::present_impact(const model::Incident& incident) const {
-  auto impact = model::Impact::kNone;
-  for (const auto& id : incident.alerts) {
-    const auto* const alert = find_firing(id);
-    const auto* const record = incidents_.of(id);
-    if (alert != nullptr && alert->evidence == model::Evidence::kFound &&
-        alert->severity > model::Severity::kInfo && record != nullptr &&
-        record->incident.id == incident.id)
-      impact = std::max(impact, impact_of(alert->rule, alert->subject));
-  }
-  return impact;
 }
 
 std::vector<model::NotifiedAlert> NotificationRouter::firing_on(const std::string& channel) const {
@@ -44,7 +28,9 @@ std::string NotificationRouter::muted_by(std::string_view alert_id, WallTime at)
   const auto found = firing_.find(alert_id);
   if (found == firing_.end()) return {};
   const auto& labels = *found->second.alert.labels;
-  if (auto reason = muted_by_labels(labels, at); !reason.empty()) return reason;
+  if (const auto silences = silences_.matching(labels, at); !silences.empty())
+    return "silence " + silences.front()->id;
+  if (const auto by = inhibitor_.inhibited_by(labels)) return "inhibited by " + *by;
   std::string reason;
   for (const auto* route : routes_for(options_.root, labels)) {
     reason = muted_by_route(*route, at);

@@ -7,6 +7,7 @@
 
 #include "alert/headline/problem.hpp"
 #include "insight/incident/timeline.hpp"
+#include "insight/incident/times.hpp"
 #include "store/recorded_causes.hpp"
 
 namespace etcdmon::insight {
@@ -19,8 +20,7 @@ namespace kinds = alert::kinds;
 constexpr std::chrono::seconds kEventsNear{75};
 
 WallTime first_sign_of(const model::Incident& incident) {
-  const auto began = incident.began_at.value_or(incident.started_at);
-  return incident.effect.rule.empty() ? began : std::min(began, incident.effect.since);
+  return times_of(incident, incident.started_at).began;
 }
 
 // Zero while the incident lasts.

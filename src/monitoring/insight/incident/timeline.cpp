@@ -66,9 +66,22 @@ class Timeline {
  public:
   explicit Timeline(const Incident& incident) : incident_(incident) {}
 
-  void add_events(const IncidentLogs& logs) {
-    add_counted(logs.events, /*of_other_incident=*/false);
-    add_counted(logs.events_of_others, /*of_other_incident=*/true);
+  void add_events(std::vector<store::EventLogEntry> events, bool of_other_incident) {
+    std::ranges::sort(events, {}, &store::EventLogEntry::at);
+    std::map<std::string, std::size_t> counts;
+    for (const auto& event : events) ++counts[event.type];
+    std::map<std::string, std::size_t> added;
+    for (auto& event : events) {
+      const auto number = ++added[event.type];
+      if (number > kMostAlike) continue;
+      if (const auto more = counts[event.type] - number; number == kMostAlike && more > 0)
+        event.text += fmt::format(" {} more events like this followed.", more);
+      add({.at = event.at,
+           .kind = EntryKind::kEvent,
+           .severity = event.severity,
+           .text = std::move(event.text),
+           .of_other_incident = of_other_incident});
+    }
   }
 
   void add_alerts(const std::vector<model::AlertEvent>& transitions) {
@@ -158,24 +171,6 @@ class Timeline {
  private:
   void add(TimelineEntry entry) { entries_.push_back(std::move(entry)); }
 
-  void add_counted(std::vector<store::EventLogEntry> events, bool of_other_incident) {
-    std::ranges::sort(events, {}, &store::EventLogEntry::at);
-    std::map<std::string, std::size_t> counts;
-    for (const auto& event : events) ++counts[event.type];
-    std::map<std::string, std::size_t> added;
-    for (auto& event : events) {
-      const auto number = ++added[event.type];
-      if (number > kMostAlike) continue;
-      if (const auto more = counts[event.type] - number; number == kMostAlike && more > 0)
-        event.text += fmt::format(" {} more events like this followed.", more);
-      add({.at = event.at,
-           .kind = EntryKind::kEvent,
-           .severity = event.severity,
-           .text = std::move(event.text),
-           .of_other_incident = of_other_incident});
-    }
-  }
-
   // An alert without an event of its own that is no consequence of the others.
   bool is_own_problem(const model::Alert& alert) const {
     const auto& effect = incident_.effect;
@@ -202,7 +197,8 @@ std::vector<std::string> timeline_events() {
 
 std::vector<TimelineEntry> make_timeline(const Incident& incident, const IncidentLogs& logs) {
   Timeline timeline(incident);
-  timeline.add_events(logs);
+  timeline.add_events(logs.events, /*of_other_incident=*/false);
+  timeline.add_events(logs.events_of_others, /*of_other_incident=*/true);
   timeline.add_alerts(logs.transitions);
   timeline.add_notifications(logs.attempts);
   timeline.add_notes();
