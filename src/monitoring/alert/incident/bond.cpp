@@ -43,13 +43,19 @@ bool is_older_symptom(const Problem& one, const Problem& other) {
   return is_symptom(one) && !is_symptom(other) && *one.since < *other.since - kDiagnosisReachesBack;
 }
 
-// The diagnosis may have come too late for the first of its problems.
+bool has_cause_of(const Problem& one, const Problem& other) {
+  const auto& cause = one.confirmed_cause;
+  return cause && std::ranges::count(cause->members, other.subject) > 0 &&
+         sustains(*cause, other.rule, other.subject);
+}
+
+// The diagnosis may have come too late for the first of its problems, and it wavers while members
+// stall in turn.
 bool shares_cause(const Problem& added, const Problem& known) {
-  const auto& cause = added.confirmed_cause;
-  if (!cause || is_older_symptom(added, known) || is_older_symptom(known, added)) return false;
-  if (known.confirmed_cause) return cause->agrees_with(*known.confirmed_cause);
-  return std::ranges::count(cause->members, known.subject) > 0 &&
-         sustains(*cause, known.rule, known.subject);
+  if (is_older_symptom(added, known) || is_older_symptom(known, added)) return false;
+  if (added.confirmed_cause && known.confirmed_cause)
+    return added.confirmed_cause->agrees_with(*known.confirmed_cause);
+  return has_cause_of(added, known) || (added.rule == known.rule && has_cause_of(known, added));
 }
 
 // All members have the same data and the same load, so one kind of problem on several of them at

@@ -35,8 +35,9 @@ Problem part_of(const model::Alert& alert) {
   problem.fires = true;
   problem.until = alert.cleared_at;
   // A silent host and disks that pause are never confirmed, but they tell faults apart.
-  if (const auto& cause = alert.cause; cause && (cause->culprit == model::culprits::kHost ||
-                                                 cause->culprit == model::culprits::kStall))
+  if (const auto& cause = alert.cause;
+      cause && (cause->culprit == model::culprits::kHost ||
+                (cause->kind == CauseKind::kDisk && ref_of(problem).kind == kinds::kFlapping)))
     problem.confirmed_cause = cause->key();
   return problem;
 }
