@@ -69,7 +69,7 @@ TEST(Catalogue, EveryRuleHasAllTexts) {
     EXPECT_THAT(std::string(rule.meaning.headline), matches_pattern("[A-Ze{].{4,48}\\."));
     EXPECT_THAT(std::string(rule.meaning.impact), matches_pattern("[A-Z].{4,88}\\."));
     const auto& past = rule.meaning.past;
-    EXPECT_THAT(std::string(past.headline), matches_pattern("[A-Ze][^{]{4,48}\\."));
+    EXPECT_THAT(std::string(past.headline), matches_pattern("([A-Ze]|\\{number\\})[^{]{4,48}\\."));
     EXPECT_THAT(std::string(past.impact), matches_pattern("[A-Z].{4,82}\\."));
     EXPECT_NE(past.headline, rule.meaning.headline);
     EXPECT_EQ(past.impact == PastMeaning{}.impact,

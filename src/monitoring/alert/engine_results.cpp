@@ -62,7 +62,8 @@ void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool h
   auto& alert = record.alert;
   auto& pause = record.paused_until;
   if (alert.evidence == kEnding && kOfManyFaults.has(ref_of(alert.rule, {}).kind)) pause = now;
-  if (alert.evidence == kHidden) pause.reset();
+  // After a restart, a rule may only lack its data.
+  if (alert.evidence == kHidden || record.remembered) pause.reset();
   const bool is_due =
       pause ? now.steady - pause->steady >= kIdentifiedAfter : has_news || !events.empty();
   if (alert.evidence != kFound || !is_due) return;

@@ -77,6 +77,13 @@ bool may_have_same_cause(const Problem& added, const Problem& known) {
   return has_root_cause(added) == has_root_cause(known) || kinds::kFilling.has(kind);
 }
 
+// A slow member may show one sign after the other: its reads are fast while nothing is written, but
+// its heartbeats are late once it leads.
+bool is_still_slow(const Problem& added, const Problem& known) {
+  return added.subject == known.subject && ref_of(added).kind == ProblemKind::kEarlySign &&
+         ref_of(known).kind == ProblemKind::kSlowRequests && !causes_differ(added, known);
+}
+
 // Of different problems that overlap.
 Bond causal_bond(const Problem& added, const Problem& known) {
   const bool may_hide = would_hide(known, added);
@@ -115,6 +122,7 @@ Bond bond_between(const Problem& added, const Problem& known) {
   }
   if (known.is_hidden) return Bond::kNone;
   if (overlap) return causal_bond(added, known);
+  if (fires && is_still_slow(added, known)) return Bond::kSharesCause;
   const bool is_related = is_same || (one.subject == other.subject && may_return_as(one, other) &&
                                       (one.rule == other.rule || !would_hide(known, added)));
   return is_related && may_have_same_cause(added, known) ? Bond::kReturns : Bond::kNone;
