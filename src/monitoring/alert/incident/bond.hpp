@@ -11,7 +11,7 @@ namespace etcdmon::alert {
 enum class Bond : std::uint8_t {
   kNone,
   /// The known one has ended, and the new one is of its kind, on its member, and has its
-  /// cause. This is the only bond to a problem that ended before the new one began.
+  /// cause. This is the only bond to an alert that has resolved.
   kReturns,
   kSharesCause,  ///< the same cause was diagnosed for both, or both are of one kind
   kExplains,     ///< the new one explains the known one

@@ -351,11 +351,8 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
   if (effect.subject == alert.subject && kind_of(alert.rule, {}) == HeadlineKind::kMemberDown)
     effect.member_state = alert.member_state;
-  if (entry.firing == 0) {
-    end(entry, now);
-  } else if (incident != before) {
-    note_change(part.incident);
-  }
+  if (entry.firing == 0) end(entry, now);
+  if (incident != before) note_change(part.incident);
 }
 
 void IncidentBook::end(Entry& entry, Now now) {

@@ -243,12 +243,12 @@ bool GroupStepper::needs_reminder(const ChannelNews& news) const {
 
 // A clause that follows the text of the message. Empty if the text says all.
 std::string GroupStepper::reason_of(const ChannelNews& news) const {
+  if (news.is_revision) return "the diagnosis has changed since the last notification";
   for (const auto* entry : news.worse) {
     const auto& context = context_of(*entry);
     if (context.acknowledged_by && context.is_worse_than_acknowledged)
       return *context.acknowledged_by + " is working on it";
   }
-  if (news.is_revision) return "the diagnosis has changed since the last notification";
   std::set<std::string> users;
   for (const auto* entry : news.acknowledged) {
     if (const auto& by = context_of(*entry).acknowledged_by) users.insert(*by);

@@ -48,13 +48,11 @@ std::vector<InhibitRule> default_inhibit_rules() {
           built_in(Muted::kWhileMonitorIsInTrouble, {"cluster"})};
 }
 
-bool Inhibitor::add(const std::string& alert_id, const promql::Labels& labels) {
-  bool changed = false;
+void Inhibitor::add(const std::string& alert_id, const promql::Labels& labels) {
   for (std::size_t i = 0; i < rules_.size(); ++i) {
-    if (!promql::all_match(rules_[i].source, labels)) continue;
-    changed = sources_[i][equal_key(rules_[i], labels)].insert(alert_id).second || changed;
+    if (promql::all_match(rules_[i].source, labels))
+      sources_[i][equal_key(rules_[i], labels)].insert(alert_id);
   }
-  return changed;
 }
 
 bool Inhibitor::remove(const std::string& alert_id, const promql::Labels& labels) {

@@ -39,8 +39,8 @@ class Inhibitor {
   explicit Inhibitor(std::vector<InhibitRule> rules)
       : sources_(rules.size()), rules_(std::move(rules)) {}
 
-  /// An alert that fires. True if it is a source that was not known.
-  bool add(const std::string& alert_id, const promql::Labels& labels);
+  /// An alert that fires.
+  void add(const std::string& alert_id, const promql::Labels& labels);
   /// True if it was a source.
   bool remove(const std::string& alert_id, const promql::Labels& labels);
   /// The id of an alert that mutes an alert with these labels.

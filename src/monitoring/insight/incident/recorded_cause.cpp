@@ -40,7 +40,7 @@ std::optional<RecordedCause> recorded_cause_of(const model::Incident& incident,
   });
   const auto same_as = [](const RecordedCause& one) {
     return [key = one.diagnosis.key()](const RecordedCause& other) {
-      return other.diagnosis.members == key.members && other.diagnosis.key().agrees_with(key);
+      return alert::is_same_cause(other.diagnosis.key(), key);
     };
   };
   auto stored = stored_record(incident, problem);

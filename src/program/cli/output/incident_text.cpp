@@ -145,13 +145,12 @@ class IncidentPage {
     return until == since ? since : fmt::format("{} to {}", since, until);
   }
 
-  // What ended before the incident began only helps to find an unknown cause. The cause of a full
-  // database may state the rise of writes.
+  // What ended before the incident began only helps to find an unknown cause.
   bool is_covered_by_cause(const openapi::IncidentFact& fact) const {
     const auto& cause = story_.likely_cause;
     if (!cause || fact.kind != "event") return cause && fact.kind == "cause";
     const auto ended = fact.end == "none" ? fact.since : fact.until;
-    return (ended && *ended < started_) || cause.text.find(fact.text) != std::string::npos;
+    return ended && *ended < started_;
   }
 
   void add_timeline() {
