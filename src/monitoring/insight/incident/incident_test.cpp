@@ -149,6 +149,9 @@ TEST(IncidentEnd, IsTheLastChangeBeforeIt) {
                                 up, event(21min, "member_up", "m3", "m3 answers again.")}),
             "m2 answers again.");
   EXPECT_EQ(find_end(incident, {elected}), "m1 was elected.");
+  EXPECT_EQ(find_end(incident, {event(20min - 1s, "repair_ended", "", "Repair 1 is done."),
+                                event(20min, "alarm_cleared", "m1", "The alarm was cleared.")}),
+            "Repair 1 is done. The alarm was cleared.");
   EXPECT_EQ(find_end(incident, {event(10min, "member_up", "m2", "m2 answers again.")}), "");
   incident.effect.since = kOutageBegan + 20min - 10s;
   EXPECT_EQ(find_end(incident, {up}), "") << "it happened before the problem";

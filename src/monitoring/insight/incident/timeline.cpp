@@ -237,17 +237,22 @@ std::string find_end(const model::Incident& incident,
   const auto from = std::max<WallTime>(*ended - kBefore, incident.effect.since);
   const store::EventLogEntry* last = nullptr;
   const store::EventLogEntry* election = nullptr;
+  const store::EventLogEntry* repair = nullptr;
   for (const auto& event : events) {
     if (event.at < from || event.at > *ended + kAfter) continue;
     // A member that was restarted also answers again.
     const bool is_later = last == nullptr || event.at > last->at ||
                           (event.at == last->at && event.type == "member_up");
     if (may_end_a_problem(event.type) && is_later) last = &event;
+    if (event.type == "repair_ended" && (repair == nullptr || event.at > repair->at))
+      repair = &event;
     if (event.type == "leader_changed" && (election == nullptr || event.at > election->at))
       election = &event;
   }
   const auto elected = [election] { return fmt::format("{} was elected.", election->subject); };
   if (last == nullptr) return election == nullptr ? std::string() : elected();
+  // The monitor may see that an alarm is gone only after the repair that disarmed it has ended.
+  if (repair != nullptr && last->type == "alarm_cleared") return repair->text + ' ' + last->text;
   if (election == nullptr || election->at <= last->at) return last->text;
   const auto later = std::chrono::round<std::chrono::seconds>(election->at - last->at);
   if (later < std::chrono::seconds(1)) return fmt::format("{} Then {}", last->text, elected());
