@@ -163,9 +163,9 @@ void Engine::set_rules(const std::vector<ActiveRule>& rules) {
   index();
 }
 
-void Engine::restore(EngineState state, SteadyTime patient_until) {
+void Engine::restore(EngineState state, SteadyTime grace_until) {
   state_ = std::move(state);
-  patient_until_ = patient_until;
+  grace_until_ = grace_until;
   for (auto& [id, record] : state_) {
     record.remembered = true;
     record.last_true = record.last_found;

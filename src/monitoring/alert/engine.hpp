@@ -85,9 +85,9 @@ class Engine {
   const EtcdAccess& access() const { return advice_.access(); }
 
   const EngineState& state() const { return state_; }
-  /// Until `patient_until`, alerts that are not found neither resolve nor disappear: after a
+  /// Until `grace_until`, alerts that are not found neither resolve nor disappear: after a
   /// restart, rules may need some time to get their data.
-  void restore(EngineState state, SteadyTime patient_until = {});
+  void restore(EngineState state, SteadyTime grace_until = {});
 
  private:
   using Events = std::vector<model::AlertEvent>;
@@ -168,7 +168,7 @@ class Engine {
   DueTimes due_;
   bool indexed_ = false;  ///< in this step
   SteadyTime last_step_{};
-  SteadyTime patient_until_{};
+  SteadyTime grace_until_{};
   // Reused, to avoid allocations in each step.
   std::vector<Finding> findings_;
   std::vector<Reading> readings_;

@@ -3,7 +3,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/incident/bond.hpp"
+#include "alert/incident/join_reason.hpp"
 #include "alert/rules/ended.hpp"
 
 namespace etcdmon::alert {
@@ -168,7 +168,7 @@ void Engine::resolve(AlertRecord& record, std::string summary, Now now, Events& 
 // Alerts that were not found in this step: pending ones are dropped at once, firing ones after
 // `keep`.
 void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events& events) {
-  const bool patient = now.steady < patient_until_;
+  const bool is_in_grace = now.steady < grace_until_;
   // Their records must outlive this loop, in which has_pending_cause() reads `slot.records`.
   std::vector<std::string> ended;
   std::erase_if(slot.records, [&](AlertRecord* record) {
@@ -182,9 +182,10 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     if (alert.evidence != Evidence::kHidden) alert.evidence = Evidence::kEnding;
     const bool firing = alert.state == AlertState::kFiring;
     // An alert whose rule cannot be evaluated yet does not resolve.
-    if (patient && record->remembered && !(firing && can_judge_at_once(*slot.active.rule, input))) {
+    if (is_in_grace && record->remembered &&
+        !(firing && can_judge_at_once(*slot.active.rule, input))) {
       if (firing) (void)may_continue(*record, slot, input);
-      due_.built_in = std::min(due_.built_in, patient_until_);
+      due_.built_in = std::min(due_.built_in, grace_until_);
       return false;
     }
     record->held_since.fill(AlertRecord::kNotHeld);

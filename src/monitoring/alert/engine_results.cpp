@@ -129,7 +129,7 @@ std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
   const auto record = problem ? state_.find(problem->alert_id) : state_.end();
   if (record == state_.end()) return std::nullopt;
   const auto& alert = record->second.alert;
-  // An aftermath keeps its step only while its rule finds something: deleted keys are still gone.
+  // An ended problem keeps its step only while its rule finds something, such as deleted keys.
   const bool is_found = record->second.last_found == last_step_ &&
                         alert.evidence != model::Evidence::kHidden &&
                         !(problem->until && alert.evidence == model::Evidence::kEnding);

@@ -104,34 +104,34 @@ const IncidentRecord& IncidentBook::put(const model::Alert& alert, Now now) {
 IncidentBook::Part& IncidentBook::join(const model::Alert& alert, std::string_view left, Now now) {
   const auto added = part_of(alert);
   const auto match = best_match(alert.cluster, alert.id, added, left);
-  auto& entry = match.bond == Bond::kNone ? open(alert, now) : entries_.at(match.incident);
+  auto& entry = match.reason == JoinReason::kNone ? open(alert, now) : entries_.at(match.incident);
   auto& incident = entry.record.incident;
   const auto cause = parts_.find(incident.cause);
   if (cause != parts_.end() && names_better(added, cause->second.problem))
     incident.cause = alert.id;
   // A count of restarts or elections goes back to those of earlier incidents.
   if (incident.began_at &&
-      (match.bond == Bond::kNone || !kinds::kRepetitions.has(ref_of(added).kind)))
+      (match.reason == JoinReason::kNone || !kinds::kRepetitions.has(ref_of(added).kind)))
     incident.began_at = std::min(*incident.began_at, alert.pending_since);
   auto& part = parts_[alert.id];
   move(alert.id, part, entry);
   return part;
 }
 
-// Of equal bonds, that to an open incident counts, then to the more severe one, then to the older.
+// Among equal reasons, an open incident wins, then the more severe one, then the older one.
 IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
                                              const std::string& alert_id, const Problem& added,
                                              std::string_view left) const {
   const auto rank = [this](const Match& match) {
     const auto& incident = entries_.at(match.incident).record.incident;
-    return std::tuple(match.bond, !incident.ended_at, incident.severity,
+    return std::tuple(match.reason, !incident.ended_at, incident.severity,
                       -incident.started_at.time_since_epoch());
   };
   Match best;
   const auto consider = [&](const std::string& id) {
-    Match match{bond_to(id, added), parts_.at(id).incident};
-    if (match.bond != Bond::kNone && match.incident != left &&
-        (best.bond == Bond::kNone || rank(match) > rank(best)))
+    Match match{reason_to_join(id, added), parts_.at(id).incident};
+    if (match.reason != JoinReason::kNone && match.incident != left &&
+        (best.reason == JoinReason::kNone || rank(match) > rank(best)))
       best = std::move(match);
   };
   if (parts_.contains(alert_id)) consider(alert_id);
@@ -142,28 +142,28 @@ IncidentBook::Match IncidentBook::best_match(const std::string& cluster,
   return best;
 }
 
-// What bond_between() cannot know: the role of the known problem in its incident.
-Bond IncidentBook::bond_to(const std::string& known_id, const Problem& added) const {
+// What join_reason() cannot know: the role of the known problem in its incident.
+JoinReason IncidentBook::reason_to_join(const std::string& known_id, const Problem& added) const {
   const auto& known = parts_.at(known_id);
   const auto& incident = entries_.at(known.incident).record.incident;
   // A restart keeps only the id of an alert that was resolved before it.
   const bool is_forgotten = known.problem.rule.empty();
-  const auto bond = is_forgotten ? Bond::kReturns : bond_between(added, known.problem);
+  const auto reason = is_forgotten ? JoinReason::kReturns : join_reason(added, known.problem);
   // That too few members work is already due to another one.
-  if (bond == Bond::kExplains && incident.cause != known_id &&
+  if (reason == JoinReason::kExplains && incident.cause != known_id &&
       ref_of(known.problem).kind == ProblemKind::kFewerMembers)
-    return Bond::kNone;
-  if (bond != Bond::kReturns) return bond;
-  // An aftermath may keep the incident open for longer than a problem can return to it.
+    return JoinReason::kNone;
+  if (reason != JoinReason::kReturns) return reason;
+  // An ended problem may keep the incident open for longer than a problem can return to it.
   if (!incident.ended_at && !known.problem.fires && known.problem.until &&
       *added.since - *known.problem.until > kReopens)
-    return Bond::kNone;
+    return JoinReason::kNone;
   // An incident keeps its headline and its cause, so a returning consequence does not continue it.
   const auto cause = parts_.find(incident.cause);
   const bool is_its_kind =
       may_return_as(ref_of(added), ref_of(incident.effect.rule, {})) ||
       (cause != parts_.end() && may_return_as(ref_of(added), ref_of(cause->second.problem)));
-  return is_its_kind ? bond : Bond::kNone;
+  return is_its_kind ? reason : JoinReason::kNone;
 }
 
 // The title is what the cause said when it was news: its later texts may describe the recovery.
@@ -202,7 +202,7 @@ void IncidentBook::note_outage(const std::string& cluster, model::Outage outage)
   const auto match = best_match(
       cluster, {},
       problem_of(rule_for(ProblemKind::kNoQuorum), {}, Severity::kCritical, outage.since));
-  if (match.bond < Bond::kOtherOutage) return unclaimed_[cluster].add(outage);
+  if (match.reason < JoinReason::kOtherOutage) return unclaimed_[cluster].add(outage);
   auto& incident = entries_.at(match.incident).record.incident;
   auto& outages = incident.outages;
   // An alert that fires counts its own outage.

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/incident/bond.hpp"
+#include "alert/incident/join_reason.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 #include "model/alert.hpp"
@@ -29,7 +29,7 @@ struct IncidentRecord {
 };
 
 /// An incident is a set of problems that share a cause, or of outages that overlap. An alert that
-/// begins to fire joins the incident to which it has the strongest Bond, or else opens one.
+/// begins to fire joins the incident to which it has the strongest JoinReason, or else opens one.
 ///
 /// Pure but for its state. Threads: the loop only.
 class IncidentBook {
@@ -92,7 +92,7 @@ class IncidentBook {
     std::optional<WallTime> stops_writes_since{};  ///< if it does now
   };
   struct Match {
-    Bond bond = Bond::kNone;
+    JoinReason reason = JoinReason::kNone;
     std::string incident{};  ///< its id
   };
   struct Entry {
@@ -104,7 +104,7 @@ class IncidentBook {
   Part& join(const model::Alert& alert, std::string_view left, Now now);
   Match best_match(const std::string& cluster, const std::string& alert_id, const Problem& added,
                    std::string_view left = {}) const;
-  Bond bond_to(const std::string& known_id, const Problem& added) const;
+  JoinReason reason_to_join(const std::string& known_id, const Problem& added) const;
   void name_after(const model::Alert& alert, bool is_news, model::Incident& incident) const;
   Entry& open(const model::Alert& alert, Now now);
   void move(const std::string& alert_id, Part& part, Entry& to);

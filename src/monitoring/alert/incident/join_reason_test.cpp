@@ -1,4 +1,4 @@
-#include "alert/incident/bond.hpp"
+#include "alert/incident/join_reason.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "alert/incident/bond.hpp"
+#include "alert/incident/join_reason.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -85,24 +85,24 @@ bool is_still_slow(const Problem& added, const Problem& known) {
 }
 
 // Of different problems that overlap.
-Bond causal_bond(const Problem& added, const Problem& known) {
+JoinReason causal_reason(const Problem& added, const Problem& known) {
   const bool may_hide = would_hide(known, added);
   if (!may_hide && explains_problem(known, added)) {
     // A member that fails disturbs the others only briefly, so any other explanation is better.
     const bool is_brief = kinds::kLostMember.has(ref_of(known).kind) && is_symptom(added) &&
                           added.subject != known.subject;
-    return is_brief ? Bond::kSharesCause : Bond::kIsExplained;
+    return is_brief ? JoinReason::kSharesCause : JoinReason::kIsExplained;
   }
-  if (may_hide && is_symptom(added)) return Bond::kNone;
+  if (may_hide && is_symptom(added)) return JoinReason::kNone;
   if (joins_its_effect(ref_of(added), ref_of(known)) && explains_problem(added, known))
-    return Bond::kExplains;
+    return JoinReason::kExplains;
   const bool are_alike = shares_cause(added, known) || occur_together(added, known);
-  return !may_hide && are_alike ? Bond::kSharesCause : Bond::kNone;
+  return !may_hide && are_alike ? JoinReason::kSharesCause : JoinReason::kNone;
 }
 
 }  // namespace
 
-Bond bond_between(const Problem& added, const Problem& known) {
+JoinReason join_reason(const Problem& added, const Problem& known) {
   const auto one = ref_of(added);
   const auto other = ref_of(known);
   // A database passes the limit of an info alert on its way to being full.
@@ -116,16 +116,17 @@ Bond bond_between(const Problem& added, const Problem& known) {
       (known.until ? !shares_cause(added, known) : causes_differ(added, known));
   const bool overlap = fires && !follows_series && (!known.until || added.since <= known.until);
   if (overlap || (known.fires && known.is_hidden)) {
-    if (is_same) return Bond::kSameProblem;
+    if (is_same) return JoinReason::kSameProblem;
     if (are_one_outage(one.kind, other.kind) && !would_hide(known, added))
-      return is_alarm(one.kind) || is_alarm(other.kind) ? Bond::kOtherOutage : Bond::kSameOutage;
+      return is_alarm(one.kind) || is_alarm(other.kind) ? JoinReason::kOtherOutage
+                                                        : JoinReason::kSameOutage;
   }
-  if (known.is_hidden) return Bond::kNone;
-  if (overlap) return causal_bond(added, known);
-  if (fires && is_still_slow(added, known)) return Bond::kSharesCause;
+  if (known.is_hidden) return JoinReason::kNone;
+  if (overlap) return causal_reason(added, known);
+  if (fires && is_still_slow(added, known)) return JoinReason::kSharesCause;
   const bool is_related = is_same || (one.subject == other.subject && may_return_as(one, other) &&
                                       (one.rule == other.rule || !would_hide(known, added)));
-  return is_related && may_have_same_cause(added, known) ? Bond::kReturns : Bond::kNone;
+  return is_related && may_have_same_cause(added, known) ? JoinReason::kReturns : JoinReason::kNone;
 }
 
 bool joins_its_effect(const ProblemRef& cause, const ProblemRef& effect) {

@@ -1,4 +1,4 @@
-// alert/incident/bond.hpp: whether two problems belong to one incident. Pure.
+// alert/incident/join_reason.hpp: whether two problems belong to one incident. Pure.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +8,10 @@
 namespace etcdmon::alert {
 
 /// What connects a new problem to a known one, from the weakest to the strongest.
-enum class Bond : std::uint8_t {
+enum class JoinReason : std::uint8_t {
   kNone,
   /// The known one has ended, and the new one is of its kind, on its member, and has its
-  /// cause. This is the only bond to an alert that has resolved.
+  /// cause. This is the only reason to join an alert that has resolved.
   kReturns,
   kSharesCause,  ///< the same cause was diagnosed for both, or both are of one kind
   kExplains,     ///< the new one explains the known one
@@ -21,7 +21,7 @@ enum class Bond : std::uint8_t {
   kSameProblem,  ///< reported by another rule, or by another member
 };
 /// `known.fires` is false once its alert has resolved.
-Bond bond_between(const Problem& added, const Problem& known);
+JoinReason join_reason(const Problem& added, const Problem& known);
 
 /// Whether a cause that fires after its effect joins the incident of that effect. A failure does
 /// not join the incident of a mere symptom: pagers would not page anyone for it.
