@@ -65,9 +65,6 @@ struct OidcTokens {
 /// Errors: kInvalidArgument, with the issuer's message if there is one.
 Result<OidcTokens> parse_token_answer(std::string_view body);
 
-/// Encodes a text for a query or a form.
-std::string percent_encoded(std::string_view text);
-
 /// Whether the text is a path of this server, and not the address of another one.
 bool is_local_path(std::string_view text);
 

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "net/percent_encoding.hpp"
+
 namespace etcdmon::api {
 
 namespace {
@@ -82,8 +84,8 @@ Task<Result<auth::OidcTokens>> Issuers::redeem(std::size_t issuer, std::string f
     co_return Error{ErrorCode::kInvalidArgument, "the issuer has no token_endpoint"};
   const auto& client = issuers_[issuer];
   if (!client.client_secret.empty() && places->secret_in_body)
-    form += fmt::format("&client_id={}&client_secret={}", auth::percent_encoded(client.client_id),
-                        auth::percent_encoded(client.client_secret.reveal()));
+    form += fmt::format("&client_id={}&client_secret={}", net::percent_encoded(client.client_id),
+                        net::percent_encoded(client.client_secret.reveal()));
   net::HttpRequest request{
       .url = Secret(places->token),
       .headers = {{"Content-Type", Secret("application/x-www-form-urlencoded")}},
@@ -91,8 +93,8 @@ Task<Result<auth::OidcTokens>> Issuers::redeem(std::size_t issuer, std::string f
       .tls = client.tls};
   if (!client.client_secret.empty() && !places->secret_in_body) {
     // RFC 6749, 2.3.1: both are percent-encoded first.
-    request.user = auth::percent_encoded(client.client_id);
-    request.password = Secret(auth::percent_encoded(client.client_secret.reveal()));
+    request.user = net::percent_encoded(client.client_id);
+    request.password = Secret(net::percent_encoded(client.client_secret.reveal()));
   }
   const auto body = co_await send(std::move(request));
   if (!body) co_return body.error();

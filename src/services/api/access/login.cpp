@@ -10,6 +10,7 @@
 #include "api/http/parameters.hpp"
 #include "api/http/request_origin.hpp"
 #include "base/html_text.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {
 
@@ -76,7 +77,7 @@ bool Login::has_browser_login(std::size_t issuer) const {
 
 Response Login::login_page(const Request& request, int status, std::string_view alert) const {
   auto& authenticator = *access_.authenticator();
-  const auto next = auth::percent_encoded(request.parameter("next").value_or("/"));
+  const auto next = net::percent_encoded(request.parameter("next").value_or("/"));
   std::string body = fmt::format("<main class=\"login\">{}<h1>etcd-monitor</h1>\n", kMark);
   if (const auto host = request.header("host"))
     body += fmt::format("<p class=\"second\">Log in to {}.</p>\n", html_escaped(*host));

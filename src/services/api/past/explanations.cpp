@@ -16,6 +16,7 @@
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
+#include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {
 
@@ -28,7 +29,7 @@ constexpr std::chrono::minutes kReaderShownFor{2};
 
 // The address of this API that shows the event.
 std::string link_to(const std::string& cluster, const insight::Occurrence& occurrence) {
-  const auto in = "cluster=" + auth::percent_encoded(cluster);
+  const auto in = "cluster=" + net::percent_encoded(cluster);
   if (occurrence.event_type.empty()) return "/api/v1/cluster/members?" + in;
   return fmt::format("/api/v1/events?{}&type={}&from={}&to={}", in, occurrence.event_type,
                      to_rfc3339(occurrence.at - std::chrono::minutes(1)),
