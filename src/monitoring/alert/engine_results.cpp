@@ -40,9 +40,9 @@ bool identify_fault(AlertRecord& record, const model::Diagnosis& found, Now now)
   const auto returned = std::exchange(record.paused_until, std::nullopt);
   const bool is_root = found.is_confident() && !is_symptom(found.kind);
   const bool had_root = first.kind != CauseKind::kUnknown;
-  if (!returned || !(had_root || is_root) || is_same_cause(first, found.key())) {
-    const bool may_correct = !had_root || now.wall - alert.pending_since < kCorrectedWithin;
-    if (is_root && may_correct && !is_healing(first, found.key())) first = found.key();
+  const bool is_young = now.wall - alert.pending_since < kCorrectedWithin;
+  if (!returned || (!had_root && (!is_root || is_young)) || is_same_cause(first, found.key())) {
+    if (is_root && (!had_root || is_young) && !is_healing(first, found.key())) first = found.key();
     return false;
   }
   first = is_root ? found.key() : model::CauseKey();
