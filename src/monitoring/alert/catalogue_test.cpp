@@ -85,7 +85,8 @@ TEST(Catalogue, EveryResolvedAlertHasAHeadlineOfItsRule) {
     alert.subject = "infra1";
     alert.state = model::AlertState::kResolved;
     alert.resolved_at = alert.pending_since + 1min;
-    EXPECT_THAT(headline_of(alert, nullptr).text, testing::Not(testing::HasSubstr("has ended")));
+    EXPECT_THAT(headline_of(alert, nullptr).text,
+                testing::Not(testing::HasSubstr("was triggered")));
   }
 }
 

@@ -434,7 +434,7 @@ TEST(AlertHeadline, SaysWhetherItFires) {
   alert.state = model::AlertState::kResolved;
   alert.resolved_at = alert.pending_since + 90s;
   const auto ended = headline_of(alert, nullptr);
-  EXPECT_EQ(ended.text, "PaymentQueue has ended.");
+  EXPECT_EQ(ended.text, "PaymentQueue was triggered.");
   EXPECT_EQ(ended.impact, "It lasted 1 min 30 s.");
 }
 

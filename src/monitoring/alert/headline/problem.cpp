@@ -194,7 +194,7 @@ void describe_end_of_other(const Problem& problem, Duration lasted, Headline& ou
   if (out.text.empty()) {
     out.text = problem.rule.empty() || problem.cause
                    ? shorten_sentence(problem.summary, kLongestText)
-                   : sentence_about_rule(problem, "has ended");
+                   : sentence_about_rule(problem, "was triggered");
     return;
   }
   const auto own = problem.meaning->past.impact;
