@@ -114,7 +114,7 @@ test.each([
 test("a hidden informational alert is counted, and its link shows it", async () => {
   const alert = alertOf({ cluster: "edge-010", severity: "info", rule: "FsyncSlow" });
   await open<Alerts>("edge-010", "alerts", ({ alerts }) => alerts.push(alert));
-  await page.getByText("is firing and not shown on this page").waitFor();
+  await page.getByText("informational alert is firing.").waitFor();
   expect(await accessibilityFaults(page)).toEqual([]);
   await page.getByRole("link", { name: "1 informational alert" }).click();
   await page.getByRole("button", { name: "Hide informational alerts" }).waitFor();

@@ -21,3 +21,8 @@ test("of marks at nearly the same place, the worst is drawn", () => {
   expect(texts(50)).toEqual(["infra3 went down", "benchmark"]);
   expect(texts(1000)).toEqual(["infra3 went down", "leader changed"]);
 });
+
+test("a label does not cover another line of its colour", () => {
+  const alarms = [92, 86].map((at) => ({ at, text: `alarm at ${at}`, tone: "crit" as const }));
+  expect(placed(alarms, { from: 0, to: 100 }, 600).map((label) => label.at)).toEqual([86]);
+});

@@ -79,14 +79,17 @@ export function placed(marks: readonly Mark[], range: Range, pixels = USUAL_WIDT
   const taken: [number, number][] = [];
   const isFree = ([start, end]: [number, number]) =>
     start >= 0 && end <= 100 && taken.every(([from, to]) => start >= to || end <= from);
-  return spacedMarks(marks, range).flatMap((mark) => {
+  const drawn = spacedMarks(marks, range);
+  return drawn.flatMap((mark) => {
     const x = xOf(mark.at, range);
     const width = (100 * (mark.text.length * LETTER + LABEL_MARGIN)) / pixels;
     const sides: [number, number][] = [
       [x, x + width],
       [x - width, x],
     ];
-    const side = sides.find(isFree);
+    // A label above another line of its colour would seem to name that line.
+    const alike = drawn.filter(({ tone }) => tone === mark.tone).map(({ at }) => xOf(at, range));
+    const side = sides.find(([from, to]) => isFree([from, to]) && !alike.some((other) => from < other && other < to));
     if (!side) return [];
     taken.push(side);
     return { ...mark, x, toTheLeft: side[0] < x };

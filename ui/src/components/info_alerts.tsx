@@ -1,4 +1,4 @@
-// On pages that show only warnings and critical alerts: how many alerts they leave out.
+// On pages whose state counts only warnings and critical alerts: how many other alerts are firing.
 import { address } from "../address";
 import type { Alert } from "../data/types";
 import { informationalOf } from "../judge/severity";
@@ -12,7 +12,7 @@ export function InfoAlerts({ cluster, alerts = [] }: { cluster: string | null; a
   return (
     <p className="note page-note">
       <Link href={`${address(cluster, "alerts")}?info=1`}>{count(hidden, "informational alert")}</Link>{" "}
-      {hidden === 1 ? "is" : "are"} firing and not shown on this page.
+      {hidden === 1 ? "is" : "are"} firing.
     </p>
   );
 }

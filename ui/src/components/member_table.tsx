@@ -13,6 +13,7 @@ import { withWindow } from "../text/window";
 import { AboveLimit } from "./above_limit";
 import { Wait } from "./block";
 import { DatabaseBar } from "./database_bar";
+import { Figures } from "./figures";
 import { Link } from "./link";
 import { Sign } from "./sign";
 
@@ -126,6 +127,7 @@ function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: st
 function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits }: RowProps) {
   const values = metrics?.members.find((each) => each.id_hex === member.id_hex)?.metrics ?? {};
   const state = memberState(member, { cutFor, hasLeader, startedAt: values.process_start_time_seconds, alerts }, now);
+  const stateText = <Figures text={state.text} />;
   const days = member.certificates.map((each) => each.days_left);
   const name = nameOf(member);
   const database = databaseOf(member, values);
@@ -152,7 +154,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
       </td>
       <td>{member.role === "leader" ? <b>leader</b> : member.role}</td>
       <td className={state.isPast ? "muted" : undefined}>
-        {state.fault ? <b className={state.tone}>{state.text}</b> : state.text}
+        {state.fault ? <b className={state.tone}>{stateText}</b> : stateText}
       </td>
       <td>{member.version ?? UNKNOWN}</td>
       <td>

@@ -34,6 +34,7 @@ test.each<[string, Partial<Member>, Partial<MemberContext>, string]>([
     { alerts: [slow] },
     "crit: connection refused, 60 s",
   ],
+  ["is full without an alarm", { db_size: 68e6, db_quota: 67e6 }, {}, "warn: over its quota"],
   ["has no leader", {}, { hasLeader: false }, "warn: up, but no leader"],
   ["is cut off", {}, { cutFor: 180 }, "warn: cut off for 3 min"],
 ])("a member %s", (_, changes, context, expected) => {

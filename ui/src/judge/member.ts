@@ -99,6 +99,9 @@ export function memberState(member: Member, context: MemberContext, now: number)
   if (member.state === "unknown") return { tone: "unknown", text: "unknown", fault: false };
   if (member.state !== "serving") return { tone: "warn", text: member.state, fault: true };
   if (member.healthy === false) return { tone: "warn", text: "unhealthy", fault: true };
+  // etcd raises its alarm only on the member that received the rejected write.
+  if (member.db_quota && (member.db_size ?? 0) > member.db_quota)
+    return { tone: "warn", text: "over its quota", fault: true };
   const [ended] = (alerts ?? [])
     .filter((alert) => alert.subject === member.name && alert.problem_ended_at)
     .filter((alert) => alert.state === "firing" && alert.severity !== "info")

@@ -58,9 +58,9 @@ test.each([
 test.each([
   ["approve", [], "No repairs are pending."],
   ["approve", ["done"], "No repairs are pending."],
-  ["approve", ["proposed"], "A repair needs your approval."],
-  ["observe", ["proposed"], "A repair is recommended."],
-  ["auto", ["running"], "A repair is in progress."],
+  ["approve", ["proposed"], "Repairs"],
+  ["observe", ["proposed"], "Repairs"],
+  ["auto", ["running"], "Repairs"],
   ["off", [], "Repairs are off."],
 ] as const)("the title in the mode %s with %j", (mode, states, title) => {
   expect(

@@ -36,10 +36,9 @@ export const toneOfRepair = ({ state }: Repair): Tone => TONES[state];
 /** What is going on, and not how repairs are configured. `repairs`: those of one cluster. */
 export function repairsTitle(mode: ClusterRepairs["mode"], repairs: readonly Pick<Repair, "state">[]): string {
   const has = (state: Repair["state"]) => repairs.some((repair) => repair.state === state);
-  if (has("running")) return "A repair is in progress.";
-  if (mode === "off") return "Repairs are off.";
-  if (!has("proposed")) return "No repairs are pending.";
-  return mode === "observe" ? "A repair is recommended." : "A repair needs your approval.";
+  if (mode === "off" && !has("running")) return "Repairs are off.";
+  // An open repair has its own heading, which gives its state.
+  return has("running") || has("proposed") ? "Repairs" : "No repairs are pending.";
 }
 
 /** Who approved, requested, rejected or stopped it, and why. */

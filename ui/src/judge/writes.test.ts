@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { WriteGroup, WriteHistory, WriteRates } from "../data/types";
-import { inSteps, type Measure, rateAt, risenMeasure, rowsIn, stripsOf, writesBelow } from "./writes";
+import { inSteps, type Measure, rateAt, risenMeasure, rowsIn, sampledPeriodOf, stripsOf, writesBelow } from "./writes";
 
 const ratesOf = (writes: number, bytes = 1): WriteRates => ({
   writes_per_second: writes,
@@ -90,7 +90,8 @@ test.each([
   [11, 90_000, 10, "bytes"],
   [100, 10_000, 10, "writes"],
   [1, 1000, 10, "writes"],
-  [11, 90_000, null, "writes"],
+  [11, 90_000, null, "bytes"],
+  [11, 1500, null, "writes"],
 ])("%i writes with %i bytes after %s with 1000 are ranked by %s", (writes, bytes, before, measure) => {
   const total = { ...ratesOf(writes), bytes_per_second: bytes };
   const answer = answerOf([], { total: { ...total, writes_per_second_before: before, bytes_per_second_before: 1000 } });
@@ -117,4 +118,9 @@ test("strips share one scale, and a step without samples is unknown rather than 
     [8, 0],
   ]);
   expect([30_000, 90_000, 150_000, 200_000].map((time) => rateAt(a, time))).toEqual([400, null, 0, null]);
+});
+
+test("the period of the rates starts with the first sample", () => {
+  const answer = answerOf([], { total: { ...ratesOf(1), writes_over_time: [null, 0, 1] } });
+  expect(sampledPeriodOf(answer).from).toBe(60_000);
 });

@@ -61,12 +61,20 @@ function rowsOf({ groups, shows_keys }: WriteHistory, measure: Measure): WriteRo
   return [...rows(false).sort(byRate), ...rows(true)];
 }
 
+/** The rate before the period or, if that was not sampled, in its first sampled step. */
+function usualRate(rates: WriteRates, measure: Measure): number | undefined {
+  const { before, series } = valuesOf(rates, measure);
+  return before ?? series.find((rate) => rate !== null);
+}
+
 /** Bytes if the values have become much larger than before, as in the monitor's sentence about a rise. */
 export function risenMeasure(answer: WriteHistory | undefined): Measure {
   const total = answer?.total;
-  if (!total?.writes_per_second_before || !total.bytes_per_second_before) return "writes";
-  const bytes = total.bytes_per_second / total.bytes_per_second_before;
-  const writes = total.writes_per_second / total.writes_per_second_before;
+  if (!total) return "writes";
+  const [usualWrites, usualBytes] = [usualRate(total, "writes"), usualRate(total, "bytes")];
+  if (!usualWrites || !usualBytes) return "writes";
+  const bytes = total.bytes_per_second / usualBytes;
+  const writes = total.writes_per_second / usualWrites;
   return bytes > 2 * Math.max(1, writes) ? "bytes" : "writes";
 }
 
@@ -152,3 +160,9 @@ export const periodOf = ({ from, to }: { from: string; to: string }): Range => (
   from: parse(from) ?? 0,
   to: parse(to) ?? 0,
 });
+
+/** The period from its first sampled step on. Rates do not cover the time before it. */
+export function sampledPeriodOf({ from, to, times, total }: WriteHistory): Range {
+  const first = times.find((_, index) => total?.writes_over_time[index] != null);
+  return periodOf({ from: first ?? from, to });
+}

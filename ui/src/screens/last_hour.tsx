@@ -74,12 +74,13 @@ interface FailuresProps extends StripProps {
   rejected: Series;
 }
 
+const hasRejections = ({ cluster }: Series) => cluster.some(([, ratio]) => ratio > 0);
+
 function Failures({ cluster, range, marks, series, rejected, children }: FailuresProps) {
   const lines = useMemo(() => {
     const inPercent = ({ cluster: points }: Series) => points.map(([at, ratio]): Point => [at, 100 * ratio]);
     const failed = { name: "Failed", tone: "", points: inPercent(series) };
-    const hasRejected = rejected.cluster.some(([, ratio]) => ratio > 0);
-    return hasRejected ? [{ name: "Rejected", tone: "m2", points: inPercent(rejected) }, failed] : [failed];
+    return hasRejections(rejected) ? [{ name: "Rejected", tone: "m2", points: inPercent(rejected) }, failed] : [failed];
   }, [series, rejected]);
   const { scale, limits } = useLimitedScale(cluster, { metric: "error_ratio", factor: 100 }, lines);
   return (
@@ -245,10 +246,12 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
         </Load>
         <Failures {...common} cluster={cluster} series={failures} rejected={rejected}>
           <b>{marked("error_ratio", failedShare(metrics ? failedRatio(metrics) : totals.error_ratio))} failed</b>
-          {Boolean(totals.rejected_ratio) && metrics?.rejections_matter !== false && (
+          {totals.rejected_ratio && metrics?.rejections_matter !== false ? (
             <b className="m2" title={metrics && rejectedRates(metrics).join("\n")}>
               {failedShare(totals.rejected_ratio)} rejected
             </b>
+          ) : (
+            hasRejections(rejected) && <span className="m2">this colour: rejected</span>
           )}
           <Caption text={failingText(metrics)} metric="error_ratio" windows={windows} />
         </Failures>

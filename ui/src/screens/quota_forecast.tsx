@@ -72,10 +72,10 @@ export function QuotaForecast({ cluster }: { cluster: string }) {
             <path className="plot" d={pathOf(points, range, top, Math.max(history.gap, 2 * DAY))} />
             {expected !== undefined && <path className="plot dash" d={`M${start}L${x(expected)} ${limit}`} />}
           </svg>
+          <line className="cursor" x1={`${xOf(now, range)}%`} x2={`${xOf(now, range)}%`} y1="0" y2="100%" />
           <text className="halo" x="0" dx="3" dy="13" y={`${limit}%`}>
             quota {size(quota, 2)}: etcd rejects writes above this
           </text>
-          <line className="cursor" x1={`${xOf(now, range)}%`} x2={`${xOf(now, range)}%`} y1="0" y2="100%" />
           <text
             className="halo ink"
             x={`${xOf(now, range)}%`}

@@ -15,7 +15,9 @@ import { Link } from "../link";
 import { Name } from "../name";
 
 const FIRST_ROWS = 6;
-const NAME_ROOM = 44;
+// A name may take two lines.
+const NAME_ROOM = 80;
+const WRITER_ROOM = 44;
 
 function rateText(value: number | null, measure: Measure): string {
   if (measure === "writes") return rate(value);
@@ -117,7 +119,7 @@ export function WriteTable({ cluster, whole, period, measure, range, cursor, pic
                   <td className="num">{rateText(row.before, measure)}</td>
                   {hasWriters && (
                     <td className={row.writer ? "writer" : "writer none"}>
-                      <bdi>{row.writer ? <Name text={row.writer} room={NAME_ROOM} /> : UNKNOWN}</bdi>
+                      <bdi>{row.writer ? <Name text={row.writer} room={WRITER_ROOM} /> : UNKNOWN}</bdi>
                     </td>
                   )}
                 </tr>

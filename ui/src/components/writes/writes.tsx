@@ -7,7 +7,7 @@ import { Problem, query } from "../../data/client";
 import { MINUTE, useNow } from "../../data/page";
 import type { WriteHistory } from "../../data/types";
 import { isoTimes, type Times, usePickedWrites, useWrites } from "../../data/writes";
-import { inSteps, type Measure, periodOf, risenMeasure } from "../../judge/writes";
+import { inSteps, type Measure, periodOf, risenMeasure, sampledPeriodOf } from "../../judge/writes";
 import { printable } from "../../text/names";
 import { sentence } from "../../text/sentence";
 import { span } from "../../text/time";
@@ -56,7 +56,7 @@ function emptyText({ total, under }: WriteHistory): string {
 
 function Notes({ shown, hasGaps, now }: { shown: WriteHistory; hasGaps: boolean; now: number }) {
   const before = shown.before && periodOf(shown.before);
-  const { from, to } = periodOf(shown);
+  const { from, to } = sampledPeriodOf(shown);
   const hasRows = shown.groups.length > 0;
   return (
     <p className="note">

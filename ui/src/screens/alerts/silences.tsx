@@ -55,7 +55,7 @@ export function Silences() {
         silences.length === 0 ? (
           <p className="section">No silences.</p>
         ) : (
-          <table>
+          <table className="silences">
             <thead>
               <tr>
                 <th>State</th>

@@ -4,7 +4,7 @@ import { Axis } from "../../charts/axis";
 import { Plot } from "../../charts/plot";
 import { largestOf, type Point, pathOf, scaleOf, yOf } from "../../charts/scale";
 import { type BandPoint, bandOf, latencyCurve, PERCENTILES, placeOf, type Result } from "../../judge/benchmark";
-import { count, digits } from "../../text/units";
+import { count } from "../../text/units";
 
 const WHOLE = { from: 0, to: 1 };
 
@@ -85,12 +85,8 @@ export function Seconds({ result }: { result: Result }) {
   const rates = whole.map((each): Point => [each.at * 1000, each.successful / each.length]);
   const latencies = whole.flatMap((each): Point[] => (each.p99_ms === null ? [] : [[each.at * 1000, each.p99_ms]]));
   const strips = [
-    { name: `${digits(result.throughput)} per second`, unit: "operations", points: rates },
-    {
-      name: `${result.latency.p99_ms === null ? "—" : digits(result.latency.p99_ms)} ms`,
-      unit: "P99 per second",
-      points: latencies,
-    },
+    { name: "Operations", unit: "per second", points: rates },
+    { name: "P99 latency", unit: "ms", points: latencies },
   ];
   return (
     <section className="section">

@@ -6,6 +6,7 @@ import { PanelChart, type Shared } from "./panel";
 import { metricsIn, type Panel } from "./panels";
 
 const namesOf = (panels: readonly Panel[]) => list(panels.map(({ name }) => name));
+const withNeeds = ({ name, needs }: Panel) => (needs ? `${name} (${needs})` : name);
 
 export function Grid({ panels, size, shared }: { panels: Panel[]; size: "small" | "large"; shared: Shared }) {
   const { history } = shared;
@@ -28,7 +29,7 @@ export function Grid({ panels, size, shared }: { panels: Panel[]; size: "small" 
       {others.length > 0 && (
         <p className="note">
           {failed.length > 0 && `Could not be loaded: ${namesOf(failed)}. `}
-          {ofEtcd.length > 0 && `No data in this time range: ${namesOf(ofEtcd)}. `}
+          {ofEtcd.length > 0 && `No data in this time range: ${list(ofEtcd.map(withNeeds))}. `}
           {ofHost.length > 0 && (
             <>
               Requires node_exporter (set <code>node_exporter_url</code>): {namesOf(ofHost)}.

@@ -28,6 +28,8 @@ export interface Panel {
   /** The preferred one first. */
   sources: Source[];
   needsNodeExporter?: boolean;
+  /** Shown after its name if it has no data. */
+  needs?: string;
 }
 
 const part = (metric: string, name: string, tone = "m1", more: Partial<Chart> = {}): Part => ({
@@ -111,7 +113,10 @@ export const GROUPS: Record<string, Panel[]> = {
     { id: "proposal-commit", name: "Proposal commit", kind: "quantiles", sources: [latency("probe", "write")] },
     ofMembers("peer-round-trip", "Peer round trip", "p99, ms", "peer_rtt_p99_seconds"),
     ofMembers("leader-changes", "Leader changes", "since start, with the first election", "leader_changes_seen_total"),
-    ofMembers("database-growth", "Database growth", "per hour", "db_growth_bytes_per_second", { factor: 3600 }),
+    {
+      ...ofMembers("database-growth", "Database growth", "per hour", "db_growth_bytes_per_second", { factor: 3600 }),
+      needs: "a trend needs 5 minutes of samples",
+    },
   ],
   Resources: [
     ofMembers("cpu", "CPU", "cores", "cpu_cores"),
