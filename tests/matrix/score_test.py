@@ -152,13 +152,16 @@ class Views(unittest.TestCase):
 
     def test_a_timeline(self):
         timeline = """ 10.0 STORY    fault begins: slow-disk etcd1
- 20.0 headline warning: {}
- 30.0 record   since [20.0], likely: {}
+ 20.0 headline warning: {0}
+ 30.0 record   since [20.0], likely: {1}
+ 40.0 incident i1 since [20.0], newest alert [40.0]: Reads are slow. | {1}
+ 50.0 message  Reads are slow.
+ 50.0 sent     since [20.0]: {1}
 130.0 STORY    fault is read: slow-disk
 131.0 STORY    fault ends: slow-disk etcd1
 """
-        for said, expected in ((("Reads are slow.", "The disk of etcd1 is slow."), [NOT_KNOWN, RIGHT]),
-                               (("Reads were slow.", "The disk of etcd2 is slow."), [WRONG, WRONG])):
+        for said, expected in ((("Reads are slow.", "The disk of etcd1 is slow."), [NOT_KNOWN] + 4 * [RIGHT]),
+                               (("Reads were slow.", "The disk of etcd2 is slow."), 5 * [WRONG])):
             self.assertEqual([answer.result for answer in replayed.answers_in(timeline.format(*said))], expected)
 
 
