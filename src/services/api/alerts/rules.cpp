@@ -61,8 +61,11 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
   out.member("value", status.value).member("threshold", threshold_of(status));
   if (rule->measures()) {
     out.key("limits").begin_object();
-    for (const auto severity : kSeverities)
-      out.member(model::name_of(severity), tuning.limits[static_cast<std::size_t>(severity)]);
+    for (const auto severity : kSeverities) {
+      // A limit that follows from the cluster, such as its quorum, replaces the configured one.
+      const auto& limit = tuning.limits[static_cast<std::size_t>(severity)];
+      out.member(model::name_of(severity), limit && status.threshold ? status.threshold : limit);
+    }
     out.end_object().member("direction",
                             rule->beyond == alert::Rule::Beyond::kAbove ? "above" : "below");
   }

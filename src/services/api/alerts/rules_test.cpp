@@ -13,7 +13,7 @@ namespace {
 using nlohmann::json;
 
 struct Views final : ViewSource {
-  std::vector<std::string> names{"prod", "test"};
+  std::vector<std::string> names{"prod", "test", "large"};
   const std::vector<std::string>& clusters() const override { return names; }
   model::ClusterViewPtr view(std::string_view cluster) const override {
     auto view = std::make_shared<model::ClusterView>();
@@ -23,9 +23,10 @@ struct Views final : ViewSource {
   MonitorFacts monitor() const override { return {}; }
 };
 
-// A built-in rule and a user-defined one.
+// "prod" has a built-in rule and a user-defined one. "large" has a quorum of three.
 struct TwoRules final : RuleSource {
   std::vector<alert::ActiveRule> active;
+  alert::ActiveRule quorum{};
 
   TwoRules() {
     std::vector<alert::UserRuleFault> faults;
@@ -33,10 +34,12 @@ struct TwoRules final : RuleSource {
         {.alert = "Own", .expr = "size > 5", .labels = {{"severity", "critical"}}}, faults);
     for (const auto& rule : alert::default_rules()) {
       if (rule.rule->name == "QuotaSteps") active.push_back(rule);
+      if (rule.rule->name == "etcdInsufficientMembers") quorum = rule;
     }
     active.push_back({&user->rule(), user->rule().tuning, user, {}});
   }
   std::vector<alert::RuleStatus> rules(std::string_view cluster) const override {
+    if (cluster == "large") return {{.rule = &quorum, .has_data = true, .threshold = 3}};
     if (cluster != "prod") return {};
     return {{.rule = &active[0], .has_data = true, .value = 70, .subject = "infra1", .pending = 1},
             {.rule = &active[1],
@@ -75,6 +78,11 @@ TEST_F(RulesTest, ShowsTheStateOfEachRule) {
     "for_critical_seconds": null, "keep_firing_for_seconds": 0,
     "value": null, "threshold": 5, "unit": null, "metric": null, "subject": null,
     "pending": 0, "firing": 0, "has_data": false, "missing": ["size"], "no_data_because": null, "fault": "broken"})"));
+}
+
+TEST_F(RulesTest, ShowsTheLimitThatFollowsFromTheCluster) {
+  EXPECT_EQ(json::parse(ask("?cluster=large").body)["rules"][0]["limits"],
+            json::parse(R"({"info": null, "warning": null, "critical": 3})"));
 }
 
 TEST_F(RulesTest, SelectsOneCluster) {
