@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "alert/headline/names.hpp"
+#include "alert/headline/present_problems.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -25,9 +26,10 @@ std::string describe_pause(const Maintenance& maintenance) {
 }
 
 std::string describe_alerts(const model::ClusterView& view) {
-  const auto firing = std::ranges::count_if(*view.alerts, [](const model::AlertPtr& alert) {
-    return alert->state == model::AlertState::kFiring && alert->severity > model::Severity::kInfo &&
-           alert->evidence != model::Evidence::kEnding;
+  const auto firing = std::ranges::count_if(*view.alerts, [&view](const model::AlertPtr& alert) {
+    const auto problem = problem_of(*alert, &view);
+    return problem.fires && alert->severity > model::Severity::kInfo &&
+           (!problem.until || is_loss(problem));
   });
   if (firing == 0) return "no alert needs attention";
   return fmt::format("{} {} attention", firing, firing == 1 ? "alert needs" : "alerts need");

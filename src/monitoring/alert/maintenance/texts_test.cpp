@@ -9,22 +9,26 @@
 namespace etcdmon::alert {
 namespace {
 
+using model::Evidence;
 using model::Severity;
 
 TEST(MaintenanceStart, CountsTheAlertsThatNeedAttention) {
   const struct {
     Severity severity;
-    bool has_ended;
+    Evidence evidence;
     const char* says;
-  } table[] = {{Severity::kWarning, false, "1 alert needs attention"},
-               {Severity::kCritical, true, "no alert needs attention"},
-               {Severity::kInfo, false, "no alert needs attention"}};
-  for (const auto& [severity, has_ended, says] : table) {
+  } table[] = {{Severity::kWarning, Evidence::kFound, "1 alert needs attention"},
+               {Severity::kCritical, Evidence::kEnding, "no alert needs attention"},
+               {Severity::kWarning, Evidence::kHidden, "no alert needs attention"},
+               {Severity::kInfo, Evidence::kFound, "no alert needs attention"}};
+  for (const auto& [severity, evidence, says] : table) {
     model::Alert alert;
     alert.state = model::AlertState::kFiring;
     alert.severity = severity;
-    if (has_ended) alert.evidence = model::Evidence::kEnding;
+    alert.evidence = evidence;
+    if (evidence != Evidence::kFound) alert.cleared_at = WallTime();
     model::ClusterView view;
+    view.assessment.healthy = true;
     view.alerts = std::vector<model::AlertPtr>{std::make_shared<const model::Alert>(alert)};
     EXPECT_THAT(describe_start(view), testing::HasSubstr(says));
   }
