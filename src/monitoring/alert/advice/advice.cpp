@@ -72,12 +72,6 @@ std::string value_of_placeholder(std::string_view name, const AdviceCase& about)
   return name == "client_port" && member != nullptr ? listening_port(*member) : std::string();
 }
 
-std::string host_of(Place place, const AdviceCase& about) {
-  if (place == Place::kMonitor) return about.access.monitor_host;
-  const auto* const member = member_or_leader(about);
-  return member == nullptr ? std::string() : member->host;
-}
-
 Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   constexpr std::string_view kLog = "{log}";
   if (next.make != nullptr) return next.make(about);
@@ -93,8 +87,9 @@ Advice next_step_of(const RuleAdvice& next, const AdviceCase& about) {
   if (reads_log || next.command.empty()) return {.text = std::move(text)};
   if (next.place == Place::kCluster)
     return own_step(about, std::move(text), {for_cluster(about, std::string(next.command))});
-  return look_on(host_of(next.place, about), std::move(text),
-                 fill_placeholders(next.command, about));
+  const auto member_host = member == nullptr ? std::string() : member->host;
+  return look_on(next.place == Place::kMonitor ? about.access.monitor_host : member_host,
+                 std::move(text), fill_placeholders(next.command, about));
 }
 
 // On a monitor with several clusters, these commands would fail or show all of them.
