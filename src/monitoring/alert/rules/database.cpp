@@ -261,7 +261,7 @@ std::vector<Rule> database_rules() {
        .chart = only(Metric::kCompactRevision),
        .gap = Gap::kHistory},
       {.name = "etcdDatabaseHighFragmentationRatio",
-       .help = "Less than half of a database file is in use.",
+       .help = "Less than half of a database file is in use. Small databases count as 100 %.",
        .tuning = beyond({kOff, 50.0, kOff}, 10min),
        .measure = &used_share,
        .say = &say_fragmentation,
