@@ -1,5 +1,5 @@
 // One alert: what it means, what to do, and what has happened.
-import { useMemo, useState } from "react";
+import { useState } from "react";
 import { alertAddress } from "../address";
 import { AcknowledgeButton } from "../components/acknowledge";
 import { Block } from "../components/block";
@@ -19,7 +19,7 @@ import { useAlertStory, useAlerts, useMembers } from "../data/cluster";
 import { HOUR } from "../data/history";
 import { useNow } from "../data/page";
 import { useRights } from "../data/rights";
-import type { AlertStory } from "../data/types";
+import type { Alert, AlertStory } from "../data/types";
 import { wordsOf } from "../judge/headline";
 import type { Tone } from "../judge/member";
 import { matchersOf } from "../judge/silence";
@@ -32,6 +32,7 @@ import { SilenceForm } from "./alerts/silence_form";
 
 const LAST_DAY = { length: 24 * HOUR, end: null };
 const WAITS_TO_RESOLVE = "The alert resolves by itself if the problem does not return.";
+const WAITS_FOR_RETURN = "The alert fires only if the problem returns.";
 
 interface Step {
   at: string;
@@ -39,11 +40,17 @@ interface Step {
   text: string;
 }
 
-function stepsOf({ transitions, deliveries }: AlertStory): Step[] {
+/** `shown` is the summary below the title, which the steps do not repeat. */
+function stepsOf({ transitions, deliveries }: AlertStory, shown: string | null): Step[] {
   const steps: Step[] = transitions.map((each) => ({
     at: each.at,
     tone: each.what === "resolved" ? "ok" : each.what === "pending" ? "info" : toneOf(each.severity),
-    text: each.what === "resolved" ? each.summary : `${each.what} (${each.severity}): ${each.summary}`,
+    text:
+      each.what === "resolved"
+        ? each.summary === shown
+          ? each.what
+          : each.summary
+        : `${each.what} (${each.severity})${each.summary === shown ? "" : `: ${each.summary}`}`,
   }));
   for (const each of deliveries) {
     const delivered = each.result === "delivered";
@@ -81,6 +88,11 @@ function Upcoming({ story, now }: { story: AlertStory; now: number }) {
   );
 }
 
+function stateOf({ state, firing_since, pending_since }: Alert, endedAt: string | null | undefined, now: number) {
+  if (endedAt) return `${state === "resolved" ? "Resolved" : "Ended"} at ${since(Date.parse(endedAt), now)}`;
+  return `${state === "pending" ? "Pending" : "Firing"} for ${age(secondsSince(firing_since ?? pending_since, now))}`;
+}
+
 function Content({ story }: { story: AlertStory }) {
   const now = useNow();
   const { alert } = story;
@@ -92,16 +104,18 @@ function Content({ story }: { story: AlertStory }) {
   const rule = useRules(alert.cluster).data?.rules.find((each) => each.name === alert.rule);
   const fresh = alerts?.find((each) => each.id === alert.id) ?? alert;
   const leader = alerts?.find((each) => each.id === fresh.folded_into);
-  const steps = useMemo(() => stepsOf(story), [story]);
   const subject = alert.subject && alert.subject !== alert.cluster ? ` · ${alert.subject}` : "";
   const begun = alert.firing_since ?? alert.pending_since;
-  const title = wordsOf(fresh.headline, now).text;
-  const ended = alert.state === "resolved" ? alert.resolved_at : fresh.problem_ended_at;
-  const state = ended
-    ? `${alert.state === "resolved" ? "Resolved" : "Ended"} at ${since(Date.parse(ended), now)}`
-    : `${alert.state === "pending" ? "Pending" : "Firing"} for ${age(secondsSince(begun, now))}`;
-  const text =
-    ended && alert.state !== "resolved" ? WAITS_TO_RESOLVE : `${sentence(fresh.summary)} ${sentence(fresh.detail)}`;
+  // The history does not record the end of an alert that never fired, so its last state is still "pending".
+  const isDropped = alert.state === "pending" && alerts !== undefined && fresh === alert;
+  const endedAt = alert.state === "resolved" ? alert.resolved_at : fresh.problem_ended_at;
+  const ended = isDropped || Boolean(endedAt);
+  const title = isDropped ? "This alert did not fire." : wordsOf(fresh.headline, now).text;
+  const state = isDropped ? "It is no longer pending" : stateOf(alert, endedAt, now);
+  const hasSummary = !ended || alert.state === "resolved";
+  const outlook = isDropped ? "" : alert.state === "pending" ? WAITS_FOR_RETURN : WAITS_TO_RESOLVE;
+  const text = hasSummary ? `${sentence(fresh.summary)} ${sentence(fresh.detail)}` : outlook;
+  const steps = stepsOf(story, hasSummary ? fresh.summary : null);
   usePageTitle(`${alert.rule}${subject} · ${alert.cluster}`);
   return (
     <>
@@ -134,7 +148,7 @@ function Content({ story }: { story: AlertStory }) {
               Acknowledge
             </AcknowledgeButton>
           )}
-          {alert.state !== "resolved" && may("alert", alert.cluster) && (
+          {alert.state !== "resolved" && !isDropped && may("alert", alert.cluster) && (
             <button type="button" onClick={() => setSilencing(!silencing)} aria-expanded={silencing}>
               Silence
             </button>

@@ -253,7 +253,8 @@ function Pending({
   const { may } = useRights();
   const [open, setOpen] = useState(false);
   const waited = secondsSince(alert.pending_since, useNow()) ?? 0;
-  const wait = rule?.for_seconds ?? 0;
+  const wait = alert.problem_ended_at ? 0 : (rule?.for_seconds ?? 0);
+  const countdown = wait > waited ? `fires in ${age(wait - waited)}` : "fires soon";
   return (
     <>
       <tr className="row waits">
@@ -271,7 +272,7 @@ function Pending({
         <td />
         <td>
           {wait > 0 && <Progress part={waited / wait} />}{" "}
-          {wait > waited ? `fires in ${age(wait - waited)}` : "fires soon"}{" "}
+          {alert.problem_ended_at ? "fires only if the problem returns" : countdown}{" "}
           {related.length > 0 && (
             <Fold open={open} onToggle={() => setOpen(!open)}>
               {count(related.length, "related alert")}
