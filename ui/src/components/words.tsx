@@ -2,7 +2,7 @@
 export function Words({ text }: { text: string }) {
   return text.split(/(\s+)/).map((part, index) =>
     /[^\w\s]/.test(part) ? (
-      <span key={`${index}`} className="word">
+      <span key={`${index}`} className={/^['"]?https?:/.test(part) ? "word url" : "word"}>
         {part}
       </span>
     ) : (
