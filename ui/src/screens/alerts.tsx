@@ -106,7 +106,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
             </Block>
           )}
           {tab === "history" && <AlertHistory cluster={cluster} />}
-          {tab === "rules" && <Block of={ruleAnswer}>{() => <Rules rules={rules} />}</Block>}
+          {tab === "rules" && <Block of={ruleAnswer}>{() => <Rules rules={rules} alerts={alerts} />}</Block>}
           {tab === "silences" && <Silences />}
           {tab === "channels" && <Channels />}
         </div>

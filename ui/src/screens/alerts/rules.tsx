@@ -2,11 +2,13 @@
 import { useState } from "react";
 import { runbookAddress } from "../../address";
 import { Prose } from "../../components/prose";
-import { Sign } from "../../components/sign";
+import { RuleName } from "../../components/rule_name";
+import { Sign, toneOf as toneOfSeverity } from "../../components/sign";
 import { query } from "../../data/client";
 import { useResource } from "../../data/page";
-import type { Rules as Answer, Rule } from "../../data/types";
+import type { Alert, Rules as Answer, Rule } from "../../data/types";
 import type { Tone } from "../../judge/member";
+import { bySeverity } from "../../judge/severity";
 import { valueText } from "../../judge/values";
 import { age, UNKNOWN } from "../../text/units";
 
@@ -16,9 +18,14 @@ export const useRules = (cluster: string | null) =>
     topics: ["alert"],
   });
 
-function toneOf(rule: Rule): Tone {
+function toneOf(rule: Rule, alerts: readonly Alert[]): Tone {
   if (rule.fault) return "crit";
-  if (rule.state === "firing") return rule.severity === "info" && !limitsOf(rule) ? "info" : "warn";
+  if (rule.state === "firing") {
+    const [worst] = alerts
+      .filter((alert) => alert.state === "firing" && alert.rule === rule.name && alert.cluster === rule.cluster)
+      .sort(bySeverity);
+    return worst ? toneOfSeverity(worst.severity) : "warn";
+  }
   if (rule.state === "pending") return "info";
   return rule.has_data && rule.state !== "off" ? "ok" : "unknown";
 }
@@ -36,7 +43,7 @@ const whyOf = (rule: Rule) =>
   (rule.no_data_because ? `No data: ${rule.no_data_because}.` : null) ??
   (rule.missing.length > 0 ? `No data: ${rule.missing.join(", ")}` : (rule.help ?? rule.expr ?? ""));
 
-export function Rules({ rules }: { rules: readonly Rule[] }) {
+export function Rules({ rules, alerts }: { rules: readonly Rule[]; alerts: readonly Alert[] }) {
   const [text, setText] = useState("");
   const found = rules.filter((rule) => rule.name.toLowerCase().includes(text.toLowerCase()));
   return (
@@ -49,6 +56,10 @@ export function Rules({ rules }: { rules: readonly Rule[] }) {
         placeholder="Find a rule"
         aria-label="Find a rule"
       />
+      <p className="second">
+        Latencies and error rates cover up to the last 10 minutes, so they can exceed a threshold after the problem has
+        ended.
+      </p>
       <table className="rules">
         <thead>
           <tr>
@@ -64,9 +75,9 @@ export function Rules({ rules }: { rules: readonly Rule[] }) {
           {found.map((rule) => (
             <tr key={`${rule.cluster} ${rule.name}`}>
               <td>
-                <Sign tone={toneOf(rule)} />
+                <Sign tone={toneOf(rule, alerts)} />
                 <a href={rule.kind === "built_in" ? runbookAddress(rule.name, { cluster: rule.cluster }) : undefined}>
-                  {rule.name}
+                  <RuleName name={rule.name} />
                 </a>
               </td>
               <td>{rule.state}</td>
