@@ -331,6 +331,7 @@ Problems problems_of(const ClusterView& cluster) {
 Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since);
   problem.alert_id = alert.id;
+  problem.incident = alert.incident;
   problem.limit = alert.threshold;
   problem.paused = alert.paused;
   problem.summary = alert.summary;

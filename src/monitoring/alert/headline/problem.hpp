@@ -32,6 +32,7 @@ struct Problem {
   std::string rule{};      ///< a rule or a check
   std::string subject{};   ///< as in Alert
   std::string alert_id{};  ///< of the alert that reports it, or will; empty: there is none
+  std::string incident{};  ///< as in Alert
   const Meaning* meaning = nullptr;  ///< of a built-in rule
   model::Severity severity = model::Severity::kWarning;
   std::vector<std::string> members{};  ///< those that the problem concerns, by name

@@ -65,11 +65,19 @@ std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
       complete.push_back(record);
     return true;
   });
+  for (const auto& record : complete) logged_[record.alert_id] = record;
+  std::erase_if(logged_, [&view](const auto& last) {
+    const auto& id = last.second.incident;
+    return id.empty() || std::ranges::count(*view.alerts, id, &model::Alert::incident) == 0;
+  });
   return complete;
 }
 
 std::shared_ptr<const std::vector<Problem>> ProblemRecorder::current() const {
-  return open_.empty() ? nullptr : std::make_shared<const std::vector<Problem>>(open_);
+  std::vector<Problem> all;
+  for (const auto& [alert_id, record] : logged_) all.push_back(record);
+  all.insert(all.end(), open_.begin(), open_.end());
+  return all.empty() ? nullptr : std::make_shared<const std::vector<Problem>>(std::move(all));
 }
 
 }  // namespace etcdmon::alert

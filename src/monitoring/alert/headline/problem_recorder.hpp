@@ -2,6 +2,7 @@
 // the past do not have to infer them from alerts. Pure except for its state.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -20,12 +21,13 @@ class ProblemRecorder {
   /// Call it with each view, once that has its alerts and its maintenance. Returns the records
   /// that are complete, for the event log.
   std::vector<Problem> note(const model::ClusterView& view);
-  /// For ClusterView::problems.
+  /// For ClusterView::problems. Also has the logged records of incidents that are still open.
   std::shared_ptr<const std::vector<Problem>> current() const;
 
  private:
-  std::vector<Problem> open_;    ///< they last, or have just ended and may continue
-  std::set<std::string> ended_;  ///< ids of the alerts that still fire after their record
+  std::vector<Problem> open_;              ///< they last, or have just ended and may continue
+  std::set<std::string> ended_;            ///< ids of the alerts that still fire after their record
+  std::map<std::string, Problem> logged_;  ///< the last record of each alert, by its id
 };
 
 }  // namespace etcdmon::alert

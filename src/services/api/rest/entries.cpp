@@ -1,6 +1,7 @@
 #include "api/rest/entries.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -88,6 +89,19 @@ bool covers(const Problem& worse, const Problem& other) {
          (kinds::kSymptoms | kinds::kFilling | kinds::kFewerMembers).has(b.kind);
 }
 
+// The alert of the worst problem may resolve before the other alerts of its incident. Of equally
+// bad problems, the first one counts. Precondition: `ended` has ended.
+Problem worst_of_incident(const Problem& ended, const model::ClusterView& cluster) {
+  if (!cluster.problems || ended.incident.empty()) return ended;
+  const auto order = [](const Problem& one) { return std::pair(rank_of(one), one.since); };
+  const auto* worst = &ended;
+  for (const auto& record : *cluster.problems) {
+    if (record.incident == ended.incident && record.until && order(record) < order(*worst))
+      worst = &record;
+  }
+  return *worst;
+}
+
 }  // namespace
 
 std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
@@ -135,7 +149,8 @@ std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
       (present.empty() && is_loss(ended.front())) ||
       !std::ranges::all_of(present, alert::is_standing))
     return std::nullopt;
-  return EndedProblem{ended.front().rule, describe_past(ended.front()), *ended.front().until};
+  const auto worst = worst_of_incident(ended.front(), cluster);
+  return EndedProblem{worst.rule, describe_past(worst), *worst.until};
 }
 
 std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluster) {

@@ -121,6 +121,22 @@ TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
   }
 }
 
+TEST(EndedProblem, IsTheWorstOfItsIncidentAfterThatAlertHasResolved) {
+  ClusterState cluster(3);
+  auto down = cluster.alert_of("MemberUnreachable", Severity::kCritical, "infra3");
+  down.incident = "one";
+  cluster.alerts.push_back(std::make_shared<const model::Alert>(down));
+  cluster.view.alerts = cluster.alerts;
+  auto outage = alert::problem_of("QuorumLost", {}, Severity::kCritical, down.pending_since);
+  outage.until = down.pending_since + std::chrono::seconds(20);
+  for (const auto& [incident, rule] :
+       {std::pair("one", "QuorumLost"), std::pair("another", "MemberUnreachable")}) {
+    outage.incident = incident;
+    cluster.view.problems = std::make_shared<const std::vector<alert::Problem>>(1, outage);
+    EXPECT_EQ(ended_problem(cluster.view).value().rule, rule);
+  }
+}
+
 TEST(StatusCause, OfAFullDatabaseIsTheRecordedOne) {
   ClusterState cluster(3);
   fill_database(cluster);
