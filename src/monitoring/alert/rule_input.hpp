@@ -65,6 +65,7 @@ struct Finding {
   model::State member_state = model::State::kDown;  ///< as in model::Alert, but at present
   std::optional<model::Advice> next = {};           ///< replaces the next step of the rule
   std::string culprit = {};  ///< as in model::CauseKey, if the finding itself names one
+  std::string figures = {};  ///< the evidence for `culprit`, without a full stop
 };
 Finding to_finding(const model::Verdict& verdict);
 

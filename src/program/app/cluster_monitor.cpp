@@ -222,7 +222,7 @@ void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Find
   } else if (rule == alert::kPrefixGrowth) {
     std::vector<alert::ReportedKeys> growing;
     for (const auto& finding : findings)
-      growing.push_back({finding.subject, finding.summary, finding.culprit});
+      growing.push_back({finding.subject, finding.figures, finding.culprit});
     set_circumstance(&alert::Circumstances::growing, std::move(growing));
   }
   reports_.findings[std::string(rule)] = std::move(findings);

@@ -46,9 +46,9 @@ TEST(Diagnosis, NamesTheKeysThatFillTheDatabase) {
     };
   };
   const auto growing = [](Circumstances& known, SteadyTime) {
-    known.growing = {{"/users/", "It grew by 5 MB.", "writes /users/"},
-                     {"/registry/pods/", "It grew by 110 MB.", "writes pods"},
-                     {"/app/", "It grew by 9 MB.", "old revisions /app/"}};
+    known.growing = {{"/users/", "It grew by 5 MB", "writes /users/"},
+                     {"/registry/pods/", "It grew by 110 MB", "writes pods"},
+                     {"/app/", "It grew by 9 MB", "old revisions /app/"}};
   };
   const auto filling = [](Circumstances& known, SteadyTime) {
     known.filling = {"/cache/", "/cache/ has about 900 MB."};

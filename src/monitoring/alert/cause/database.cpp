@@ -130,8 +130,8 @@ Diagnosis find_database_growth(const Measurements& cluster,
                           fmt::format("{} {} are filling the database.",
                                       growing->is_rewritten() ? "Old revisions of" : "Writes to",
                                       printable_line(group)),
-                          growing->sentence.substr(0, growing->sentence.find_last_not_of('.') + 1),
-                          true, {.sentence = are_same_keys ? writes.sentence : ""});
+                          growing->sentence, true,
+                          {.sentence = are_same_keys ? writes.sentence : ""});
   }
   if (prefix || writes.group.empty() || writes.until) return {};
   // Keys that are written most need not be those that stay.

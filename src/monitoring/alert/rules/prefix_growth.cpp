@@ -58,9 +58,12 @@ Finding describe_growth(const PrefixGrowth& growth, std::string_view cluster) {
       .value = percent_of_quota(growth),
       .threshold = kPrefixGrowthLimit,
       .culprit = fmt::format("{} {}", model::culprits::kWrites, group_title(growth.prefix))};
-  finding.summary = fmt::format(
-      "The database of {} is filling up with {}: {} more within a day, {} of the quota.", cluster,
-      content_of(growth.prefix), size_text(growth.bytes_per_day), human_percent(*finding.value));
+  const auto growth_text =
+      fmt::format("{} more within a day, {} of the quota", size_text(growth.bytes_per_day),
+                  human_percent(*finding.value));
+  finding.summary = fmt::format("The database of {} is filling up with {}: {}.", cluster,
+                                content_of(growth.prefix), growth_text);
+  finding.figures = "They use " + growth_text;
   finding.detail = fmt::format("They use {} now.", size_text(growth.bytes));
   if (growth.usual_bytes_per_day)
     finding.detail += fmt::format(" In the previous two weeks, they grew by at most {} a day.",
@@ -83,11 +86,12 @@ Finding describe_growth(const RapidGrowth& growth, std::string_view cluster) {
   finding.culprit = fmt::format(
       "{} {}{}{}", growth.is_rewritten ? model::culprits::kOldRevisions : model::culprits::kWrites,
       group_title(growth.prefix), place, writer);
-  finding.summary = fmt::format(
-      "The database of {} is filling up with {}{}{}{}: it grew by {} within {}, {} of the quota.",
-      cluster, growth.is_rewritten ? "old revisions of " : "writes to ", content_of(growth.prefix),
-      place, writer, size_text(growth.bytes), human_duration(growth.within),
-      human_percent(percent));
+  const auto grew = fmt::format("grew by {} within {}, {} of the quota", size_text(growth.bytes),
+                                human_duration(growth.within), human_percent(percent));
+  finding.summary = fmt::format("The database of {} is filling up with {}{}{}{}: it {}.", cluster,
+                                growth.is_rewritten ? "old revisions of " : "writes to ",
+                                content_of(growth.prefix), place, writer, grew);
+  finding.figures = fmt::format("It {}{}{}", grew, place.empty() ? "" : ", mostly" + place, writer);
   finding.detail =
       fmt::format("They made up about {} of the written data, as estimated from samples.",
                   human_percent(100 * growth.share));

@@ -62,6 +62,9 @@ TEST(PrefixGrowth, NamesResourceNamespaceAndWriterOfRapidGrowth) {
   EXPECT_EQ(finding.detail,
             "They made up about 96 % of the written data, as estimated from samples. At this rate, "
             "the database will be full in 40 min.");
+  EXPECT_EQ(finding.figures,
+            "It grew by 110 MB within 4 min, 5.5 % of the quota, mostly in the namespace payments, "
+            "probably written by payment-operator");
   growth.name_space = growth.writer = "";
   growth.prefix = "/users/";
   EXPECT_EQ(describe_growth(growth, "prod").summary,
