@@ -182,10 +182,13 @@ TEST(FailedRequests, EndWithTheLastIntervalThatHadThem) {
   const struct {
     std::vector<double> ratios;
     const char* periods;
+    std::vector<WallTime> outages{};
   } rows[] = {{{0, 0.005, 0}, ""},
               {{0, 0.2, 0.59, 0}, "10..30 "},
               {{0.2, 0, 0, 0.2, 0}, "0..40 "},
               {{0.2, 0, 0, 0, 0, 0.2}, "0..10 50.. "},
+              {{1, 0, 0.2, 0.2}, "0..10 20.. ", {kFirstSign + 22s}},
+              {{0.1, 0.2, 0.2}, "0.. ", {kFirstSign + 11s}},
               // Those of `doctor` are fewer.
               {{0, 0.015, 0}, ""},
               {{0, 0.015, 0.015, 0}, "10..30 "}};
@@ -197,7 +200,7 @@ TEST(FailedRequests, EndWithTheLastIntervalThatHadThem) {
     auto rates = history;
     for (auto& point : rates.series[0].points) point.average = 100;
     std::string periods;
-    for (const auto& failed : failures_in(history, rates, at))
+    for (const auto& failed : failures_in(history, rates, at, row.outages))
       periods += fmt::format("{}..{} ", (failed.since - kFirstSign) / 1s,
                              failed.until ? std::to_string((*failed.until - kFirstSign) / 1s) : "");
     EXPECT_EQ(periods, row.periods);

@@ -16,7 +16,8 @@ std::string FailedRequests::text() const {
 }
 
 std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios,
-                                        const store::MetricsResult& rates, WallTime now) {
+                                        const store::MetricsResult& rates, WallTime now,
+                                        std::span<const WallTime> outages) {
   constexpr double kLeastShare = 0.01;
   // Clients that back off send no requests for a while, and the newest value may not be stored yet.
   constexpr std::chrono::seconds kLongestPause{30};
@@ -28,7 +29,11 @@ std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios,
                                 : std::max<Duration>(ratios.step, std::chrono::minutes(1));
   for (const auto& point : points) {
     if (point.average <= kLeastShare) continue;
-    if (found.empty() || point.at - *found.back().until > kLongestPause)
+    const auto begins = [&](WallTime outage) {
+      return outage >= found.back().since + 2 * interval && outage < point.at + interval;
+    };
+    if (found.empty() || point.at - *found.back().until > kLongestPause ||
+        std::ranges::any_of(outages, begins))
       found.push_back({.since = point.at, .interval = interval});
     auto& last = found.back();
     last.until = point.at + interval;

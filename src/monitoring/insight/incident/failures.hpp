@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,8 +23,10 @@ struct FailedRequests {
   std::string text() const;
 };
 
-/// From the error ratio and the request rate of the cluster. The oldest first.
+/// From the error ratio and the request rate of the cluster. The oldest first. A new period
+/// begins at each start in `outages`, unless the failures have only just begun.
 std::vector<FailedRequests> failures_in(const store::MetricsResult& ratios,
-                                        const store::MetricsResult& rates, WallTime now);
+                                        const store::MetricsResult& rates, WallTime now,
+                                        std::span<const WallTime> outages = {});
 
 }  // namespace etcdmon::insight

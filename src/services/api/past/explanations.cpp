@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/advice/clients.hpp"
+#include "alert/headline/headline.hpp"
 #include "alert/headline/ranking.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
@@ -16,6 +17,7 @@
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
+#include "base/time_text.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {
@@ -64,12 +66,22 @@ bool is_minor(const insight::Occurrence& finding, const insight::Explanation& ex
          std::ranges::any_of(explanation.earlier, is_part_of);
 }
 
+// The sentence about a rise of writes states its start, which clients show beside the text.
+std::string without_own_time(const insight::Occurrence& occurrence) {
+  auto text = occurrence.text;
+  const auto time = " at " + brief_time(occurrence.at, occurrence.at, TimeZone::utc());
+  const auto found = text.find(time);
+  if (occurrence.event_type.ends_with("_rose") && found != std::string::npos)
+    text.erase(found, time.size());
+  return text;
+}
+
 void write_occurrence(JsonWriter& json, const std::string& cluster,
                       const insight::Occurrence& occurrence, bool is_minor) {
   json.begin_object().member("rank", occurrence.rank);
   rest::write_time(json, "at", occurrence.at);
   json.member("cause", name_of(occurrence.cause)).member("kind", "event");
-  json.member_or_null("member", occurrence.member).member("text", occurrence.text);
+  json.member_or_null("member", occurrence.member).member("text", without_own_time(occurrence));
   // Released fields of the unusual values that an explanation no longer looks for.
   for (const auto* const name : {"surprise", "metric", "usual", "value"}) json.key(name).null();
   json.member("explained_by",
@@ -80,6 +92,14 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   json.member("of_problem", occurrence.is_of_problem).member("is_minor", is_minor);
   json.member("is_to_the_minute", occurrence.event_type == "writes_rose");
   json.member("link", link_to(cluster, occurrence)).end_object();
+}
+
+std::vector<WallTime> starts_of_outages(const std::vector<alert::Problem>& problems) {
+  std::vector<WallTime> starts;
+  for (const auto& problem : problems) {
+    if (problem.since && alert::stops_writes(problem.rule)) starts.push_back(*problem.since);
+  }
+  return starts;
 }
 
 std::vector<alert::Problem> as_problems(const std::vector<insight::ExplainedProblem>& problems) {
@@ -213,7 +233,8 @@ Task<net::Response> Explanations::answer(const net::Request& request, RequestedC
   auto past = co_await past_.read(cluster, *at);
   const auto from = *at - insight::kSearched;
   past.problems = co_await past_.problems(cluster, from, *at + insight::kReadAfter);
-  past.failures = co_await past_.failures(cluster, past.from, *at + insight::kSearched);
+  const auto outages = starts_of_outages(past.problems);
+  past.failures = co_await past_.failures(cluster, past.from, *at + insight::kSearched, outages);
   auto evaluate = [known = past]() -> Result<insight::Explanation> {
     return insight::explain(known);
   };

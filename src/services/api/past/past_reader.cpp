@@ -101,7 +101,8 @@ Task<std::vector<alert::Problem>> PastReader::problems(std::string cluster, Wall
 }
 
 Task<std::vector<insight::FailedRequests>> PastReader::failures(std::string cluster, WallTime from,
-                                                                WallTime to) {
+                                                                WallTime to,
+                                                                std::vector<WallTime> outages) {
   using Failures = std::vector<insight::FailedRequests>;
   if (!keeps_metrics_) co_return Failures();
   const auto now = clock_.now().wall;
@@ -114,7 +115,7 @@ Task<std::vector<insight::FailedRequests>> PastReader::failures(std::string clus
   const auto ratios = co_await log_.query(query);
   query.metric = model::Metric::kRequestRate;
   const auto rates = co_await log_.query(std::move(query));
-  co_return ratios&& rates ? insight::failures_in(*ratios, *rates, now) : Failures();
+  co_return ratios&& rates ? insight::failures_in(*ratios, *rates, now, outages) : Failures();
 }
 
 Task<insight::RecordedPast> PastReader::read(std::string cluster, WallTime at) {

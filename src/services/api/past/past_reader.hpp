@@ -31,7 +31,8 @@ class PastReader {
   Task<std::vector<alert::Problem>> problems(std::string cluster, WallTime from, WallTime to);
   /// Empty also if the history has no metrics, or cannot be read.
   Task<std::vector<insight::FailedRequests>> failures(std::string cluster, WallTime from,
-                                                      WallTime to);
+                                                      WallTime to,
+                                                      std::vector<WallTime> outages = {});
   bool keeps_metrics() const { return keeps_metrics_; }
 
  private:
