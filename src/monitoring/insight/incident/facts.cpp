@@ -254,8 +254,9 @@ FactLines lines_of_causes(const model::Incident& incident,
                              cause.kind == CauseKind::kLeader;
       const bool is_own =
           std::ranges::find_first_of(record.alerts, incident.alerts) != record.alerts.end();
-      if (has_event || !is_own || cause.key().agrees_with(shown) ||
-          alert::correction_of(record, records) != nullptr)
+      const bool is_shown = cause.key().agrees_with(shown) ||
+                            (cause.kind == CauseKind::kDatabase && shown.kind == cause.kind);
+      if (has_event || !is_own || is_shown || alert::correction_of(record, records) != nullptr)
         continue;
       line.topic = topic_of(cause);
       line.fact.kind = FactKind::kCause;

@@ -133,6 +133,8 @@ TEST(IncidentFacts, DoNotRepeatTheCauseOfTheIncident) {
   story.record(-20s, 0s, CauseKind::kUnknown, "Writes rose to 600 a second.");
   story.incident.analysis.emplace().cause =
       story.record(0s, 90s, CauseKind::kDatabase, "Old revisions fill it.").diagnosis;
+  story.incident.analysis->cause.culprit = "old revisions";
+  story.record(1s, 60s, CauseKind::kDatabase, "Writes fill it.").diagnosis.culprit = "writes";
   EXPECT_THAT(story.lines(), ElementsAre("0..90 impact: The database was full."));
 }
 
