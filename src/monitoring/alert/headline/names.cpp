@@ -53,6 +53,11 @@ std::string join_to_fit(const std::vector<std::string>& names, std::size_t room)
                      shorten_name(names[1], second));
 }
 
+std::string first_sentence(std::string_view text) {
+  const auto end = text.find(". ");
+  return std::string(end == std::string_view::npos ? text : text.substr(0, end + 1));
+}
+
 std::string shorten_sentence(std::string_view text, std::size_t room) {
   while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
   const bool is_complete =

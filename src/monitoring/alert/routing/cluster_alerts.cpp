@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/headline/names.hpp"
 #include "alert/rule.hpp"
 
 namespace etcdmon::alert {
@@ -15,12 +16,6 @@ namespace {
 // What begins later than this after the end of a cause is not left over from it.
 constexpr std::chrono::seconds kNextScrape{15};
 constexpr std::size_t kMostRemaining = 2;
-
-// It names the problem. Further ones tell what that means for the cluster.
-std::string first_sentence(const std::string& summary) {
-  const auto end = summary.find(". ");
-  return end == std::string::npos ? summary : summary.substr(0, end + 1);
-}
 
 }  // namespace
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/headline/names.hpp"
 #include "alert/rule.hpp"
 #include "base/rfc3339.hpp"
 #include "insight/explain/occurrences.hpp"
@@ -70,11 +71,6 @@ CauseKind cause_of_rule(std::string_view rule) {
   return is_event ? CauseKind::kOther : alert::kNoCause;
 }
 
-std::string first_sentence(std::string text) {
-  if (const auto end = text.find(". "); end != std::string::npos) text.resize(end + 1);
-  return text;
-}
-
 // Empty: the event has no such text.
 std::string text_in_detail(const EventLogEntry& event, const char* field) {
   const auto detail = nlohmann::json::parse(event.detail, nullptr, false);
@@ -135,7 +131,7 @@ class EventList {
       occurrence = {.at = at,
                     .cause = cause,
                     .member = member_of(event),
-                    .text = as_phrase(first_sentence(event.text)),
+                    .text = as_phrase(alert::first_sentence(event.text)),
                     .event_type = event.type};
     } else {
       occurrence.until = std::max(at, occurrence.until.value_or(occurrence.at));

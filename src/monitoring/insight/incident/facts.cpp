@@ -9,6 +9,7 @@
 #include "alert/cause/explains.hpp"
 #include "alert/headline/failed_requests.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/headline/names.hpp"
 #include "insight/incident/times.hpp"
 #include "model/texts.hpp"
 
@@ -97,12 +98,6 @@ struct FactLine {
 };
 using FactLines = std::vector<FactLine>;
 
-// Further sentences of an event are advice for the time when it happened.
-std::string opening_sentence(std::string text) {
-  if (const auto end = text.find(". "); end != std::string::npos) text.resize(end + 1);
-  return text;
-}
-
 // The next event that ends `start`; nullptr: there is none. `events` is sorted.
 const store::EventLogEntry* end_of_event(const store::EventLogEntry& start, const FactEvent& row,
                                          const std::vector<store::EventLogEntry>& events) {
@@ -127,9 +122,10 @@ FactLines lines_of_events(const model::Incident& incident, const IncidentLogs& l
     const auto& event = *entry;
     const auto* const row = std::ranges::find(kFactEvents, event.type, &FactEvent::type);
     if (row == kFactEvents.end()) continue;
+    // Further sentences of an event are advice for the time when it happened.
     FactLine line{.fact = {.since = event.at,
                            .severity = event.severity,
-                           .text = opening_sentence(event.text)},
+                           .text = alert::first_sentence(event.text)},
                   .topic = {row->kind, row->type},
                   .past = fmt::format(fmt::runtime(row->past), event.subject)};
     if (is_of_one_member(event.type)) line.topic.subject = event.subject;
