@@ -33,7 +33,8 @@ const idOf = (incident: Incident) => incident.id;
 function Row({ incident, now }: { incident: Incident; now: number }) {
   const { headline, acknowledgement, began_at: began, ended_at: ended, unavailable_seconds: without } = incident;
   const { text, impact, inUtc } = wordsOf(headline, now);
-  const lasted = incident.resolved_after_seconds;
+  // Alerts resolve some time after the problem has ended.
+  const lasted = incident.recovered_after_seconds ?? incident.resolved_after_seconds;
   const isResolving = ended === null && hasRecovered(incident);
   const tone = toneOf(ended === null && incident.severity !== "info" ? headline.tone : incident.severity);
   return (

@@ -30,7 +30,7 @@ function Evidence({ evidence, now }: { evidence: IncidentEvidence; now: number }
   const isValue = before !== null && value !== null;
   return (
     <tr>
-      <td className="wrap">{text}</td>
+      <td className="wrap">{isValue || at !== undefined || text.endsWith(".") ? text : `${text}.`}</td>
       <td className="num" title={at === undefined ? undefined : `since ${utc(at)}`}>
         {isValue
           ? `${valueText(before, unit)} → ${valueText(value, unit)}`
@@ -57,6 +57,7 @@ export function Cause({ story }: { story: IncidentStory }) {
       <p className={ended === undefined ? undefined : "second"}>
         {ended === undefined ? text : `The diagnosis was: “${text}”`}
       </p>
+      {ended !== undefined && evidence.length > 0 && <p className="second">The evidence at that time:</p>}
       {evidence.length > 0 && (
         <table className="evidence">
           <tbody>
