@@ -178,14 +178,12 @@ void describe_other(const Problem& problem, Headline& out) {
 
 // What applications noticed although the problem did not affect them; empty: not known.
 std::string_view past_otherwise(const Problem& problem, std::string_view unaffected) {
-  constexpr auto kPastImpacts = std::to_array<std::pair<Impact, std::string_view>>(
-      {{Impact::kSlow, "Some requests were slow."},
-       {Impact::kSomeFail, "Some requests failed."},
-       {Impact::kWritesFail, "All writes failed for some time."},
-       {Impact::kWrongData, "Applications may have read wrong values."}});
-  for (const auto& [impact, text] : kPastImpacts) {
-    if (impact == problem.worst_of_incident) return text;
-  }
+  // In the order of Impact.
+  constexpr auto kPastImpacts = std::to_array<std::string_view>(
+      {"", "Some requests were slow.", "Some requests failed.", "All writes failed for some time.",
+       "Applications may have read wrong values."});
+  if (problem.worst_of_incident != Impact::kNone)
+    return kPastImpacts.at(static_cast<std::size_t>(problem.worst_of_incident));
   if (problem.otherwise == kApplicationsWork) return unaffected;
   return problem.otherwise.empty() ? std::string_view() : "Another problem affected applications.";
 }

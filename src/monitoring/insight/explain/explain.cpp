@@ -66,15 +66,6 @@ Occurrence occurrence_of(const Listed& listed) {
           .alerts = record.alerts};
 }
 
-// The index of the first problem with this cause; the number of problems: none has it.
-std::size_t problem_caused_by(const RecordedCause& record,
-                              const std::vector<ExplainedProblem>& problems) {
-  const auto found = std::ranges::find_if(problems, [&record](const ExplainedProblem& problem) {
-    return problem.cause.is_known() && problem.cause.key() == record.diagnosis.key();
-  });
-  return static_cast<std::size_t>(found - problems.begin());
-}
-
 // In the order of the problems that they explain.
 std::vector<Occurrence> list_causes(const std::vector<RecordedCause>& records,
                                     const std::vector<ExplainedProblem>& problems, WallTime at) {
@@ -99,12 +90,14 @@ std::vector<Occurrence> list_causes(const std::vector<RecordedCause>& records,
     joined.alerts.insert(joined.alerts.end(), record.alerts.begin(), record.alerts.end());
   }
   const auto place = [&problems](const Listed& one) {
-    return problem_caused_by(one.record, problems);
+    return std::ranges::find_if(problems, [&one](const ExplainedProblem& problem) {
+      return problem.cause.is_known() && problem.cause.key() == one.record.diagnosis.key();
+    });
   };
   std::ranges::stable_sort(listed, {}, place);
   std::vector<Occurrence> occurrences;
   for (const auto& one : listed)
-    occurrences.emplace_back(occurrence_of(one)).is_of_problem = place(one) < problems.size();
+    occurrences.emplace_back(occurrence_of(one)).is_of_problem = place(one) != problems.end();
   return occurrences;
 }
 

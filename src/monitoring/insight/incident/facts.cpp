@@ -280,8 +280,7 @@ FactLines lines_of_failures(const std::vector<FailedRequests>& failures) {
                            .severity = model::Severity::kWarning,
                            .text = failed.text()},
                   .topic = topic_of(alert::error_ratio_rule(), {})};
-    line.end_at(failed.until);
-    lines.push_back(std::move(line));
+    lines.emplace_back(std::move(line)).end_at(failed.until);
   }
   return lines;
 }

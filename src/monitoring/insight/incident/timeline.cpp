@@ -4,7 +4,6 @@
 #include <array>
 #include <iterator>
 #include <map>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -39,21 +38,10 @@ constexpr auto kEventTypes = std::to_array<std::string_view>({
     "leases_expired",
 });
 
-std::string_view recovery_text(model::Impact level) {
-  switch (level) {
-    case model::Impact::kNone:
-      return {};
-    case model::Impact::kSlow:
-      return "Requests are fast again.";
-    case model::Impact::kSomeFail:
-      return "Requests succeed again.";
-    case model::Impact::kWritesFail:
-      return "Writes work again.";
-    case model::Impact::kWrongData:
-      return "Members have the same data again.";
-  }
-  return {};
-}
+// In the order of model::Impact.
+constexpr auto kRecoveryTexts =
+    std::to_array<std::string_view>({"", "Requests are fast again.", "Requests succeed again.",
+                                     "Writes work again.", "Members have the same data again."});
 
 bool may_end_a_problem(std::string_view type) {
   constexpr auto kTypes = std::to_array<std::string_view>(
@@ -127,11 +115,11 @@ class Timeline {
            .kind = EntryKind::kNotification,
            .text = fmt::format("{} notified", model::join_names(together))});
     }
-    std::set<std::string_view> known;
-    for (const auto& notice : notices) known.insert(notice.channel);
     std::map<std::string_view, const store::Attempt*> failed;
     for (const auto& attempt : attempts) {
-      if (known.contains(attempt.channel) || attempt.at < incident_.started_at) continue;
+      const bool was_notified =
+          std::ranges::count(notices, attempt.channel, &FirstNotice::channel) > 0;
+      if (was_notified || attempt.at < incident_.started_at) continue;
       auto& first = failed[attempt.channel];
       if (first == nullptr || attempt.at < first->at) first = &attempt;
     }
@@ -153,7 +141,8 @@ class Timeline {
   void add_ends() {
     const auto& effect = incident_.effect;
     const auto level = alert::impact_of(effect.rule, effect.subject);
-    if (const auto text = recovery_text(level); effect.until && !text.empty())
+    const auto text = kRecoveryTexts.at(static_cast<std::size_t>(level));
+    if (effect.until && !text.empty())
       add({.at = *effect.until, .kind = EntryKind::kRecovery, .text = std::string(text)});
     if (incident_.ended_at)
       add({.at = *incident_.ended_at, .kind = EntryKind::kEnd, .text = "The incident ended."});
