@@ -94,10 +94,14 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   json.member("link", link_to(cluster, occurrence)).end_object();
 }
 
+// Problems that overlap are one outage. `problems` are in the order of their starts.
 std::vector<WallTime> starts_of_outages(const std::vector<alert::Problem>& problems) {
   std::vector<WallTime> starts;
+  auto end = WallTime::min();
   for (const auto& problem : problems) {
-    if (problem.since && alert::stops_writes(problem.rule)) starts.push_back(*problem.since);
+    if (!alert::stops_writes(problem.rule)) continue;
+    if (problem.since > end) starts.push_back(*problem.since);
+    end = std::max(end, problem.until.value_or(WallTime::max()));
   }
   return starts;
 }
