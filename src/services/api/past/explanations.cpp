@@ -17,7 +17,6 @@
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
-#include "base/time_text.hpp"
 #include "net/percent_encoding.hpp"
 
 namespace etcdmon::api {
@@ -66,22 +65,12 @@ bool is_minor(const insight::Occurrence& finding, const insight::Explanation& ex
          std::ranges::any_of(explanation.earlier, is_part_of);
 }
 
-// The sentence about a rise of writes states its start, which clients show beside the text.
-std::string without_own_time(const insight::Occurrence& occurrence) {
-  auto text = occurrence.text;
-  const auto time = " at " + brief_time(occurrence.at, occurrence.at, TimeZone::utc());
-  const auto found = text.find(time);
-  if (occurrence.event_type.ends_with("_rose") && found != std::string::npos)
-    text.erase(found, time.size());
-  return text;
-}
-
 void write_occurrence(JsonWriter& json, const std::string& cluster,
                       const insight::Occurrence& occurrence, bool is_minor) {
   json.begin_object().member("rank", occurrence.rank);
   rest::write_time(json, "at", occurrence.at);
   json.member("cause", name_of(occurrence.cause)).member("kind", "event");
-  json.member_or_null("member", occurrence.member).member("text", without_own_time(occurrence));
+  json.member_or_null("member", occurrence.member).member("text", occurrence.text);
   // Released fields of the unusual values that an explanation no longer looks for.
   for (const auto* const name : {"surprise", "metric", "usual", "value"}) json.key(name).null();
   json.member("explained_by",
