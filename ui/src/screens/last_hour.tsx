@@ -251,7 +251,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
               {failedShare(totals.rejected_ratio)} rejected
             </b>
           ) : (
-            hasRejections(rejected) && <span className="m2">this colour: rejected</span>
+            hasRejections(rejected) && <b className="m2">some rejected earlier</b>
           )}
           <Caption text={failingText(metrics)} metric="error_ratio" windows={windows} />
         </Failures>
