@@ -112,6 +112,10 @@ class NotifyingMonitor final : private Clock {
 TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
   const std::map<std::string, int> wrong_answers{
+      {"seed171065-part1", 0},
+      {"seed171065-part2", 0},
+      {"seed171065-part3", 0},
+      {"seed171065-part4", 0},
       {"seed8081-part1", 0},
       // Of two slow disks, one is still named alone 26 s after their repair.
       {"seed8081-part2", 1},
