@@ -26,16 +26,20 @@ std::string describe_pause(const Maintenance& maintenance) {
 }
 
 std::string describe_alerts(const model::ClusterView& view) {
-  const auto firing = std::ranges::count_if(*view.alerts, [&view](const model::AlertPtr& alert) {
-    const auto problem = problem_of(*alert, &view);
-    return problem.fires && alert->severity > model::Severity::kInfo &&
-           (!problem.until || is_loss(problem));
-  });
+  const auto firing = count_serious_alerts(view);
   if (firing == 0) return "no alert needs attention";
   return fmt::format("{} {} attention", firing, firing == 1 ? "alert needs" : "alerts need");
 }
 
 }  // namespace
+
+std::ptrdiff_t count_serious_alerts(const model::ClusterView& view) {
+  return std::ranges::count_if(*view.alerts, [&view](const model::AlertPtr& alert) {
+    const auto problem = problem_of(*alert, &view);
+    return problem.fires && alert->severity > model::Severity::kInfo &&
+           (!problem.until || is_loss(problem));
+  });
+}
 
 std::optional<Headline> headline_of(const model::NextStop& next) {
   constexpr std::string_view kSafe = "Safe to restart .";

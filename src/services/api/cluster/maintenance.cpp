@@ -118,13 +118,10 @@ std::vector<alert::Silence> silences_for(const Maintenance& maintenance, WallTim
 // Maintenance often is the fix for an alert, so alerts are a warning and not an obstacle.
 void write_start_judgement(JsonWriter& json, const model::Maintenance& planned,
                            const model::ClusterView* view) {
-  const auto is_serious = [](const model::AlertPtr& alert) {
-    return alert->state == model::AlertState::kFiring && alert->severity != model::Severity::kInfo;
-  };
   json.key("judgement").begin_object();
   if (!planned.next.is_safe())
     json.member("tone", "warning").member("text", "Not safe to start now.");
-  else if (view != nullptr && std::ranges::any_of(*view->alerts, is_serious))
+  else if (view != nullptr && alert::count_serious_alerts(*view) > 0)
     json.member("tone", "warning")
         .member("text", "Quorum allows a restart, but check the alerts first.");
   else
