@@ -169,7 +169,7 @@ std::string describe_commands(const Distribution& run_by, bool uses_placeholder)
   auto text = fmt::format("The commands on this page are for {}.", run_by.name);
   if (uses_placeholder) text += " Replace MEMBER with the container, pod or node of the member.";
   if (run_by.start == nullptr) text += " Members are started automatically.";
-  if (!run_by.has_shell) text += " A member has no shell, and its files are in a volume.";
+  if (!run_by.has_shell) text += " You cannot open a shell on a member.";
   return run_by.note.empty() ? text : fmt::format("{} {}", text, run_by.note);
 }
 
