@@ -56,7 +56,7 @@ export function Rules({ rules, alerts }: { rules: readonly Rule[]; alerts: reado
         placeholder="Find a rule"
         aria-label="Find a rule"
       />
-      <p className="second">
+      <p className="second rules-note">
         Latencies and error rates cover up to the last 10 minutes, so they can exceed a threshold after the problem has
         ended.
       </p>
