@@ -47,7 +47,7 @@ struct KnownMessage {
   /// The line must not contain any of these.
   std::vector<std::string_view> unless{};
   SourceLevel level = SourceLevel::kWarn;
-  model::CauseKind kind{};  ///< what it points to; causes.cpp says which kind leads to which
+  model::CauseKind kind{};  ///< what it points to; log_reader.cpp says which kind leads to which
   model::Severity severity = model::Severity::kWarning;
   std::string_view headline;      ///< one sentence: what is wrong
   std::string_view meaning;       ///< why etcd writes it, and what follows for clients

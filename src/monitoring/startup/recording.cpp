@@ -11,7 +11,7 @@ namespace {
 
 using nlohmann::json;
 
-// The keys are optional, so that older recordings stay readable.
+// Except for those of a member, the keys are optional, so that older recordings stay readable.
 struct StartFormat {
   using Json = json;
 

@@ -112,14 +112,12 @@ model::Advice save_member_with_other_data(const AdviceCase& about);
 model::Advice save_both_leaders(const AdviceCase& about);
 model::Advice save_each_cluster(const AdviceCase& about);
 model::Advice make_backup(const AdviceCase& about);
-
-// clients.cpp: clients that etcd rejects.
-model::Advice find_rejected_client(const AdviceCase& about);
-
-// prefixes.cpp: prefixes that grow out of line.
 model::Advice inspect_prefix(const AdviceCase& about);
 /// Keys that are only rewritten need a compaction instead.
 model::Advice end_growth(const AdviceCase& about);
+
+// clients.cpp: clients that etcd rejects.
+model::Advice find_rejected_client(const AdviceCase& about);
 
 // hosts.cpp: certificates and pages of one machine.
 model::Advice renew_certificate(const AdviceCase& about);

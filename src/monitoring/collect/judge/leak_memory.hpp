@@ -10,7 +10,7 @@
 
 namespace etcdmon::collect {
 
-/// A series of steps by which a number has grown (leaks.cpp).
+/// A series of steps by which a number has grown (clients.cpp).
 struct SteadyGrowth {
   std::optional<double> from;  ///< before the first step; nullopt: not counted yet
   SteadyTime since;            ///< when it was last at `from`

@@ -211,7 +211,7 @@ struct ClusterMemory {
   DataChange unreported = DataChange::kNone;  ///< until events.cpp has read it
 };
 
-/// How many watches the clients have (watches.cpp).
+/// How many watches the clients have (clients.cpp).
 struct WatchMemory {
   double usual = 0;
   SteadyTime usual_at;                   ///< when there were last so many
