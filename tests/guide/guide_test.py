@@ -99,7 +99,7 @@ def demo(stage, reader):
     timeline = full.splitlines()[-1].removeprefix("Timeline: ")
     reader.read(eventually(timeline, "The database is full"), 150)
     reader.read(eventually("etcd-monitor alerts list", r"AlarmNospace and \d+ related"), 90)
-    assert "not known" not in reader.read(eventually("etcd-monitor explain", "ause: .*/shop/cache/"), 130)
+    assert "not known" not in reader.read(eventually("etcd-monitor explain", r"ause: .*(\n    .*)?/shop/cache/"), 130)
     follow_next_step(reader, "repair approve")
     reader.type(eventually("etcd-monitor repair list && etcd-monitor check --all", "healthy, 3 of 3"))
     reader.read(eventually("etcd-monitor status", r"Healthy.*\n  Ended at .*: The database was full"), 50)
