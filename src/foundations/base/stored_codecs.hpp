@@ -68,6 +68,7 @@ inline constexpr Codec<Id, std::string> kHexOrNone{
 /// Stores an empty string or 0 as null.
 template <class T>
 inline constexpr Codec<T, std::optional<T>> kOrNull{
+    // NOLINTNEXTLINE(readability-container-size-empty): T may be a number
     [](const T& value) { return value == T{} ? std::nullopt : std::optional(value); },
     [](const std::optional<T>& value) { return value.value_or(T{}); }};
 inline constexpr auto kTextOrNull = kOrNull<std::string>;
