@@ -41,7 +41,8 @@ void KeyUsageHistory::add_to(api::HttpRouter& router) {
              this, &KeyUsageHistory::count);
 }
 
-net::Response KeyUsageHistory::count(const net::Request& request, api::RequestedCluster wanted) {
+net::Response KeyUsageHistory::count(const net::Request& request,
+                                     const api::RequestedCluster& wanted) {
   const auto& cluster = wanted.name;
   if (const auto requested = source_.request_count(cluster); !requested)
     return net::problem(409, net::reason_phrase(409), requested.error().message, request.path);
@@ -59,7 +60,7 @@ std::optional<api::PrefixTrend> KeyUsageHistory::trend(std::string_view cluster,
 }
 
 net::Response KeyUsageHistory::answer(const net::Request& request,
-                                      api::RequestedCluster wanted) const {
+                                      const api::RequestedCluster& wanted) const {
   const auto& cluster = wanted.name;
   const auto now = clock_.now().wall;
   const auto from = api::time_parameter(request, "from", now, now - kTrendSpan);

@@ -51,8 +51,8 @@ class KeyUsageHistory final : public api::TrendSource {
                                         std::string_view prefix) const override;
 
  private:
-  net::Response answer(const net::Request& request, api::RequestedCluster wanted) const;
-  net::Response count(const net::Request& request, api::RequestedCluster wanted);
+  net::Response answer(const net::Request& request, const api::RequestedCluster& wanted) const;
+  net::Response count(const net::Request& request, const api::RequestedCluster& wanted);
 
   KeyUsageSource& source_;
   const Clock& clock_;

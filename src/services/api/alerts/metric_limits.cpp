@@ -45,7 +45,7 @@ std::string metric_limits_page(std::span<const alert::ActiveRule> rules) {
 void add_metric_limits(HttpRouter& router, const RuleSource& rules) {
   router.add({"GET", "/api/v1/metrics/limits", Access::cluster(auth::Action::kRead),
               "limits that the alert rules set on metrics"},
-             [&rules](RequestedCluster cluster) {
+             [&rules](const RequestedCluster& cluster) {
                std::vector<alert::ActiveRule> active;
                for (const auto& status : rules.rules(cluster.name)) active.push_back(*status.rule);
                return json_response(200, metric_limits_page(active));

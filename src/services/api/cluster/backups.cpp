@@ -40,12 +40,12 @@ Task<net::Response> report_backup(const net::Request& request, std::string clust
 void add_backups(HttpRouter& router, BackupService& service, const Clock& clock) {
   router.add({"GET", "/api/v1/backups", Access::cluster(auth::Action::kRead),
               "backups, what a restore would lose, and how long it takes"},
-             [&service, &clock](RequestedCluster cluster) {
+             [&service, &clock](const RequestedCluster& cluster) {
                return json_response(200, service.page(cluster.name, clock.now().wall));
              });
   router.add({"POST", "/api/v1/backups", Access::cluster(auth::Action::kOperate), "back up now",
               HttpRouter::Changes::kNothingSaved},
-             [&service, &clock](const net::Request& request, RequestedCluster cluster) {
+             [&service, &clock](const net::Request& request, const RequestedCluster& cluster) {
                return start_backup(request, cluster.name, service, clock);
              });
   router.add({"POST", "/api/v1/cluster/backup", Access::cluster(auth::Action::kOperate),

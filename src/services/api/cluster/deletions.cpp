@@ -32,7 +32,7 @@ std::string deletions_json(const std::string& cluster, const DeletionSource& sou
 void add_deletions(HttpRouter& router, const DeletionSource& source) {
   router.add({"GET", "/api/v1/kv/deletions", Access::cluster(auth::Action::kKeys),
               "recent deletions, and the commands to undo them"},
-             [&source](RequestedCluster cluster) {
+             [&source](const RequestedCluster& cluster) {
                return json_response(200, deletions_json(cluster.name, source));
              });
 }

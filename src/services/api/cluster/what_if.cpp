@@ -25,7 +25,7 @@ net::Response what_if_response(const net::Request& request, const ViewSource& vi
 void add_what_if(HttpRouter& router, const ViewSource& views) {
   router.add({"GET", "/api/v1/cluster/whatif", Access::cluster(auth::Action::kRead),
               "what would still work if some members were down"},
-             [&views](const net::Request& request, RequestedCluster cluster) {
+             [&views](const net::Request& request, const RequestedCluster& cluster) {
                return what_if_response(request, views, cluster.name);
              });
 }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <unordered_map>
 #include <utility>
@@ -123,36 +124,34 @@ class HttpRouter {
     }
   };
 
+  using Arguments = std::tuple<const net::Request&, const PathParameters&, const Caller&,
+                               const RequestedCluster&>;
+
   template <class Parameter>
-  static Parameter argument([[maybe_unused]] const net::Request& request,
-                            [[maybe_unused]] const PathParameters& path,
-                            [[maybe_unused]] const Caller& caller,
-                            [[maybe_unused]] const RequestedCluster& cluster) {
-    if constexpr (std::is_same_v<Parameter, const net::Request&>)
-      return request;
-    else if constexpr (std::is_same_v<Parameter, const Caller&>)
-      return caller;
-    else if constexpr (std::is_same_v<Parameter, const PathParameters&>)
-      return path;
-    else if constexpr (std::is_same_v<Parameter, RequestedCluster>)
-      return cluster;
+  static Parameter argument(const Arguments& all) {
+    using Type = std::remove_cvref_t<Parameter>;
+    if constexpr (std::is_convertible_v<Type, std::string_view>)
+      return Type(std::get<const PathParameters&>(all)["id"]);
     else
-      return std::remove_cvref_t<Parameter>(path["id"]);
+      return std::get<const Type&>(all);
   }
   template <class Answer, class... Parameters>
   Handler handler_for(std::function<Answer(Parameters...)> function) const {
+    static_assert(std::is_same_v<Answer, net::Response> ||
+                      !(std::is_same_v<Parameters, const RequestedCluster&> || ...),
+                  "a task outlives the cluster, so it must take it by value");
     return [function = std::move(function), views = &views_](
-               const net::Request& request, [[maybe_unused]] const PathParameters& path,
-               const Caller& caller) {
+               const net::Request& request, const PathParameters& path, const Caller& caller) {
       RequestedCluster cluster;
-      if ((std::is_same_v<Parameters, RequestedCluster> || ...)) {
+      if ((std::is_same_v<std::remove_cvref_t<Parameters>, RequestedCluster> || ...)) {
         if (auto refused = choose_cluster(request, *views, caller, cluster.name))
           return answered(*std::move(refused));
       }
+      [[maybe_unused]] const Arguments all{request, path, caller, cluster};
       if constexpr (std::is_same_v<Answer, net::Response>)
-        return answered(function(argument<Parameters>(request, path, caller, cluster)...));
+        return answered(function(argument<Parameters>(all)...));
       else
-        return function(argument<Parameters>(request, path, caller, cluster)...);
+        return function(argument<Parameters>(all)...);
     };
   }
 

@@ -44,7 +44,7 @@ void add_anomalies(HttpRouter& router, AnomalyService& service, const Clock& clo
   };
   router.add({"GET", path, Access::cluster(Action::kRead),
               "unusual values of a cluster, with the expected range"},
-             [&service, &clock](const net::Request& request, RequestedCluster cluster) {
+             [&service, &clock](const net::Request& request, const RequestedCluster& cluster) {
                return list_anomalies(request, cluster.name, service, clock);
              });
   router.add({"POST", path + "/mute", Access::cluster(Action::kOperate),

@@ -134,7 +134,7 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
   for (std::size_t i = 0; i < kPages; ++i) {
     router_.add({"GET", std::string(kRows[i].path), Access::cluster(Action::kRead),
                  std::string(kRows[i].about)},
-                [this, i](const Request& r, RequestedCluster cluster) {
+                [this, i](const Request& r, const RequestedCluster& cluster) {
                   return cluster_page(r, i, cluster.name);
                 });
   }
