@@ -73,7 +73,7 @@ test("a dead member is seen within 3 s, and its alert can be acknowledged and si
 
   await page.getByRole("link", { name: "Alerts" }).click();
   await page.getByText("ann is working on it").waitFor();
-  await page.getByRole("button", { name: /^\d+ alerts? · / }).click();
+  await page.getByRole("button", { name: /^\d+ alerts?(, \d+ more pending)? · / }).click();
   // After a minute, it is a hidden consequence of MemberUnreachable.
   const quorumAtRisk = await page.getByRole("link", { name: "QuorumAtRisk" }).getAttribute("href");
   await page.getByRole("button", { name: "Silence", exact: true }).first().click();
