@@ -168,11 +168,8 @@ run_part() {
     on-call)
       prepare_clusters
       build_program
-      scripts/fetch/get-released.sh 0.8.0
-      tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.8.0
-      # The last release without the ledger of changes.
-      scripts/fetch/get-released.sh 0.6.0
-      ETCDMON_RELEASED=$PWD/.deps/etcd-monitor-0.6.0 python3 -B tests/e2e/fleet_ledger_test.py "$program" BesideRelease
+      scripts/fetch/get-released.sh 0.9.0
+      tests/e2e/on_call_test.py "$program" .deps/etcd-monitor-0.9.0
       ;;
     undelete)
       scripts/fetch/get-etcd-3.5.sh

@@ -119,13 +119,12 @@ class Monitor:
         self.folder = config.parent / name
         self.program: Optional[Program] = None
         self.environment: Dict[str, str] = {}
-        self.binary = MONITOR
 
     def log(self) -> str:
         return self.folder.with_suffix(".log").read_text()
 
     def start(self) -> None:
-        self.program = Program([self.binary, f"--config={self.config}", f"--storage-directory={self.folder}", *api_flags(self.port)],
+        self.program = Program([MONITOR, f"--config={self.config}", f"--storage-directory={self.folder}", *api_flags(self.port)],
                                self.folder.with_suffix(".log"), env=self.environment)
 
     def kill(self) -> float:
@@ -172,7 +171,7 @@ class Monitor:
 
     def command(self, *arguments: str, text: str = "") -> subprocess.CompletedProcess:
         """One that changes state.db on this machine."""
-        return subprocess.run([self.binary, *arguments, f"--config={self.config}", f"--storage-directory={self.folder}"],
+        return subprocess.run([MONITOR, *arguments, f"--config={self.config}", f"--storage-directory={self.folder}"],
                               input=text, capture_output=True, text=True, timeout=30)
 
 

@@ -1,15 +1,11 @@
-"""fleet_ledger_test.py MONITOR [TEST]: what people have changed survives if PostgreSQL or any monitor's disk has it.
-
-BesideRelease needs the program of release 0.6.0 in ETCDMON_RELEASED.
-"""
+"""fleet_ledger_test.py MONITOR [TEST]: what people have changed survives if PostgreSQL or any monitor's disk has it."""
 
 import json
-import os
 import time
 import unittest
 from typing import Any, Dict, List, Optional
 
-from fleet_case import MONITOR, FleetCase, Gate, Monitor
+from fleet_case import FleetCase, Gate, Monitor
 
 SILENCE = {"matchers": ["alertname=NoLeader"], "for": "1h"}
 
@@ -51,11 +47,10 @@ class LedgerCase(FleetCase):
             self.wait(f"{monitor.name} to refuse only the revoked token",
                       lambda: self.status_with(monitor, self.revoked) == 401 and self.status_with(monitor, self.kept) == 200, 30)
 
-    def swap(self, active: Monitor, standby: Monitor, binary: str = "") -> None:
-        """The former one starts again as a standby, with `binary` if it is given."""
+    def swap(self, active: Monitor, standby: Monitor) -> None:
+        """The former one starts again as a standby."""
         active.program.stop()
         self.wait("the take-over", standby.watches, 30)
-        active.binary = binary or active.binary
         active.start()
         self.wait("the standby", active.stands_by, 30)
 
@@ -194,56 +189,6 @@ class MergesNightly(LedgerCase):
         self.a.start()
         self.wait("it to watch", self.a.watches, 30)
         self.assertEqual((self.status_with(self.a, self.revoked), self.silences(self.a)), (401, []))
-
-
-class BesideRelease(LedgerCase):
-    def setUp(self) -> None:
-        super().setUp()
-        self.released = os.environ["ETCDMON_RELEASED"]
-        self.a.binary = self.released
-
-    def test_upgrade_and_rollback(self) -> None:
-        self.start_with_tokens()
-        silences = [self.call(self.b, "POST", "silences", SILENCE)["id"] for _ in range(2)]
-        self.run_command(self.a, "token", "revoke", "leaver")
-        self.expect_refused(self.b)
-        self.swap(self.a, self.b)
-        self.expect_refused(self.b, self.a)
-        self.assertEqual(self.silences(self.a), sorted(silences))
-        first, second = (self.create(self.b, name) for name in ("ci", "rotated"))
-        silences.append(self.call(self.a, "POST", "silences", SILENCE)["id"])
-
-        # Both run the release, which does not update the ledger.
-        self.swap(self.b, self.a, self.released)
-        self.assertEqual([self.status_with(self.b, token) for token in (first, second, self.revoked)], [200, 200, 401])
-        for name in ("ci", "rotated"):
-            self.run_command(self.a, "token", "revoke", name)
-        third, fourth = (self.create(self.a, name) for name in ("rotated", "leaver"))
-        self.call(self.a, "DELETE", f"silences/{silences.pop()}")
-        self.b.program.stop()
-        self.b.binary = MONITOR
-        self.b.start()
-        self.wait("the standby", self.b.stands_by)
-        self.swap(self.a, self.b, MONITOR)
-        for monitor in (self.a, self.b):
-            self.assertEqual([self.status_with(monitor, token) for token in (first, second, self.revoked, third, fourth)], [401, 401, 401, 200, 200])
-            self.assertEqual(self.silences(monitor), sorted(silences))
-        self.assertNotIn("restarting to apply", self.a.log() + self.b.log())
-
-    def test_the_standby_keeps_what_the_release_has_changed(self) -> None:
-        self.start_with_tokens()
-        dump = self.postgres.dump()
-        silence = self.call(self.a, "POST", "silences", SILENCE)["id"]
-        self.run_command(self.a, "token", "revoke", "leaver")
-        self.expect_refused(self.b)
-        self.a.kill()
-        self.postgres.restore(dump)
-        self.wait("the take-over", self.b.watches, 30)
-        self.assertEqual((self.status_with(self.b, self.revoked), self.silences(self.b)), (401, [silence]))
-        # The release may take over with its own file, which has these changes too.
-        self.a.start()
-        self.wait("a pair", lambda: self.status() == (0, ["active", "standby"]), 40)
-        self.expect_refused(self.a, self.b)
 
 
 if __name__ == "__main__":

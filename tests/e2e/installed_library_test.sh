@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# installed_library_test.sh BUILD: installs BUILD in a temporary folder, then builds the examples, those of docs/reference/client.md and the programs of all
-# earlier releases against the installed libraries, and runs them on a real etcd with one member.
+# installed_library_test.sh BUILD: installs BUILD in a temporary folder, then builds the examples, those of docs/reference/client.md and the programs of the
+# newest release against the installed libraries, and runs them on a real etcd with one member.
 set -euo pipefail
 build=$1
 here=$(dirname "$(realpath "$0")")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""released_commands_test.py ETCD_MONITOR [--record=FOLDER]: commands keep the exit codes and JSON fields of each release.
+"""released_commands_test.py ETCD_MONITOR [--record=FOLDER]: commands keep the exit codes and JSON fields of the newest release.
 
 The lines of released_commands.txt run in order. Fields may be added, but not removed or given another type.
 """

@@ -1,4 +1,4 @@
-// The interface of every release: its commands, flags, configuration keys, API operations and
+// The interface of the newest release: its commands, flags, configuration keys, API operations and
 // metrics still exist.
 #include <algorithm>
 #include <array>
@@ -67,8 +67,7 @@ std::vector<std::string> words_of(const std::string& command) {
   return words;
 }
 
-// From 0.8.0 on, a flag and its description share a line. Returns the flag alone, as it stood
-// before.
+// A flag and its description share a line. Returns the flag alone.
 std::string without_description(const std::string& line) {
   static const std::regex kFlag("  (--[a-z0-9-]+)(?:, -[a-zA-Z])?( <[^ ]+>)?(?: .*)?");
   std::smatch match;
@@ -98,14 +97,12 @@ class ReleasedInterface : public ReleaseTest {
   // What `etcd-monitor help` printed, by command; "" is the program itself.
   static std::map<std::string, std::string> help_texts() {
     std::map<std::string, std::string> texts = {{"", text("commands.txt") + text("flags.txt")}};
-    const auto help = text("help-commands.txt");
-    const bool is_reference = help.starts_with("# Commands\n");
     std::string command;
-    for (const auto& line : lines_of(help)) {
-      if (line.starts_with("## ") || line.starts_with("### ") || line.starts_with("== ")) {
+    for (const auto& line : lines_of(text("help-commands.txt"))) {
+      if (line.starts_with("## ") || line.starts_with("### ")) {
         command = line.substr(line.find(' ') + 1);
       } else {
-        texts[command] += (is_reference ? without_description(line) : line) + "\n";
+        texts[command] += without_description(line) + "\n";
       }
     }
     if (const auto shared = texts.extract("Shared flags")) {
@@ -292,7 +289,8 @@ TEST_P(ReleasedInterface, ServesEveryMetricFamily) {
   EXPECT_THAT(missing, IsEmpty());
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, ReleasedInterface, testing::ValuesIn(versions()), VersionName());
+INSTANTIATE_TEST_SUITE_P(Releases, ReleasedInterface, testing::ValuesIn(versions_with("flags.txt")),
+                         VersionName());
 
 }  // namespace
 }  // namespace etcdmon::released

@@ -100,7 +100,8 @@ INSTANTIATE_TEST_SUITE_P(
             {{"30984ce9de4745e8", "P3"}, {"1301c21cf55cd0ec", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.6.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.7.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
-        SavedIncidents{"0.8.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
+        SavedIncidents{"0.8.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
+        SavedIncidents{"0.9.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
 
 // Release 0.7.0 saved no cause with its alerts or incidents.
 TEST(Upgrade, AnOpenIncidentOfRelease070DoesNotPageAgain) {
