@@ -183,6 +183,10 @@ const Schema& BackupSettings::schema() {
              "uploaded or encrypted. Needs twice the size of the largest database plus 200 MB. "
              "Empty: the system's temporary directory, or `storage.directory` if that is not "
              "writable; unencrypted local backups are verified in `directory`."),
+       field("min_free_space", &T::min_free_space,
+             "Free disk space that backups, the change log, test restores and saved values never "
+             "use, so that etcd on the same disk keeps working. 0: the size of the largest "
+             "database plus 256 MB."),
        field("interval", &T::interval,
              "Interval between backups of each cluster; 0: only `etcd-monitor backup now` takes "
              "backups.")

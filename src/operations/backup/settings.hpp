@@ -79,6 +79,7 @@ struct BackupSettings {
   std::string directory;
   BucketSettings s3;
   std::string scratch_directory;
+  Bytes min_free_space{};  ///< 0: see reserved_space()
   std::chrono::milliseconds interval{std::chrono::hours(6)};
   std::uint32_t keep_count = 28;
   std::chrono::milliseconds keep_for{std::chrono::hours(30 * 24)};
