@@ -123,7 +123,6 @@ TABLE: Dict[str, Row] = {
 def saved_forms(secret: str) -> List[str]:
     """The bytes that editors and shells write, as text for run_line()."""
     forms = [secret.encode(), *(f"\ufeff{secret}\r\n".encode(encoding) for encoding in ("utf-8", "utf-16le", "utf-16be"))]
-    forms += [f"{secret}\n".encode("utf-16le")] if secret.isascii() else []
     return [form.decode(errors="surrogateescape") for form in forms]
 
 

@@ -1,1 +1,1 @@
-etcdmon_module(config COLD FUZZED LIBS yaml-cpp)
+etcdmon_module(config COLD FUZZED LIBS absl::strings yaml-cpp)

@@ -4,7 +4,6 @@
 
 #include "config/codec.hpp"
 #include "config/issue.hpp"
-#include "config/lookalikes.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
 
@@ -230,14 +229,7 @@ TEST(UnknownKey, SuggestsASimilarKeyOrListsAll) {
   EXPECT_EQ(unknown_key("prot", known), "unknown key; did you mean `port`?");
   EXPECT_EQ(unknown_key("address", known), "unknown key; the keys allowed here are port, host");
   EXPECT_EQ(unknown_key("h\u043Est", known),
-            "unknown key; it contains U+043E, a Cyrillic letter; did you mean `host`?");
-}
-
-TEST(Misquoted, AcceptsPunctuationOfOtherScripts) {
-  for (const auto* text : {"\uFF08\u672C\u756A\uFF09", "\u300C\u672C\u756A\u300D", "a\u201D"})
-    EXPECT_EQ(misquoted(text), "") << text;
-  for (const auto* text : {"\uFF11\uFF12", "\u201Ca\u201D", "a\u00A0"})
-    EXPECT_NE(misquoted(text), "") << text;
+            R"(unknown key; in bytes, it is "h\xd0\xbest"; did you mean `host`?)");
 }
 
 TEST(Issue, HasFileLineAndPath) {

@@ -23,14 +23,6 @@ constexpr std::array kMarks = std::to_array<Mark>({{"\xEF\xBB\xBF"sv, "UTF-8"},
                                                    {"\xFF\xFE"sv, "UTF-16LE"},
                                                    {"\xFE\xFF"sv, "UTF-16BE"}});
 
-// The first character of YAML without a mark is ASCII, so zeros show the encoding.
-const char* unmarked_encoding(std::string_view bytes) {
-  if (bytes.size() < 2) return nullptr;
-  if (bytes[0] != '\0' && bytes[1] == '\0') return "UTF-16LE";
-  if (bytes[0] == '\0' && bytes[1] != '\0') return "UTF-16BE";
-  return nullptr;
-}
-
 template <class Unit>
 std::optional<std::string> from_units(std::string_view bytes, bool is_big_endian) {
   namespace conv = boost::locale::conv;
@@ -80,10 +72,7 @@ std::string decode_marked(std::string_view bytes) {
 }
 
 std::string decode_text(std::string_view bytes) {
-  auto text = decode_marked(bytes);
-  if (const auto* const encoding = unmarked_encoding(text))
-    text = converted(text, encoding).value_or(text);
-  return with_newlines(text);
+  return with_newlines(decode_marked(bytes));
 }
 
 }  // namespace etcdmon::config

@@ -10,7 +10,7 @@ namespace etcdmon::config {
 /// and text that is invalid in the marked encoding, is returned unchanged.
 std::string decode_marked(std::string_view bytes);
 
-/// For YAML: the same, also for UTF-16 without a mark, and with a newline for each CR LF and CR.
+/// The same, with a newline for each CR LF and CR.
 std::string decode_text(std::string_view bytes);
 
 }  // namespace etcdmon::config

@@ -8,7 +8,6 @@
 
 #include "base/service_copy.hpp"
 #include "config/list.hpp"
-#include "config/lookalikes.hpp"
 #include "config/secret_text.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
@@ -219,12 +218,8 @@ void Loader::read_values(const Field& field, void* owner, const Node& list,
 
 void Loader::store(const Field& field, void* owner, const Node& value, const std::string& path) {
   origins_[path] = Origin{source_, value.line};
-  // A file can quote such a value; a secret from a flag or variable is taken as it is.
-  const bool is_exact = value.kind != Kind::kPlain || (field.secret && !shows_path_);
-  if (auto fault = is_exact ? std::string() : misquoted(value.text, shows_path_); !fault.empty()) {
-    add_issue(path, value.line, std::move(fault));
-  } else if (const auto stored = field.store(owner, value); !stored) {
-    const auto hint = field.secret ? std::string() : lookalike_hint(value.text);
+  if (const auto stored = field.store(owner, value); !stored) {
+    const auto hint = field.secret ? std::string() : bytes_hint(value.text);
     add_issue(path, value.line, stored.error().message + hint);
   }
 }
@@ -364,7 +359,7 @@ void Loader::store_list(const Field& field, void* owner, const std::string& valu
   if (items.empty()) add_issue(path, 0, "needs a value");
   for (const auto& item : items) {
     if (const auto stored = field.store(owner, Node::plain(item)); !stored)
-      add_issue(path, 0, stored.error().message + lookalike_hint(item));
+      add_issue(path, 0, stored.error().message + bytes_hint(item));
   }
 }
 

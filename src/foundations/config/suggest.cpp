@@ -4,10 +4,10 @@
 #include <cctype>
 #include <vector>
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/escaping.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include "config/lookalikes.hpp"
 
 namespace etcdmon::config {
 
@@ -71,9 +71,14 @@ std::string closest(std::string_view word, std::span<const std::string> candidat
 
 std::string unknown_key(std::string_view key, std::span<const std::string> known) {
   const auto near = closest(in_ascii(key), known);
-  const auto hint = lookalike_hint(key);
+  const auto hint = bytes_hint(key);
   if (!near.empty()) return fmt::format("unknown key{}; did you mean `{}`?", hint, near);
   return fmt::format("unknown key{}; the keys allowed here are {}", hint, fmt::join(known, ", "));
+}
+
+std::string bytes_hint(std::string_view text) {
+  if (std::ranges::all_of(text, absl::ascii_isascii)) return {};
+  return fmt::format("; in bytes, it is \"{}\"", absl::CHexEscape({text.data(), text.size()}));
 }
 
 }  // namespace etcdmon::config

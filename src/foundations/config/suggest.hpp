@@ -18,4 +18,8 @@ std::string closest(std::string_view word, std::span<const std::string> candidat
 /// "unknown key; did you mean `port`?", or a list of the known keys if none is similar.
 std::string unknown_key(std::string_view key, std::span<const std::string> known);
 
+/// For the end of an error: `; in bytes, it is "80\xc2\xa0"`, since a character may be invisible or
+/// look like another one. Empty if `text` is ASCII.
+std::string bytes_hint(std::string_view text);
+
 }  // namespace etcdmon::config

@@ -1,6 +1,7 @@
 #include "config/yaml.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <sstream>
@@ -8,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
@@ -15,7 +17,7 @@
 
 #include "base/json_text.hpp"
 #include "config/encoding.hpp"
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 
 namespace etcdmon::config {
 
@@ -228,8 +230,14 @@ std::string reason_of(const YAML::Exception& error, std::string_view text, int l
     return "tabs are not allowed for indentation; use spaces";
   if (line_in(text, line).starts_with("```")) return "``` is Markdown syntax; remove this line";
   for (const int near : {line, line - 1}) {
-    const auto found = near > 0 ? lookalike_in(line_in(text, near)) : std::string();
-    if (!found.empty()) return fmt::format("{}; line {} contains {}", error.msg, near, found);
+    // Only these bytes are shown, since the line may hold a secret.
+    std::string others;
+    if (near > 0)
+      std::ranges::remove_copy_if(line_in(text, near), std::back_inserter(others),
+                                  absl::ascii_isascii);
+    if (!others.empty())
+      return fmt::format("{}; line {} contains a character that is not ASCII{}", error.msg, near,
+                         bytes_hint(others.substr(0, utf8_length(others))));
   }
   return error.msg;
 }
@@ -238,8 +246,9 @@ std::string reason_of(const YAML::Exception& error, std::string_view text, int l
 
 tl::expected<Node, YamlError> parse_yaml(std::string_view bytes) {
   const auto text = decode_text(bytes);
-  // yaml-cpp accepts invalid UTF-8, which could not be printed unchanged.
-  if (const auto bad = invalid_utf8_at(text); bad != std::string_view::npos) {
+  // yaml-cpp accepts invalid UTF-8, which could not be printed unchanged. YAML does not allow NUL.
+  if (const auto bad = std::min(invalid_utf8_at(text), text.find('\0'));
+      bad != std::string_view::npos) {
     const auto before = std::string_view(text).substr(0, bad);
     return tl::unexpected(YamlError{1 + static_cast<int>(std::ranges::count(before, '\n')),
                                     "invalid YAML: this is not UTF-8; save the file as UTF-8"});

@@ -15,9 +15,9 @@ struct YamlError {
   std::string message;
 };
 
-/// Parses one document in UTF-8, UTF-16 or UTF-32. An empty text gives an empty map. Expands
-/// aliases and merge keys (`<<`). Errors: invalid YAML, tags other than !!str, keys that are lists
-/// or sections, a second document, more than 100,000 values or 100 levels.
+/// Parses one document in UTF-8, or with a byte-order mark. An empty text gives an empty map.
+/// Expands aliases and merge keys (`<<`). Errors: invalid YAML, tags other than !!str, keys that
+/// are lists or sections, a second document, more than 100,000 values or 100 levels.
 tl::expected<Node, YamlError> parse_yaml(std::string_view text);
 
 }  // namespace etcdmon::config

@@ -179,8 +179,8 @@ TEST(Expression, SaysWhereItIsWrongAndWhatToDo) {
       {"clamp(up, 1)", "column 1: clamp() takes 3 arguments"},
       {R"(label_replace(up, "a", "", "b", "("))", "column 33: \"(\" is not a valid pattern"},
       {"up{job=\u201Ca\u201D}",
-       "column 8: unexpected \"\u201C\"; it contains U+201C, a typographic"},
-      {"up\u00A0== 0", "U+00A0, a non-breaking space"},
+       "column 8: unexpected \"\u201C\"; in bytes, it is \"\\xe2\\x80\\x9c\""},
+      {"up\u00A0== 0", R"(\xc2\xa0)"},
   };
   for (const auto& [text, expected] : rows) EXPECT_THAT(at(12, text), HasSubstr(expected)) << text;
 }

@@ -11,7 +11,7 @@
 
 #include "base/digits.hpp"
 #include "base/trim.hpp"
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 
 namespace etcdmon::promql {
 
@@ -51,7 +51,6 @@ bool is_quote(char c) {
 
 Result<std::string> unquote(std::string_view text) {
   if (text.empty() || !is_quote(text.front())) {
-    if (auto fault = config::misquoted(text); !fault.empty()) return wrong(std::move(fault));
     if (text.starts_with('=')) return wrong("write = once");
     return std::string(text);
   }
@@ -119,7 +118,7 @@ Result<LabelMatcher> LabelMatcher::parse(std::string_view text) {
   const auto at = whole.find_first_of("=!");
   if (at == std::string_view::npos) {
     return wrong(fmt::format("\"{}\" is not a matcher{}: use label=value, !=, =~ or !~", whole,
-                             config::lookalike_hint(whole)));
+                             config::bytes_hint(whole)));
   }
   const auto rest = whole.substr(at);
   const auto* const found = std::ranges::find_if(
@@ -130,13 +129,15 @@ Result<LabelMatcher> LabelMatcher::parse(std::string_view text) {
   auto value = unquote(trim(rest.substr(found->text.size())));
   if (!value) return wrong(fmt::format("\"{}\": {}", whole, value.error().message));
   const auto name = trim(whole.substr(0, at));
+  // It would never match, so the route or silence would have no effect.
+  if (const auto hint = config::bytes_hint(*value); name == "severity" && !hint.empty())
+    return wrong(fmt::format("\"{}\" is not a severity{}", *value, hint));
   return make(std::string(name == "rule" ? "alertname" : name), found->op, *std::move(value));
 }
 
 Result<LabelMatcher> LabelMatcher::make(std::string name, MatchOp op, std::string value) {
   if (!is_label_name(name)) {
-    return wrong(
-        fmt::format("\"{}\" is not a valid label name{}", name, config::lookalike_hint(name)));
+    return wrong(fmt::format("\"{}\" is not a valid label name{}", name, config::bytes_hint(name)));
   }
   LabelMatcher matcher;
   matcher.name_ = std::move(name);

@@ -60,9 +60,9 @@ INSTANTIATE_TEST_SUITE_P(Table, Refuses,
                                          Bad{"severity=\"a\"b", "after the closing quote"},
                                          Bad{"rule=~(", "is not a valid pattern"},
                                          Bad{"severity==critical", "write = once"},
-                                         Bad{"severity=\u201Ccritical\u201D", "typographic quotes"},
-                                         Bad{"severity=critical\u00A0", "non-breaking space"},
-                                         Bad{"severity\uFF1Dcritical", "full-width character"},
+                                         Bad{"severity=\u201Ccritical\u201D", "is not a severity"},
+                                         Bad{"severity=critical\u00A0", R"(\xc2\xa0)"},
+                                         Bad{"severity\uFF1Dcritical", R"(\xef\xbc\x9d)"},
                                          Bad{"rule=~\\pL{1,90}", "pattern too large"}));
 
 struct ListRow {

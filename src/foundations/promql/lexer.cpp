@@ -11,7 +11,7 @@
 #include "base/digits.hpp"
 #include "base/go_text.hpp"
 #include "base/json_text.hpp"
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 #include "os/from_chars.hpp"
 
 namespace etcdmon::promql {
@@ -97,7 +97,7 @@ class Lexer {
     const bool visible = c >= ' ' || character.size() > 1;
     return wrong_at(text_, at_,
                     fmt::format("unexpected \"{}\"{}", visible ? character : "?",
-                                config::lookalike_hint(character)));
+                                config::bytes_hint(character)));
   }
 
   Fault word(Token& token) {

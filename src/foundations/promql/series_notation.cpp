@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 #include "os/from_chars.hpp"
 #include "promql/parser.hpp"
 
@@ -61,7 +61,7 @@ Result<void> append(std::string_view word, std::vector<Step>& out) {
   const auto first = take_number(rest);
   if (!first) {
     return wrong(word, "expected a number, _, stale, or a sequence such as 0+10x5" +
-                           config::lookalike_hint(word));
+                           config::bytes_hint(word));
   }
   double step = 0;
   if (!rest.empty() && rest.front() != 'x') {

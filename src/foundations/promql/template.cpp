@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 #include "promql/lexer.hpp"
 #include "promql/template_functions.hpp"
 
@@ -201,7 +201,7 @@ class PipelineReader {
       return bad_template(fmt::format(
           "{} is not supported{}; templates can use $labels, $value, if, with and the "
           "functions on the Rules page of the documentation, but not variables, loops or queries",
-          word, config::lookalike_hint(word)));
+          word, config::bytes_hint(word)));
     }
     words_ = words_.subspan(1);
     return *std::move(operand);

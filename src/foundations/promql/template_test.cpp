@@ -113,7 +113,7 @@ TEST(Template, SaysWhatIsNotKnownHere) {
   EXPECT_THAT(rendered("{{ reReplaceAll \"(\" \"\" $labels.job }}"),
               HasSubstr("not a valid pattern"));
   EXPECT_THAT(rendered("{{ match \"[\" $labels.job }}"), HasSubstr("not a valid pattern"));
-  EXPECT_THAT(rendered("{{ printf \u201C%s\u201D $value }}"), HasSubstr("typographic quote"));
+  EXPECT_THAT(rendered("{{ printf \u201C%s\u201D $value }}"), HasSubstr(R"(\xe2\x80\x9c)"));
   EXPECT_THAT(rendered("{{ $value"), HasSubstr("not closed"));
   for (const auto* format : {"%d", "%.5+f", "%.+f", "%1234f", "%.123f", "%"}) {
     EXPECT_THAT(rendered(fmt::format("{{{{ printf \"{}\" $value }}}}", format)), HasSubstr("%.2f"))

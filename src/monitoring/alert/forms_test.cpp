@@ -55,19 +55,18 @@ INSTANTIATE_TEST_SUITE_P(
                  "metadata: {name: a}\nspec:\n  " +
                      with("\n", "\n  ")},
         RuleForm{"QuotedInExpression", with("\"etcd\"} == 0", "\u201Cetcd\u201D} == 0"),
-                 "own.yml:5: groups[0].rules[0].expr: Down: column 8: unexpected \"\u201C\"; it "
-                 "contains U+201C, a typographic quote"},
-        RuleForm{"BlankInExpression", with(" == ", "\u00A0== "), "U+00A0, a non-breaking space"},
-        RuleForm{"DashInExpression", with("== 0", "== \u22121"), "U+2212, a typographic minus"},
+                 "own.yml:5: groups[0].rules[0].expr: Down: column 8: unexpected \"\u201C\"; in "
+                 "bytes, it is \"\\xe2\\x80\\x9c\""},
+        RuleForm{"BlankInExpression", with(" == ", "\u00A0== "), R"(\xc2\xa0)"},
+        RuleForm{"DashInExpression", with("== 0", "== \u22121"), R"(\xe2\x88\x92)"},
         RuleForm{"QuotedSeverity", with("critical", "\u201Ccritical\u201D"),
-                 "labels: Down: severity: is in typographic quotes"},
+                 "labels: Down: severity: is not a severity"},
         RuleForm{"BlankAfterSeverity", with("critical", "critical\u00A0"),
-                 "labels: Down: severity: ends with U+00A0"},
-        RuleForm{"BlankInTemplate", with("{{ $labels", "{{\u00A0$labels"),
-                 "U+00A0, a non-breaking space"},
-        RuleForm{"FullWidthDuration", with("for: 1m", "for: \uFF11m"), "U+FF11, a full-width"},
+                 R"(severity: is not a severity; in bytes, it is "critical\xc2\xa0")"},
+        RuleForm{"BlankInTemplate", with("{{ $labels", "{{\u00A0$labels"), R"(\xc2\xa0)"},
+        RuleForm{"FullWidthDuration", with("for: 1m", "for: \uFF11m"), R"(\xef\xbc\x91m)"},
         RuleForm{"CyrillicKey", with("expr:", "\u0435xpr:"),
-                 "U+0435, a Cyrillic letter; did you mean `expr`?"}),
+                 R"("\xd0\xb5xpr"; did you mean `expr`?)"}),
     [](const auto& row) { return std::string(row.param.name); });
 
 TEST(RuleFile, LabelsCanHaveAnyText) {

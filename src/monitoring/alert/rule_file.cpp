@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "config/lookalikes.hpp"
 #include "config/suggest.hpp"
 #include "config/yaml.hpp"
 #include "promql/lexer.hpp"
@@ -144,7 +143,7 @@ std::chrono::milliseconds NodeReader::span_of(const Node* node, const std::strin
   if (!millis)
     refuse(node->line, path,
            fmt::format("\"{}\" is not a duration{}; use a value such as 5m", text,
-                       config::lookalike_hint(text)));
+                       config::bytes_hint(text)));
   return std::chrono::milliseconds(millis.value_or(0));
 }
 

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/ascii_case.hpp"
-#include "config/lookalikes.hpp"
+#include "config/suggest.hpp"
 #include "promql/evaluate.hpp"
 #include "promql/parser.hpp"
 
@@ -35,14 +35,14 @@ Templates templates_of(std::string_view key, const Named& texts,
       faults.push_back({std::string(key), fmt::format("{}: {}", name, why)});
     };
     if (!is_plain_name(name)) {
-      fail("is not a valid name; use letters, digits and underscores" +
-           config::lookalike_hint(name));
+      fail("is not a valid name; use letters, digits and underscores" + config::bytes_hint(name));
     }
     if (key == "labels" && (name == "alertname" || name == "cluster" || name == "__name__"))
       fail("is set by the monitor");
     // An unknown severity is a warning, which hides the typing error.
     const bool is_severity = key == "labels" && name == "severity";
-    if (const auto fault = config::misquoted(text); is_severity && !fault.empty()) fail(fault);
+    if (const auto hint = config::bytes_hint(text); is_severity && !hint.empty())
+      fail("is not a severity" + hint);
     auto made = promql::Template::parse(text);
     if (made)
       out.emplace_back(name, *std::move(made));

@@ -7,6 +7,7 @@
 #include "base/integer_text.hpp"
 #include "base/split.hpp"
 #include "base/trim.hpp"
+#include "config/encoding.hpp"
 #include "config/yaml.hpp"
 #include "distribution/detail/known.hpp"
 #include "distribution/presets.hpp"
@@ -16,14 +17,6 @@ namespace etcdmon::distribution {
 namespace {
 
 using Found = Result<std::optional<LocalMember>>;
-
-// Without a byte order mark, and with LF for CR. The empty lines that CRLF leaves do no harm.
-std::string with_plain_lines(std::string text) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
-  std::ranges::replace(text, '\r', '\n');
-  return text;
-}
 
 // Without its quotes, and without a comment after it.
 std::string_view unquoted_value(std::string_view text) {
@@ -85,7 +78,7 @@ Found absent_or_unreadable(const Error& error) {
 Found find_kubespray(const ReadFile& read_file) {
   const auto file = read_file("/etc/etcd.env");
   if (!file) return absent_or_unreadable(file.error());
-  const auto text = with_plain_lines(*file);
+  const auto text = config::decode_text(*file);
   LocalMember member{
       .installer = "Kubespray",
       .distribution = detail::systemd().name,
@@ -116,7 +109,8 @@ Found find_kubeadm(const ReadFile& read_file) {
   ETCDMON_TRY(auto member, find_by_certificate(detail::kubeadm(), "kubeadm", read_file));
   if (!member) return member;
   if (const auto pod = read_file("/etc/kubernetes/manifests/etcd.yaml"))
-    member->election_timeout = election_timeout_in(election_timeout_of_pod(with_plain_lines(*pod)));
+    member->election_timeout =
+        election_timeout_in(election_timeout_of_pod(config::decode_text(*pod)));
   return member;
 }
 

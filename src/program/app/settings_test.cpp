@@ -149,13 +149,12 @@ TEST(LoadSettings, UserTakesAPasswordAsEtcdctlDoes) {
             "root/x");
 }
 
-// A file can quote them, a command line cannot.
 TEST(LoadSettings, FullWidthTextIsTakenFromFlagsAndVariables) {
   const std::string name = "\uFF52\uFF4F\uFF4F\uFF54";
   EXPECT_EQ(load({"--user=" + name}).settings.clusters.at(0).user, name);
   EXPECT_EQ(load({}, {}, {{"ETCD_MONITOR_USER", name}}).settings.clusters.at(0).user, name);
   EXPECT_THAT(lines_of(load({"--api-port=\uFF18\uFF10"}).issues),
-              ElementsAre(HasSubstr("U+FF18, a full-width character")));
+              ElementsAre(HasSubstr(R"(\xef\xbc\x98)")));
 }
 
 TEST(LoadSettings, FlagBeatsEnvironmentBeatsFile) {

@@ -66,13 +66,12 @@ struct Terminal::Input {
     return std::exchange(buffer, {});
   }
 
-  // In UTF-16 and UTF-32, a newline byte can be part of any character.
+  // In UTF-16, a newline byte can be part of any character.
   Result<void> convert_wide_text() {
     while (buffer.size() < 2 && buffer != "\n" && fill()) {
     }
     const auto start = buffer.substr(0, 2);
-    if (start != "\xFF\xFE" && start != "\xFE\xFF" && start.find('\0') == std::string::npos)
-      return {};
+    if (start != "\xFF\xFE" && start != "\xFE\xFF") return {};
     ETCDMON_TRY(const auto bytes, rest(kMaxInput));
     buffer = config::decode_text(bytes);
     return {};
