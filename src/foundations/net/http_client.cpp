@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/service_copy.hpp"
+#include "base/url.hpp"
 #include "net/detail/curl_thread.hpp"
 #include "net/endpoint.hpp"
 
@@ -20,24 +21,22 @@ void set_text(CURL* handle, CURLoption option, const std::string& text) {
 // curl verifies the name in the URL, so the URL gets the expected name and the original host is set
 // as the address to connect to.
 void check_other_name(const HttpRequest& request, detail::Transfer& transfer, CURL* handle) {
-  auto url = request.url.reveal();
-  const auto begin = url.find("://") + 3;
-  const auto end = std::min(url.find_first_of("/?#", begin), url.size());
-  const auto authority = url.substr(begin, end - begin);
-  const auto port = authority.rfind(':');
-  const bool has_port = port != std::string::npos && authority.find(']', port) == std::string::npos;
+  const auto parts = split_url(request.url.reveal());
   const auto& name = request.tls.server_name;
   const bool is_v6 = name.find(':') != std::string::npos;
-  url.replace(begin, has_port ? port : authority.size(), is_v6 ? "[" + name + "]" : name);
+  auto url = request.url.reveal();
+  const auto begin = url.size() - parts.target.size() - parts.address.size();
+  url.replace(begin, parts.port.empty() ? parts.address.size() : parts.address.rfind(':'),
+              is_v6 ? "[" + name + "]" : name);
   detail::set_option(handle, CURLOPT_URL, url.c_str());
   transfer.connect_to = detail::curl().slist_append(
-      nullptr, fmt::format("::{}{}", authority, has_port ? "" : ":").c_str());
+      nullptr, fmt::format("::{}{}", parts.address, parts.port.empty() ? ":" : "").c_str());
   detail::set_option(handle, CURLOPT_CONNECT_TO, transfer.connect_to);
 }
 
 // A proxy cannot reach it, and should not see the request.
 bool is_on_this_machine(std::string_view url) {
-  const auto endpoint = parse_endpoint(url.substr(0, url.find('/', url.find("://") + 3)));
+  const auto endpoint = parse_endpoint(split_url(url).address);
   // The metadata services of cloud machines and containers are at link-local addresses.
   return endpoint && (is_loopback(endpoint->host) || endpoint->host.starts_with("169.254."));
 }
@@ -88,14 +87,8 @@ std::string_view HttpReply::header(std::string_view name) const {
 }
 
 std::string redacted_url(const Secret& url) {
-  const std::string_view text = url.reveal();
-  const auto scheme = text.find("://");
-  if (scheme == std::string_view::npos) return "<no URL>";
-  auto host = text.substr(scheme + 3);
-  host = host.substr(0, host.find_first_of("/?#"));
-  // User info may contain a password.
-  if (const auto at = host.rfind('@'); at != std::string_view::npos) host = host.substr(at + 1);
-  return fmt::format("{}://{}", text.substr(0, scheme), host);
+  const auto parts = split_url(url.reveal());
+  return parts.scheme.empty() ? "<no URL>" : fmt::format("{}://{}", parts.scheme, parts.address);
 }
 
 Task<Result<HttpReply>> HttpClient::send(HttpRequest request, Deadline deadline) {

@@ -6,6 +6,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
 
+#include "base/url.hpp"
 #include "net/detail/socket_error.hpp"
 #include "net/detail/watchdog.hpp"
 #include "net/http_response_parser.hpp"
@@ -91,15 +92,13 @@ void HttpGetClient::ReturnBody::operator()(std::string* body) const {
 }
 
 Result<HttpUrl> parse_http_url(std::string_view text) {
-  const auto scheme_end = text.find("://");
-  if (scheme_end == std::string_view::npos) return bad_url("the scheme is missing");
-  const auto host = scheme_end + 3;
-  const auto host_end = std::min(text.find_first_of("/?#", host), text.size());
-  const bool tls = text.substr(0, scheme_end) == "https";
-  auto endpoint = parse_endpoint(text.substr(0, host_end), tls ? 443 : 80);
+  const auto parts = split_url(text);
+  if (parts.scheme.empty()) return bad_url("the scheme is missing");
+  text.remove_suffix(parts.target.size());
+  auto endpoint = parse_endpoint(text, parts.scheme == "https" ? 443 : 80);
   if (!endpoint) return with_context(std::move(endpoint).error(), "url");
 
-  HttpUrl url{.endpoint = *std::move(endpoint), .target = std::string(text.substr(host_end))};
+  HttpUrl url{.endpoint = *std::move(endpoint), .target = std::string(parts.target)};
   if (!url.target.starts_with('/')) url.target.insert(0, "/");
   if (url.target.find('#') != std::string::npos) return bad_url("a fragment is not allowed");
   if (std::ranges::any_of(url.target, [](char c) { return c <= ' ' || c > '~'; })) {

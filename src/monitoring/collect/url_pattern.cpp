@@ -3,6 +3,8 @@
 #include <array>
 #include <utility>
 
+#include "base/url.hpp"
+
 namespace etcdmon::collect {
 
 std::string fill_url_pattern(std::string_view pattern, const net::Endpoint& member,
@@ -14,15 +16,14 @@ std::string fill_url_pattern(std::string_view pattern, const net::Endpoint& memb
       std::pair{std::string_view("{name}"), std::string(name)},
       std::pair{std::string_view("{id}"), to_hex(id)},
   };
-  std::string url = pattern.find("://") == std::string_view::npos ? "http://" + std::string(pattern)
-                                                                  : std::string(pattern);
+  auto url = with_scheme(pattern);
   for (const auto& [placeholder, value] : placeholders) {
     for (auto at = url.find(placeholder); at != std::string::npos;
          at = url.find(placeholder, at + value.size())) {
       url.replace(at, placeholder.size(), value);
     }
   }
-  if (url.find('/', url.find("://") + 3) == std::string::npos) url += default_path;
+  if (split_url(url).path.empty()) url += default_path;
   return url;
 }
 

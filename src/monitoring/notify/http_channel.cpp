@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/url.hpp"
+
 namespace etcdmon::notify {
 
 namespace {
@@ -35,11 +37,7 @@ void redact_secrets(std::string& text, const net::HttpRequest& request,
   for (const auto& [name, value] : request.headers) {
     if (name != "Content-Type") redact_keys(text, value.reveal(), " ");
   }
-  const std::string_view url = request.url.reveal();
-  const auto scheme = url.find("://");
-  if (scheme == std::string_view::npos) return;
-  const auto path = url.find('/', scheme + 3);
-  if (path != std::string_view::npos) redact_keys(text, url.substr(path + 1), "/?&=#");
+  redact_keys(text, split_url(request.url.reveal()).target, "/?&=#");
 }
 
 net::HttpRequest json_request(Secret url, std::string body) {

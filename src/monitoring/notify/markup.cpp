@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
+
 namespace etcdmon::notify {
 
 namespace {
@@ -98,15 +100,8 @@ std::string plain_link(std::string_view name, std::string_view url) {
   return fmt::format("{}: {}", name, url);
 }
 
-std::string_view host_of(std::string_view url) {
-  const auto scheme = url.find("://");
-  if (scheme == std::string_view::npos) return {};
-  url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find_first_of(":/"));
-}
-
 bool has_dotted_host(std::string_view url) {
-  return host_of(url).find('.') != std::string_view::npos;
+  return split_url(url).host.find('.') != std::string_view::npos;
 }
 
 std::string markdown_link(std::string_view name, std::string_view url) {

@@ -38,8 +38,6 @@ std::string fenced(std::string_view command);
 std::string markdown_link(std::string_view name, std::string_view url);
 /// "Runbook: https://…".
 std::string plain_link(std::string_view name, std::string_view url);
-/// Without the port. Empty: the text is not a URL.
-std::string_view host_of(std::string_view url);
 /// False for a URL such as http://monitor:8080. Discord refuses a link to it, and Telegram drops
 /// it.
 bool has_dotted_host(std::string_view url);

@@ -11,6 +11,7 @@
 #include "alert/routing/notified_problem.hpp"
 #include "alert/runbooks.hpp"
 #include "base/units.hpp"
+#include "base/url.hpp"
 #include "model/texts.hpp"
 #include "net/percent_encoding.hpp"
 #include "notify/registry.hpp"
@@ -407,16 +408,14 @@ std::string small_print(const MessagePart& part, TimeText time_text) {
 }
 
 bool is_url(std::string_view link) {
-  const auto scheme_end = link.find("://");
-  if (scheme_end == std::string_view::npos) return false;
   // Not "javascript://", which a mail program would run.
-  const auto scheme = upper(link.substr(0, scheme_end));
+  const auto scheme = upper(split_url(link).scheme);
   return scheme == "HTTPS" || scheme == "HTTP";
 }
 
 std::string runbook_link(const NotifiedAlert& alert, std::string_view external_url) {
   const auto& runbook = alert.runbook;
-  const bool is_path = !runbook.empty() && runbook.find("://") == std::string::npos;
+  const bool is_path = !runbook.empty() && split_url(runbook).scheme.empty();
   if (!is_path || external_url.empty()) return runbook;
   auto link = url_below(external_url, runbook);
   // The page of a built-in runbook fills these into its commands.

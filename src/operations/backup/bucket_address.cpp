@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -15,12 +17,6 @@ constexpr std::string_view kAwsChina = ".amazonaws.com.cn";
 constexpr std::array kRegionalServices{kAws, kAwsChina, std::string_view(".backblazeb2.com"),
                                        std::string_view(".scw.cloud"),
                                        std::string_view(".wasabisys.com")};
-
-std::string_view host_in(std::string_view url) {
-  const auto scheme = url.find("://");
-  if (scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find_first_of(":/?#"));
-}
 
 bool has_only(std::string_view text, std::string_view allowed) {
   return text.find_first_not_of(allowed) == std::string_view::npos;
@@ -71,15 +67,15 @@ std::string_view aws_domain(std::string_view region) {
 
 BucketAddress address_of(const BucketSettings& settings, const CredentialPlaces& places) {
   auto endpoint = settings.endpoint;
-  auto region = settings.region.empty() ? region_in(host_in(endpoint)) : settings.region;
+  auto region = settings.region.empty() ? region_in(split_url(endpoint).host) : settings.region;
   // AWS's global endpoint accepts only signatures for us-east-1.
-  const bool is_global = host_in(endpoint).ends_with(kAws);
+  const bool is_global = split_url(endpoint).host.ends_with(kAws);
   for (const auto* const name : {"AWS_REGION", "AWS_DEFAULT_REGION"})
     if (region.empty() && !is_global) region = places.variable(name);
   if (region.empty()) region = "us-east-1";
   if (endpoint.empty()) endpoint = fmt::format("https://s3.{}.{}", region, aws_domain(region));
   while (endpoint.ends_with('/')) endpoint.pop_back();
-  if (!is_virtual_host(settings, host_in(endpoint)))
+  if (!is_virtual_host(settings, split_url(endpoint).host))
     return {.url = fmt::format("{}/{}", endpoint, settings.bucket), .region = std::move(region)};
   const auto scheme = endpoint.find("://");
   endpoint.insert(scheme == std::string::npos ? 0 : scheme + 3, settings.bucket + ".");

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "backup/data_loss.hpp"
+#include "base/url.hpp"
 
 namespace etcdmon::backup {
 
@@ -36,12 +37,6 @@ struct Incarnation {
   WallTime until() const { return std::ranges::max(activities, {}, &Activity::until).until; }
 };
 using Lineage = std::vector<const Incarnation*>;
-
-std::string_view address_in(std::string_view url) {
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find('/'));
-}
 
 bool intersect(const std::set<std::string_view>& one, const std::set<std::string_view>& other) {
   return std::ranges::any_of(one, [&other](std::string_view each) { return other.contains(each); });
@@ -75,7 +70,7 @@ std::vector<Incarnation> incarnations_in(const StoredFiles& files, ClusterId run
     for (const auto& member : backup.members) {
       own.names.insert(member.name);
       own.peer_urls.insert(member.peer_urls.begin(), member.peer_urls.end());
-      for (const auto& url : member.client_urls) own.addresses.insert(address_in(url));
+      for (const auto& url : member.client_urls) own.addresses.insert(split_url(url).address);
     }
   }
   std::vector<Incarnation> all;
@@ -149,7 +144,7 @@ int likeness(const Lineage& lineage, const ClusterIdentity& cluster) {
   for (const auto* const each : lineage) {
     if (each->is_running) return 2;
     for (const auto& endpoint : cluster.endpoints)
-      if (each->addresses.contains(address_in(endpoint))) best = 1;
+      if (each->addresses.contains(split_url(endpoint).address)) best = 1;
   }
   return best;
 }

@@ -10,6 +10,7 @@
 
 #include "base/ascii_case.hpp"
 #include "base/digest.hpp"
+#include "base/url.hpp"
 
 namespace etcdmon::backup {
 
@@ -22,14 +23,12 @@ struct SignedUrl {
 };
 
 SignedUrl split_signed_url(std::string_view url) {
-  const std::string_view default_port = url.starts_with("https://") ? ":443" : ":80";
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  const auto query = std::min(url.find('?'), url.size());
-  const auto path = std::min(url.find('/'), query);
-  auto host = url.substr(0, path);
+  const auto parts = split_url(url);
+  const std::string_view default_port = parts.scheme == "https" ? ":443" : ":80";
+  auto host = parts.address;
   if (host.ends_with(default_port)) host.remove_suffix(default_port.size());
-  return {host, url.substr(path, query - path), url.substr(std::min(query + 1, url.size()))};
+  return {host, parts.path,
+          parts.target.substr(std::min(parts.path.size() + 1, parts.target.size()))};
 }
 
 }  // namespace

@@ -5,24 +5,19 @@
 
 #include <fmt/ranges.h>
 
+#include "base/url.hpp"
 #include "distribution/detail/known.hpp"
 
 namespace etcdmon::distribution {
 
 namespace {
 
-std::string_view host_in(std::string_view url) {
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find_first_of(":/"));
-}
-
 // Its name exists only inside the containers, and the monitor uses a published port instead.
 bool is_published_container(const model::MemberFacts& member) {
   if (!member.fallback || member.entry.peer_urls.empty()) return false;
-  const auto name = host_in(member.entry.peer_urls.front());
-  const auto used = host_in(member.endpoint);
-  return name.find_first_of(".[") == std::string_view::npos && name != "localhost" &&
+  const auto name = split_url(member.entry.peer_urls.front()).host;
+  const auto used = split_url(member.endpoint).host;
+  return name.find_first_of(".:") == std::string_view::npos && name != "localhost" &&
          member.fallback_reason.find(name) != std::string::npos &&
          (used == "localhost" || used.starts_with("127."));
 }
@@ -62,7 +57,7 @@ std::string describe_unknown(std::string_view name) {
 
 // The pods of a StatefulSet are POD.SERVICE.NAMESPACE.svc.
 const Distribution& find_by_peer_url(std::string_view url) {
-  const auto host = host_in(url);
+  const auto host = split_url(url).host;
   const auto suffix = host.ends_with(".svc") ? host.size() - 4 : host.find(".svc.");
   const bool is_pod =
       suffix != std::string_view::npos && std::ranges::count(host.substr(0, suffix), '.') == 2;

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "alert/advice/own_command.hpp"
+#include "base/url.hpp"
 #include "model/texts.hpp"
 
 namespace etcdmon::alert {
@@ -74,16 +75,8 @@ bool names_host(const std::string& hosts, const std::string& host) {
 }  // namespace
 
 Address address_of(std::string_view url) {
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  url = url.substr(0, url.find('/'));
-  const auto colon = url.rfind(':');
-  const auto bracket = url.rfind(']');
-  const bool has_port =
-      colon != std::string_view::npos && (bracket == std::string_view::npos || colon > bracket);
-  auto host = has_port ? url.substr(0, colon) : url;
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  return {std::string(host), std::string(has_port ? url.substr(colon + 1) : "")};
+  const auto parts = split_url(url);
+  return {std::string(parts.host), std::string(parts.port)};
 }
 
 bool is_local_host(std::string_view host) {

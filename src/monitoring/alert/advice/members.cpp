@@ -7,6 +7,7 @@
 
 #include "alert/advice/steps.hpp"
 #include "alert/rule.hpp"
+#include "base/url.hpp"
 #include "distribution/process_name.hpp"
 #include "model/peer_finding.hpp"
 
@@ -184,7 +185,7 @@ std::string new_host_of(const AdviceFacts& facts, const AdvisedMember& member) {
 Advice update_peer_url(const AdviceCase& about, const AdvisedMember& member,
                        const std::string& host) {
   const auto& old_url = member.peer_urls.front();
-  const auto scheme = old_url.substr(0, old_url.find("://"));
+  const auto scheme = split_url(old_url).scheme;
   const auto url = fmt::format("{}://{}:{}", scheme, host_in_url(host), peer_address(member).port);
   const auto command =
       fmt::format("ctl member update {} --peer-urls={}", to_hex(member.id), shell_word(url));

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/printable_text.hpp"
+#include "base/url.hpp"
 
 namespace etcdmon::etcdlog {
 
@@ -14,12 +15,6 @@ namespace {
 
 constexpr std::size_t kMostPeers = 64;
 constexpr std::size_t kLongestValue = 8192;
-
-std::string_view authority_in(std::string_view url) {
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  return url.substr(0, url.find('/'));
-}
 
 }  // namespace
 
@@ -82,16 +77,11 @@ bool are_same_peers(PeerList a, PeerList b) {
 }
 
 std::string_view host_in(std::string_view url) {
-  const auto authority = authority_in(url);
-  if (authority.starts_with('[')) return authority.substr(1, authority.find(']') - 1);
-  return authority.substr(0, authority.find(':'));
+  return split_url(url).host;
 }
 
 std::string_view port_in(std::string_view url) {
-  const auto authority = authority_in(url);
-  const auto colon = authority.find_last_of(":]");
-  const bool has_port = colon != std::string_view::npos && authority[colon] == ':';
-  return has_port ? authority.substr(colon + 1) : std::string_view();
+  return split_url(url).port;
 }
 
 bool is_loopback_host(std::string_view host) {

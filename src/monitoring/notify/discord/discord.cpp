@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
 #include "notify/detail/json_text.hpp"
 #include "notify/editing_channel.hpp"
 #include "notify/http_channel.hpp"
@@ -108,7 +109,7 @@ std::string discord_body(const model::Notification& notification, std::string_vi
 
 Secret discord_url(const Secret& webhook_url) {
   auto url = webhook_url.reveal();
-  const auto host = host_of(url);
+  const auto host = split_url(url).host;
   // A proxy may accept only the path that is configured.
   if (!host.ends_with("discord.com") && !host.ends_with("discordapp.com")) return webhook_url;
   for (const std::string_view old : {"/api/webhooks/", "/api/v6/webhooks/", "/api/v7/webhooks/"}) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
 #include "notify/detail/json_text.hpp"
 #include "notify/http_channel.hpp"
 #include "notify/markup.hpp"
@@ -64,9 +65,7 @@ std::vector<config::ValidationError> NtfyOptions::check() const {
 }
 
 std::vector<config::ValidationError> NtfyOptions::warnings() const {
-  const auto host = url.find("://");
-  const auto path = host == std::string::npos ? host : url.find('/', host + 3);
-  if (path == std::string::npos || path + 1 == url.size()) return {};
+  if (split_url(url).path.size() <= 1) return {};
   return {{"url",
            "ntfy accepts these messages only at the root of the server: remove the path, and put "
            "the topic in `topic`"}};

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/printable_text.hpp"
+#include "base/url.hpp"
 #include "config/secret_text.hpp"
 #include "net/tls_server.hpp"
 
@@ -89,7 +90,7 @@ MonitorAddress with_given_credentials(MonitorAddress monitor, const MonitorChoic
 }
 
 std::string normalised_url(std::string url) {
-  if (url.find("://") == std::string::npos) url.insert(0, "http://");
+  url = with_scheme(url);
   while (url.ends_with('/')) url.pop_back();
   return url;
 }
