@@ -24,8 +24,6 @@ VERBATIM = {"Configuration.text", "KeyUsagePrefix.prefix", "KeyUsagePrefix.resou
 SPECIAL_TYPES = {
     "Id": "std::optional<std::uint64_t>",
     "KeyUsagePrefix.prefix": "std::optional<std::string>",  # null: all other prefixes; empty: keys without a slash
-    # null: never. Monitors up to 0.3.0 do not send these fields.
-    **{f"IncidentStory.{step}_after_seconds": "Nullable<double>" for step in ("notified", "acknowledged", "impact", "recovered", "resolved")},
 }
 
 SCALARS = {"string": "std::string", "date-time": "Time", "integer": "Integer", "number": "Number", "boolean": "Boolean"}

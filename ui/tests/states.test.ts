@@ -48,7 +48,7 @@ const SCREENS = [
   ["one-member", "/ui/c/prod-eu/members/infra1", "Linearizable read"],
   ["all-metrics", "/ui/c/prod-eu/metrics?from=6h", "latest values"],
   ["one-chart", "/ui/c/prod-eu/metrics?chart=latency&by=member", "Maximum"],
-  ["compared-metrics", "/ui/c/prod-eu/metrics?range=6h&compare=1", "Choose A and B"],
+  ["compared-metrics", "/ui/c/prod-eu/metrics?from=6h&vs=24h", "Choose A and B"],
   ["all-events", "/ui/c/prod-eu/events", "infra3 is unreachable"],
   ["prefixes", "/ui/c/prod-eu/keys", "/registry/events/ holds 49 %"],
   ["backups", "/ui/c/prod-eu/backups", "A restore would lose the last 3 h of writes."],

@@ -32,13 +32,6 @@ using Integer = std::optional<std::int64_t>;
 using Number = std::optional<double>;
 using Time = std::optional<WallTime>;
 
-/// For a field whose null has a meaning, which a missing field does not have.
-template <class T>
-struct Nullable {
-  bool is_known = false;
-  std::optional<T> value{};
-};
-
 /// An object whose keys are data, such as labels or the names of metrics.
 template <class T>
 struct Map {
@@ -87,12 +80,6 @@ bool read_value(const Node& from, std::optional<T>& to) {
   if (read_value(from, to.emplace())) return true;
   to.reset();
   return from.value != nullptr && from.value->is_null();
-}
-
-template <class T>
-bool read_value(const Node& from, Nullable<T>& to) {
-  to.is_known = read_value(from, to.value);
-  return to.is_known;
 }
 
 template <class T>

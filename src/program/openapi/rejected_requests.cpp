@@ -13,7 +13,6 @@ namespace etcdmon::openapi {
 std::string rejected_requests_text(const CurrentMetrics& metrics) {
   constexpr std::size_t kNamed = 2;
   const double share = metrics.rejected_ratio.value_or(0);
-  // Monitors up to 0.8.0 do not say whether they matter.
   if (metrics.rejections_matter == false) return {};
   if (share <= 0 || !metrics.rejected || metrics.rejected->empty()) return {};
   const auto& all = *metrics.rejected;

@@ -130,7 +130,7 @@ struct Maintenance {
 /// The number next to a chart.
 struct CurrentValue {
   std::optional<double> value{};
-  std::optional<double> window{};  ///< seconds; monitors up to 0.4.0 do not report it
+  std::optional<double> window{};  ///< seconds
   bool is_failing = false;         ///< the requests that it counts are only attempts
   bool is_median = false;          ///< of probes that are too few for p99
 };

@@ -165,10 +165,7 @@ const MetricValues& metrics_of(const Pages& pages, const std::string& id) {
 }  // namespace
 
 bool is_down(const openapi::Member& member) {
-  if (!member.state.empty()) return member.state == "down";
-  // Monitors up to 0.4.0 report only the reach.
-  const auto& reach = member.reach;
-  return reach == "unreachable" || reach == "hung" || reach == "unstarted";
+  return member.state == "down";
 }
 
 const char* read_latency_metric(const openapi::CurrentMetrics& current) {

@@ -123,8 +123,6 @@ void Poller::request_history(const Choice& choice, const std::string& cluster, P
                 .cluster = cluster,
                 .parameters = fmt::format("metric={}&from={}s", name, choice.range.count())});
     if (!answer) {
-      // An older monitor does not know every metric.
-      if (answer.error().code == ErrorCode::kInvalidArgument) continue;
       if (answer.error().code == ErrorCode::kNotFound)
         pages.history.record(pages.metrics, kKeepOwnHistory);
       return;

@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "openapi/incident_facts.hpp"
 #include "openapi/rejected_requests.hpp"
 #include "top/selection.hpp"
 #include "top/values.hpp"
@@ -291,7 +290,7 @@ std::string handling_of(const openapi::IncidentStory& incident) {
 
 std::vector<EventRow> timeline_of(const openapi::IncidentStory& incident) {
   std::vector<EventRow> rows;
-  for (const auto& entry : openapi::facts_in(incident)) {
+  for (const auto& entry : incident.facts) {
     const auto& by = entry.by;
     auto text = entry.text;
     if (entry.kind == "acknowledgement")
@@ -378,13 +377,10 @@ Maintenance maintenance_of(const openapi::MaintenanceList& page, WallTime now) {
   return out;
 }
 
-// Of the status, or of a row of /clusters. Monitors of release 0.2.0 send none.
+// Of the status, or of a row of /clusters.
 model::Headline headline_in(const auto& cluster) {
   const auto& found = cluster.headline;
-  const auto& state = cluster.state;
-  if (!found)
-    return {.text = state.empty() ? "Status unknown." : fmt::format("The state is {}.", state),
-            .impact = {}};
+  if (!found) return {.text = "Status unknown.", .impact = {}};
   return headline_at(found, cluster.timestamp.value_or(WallTime{}));
 }
 

@@ -108,8 +108,6 @@ TEST(ClusterData, HasTheHeadlineOfTheMonitor) {
   Pages pages;
   EXPECT_EQ(cluster_data(pages).headline.text, "Status unknown.");
   json status = {{"state", "unhealthy"}};
-  pages.status = status;
-  EXPECT_EQ(cluster_data(pages).headline.text, "The state is unhealthy.") << "of release 0.2.0";
   status["timestamp"] = "2026-01-05T12:00:00Z";
   status["headline"] = {{"text", "Quorum is lost."},
                         {"impact", "All writes have failed since {since}."},
@@ -171,20 +169,23 @@ TEST(IncidentOfTheCluster, HasTheWordsOfItsPeople) {
   EXPECT_TRUE(cluster_data(pages).incident.is_known);
   EXPECT_EQ(cluster_data(pages).incident.id, "");
   pages.status = json{{"timestamp", "2026-03-02T14:20:00Z"}};
-  pages.incident = json{
-      {"id", "9f3b-1772"},
-      {"headline",
-       {{"text", "Quorum is lost."},
-        {"impact", "All writes have failed since {since}."},
-        {"since", "2026-03-02T14:11:00Z"}}},
-      {"acknowledgement", {{"by", "ann"}, {"comment", nullptr}}},
-      {"timeline",
-       {{{"at", "2026-03-02T14:11:00Z"}, {"kind", "impact"}, {"text", "Quorum is lost."}},
-        {{"at", "2026-03-02T14:12:00Z"}, {"kind", "acknowledgement"}, {"text", ""}, {"by", "ann"}},
-        {{"at", "2026-03-02T14:13:00Z"},
-         {"kind", "note"},
-         {"text", "In rack 4."},
-         {"by", "ben"}}}}};
+  pages.incident =
+      json{{"id", "9f3b-1772"},
+           {"headline",
+            {{"text", "Quorum is lost."},
+             {"impact", "All writes have failed since {since}."},
+             {"since", "2026-03-02T14:11:00Z"}}},
+           {"acknowledgement", {{"by", "ann"}, {"comment", nullptr}}},
+           {"facts",
+            {{{"since", "2026-03-02T14:11:00Z"}, {"kind", "impact"}, {"text", "Quorum is lost."}},
+             {{"since", "2026-03-02T14:12:00Z"},
+              {"kind", "acknowledgement"},
+              {"text", ""},
+              {"by", "ann"}},
+             {{"since", "2026-03-02T14:13:00Z"},
+              {"kind", "note"},
+              {"text", "In rack 4."},
+              {"by", "ben"}}}}};
   const auto found = cluster_data(pages).incident;
   EXPECT_EQ(found.headline, "Quorum is lost. All writes have failed since 14:11 UTC.");
   EXPECT_EQ(found.handling, "ann is working on it.");

@@ -30,7 +30,7 @@ const PROOFS: Record<NonNullable<Verification["changes"]>["state"], { tone: Tone
   failed: { tone: "crit", words: "cannot be trusted" },
 };
 
-/** What a backup proves about the change log before it. Monitors up to 0.5.0 do not send `changes`. */
+/** What a backup proves about the change log before it. */
 export function proofOf({ changes }: Pick<Verification, "changes">): { tone: Tone; text: string } | null {
   if (!changes) return null;
   const { tone, words } = PROOFS[changes.state];

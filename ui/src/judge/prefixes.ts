@@ -31,8 +31,7 @@ export function measured(answer: PrefixHistory): PrefixUse {
     keys: each.keys,
     bytes: each.bytes,
     growth: each.growth_bytes_per_day,
-    // The active monitor of a fleet may be an older release.
-    parts: each.parts?.map((part) => ({ ...part, key: part.prefix, name: part.prefix, growth: null })),
+    parts: each.parts.map((part) => ({ ...part, key: part.prefix, name: part.prefix, growth: null })),
   }));
   return { keys: answer.keys ?? 0, bytes: answer.bytes ?? 0, growth: answer.growth_bytes_per_day, rows };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { IncidentFact } from "../data/types";
 import { clock, minute } from "../text/time";
-import { endText, factsOf, leftOutOnPaper, tasksOf, toneOfFact, turningMarks } from "./timeline";
+import { endText, leftOutOnPaper, tasksOf, toneOfFact, turningMarks } from "./timeline";
 
 const SINCE = "2026-12-22T12:08:07Z";
 const UNTIL = "2026-12-22T12:10:30Z";
@@ -45,13 +45,6 @@ test("charts show the end of the problem only when all of it is over", () => {
   expect(texts(fact("event"))).toEqual([]);
   expect(texts(fact("impact", ended))).toEqual(["Problem began", "Problem ended"]);
   expect(texts(fact("impact", ended), fact("impact", { end: "ongoing" }))).toEqual(["Problem began"]);
-});
-
-test("the timeline of an older monitor stands in for its facts", () => {
-  const entry = { at: SINCE, kind: "alert", severity: "info", text: "a", by: null, of_other_incident: false } as const;
-  expect(factsOf({ timeline: [entry, { ...entry, of_other_incident: true }] })).toEqual([
-    fact("event", { severity: "info", text: "a" }),
-  ]);
 });
 
 test("notes that begin with to do are tasks", () => {

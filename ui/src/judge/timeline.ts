@@ -1,22 +1,10 @@
 // The timeline of an incident: what its facts look like, and which of them fit on paper.
-import type { IncidentFact, IncidentStory } from "../data/types";
+import type { IncidentFact } from "../data/types";
 import { clock, minute, moment, parse, sameDay, since } from "../text/time";
 import type { Mark } from "./events";
 import type { Tone } from "./member";
 
 const SEVERITIES: Record<IncidentFact["severity"], Tone> = { info: "info", warning: "warn", critical: "crit" };
-
-/** The active monitor of a fleet may be a release without facts. Then each entry of its timeline is one. */
-export const factsOf = ({ facts, timeline }: Pick<IncidentStory, "timeline"> & { facts?: IncidentFact[] }) =>
-  facts ??
-  timeline
-    .filter((entry) => !entry.of_other_incident)
-    .map(
-      ({ at, kind, severity, text, by }): IncidentFact => ({
-        ...{ since: at, until: null, end: "none", is_to_the_minute: false, severity, text, by },
-        kind: kind === "alert" || kind === "recovery" || kind === "end" ? "event" : kind,
-      }),
-    );
 
 /** Null: a person wrote it. */
 export const toneOfFact = ({ severity, by }: IncidentFact): Tone | null => (by === null ? SEVERITIES[severity] : null);

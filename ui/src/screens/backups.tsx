@@ -231,8 +231,7 @@ export function BackupsScreen({ cluster }: { cluster: string }) {
             {isRestoring && page.restore_command && <Restore page={page} />}
             {page.backups.length > 0 && <BackupTable backups={page.backups} now={now} />}
             {known && <RecentDeletions cluster={cluster} now={now} />}
-            {/* Monitors up to 0.5.0 do not send `changes`. */}
-            {page.location && page.changes && <ChangeLogSection log={page.changes} />}
+            {page.location && <ChangeLogSection log={page.changes} />}
           </>
         );
       }}

@@ -16,7 +16,7 @@ import { MINUTE, useConnection, useNow } from "../data/page";
 import type { IncidentStory } from "../data/types";
 import { outOfDate, unknown } from "../judge/headline";
 import { matchersOf } from "../judge/silence";
-import { factsOf, tasksOf, turningMarks } from "../judge/timeline";
+import { tasksOf, turningMarks } from "../judge/timeline";
 import { firstLine } from "../text/incident";
 import { sentence } from "../text/sentence";
 import { parse, zone } from "../text/time";
@@ -53,7 +53,7 @@ function NotRead({ problem }: { problem: Error | undefined }) {
 }
 
 function End({ story }: { story: IncidentStory }) {
-  const tasks = useMemo(() => tasksOf(factsOf(story)), [story]);
+  const tasks = useMemo(() => tasksOf(story.facts), [story]);
   return (
     <div>
       <h2>Resolution</h2>
@@ -93,7 +93,7 @@ function Incident({ story }: { story: IncidentStory }) {
   const listed = useAlerts(hasEnded ? null : story.cluster).data?.alerts ?? [];
   const isOver = firing.length > 0 && firing.every(({ id }) => listed.find((each) => each.id === id)?.problem_ended_at);
   const [silencing, setSilencing] = useState(false);
-  const marks = useMemo(() => turningMarks(factsOf(story)), [story]);
+  const marks = useMemo(() => turningMarks(story.facts), [story]);
   usePageTitle(firstLine(story, now));
   return (
     <div className={hasEnded ? "incident ended" : "incident"}>

@@ -148,10 +148,7 @@ void print_maintenance(const openapi::Maintenance& maintenance) {
 }
 
 void print_plan_of_maintenance(const openapi::MaintenancePlan& plan) {
-  // Monitors up to 0.3.0 have no `judgement`.
-  const auto* const by_quorum = plan.safe.now == true ? "Safe to start now." : "Not safe now.";
-  fmt::print("{} {}\n\n{}\nWhile each member is stopped:\n",
-             plan.judgement.text.empty() ? by_quorum : plan.judgement.text, plan.safe.reason,
+  fmt::print("{} {}\n\n{}\nWhile each member is stopped:\n", plan.judgement.text, plan.safe.reason,
              members_text(plan.members));
   for (std::size_t i = 0; i < std::min(plan.members.size(), plan.while_stopped.size()); ++i)
     fmt::print("  {}: {}\n", plan.members[i].name, plan.while_stopped[i].text);

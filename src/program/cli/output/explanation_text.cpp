@@ -87,7 +87,6 @@ class ExplanationPage {
     Rows rows;
     for (const auto& problem : page_.earlier) {
       if (!is_shown(problem) || !problem.since) continue;
-      // Monitors up to 0.8.0 send only the text of the alert.
       const bool has_past = !problem.past_text.empty() && !is_all();
       auto period = times_.of(*problem.since);
       if (!has_past && problem.until > problem.since) period += " to " + times_.of(*problem.until);

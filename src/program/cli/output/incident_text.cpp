@@ -13,7 +13,6 @@
 #include "base/units.hpp"
 #include "cli/output/style.hpp"
 #include "model/headline.hpp"
-#include "openapi/incident_facts.hpp"
 
 namespace etcdmon::cli {
 
@@ -88,14 +87,13 @@ class IncidentPage {
 
   void add_times() {
     Rows rows;
-    const auto add = [&](const char* what, const openapi::Nullable<double>& seconds,
-                         std::string by = {}) {
-      if (seconds.is_known) rows.push_back({what, text_after(seconds.value), std::move(by)});
+    const auto add = [&](const char* what, openapi::Number seconds, std::string by = {}) {
+      rows.push_back({what, text_after(seconds), std::move(by)});
     };
     add("alert sent", story_.notified_after_seconds, notified_channels());
     add("acknowledged", story_.acknowledged_after_seconds, story_.acknowledgement.by);
-    if (story_.impact_after_seconds.value) add("impact began", story_.impact_after_seconds);
-    if (story_.recovered_after_seconds.value) add("problem ended", story_.recovered_after_seconds);
+    if (story_.impact_after_seconds) add("impact began", story_.impact_after_seconds);
+    if (story_.recovered_after_seconds) add("problem ended", story_.recovered_after_seconds);
     add("all alerts resolved", story_.resolved_after_seconds);
     const auto& left = story_.budget_left_seconds;
     const auto& budget = story_.budget_seconds;
@@ -155,7 +153,7 @@ class IncidentPage {
 
   void add_timeline() {
     std::vector<std::pair<std::string, std::string>> rows;
-    for (const auto& fact : openapi::facts_in(story_)) {
+    for (const auto& fact : story_.facts) {
       if (detail_ == Detail::kBrief && is_covered_by_cause(fact)) continue;
       const auto& by = fact.by;
       auto text = fact.text;

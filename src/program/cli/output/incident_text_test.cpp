@@ -20,10 +20,10 @@ json open_incident() {
     "likely_cause": {"text": "The disk was full.", "certainty": "possible", "evidence": [
       {"text": "Free disk space of m3", "before": 9.1e9, "now": 0, "unit": "bytes",
        "at": "2026-12-22T00:20:00Z"}]},
-    "timeline": [
-      {"at": "2026-12-21T23:36:20Z", "kind": "event", "text": "m2 is down.", "by": null},
-      {"at": "2026-12-22T00:52:40Z", "kind": "acknowledgement", "text": "", "by": "ann"},
-      {"at": "2026-12-22T00:55:02Z", "kind": "note", "text": "10 min\u001b[2J more", "by": "ben"}]
+    "facts": [
+      {"since": "2026-12-21T23:36:20Z", "kind": "event", "text": "m2 is down.", "by": null},
+      {"since": "2026-12-22T00:52:40Z", "kind": "acknowledgement", "text": "", "by": "ann"},
+      {"since": "2026-12-22T00:55:02Z", "kind": "note", "text": "10 min\u001b[2J more", "by": "ben"}]
   })");
 }
 
@@ -81,25 +81,11 @@ TEST(IncidentText, LeavesOutWhatAKnownCauseCovers) {
   EXPECT_THAT(printed(story, Detail::kBrief), testing::HasSubstr("m2 was elected."));
 }
 
-TEST(IncidentText, OfAnOlderMonitorOmitsTheEventsOfOtherIncidents) {
-  auto story = open_incident();
-  story["timeline"][0]["of_other_incident"] = true;
-  story["timeline"][1]["of_other_incident"] = false;
-  EXPECT_THAT(printed(story), testing::HasSubstr("ann acknowledged it"));
-  EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("m2 is down.")));
-}
-
 TEST(IncidentText, SaysThatTheCauseHasEnded) {
   auto story = open_incident();
   story["likely_cause"]["ended_at"] = "2026-12-22T00:56:00Z";
   EXPECT_THAT(printed(story),
               testing::HasSubstr(R"(Possible cause (until 00:56:00) was: "The disk was full.")"));
-}
-
-TEST(IncidentText, DoesNotSayNeverForStepsThatAnOlderMonitorOmits) {
-  auto story = open_incident();
-  story["ended_at"] = "2026-12-22T01:42:19Z";
-  EXPECT_THAT(printed(story), testing::Not(testing::HasSubstr("never")));
 }
 
 TEST(IncidentText, SaysHowLongEachStepTookAfterTheEnd) {

@@ -94,7 +94,6 @@ std::string next_step_lines(const openapi::NextStep& next, Detail detail) {
   if (next.text.empty()) return {};
   auto out = "\n" + prose("  Next: ", next.text, 2);
   if (!next.command.empty()) {
-    // Monitors up to 0.8.0 send only the host.
     const model::Advice step{.host = next.host, .command = next.command, .where = next.where};
     const bool says_changes = detail == Detail::kAll && !next.touches.empty();
     out += fmt::format("  {}{}:\n{}", step.lead_in(),

@@ -47,11 +47,6 @@ std::string database_size_cell(const openapi::Member& member) {
   return member.db_size >= 0 ? human_bytes(static_cast<std::uint64_t>(*member.db_size)) : "";
 }
 
-// Monitors up to 0.4.0 report only the reach.
-const std::string& state_or_reach(const openapi::Member& member) {
-  return member.state.empty() ? member.reach : member.state;
-}
-
 // The read latency is the median: it is known after a few probes, and HighLatency judges it.
 std::vector<std::string> member_load_row(const openapi::Member& member,
                                          const openapi::MemberMetrics& measured) {
@@ -66,7 +61,7 @@ std::vector<std::string> member_load_row(const openapi::Member& member,
   };
   std::vector<std::string> row{member.name,
                                member.role,
-                               state_or_reach(member),
+                               member.state,
                                rate("read_requests_per_second", measured.failing.reads),
                                rate("write_requests_per_second", measured.failing.writes),
                                latency("probe_read_p50_seconds"),
@@ -76,7 +71,6 @@ std::vector<std::string> member_load_row(const openapi::Member& member,
   return row;
 }
 
-// Monitors up to 0.4.0 do not report their windows.
 std::string status_windows_line(const openapi::CurrentMetricsWindows& windows) {
   const auto& rates = windows.rates_seconds;
   const auto& probes = windows.probes_seconds;
@@ -138,8 +132,7 @@ std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime n
   const auto tone = model::parse_tone(status.headline.tone);
   auto out =
       fmt::format("{}: {}\n", status.cluster, coloured(headline_text(status.headline, now), tone));
-  // Monitors up to 0.8.0 send only the verdicts.
-  if (detail == Detail::kBrief && status.document().contains("findings"))
+  if (detail == Detail::kBrief)
     out += findings_text(status, now);
   else
     out += status_counts_line(status) + verdicts_text(status.verdicts);
@@ -173,7 +166,7 @@ std::string member_table_text(const std::vector<openapi::Members>& pages) {
       {"CLUSTER", "NAME", "ID", "ROLE", "STATE", "VERSION", "DB SIZE", "ENDPOINT"}};
   for (const auto& page : pages) {
     for (const auto& member : page.members) {
-      rows.push_back({page.cluster, member.name, member.id_hex, member.role, state_or_reach(member),
+      rows.push_back({page.cluster, member.name, member.id_hex, member.role, member.state,
                       member.version, database_size_cell(member), member.endpoint});
       std::ranges::replace(rows.back(), std::string(), std::string("-"));
     }

@@ -41,7 +41,7 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   const auto members = nlohmann::json::parse(R"({"members": [
     {"id_hex": "b", "name": "m2", "role": "follower", "reach": "hung", "state": "down",
      "responds": false, "db_size": 1000},
-    {"id_hex": "a", "name": "m1", "role": "leader", "reach": "reachable", "db_size": 2600000000}]})");
+    {"id_hex": "a", "name": "m1", "role": "leader", "state": "serving", "db_size": 2600000000}]})");
   auto metrics = nlohmann::json::parse(R"({"members": [
     {"id_hex": "a", "failing": {"reads": false, "writes": true},
      "metrics": {"read_requests_per_second": 200, "write_requests_per_second": 6,
@@ -78,11 +78,10 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
   }
 }
 
-TEST(StatusText, OfAnOlderMonitorHasItsVerdicts) {
-  auto status = nlohmann::json::parse(R"({"cluster": "prod",
+TEST(StatusText, HasTheVerdictsOnlyWithAllDetails) {
+  const auto status = nlohmann::json::parse(R"({"cluster": "prod",
     "verdicts": [{"severity": "warning", "check": "FsyncSlow", "summary": "Slow."}]})");
-  EXPECT_THAT(cluster_status_text(status, {}, Detail::kBrief), testing::HasSubstr("FsyncSlow"));
-  status["findings"] = nlohmann::json::array();
+  EXPECT_THAT(cluster_status_text(status, {}, Detail::kAll), testing::HasSubstr("FsyncSlow"));
   EXPECT_THAT(cluster_status_text(status, {}, Detail::kBrief),
               testing::Not(testing::HasSubstr("FsyncSlow")));
 }

@@ -59,8 +59,7 @@ function PointInTime({ commands, periods, now }: Props) {
 export function Restore({ page }: { page: Backups }) {
   const now = useNow(10_000);
   const { changes, restore_command: command, point_in_time_commands: commands } = page;
-  // Monitors up to 0.5.0 do not send `changes`.
-  const periods = useMemo(() => (changes?.covered.length > 0 ? periodsOf(changes, now) : []), [changes, now]);
+  const periods = useMemo(() => (changes.covered.length > 0 ? periodsOf(changes, now) : []), [changes, now]);
   return (
     <section className="restore" aria-label="Restore">
       <div className="half">

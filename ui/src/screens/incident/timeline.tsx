@@ -12,7 +12,7 @@ import { change } from "../../data/client";
 import { resources } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { IncidentFact, IncidentStory } from "../../data/types";
-import { endText, factsOf, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
+import { endText, leftOutOnPaper, toneOfFact } from "../../judge/timeline";
 import { moment, parse, since } from "../../text/time";
 import { count } from "../../text/units";
 
@@ -106,7 +106,7 @@ export function Timeline({ story }: { story: IncidentStory }) {
   // On the day of its start, times have seconds.
   const started = parse(story.started_at) ?? 0;
   const [withAlerts, setWithAlerts] = useState(false);
-  const facts = factsOf(story);
+  const facts = story.facts;
   const minor = leftOutOnPaper(facts);
   return (
     <section className="timeline">

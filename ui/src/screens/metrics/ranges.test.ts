@@ -13,9 +13,6 @@ test.each<[string, Ranges]>([
   ["from=2026-12-22T00:18Z&to=2026-12-22T00:58Z&vs=2026-12-21T00:18Z", past],
   ["from=nonsense&to=nonsense&vs=nonsense", { window: { length: HOUR, end: null }, other: null }],
   ["from=2026-12-22T00:58Z&to=2026-12-22T00:18Z", { window: { length: HOUR, end: at("22T00:18:00") }, other: null }],
-  // Of release 0.2.0.
-  ["range=6h&compare=1", { window: { length: 6 * HOUR, end: null }, other: { back: 24 * HOUR } }],
-  ["range=7d&to=2026-12-22T00:00:00.000Z", { window: { length: 168 * HOUR, end: at("22T00:00:00") }, other: null }],
 ])("the address ?%s", (search, ranges) => {
   expect(rangesIn(new URLSearchParams(search))).toEqual(ranges);
 });

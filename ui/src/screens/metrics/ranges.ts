@@ -35,21 +35,15 @@ function timeOf(text: string | null): number | undefined {
   return Number.isNaN(time) ? undefined : time;
 }
 
-/** The same time of the day or of the week before. */
-function usualBack(length: number): number {
-  if (length <= DAY) return DAY;
-  return Math.max(7 * DAY, length);
-}
-
-/** Links of release 0.2.0 have `range`, `to` and `compare`. `usual`: the length if the address has none. */
+/** `usual`: the length if the address has none. */
 export function rangesIn(parameters: URLSearchParams, usual = HOUR): Ranges {
-  const from = parameters.get("from") ?? parameters.get("range") ?? "";
+  const from = parameters.get("from") ?? "";
   const [start, end] = [timeOf(from), timeOf(parameters.get("to"))];
   const between = start !== undefined && end !== undefined && end > start ? end - start : undefined;
   const length = Math.max(SHORTEST, durationOf(from) ?? between ?? usual);
   const window = { length, end: end ?? (start === undefined ? null : start + length) };
   const vs = parameters.get("vs") ?? "";
-  const back = durationOf(vs) ?? (parameters.has("compare") ? usualBack(length) : undefined);
+  const back = durationOf(vs);
   const other = timeOf(vs);
   if (back !== undefined) return { window, other: { back } };
   return { window, other: other === undefined ? null : { start: other } };
