@@ -79,14 +79,11 @@ json by_name(const json& document, const json& operation) {
   return parameters;
 }
 
-// The contracts of 0.3.0 to 0.5.0 require these fields of a backup, but those releases omit them
-// too.
-bool was_wrongly_required(const std::string& path, const std::string& name) {
-  static const Names kFields{"cluster_id",   "compact_revision", "compression", "corrected_time",
-                             "distribution", "encryption",       "loss_after",  "namespaces",
-                             "newest_entry", "reason",           "uptime"};
-  return path.ends_with("/backups[]") && path.find(" /api/v1/backups ") != std::string::npos &&
-         kFields.contains(name);
+// The changelog has the upgrade step of each.
+bool is_removed_on_purpose(const std::string& path, const std::string& name) {
+  static const Names kAlwaysNull{"surprise", "metric", "usual", "value"};
+  return path.find(" /api/v1/explain ") != std::string::npos && path.ends_with("/findings[]") &&
+         kAlwaysNull.contains(name);
 }
 
 }  // namespace
@@ -109,7 +106,7 @@ void SchemaComparison::compare(const json& recorded, const json& today, Directio
     const auto& properties = member(*now.schema, "properties");
     if (properties.contains(name)) {
       compare(schema, properties[name], direction, fmt::format("{}/{}", path, name));
-    } else {
+    } else if (!is_removed_on_purpose(path, name)) {
       differences_.push_back(fmt::format("{}/{}: missing", path, name));
     }
   }
@@ -150,7 +147,6 @@ void SchemaComparison::compare_required(const json& recorded, const json& today,
   const auto& needed = member(answered ? recorded : today, "required");
   const auto& known = member(answered ? today : recorded, "required");
   for (const auto& name : needed) {
-    if (answered && was_wrongly_required(path, name.get<std::string>())) continue;
     if (std::ranges::find(known, name) == known.end())
       differences_.push_back(fmt::format("{}/{}: {}", path, name.get<std::string>(),
                                          answered ? "no longer in every answer" : "now required"));

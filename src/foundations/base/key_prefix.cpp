@@ -26,10 +26,6 @@ constexpr std::array kStoredNames = std::to_array<TwoNames>(
      {"services/endpoints", "endpoints"},
      {"services/specs", "services"}});
 
-// Those of them that release 0.2.0 renamed.
-constexpr std::array<std::string_view, 4> kRenamedInJson{"controllers", "minions",
-                                                         "services/endpoints", "services/specs"};
-
 // Those of `kubectl api-resources`.
 constexpr std::array kShortNames = std::to_array<TwoNames>({{"cj", "cronjobs"},
                                                             {"cm", "configmaps"},
@@ -127,12 +123,6 @@ std::string kubernetes_resource(std::string_view prefix) {
   const auto slash = name.find('/');
   if (slash == std::string_view::npos) return std::string(name);
   return fmt::format("{}.{}", name.substr(slash + 1), name.substr(0, slash));
-}
-
-std::string json_resource(std::string_view prefix) {
-  const auto name = stored_name(prefix);
-  const bool is_renamed = std::ranges::find(kRenamedInJson, name) != kRenamedInJson.end();
-  return is_renamed ? kubernetes_resource(prefix) : std::string(name);
 }
 
 std::vector<std::string> resource_prefixes(std::string_view resource) {

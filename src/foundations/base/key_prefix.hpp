@@ -19,8 +19,6 @@ std::string_view kubernetes_prefix(std::string_view key);
 /// The resource with such a prefix, named as in kubectl: "pods", "certificates.cert-manager.io".
 /// Empty: it is not the prefix of exactly one resource.
 std::string kubernetes_resource(std::string_view prefix);
-/// The same as in the JSON of release 0.2.0: "cert-manager.io/certificates".
-std::string json_resource(std::string_view prefix);
 
 /// The reverse: under which prefixes API servers may store a resource that is named as in kubectl,
 /// in singular, plural or short: "pods", "po", "deployment.apps", "widgets.example.com". The first

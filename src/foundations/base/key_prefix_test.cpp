@@ -43,10 +43,6 @@ TEST(KeyPrefix, NamesResourcesOfKubernetes) {
     EXPECT_EQ(kubernetes_resource(row.prefix), row.resource) << row.prefix;
   }
   EXPECT_EQ(kubernetes_resource("/registry/pods/default/"), "") << "a namespace";
-  EXPECT_EQ(json_resource("/registry/minions/"), "nodes");
-  EXPECT_EQ(json_resource("/registry/ingress/"), "ingress");
-  EXPECT_EQ(json_resource("/registry/cert-manager.io/certificates/"),
-            "cert-manager.io/certificates");
 }
 
 TEST(KeyPrefix, IsFoundForResourcesAsKubectlNamesThem) {

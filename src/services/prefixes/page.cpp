@@ -77,9 +77,10 @@ Json listed_parts(const Json& prefix, const UsageHistory& history) {
 
 Json row_of(const Json& prefix, const UsageHistory& history, const UsageHistory::Series& series,
             std::size_t from) {
-  Json row{{"prefix", prefix},
-           {"resource",
-            prefix.is_null() ? Json() : text_or_null(json_resource(prefix.get<std::string>()))}};
+  Json row{
+      {"prefix", prefix},
+      {"resource",
+       prefix.is_null() ? Json() : text_or_null(kubernetes_resource(prefix.get<std::string>()))}};
   add_usage(row, history, series, from);
   row["bytes_over_time"] = over_time(series, from, &Usage::bytes);
   row["keys_over_time"] = over_time(series, from, &Usage::keys);

@@ -23,16 +23,6 @@ struct ConfigOptions : PrintOptions {
   SettingsFlags all{*this, {kAllSettings}};
 };
 
-// The output is the same for every configuration, also for an invalid one. Release 0.1.0 accepted
-// all flags of the settings here.
-struct DescribeOptions : Options {
-  SettingsFlags all{*this, {kAllSettings}};
-
-  void adjust(app::LoadRequest& request) const override {
-    request = {.arguments = {kNoConfigFile}, .environment = {}};
-  }
-};
-
 // A bucket is not asked, so its sentence has only the rule.
 Words change_log_notes(const app::Settings& settings) {
   Words notes;
@@ -95,9 +85,7 @@ Result<Exit> show_settings(const ConfigOptions& options) {
   return Exit::kOk;
 }
 
-Result<Exit> describe_settings(const DescribeOptions& options) {
-  for (const auto& flag : options.given.values)
-    print_warning("--{}: has no effect on `config {}`", flag.name, options.command);
+Result<Exit> describe_settings(const Options& options) {
   if (options.command == "docs")
     fmt::print("{}", app::settings_reference());
   else

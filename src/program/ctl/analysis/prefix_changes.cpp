@@ -114,7 +114,7 @@ std::string to_text(const prefixes::WriteTally& tally, std::size_t top,
   append_change_fields(json, change_row({}, tally.total));
   json.key("prefixes").open('[');
   for (const auto& row : changed_prefixes(tally, top)) {
-    json.open('{').field("prefix", row.name).some("resource", json_resource(row.name));
+    json.open('{').field("prefix", row.name).some("resource", kubernetes_resource(row.name));
     append_change_fields(json, row);
     json.close('}');
   }

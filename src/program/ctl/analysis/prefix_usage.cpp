@@ -97,7 +97,7 @@ std::string to_text(const UsageReport& report, std::size_t top, Format format) {
     append_usage_fields(json, report.total(), report);
     json.key("prefixes").open('[');
     for (const auto& row : rows) {
-      json.open('{').field("prefix", row.prefix).some("resource", json_resource(row.prefix));
+      json.open('{').field("prefix", row.prefix).some("resource", kubernetes_resource(row.prefix));
       append_usage_fields(json, row, report);
       json.close('}');
     }

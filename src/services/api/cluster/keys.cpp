@@ -395,7 +395,7 @@ Task<Response> Keys::answer_prefixes(const Request& request, const Caller& calle
   for (const auto& each : sizes->prefixes) {
     out.begin_object();
     write_bytes(out, "prefix", each.prefix);
-    out.member_or_null("resource", json_resource(each.prefix));
+    out.member_or_null("resource", kubernetes_resource(each.prefix));
     out.member("keys", each.keys).member("bytes", each.bytes);
     write_trend(out, trends_.trend(cluster, each.prefix));
     out.end_object();

@@ -71,8 +71,6 @@ void write_occurrence(JsonWriter& json, const std::string& cluster,
   rest::write_time(json, "at", occurrence.at);
   json.member("cause", name_of(occurrence.cause)).member("kind", "event");
   json.member_or_null("member", occurrence.member).member("text", occurrence.text);
-  // Released fields of the unusual values that an explanation no longer looks for.
-  for (const auto* const name : {"surprise", "metric", "usual", "value"}) json.key(name).null();
   json.member("explained_by",
               occurrence.explained_by == 0 ? std::nullopt : std::optional(occurrence.explained_by));
   json.member_or_null("certainty", occurrence.certainty ? name_of(*occurrence.certainty) : "");
