@@ -271,7 +271,8 @@ class Case(unittest.TestCase):
                 ("incident list --limit=0", 2, "--limit: "), ("history events --from=soon", 2, "--from: "),
                 ("report --from=1h --to=2h", 2, "--from: must be before --to"), ("silence add a=b --for=long", 2, "--for: "),
                 ("repair approve 5f3b", 1, "`etcd-monitor repair list`"), ("incident show ffffff", 1, "no incident"),
-                ("report --output=week.pdf", 2, "--output: cannot write a .pdf file"), ("report -o html --output=A.DOCX", 2, ".docx"),
+                ("report --file=week.pdf", 2, "--file: cannot write a .pdf file"), ("report -o html --file=A.DOCX", 2, ".docx"),
+                ("report --output=week.html", 2, "to write a file, use --file"),
                 ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
             with self.subTest(line):
                 self.assertIn(message, error := self.error(line, code))

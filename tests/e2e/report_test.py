@@ -101,7 +101,7 @@ class Report(MonitorCase):
         self.assertLess(listed["acknowledged_after_seconds"], listed["resolved_after_seconds"])
         self.assertIn("prod", listed["title"])
         page = self.folder / "report.html"
-        self.report("--from=1h", f"--output={page}")
+        self.report("--from=1h", f"--file={page}")
         self.assertIn("<h1>etcd report for prod</h1>", page.read_text())
         self.assertIn("# etcd report for prod", self.report())
         # The outage was reported, so its budget must not cause a second alert.

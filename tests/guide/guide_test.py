@@ -228,7 +228,7 @@ def incident(stage, reader):
         third.run(command)
     reader.type(eventually("etcd-monitor status", "Healthy"))
     reader.show("routing.md", "etcd-monitor silence add HighLatency --cluster=prod --for=2h --comment='load test'", "etcd-monitor silence list")
-    reader.show("dashboard.md", "etcd-monitor report --from=7d --output=week.html")
+    reader.show("dashboard.md", "etcd-monitor report --from=7d --file=week.html")
     reader.show("troubleshooting.md", "etcd-monitor bundle")
 
 

@@ -50,7 +50,8 @@ TEST(ParseDuration, Table) {
 }
 
 TEST(FormatDuration, RoundTrips) {
-  for (const auto* text : {"30s", "1m30s", "250ms", "2h", "0s", "1h1m1s", "1.5s", "3m0.0000011s"}) {
+  for (const auto* text : {"30s", "1m30s", "250ms", "958.7ms", "1.000001ms", "250us", "2h", "0s",
+                           "1h1m1s", "1.5s", "3m0.0000011s"}) {
     EXPECT_EQ(format_duration(*parse_duration(text)), text);
   }
 }

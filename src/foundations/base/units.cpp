@@ -128,6 +128,7 @@ std::string format_duration(nanoseconds duration) {
   if (left == 0) return "0s";
   if (left < 1'000'000'000) {
     if (left % 1'000'000 == 0) return fmt::format("{}ms", left / 1'000'000);
+    if (left > 1'000'000) return fmt::format("{}ms", static_cast<double>(left) / 1e6);
     if (left % 1'000 == 0) return fmt::format("{}us", left / 1'000);
     return fmt::format("{}ns", left);
   }

@@ -38,17 +38,23 @@ Result<std::string> report_file(const std::string& path) {
   return path;
 }
 
+Result<std::string> format_of_report(const std::string& text) {
+  auto format = one_of("format", {"html", "markdown", "json"})(text);
+  if (format) return format;
+  return usage_error("{}; to write a file, use --file", format.error().message);
+}
+
 struct ReportOptions : MonitorOptions {
   TimeFlag from{*this, "from", "Start time", "Default: 30d."};
   TimeFlag to{*this, from};
   ClusterFlag cluster{*this};
   TextFlag format{*this,
                   {"w", "format",
-                   "html, markdown or json. Default: based on the file extension of --output, "
+                   "html, markdown or json. Default: based on the file extension of --file, "
                    "otherwise markdown."},
-                  one_of("format", {"html", "markdown", "json"})};
+                  format_of_report};
   TextFlag file{*this,
-                {"output", "file", "Write the report to this file. Default: standard output."},
+                {"file", "path", "Write the report to this file. Default: standard output."},
                 report_file};
 };
 
@@ -94,7 +100,7 @@ Command report_command() {
               "configure `reports`.\n\nExit code 0: done; 1: failed; 2: invalid flags.",
           .examples =
               "  etcd-monitor report --from=30d\n"
-              "  etcd-monitor report --from=7d --cluster=prod --output=week.html\n"
+              "  etcd-monitor report --from=7d --cluster=prod --file=week.html\n"
               "  etcd-monitor report --from=2026-11-01 --to=2026-12-01 -o json | jq .summary\n"};
 }
 

@@ -44,10 +44,9 @@ FlagSpecs with_common_names(FlagSpecs flags, const FlagSpecs& all, HelpLength le
   const bool is_full = length == HelpLength::kFull;
   for (auto& flag : flags) {
     if (flag.name == "w") {
-      // In `report`, --output names a file.
       flag.name = has_flag(all, "output") ? "format, -o" : "output, -o";
       if (is_full) flag.doc += " Also -w, --write-out.";
-    } else if (flag.name == "reason") {
+    } else if (flag.name == "reason" && flag.value == "text") {
       flag.name = "comment";
       if (is_full) flag.doc += " Also --reason.";
     }
