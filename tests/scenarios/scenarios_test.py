@@ -56,6 +56,9 @@ def changed(text: str) -> List[str]:
 
 
 class Scenarios(unittest.TestCase):
+    def test_the_shipped_prometheus_tests_pass_although_they_look_back_a_week(self) -> None:
+        self.assertTrue(passes([MONITOR, "rules", "test", str(FOLDER.parents[1] / "deploy/prometheus/etcd-monitor-rules_test.yml")]), SAID)
+
     def test_pass_with_both(self) -> None:
         for file in sorted(FOLDER.glob("*.yml")):
             with self.subTest(file=file.name):

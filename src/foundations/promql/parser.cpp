@@ -75,8 +75,8 @@ bool has_subquery(const Node& node) {
 // Each function returns null or sets the error if the text is invalid; the first error is kept.
 class Parser {
  public:
-  Parser(std::string_view text, std::vector<Token> tokens)
-      : text_(text), tokens_(std::move(tokens)) {}
+  Parser(std::string_view text, std::vector<Token> tokens, Retention retention)
+      : text_(text), tokens_(std::move(tokens)), retention_(retention) {}
 
   Result<NodePtr> run() {
     auto root = expression(0);
@@ -334,7 +334,7 @@ class Parser {
     Millis length = 0;
     if (!duration(length, "a range such as [5m]")) return nullptr;
     if (length <= 0) return fail(at, "the range is empty");
-    if (length > kLongestRange)
+    if (retention_ == Retention::kOneDay && length > kLongestRange)
       return fail(at, "a range can be at most 1d, since values are kept for a day");
     if (take(":")) return subquery(std::move(inner), length, at);
     if (!expect("]", "to close the range")) return nullptr;
@@ -370,7 +370,7 @@ class Parser {
     Millis length = 0;
     if (!duration(length, "a duration, as in offset 5m")) return nullptr;
     if (back) return fail(at, "the offset cannot be negative");
-    if (length > kLongestRange)
+    if (retention_ == Retention::kOneDay && length > kLongestRange)
       return fail(at, "offset can be at most 1d, since values are kept for a day");
     if (inner->kind != Node::Kind::kSelector && inner->kind != Node::Kind::kSubquery)
       return fail(at, "offset is only allowed after a metric or a range");
@@ -502,6 +502,7 @@ class Parser {
 
   std::string_view text_;
   std::vector<Token> tokens_;
+  Retention retention_;
   std::size_t next_ = 0;
   int depth_ = 0;
   int operators_ = 0;
@@ -521,12 +522,12 @@ std::string_view name_of(Op op) {
   return found->text;
 }
 
-Result<NodePtr> parse(std::string_view text) {
+Result<NodePtr> parse(std::string_view text, Retention retention) {
   if (text.size() > kLongestText)
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("the expression has more than {} characters", kLongestText)};
   ETCDMON_TRY(auto tokens, split(text));
-  return Parser(text, std::move(tokens)).run();
+  return Parser(text, std::move(tokens), retention).run();
 }
 
 }  // namespace etcdmon::promql

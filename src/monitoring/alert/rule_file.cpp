@@ -17,7 +17,8 @@ namespace {
 
 class Reader : private NodeReader {
  public:
-  explicit Reader(std::string source) : NodeReader(std::move(source)) {}
+  Reader(std::string source, promql::Retention retention)
+      : NodeReader(std::move(source)), retention_(retention) {}
 
   RuleFile run(std::string_view text) {
     const auto document_root = document(text);
@@ -68,7 +69,7 @@ class Reader : private NodeReader {
                       .annotations = texts_of(node.find("annotations"), path + ".annotations"),
                       .origin = fmt::format("{}, group {}", source(), group)};
     std::vector<UserRuleFault> faults;
-    (void)UserRule::make(rule, faults);
+    (void)UserRule::make(rule, faults, retention_);
     for (auto& fault : faults) {
       const auto* at = node.find(fault.key);
       refuse(at != nullptr ? at->line : node.line, path + "." + fault.key,
@@ -77,6 +78,7 @@ class Reader : private NodeReader {
     file_.rules.push_back(std::move(rule));
   }
 
+  promql::Retention retention_;
   RuleFile file_;
 };
 
@@ -160,8 +162,9 @@ NodeReader::Texts NodeReader::texts_of(const Node* node, const std::string& path
   return out;
 }
 
-RuleFile parse_rule_file(std::string_view text, const std::string& source) {
-  return Reader(source).run(text);
+RuleFile parse_rule_file(std::string_view text, const std::string& source,
+                         promql::Retention retention) {
+  return Reader(source, retention).run(text);
 }
 
 }  // namespace etcdmon::alert

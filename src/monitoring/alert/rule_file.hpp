@@ -53,6 +53,7 @@ struct RuleFile {
 /// Reads `groups:` of `rules:` with alert, expr, for, keep_firing_for, labels and annotations; also
 /// from a PrometheusRule of Kubernetes. `source` is the file name in issues, which contain the
 /// lines. Recording rules are refused, because their values are not stored.
-RuleFile parse_rule_file(std::string_view text, const std::string& source);
+RuleFile parse_rule_file(std::string_view text, const std::string& source,
+                         promql::Retention retention = promql::Retention::kOneDay);
 
 }  // namespace etcdmon::alert

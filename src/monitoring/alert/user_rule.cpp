@@ -147,7 +147,8 @@ bool has_twins(const promql::Vector& vector) {
 }  // namespace
 
 std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
-                                               std::vector<UserRuleFault>& faults) {
+                                               std::vector<UserRuleFault>& faults,
+                                               promql::Retention retention) {
   // make_shared cannot use the private constructor.
   std::shared_ptr<UserRule> made(new UserRule);
   made->text_ = std::move(text);
@@ -155,7 +156,7 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
   if (own.alert.empty()) faults.push_back({"alert", "is required: the name of the alert"});
   if (own.expr.empty()) {
     faults.push_back({"expr", "is required: the condition of the alert"});
-  } else if (auto root = promql::parse(own.expr)) {
+  } else if (auto root = promql::parse(own.expr, retention)) {
     made->root_ = *std::move(root);
     forget_members(*made->root_);
     if (made->root_->type != promql::Type::kVector)
@@ -164,7 +165,7 @@ std::shared_ptr<const UserRule> UserRule::make(UserRuleText text,
     made->reach_ = reach_of(*made->root_, made->selectors_);
     made->look_back_ = std::chrono::milliseconds(look_back_of(*made->root_));
     made->needs_whole_range_ = is_met_without_data(*made->root_);
-    if (made->reach_ > 2 * promql::kLongestRange)
+    if (retention == promql::Retention::kOneDay && made->reach_ > 2 * promql::kLongestRange)
       faults.push_back({"expr", "looks back more than two days; values are retained for one day"});
   } else {
     faults.push_back({"expr", root.error().message});

@@ -10,6 +10,7 @@
 
 #include "alert/rule.hpp"
 #include "promql/ast.hpp"
+#include "promql/parser.hpp"
 #include "promql/template.hpp"
 #include "promql/value.hpp"
 
@@ -38,8 +39,9 @@ struct UserRuleFault {
 class UserRule {
  public:
   /// Empty `faults` mean that the rule is valid.
-  static std::shared_ptr<const UserRule> make(UserRuleText text,
-                                              std::vector<UserRuleFault>& faults);
+  static std::shared_ptr<const UserRule> make(
+      UserRuleText text, std::vector<UserRuleFault>& faults,
+      promql::Retention retention = promql::Retention::kOneDay);
   UserRule(const UserRule&) = delete;
   UserRule& operator=(const UserRule&) = delete;
 

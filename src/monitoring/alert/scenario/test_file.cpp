@@ -111,7 +111,7 @@ class Reader : private NodeReader {
     if (!is_section(node, path, {"expr", "eval_time", "exp_samples"})) return;
     ExpressionCase made{.at = span_of(node.find("eval_time"), path + ".eval_time").count(),
                         .expression = text_of(node.find("expr"), path + ".expr")};
-    if (auto parsed = promql::parse(made.expression); !parsed)
+    if (auto parsed = promql::parse(made.expression, promql::Retention::kUnlimited); !parsed)
       refuse(node.line, path + ".expr", parsed.error().message);
     for (const auto* entry : entries(node.find("exp_samples"), path + ".exp_samples")) {
       if (!is_section(*entry, path + ".exp_samples", {"labels", "value"})) continue;
@@ -273,7 +273,7 @@ bool is_same(double a, double b) {
 }
 
 std::vector<std::string> compare(const ExpressionCase& wanted, const promql::Source& source) {
-  const auto root = promql::parse(wanted.expression);
+  const auto root = promql::parse(wanted.expression, promql::Retention::kUnlimited);
   if (!root) return {root.error().message};
   const auto type = (*root)->type;
   if (type == promql::Type::kRange || type == promql::Type::kString)

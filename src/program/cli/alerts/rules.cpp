@@ -52,11 +52,12 @@ std::vector<alert::UserRulePtr> rules_of(const TestFile& file, const std::filesy
         issues.push_back({{name, 0}, {}, text.error().message});
         continue;
       }
-      auto read = alert::parse_rule_file(*text, name);
+      auto read = alert::parse_rule_file(*text, name, promql::Retention::kUnlimited);
       issues.insert(issues.end(), read.issues.begin(), read.issues.end());
       for (auto& rule : read.rules) {
         std::vector<alert::UserRuleFault> faults;
-        if (auto made = alert::UserRule::make(std::move(rule), faults))
+        if (auto made =
+                alert::UserRule::make(std::move(rule), faults, promql::Retention::kUnlimited))
           rules.push_back(std::move(made));
       }
     }
