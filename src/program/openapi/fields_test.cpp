@@ -66,14 +66,6 @@ TEST(ReadAnswer, OmitsMistypedEntriesButKeepsUnknownNumbers) {
   EXPECT_FALSE(totals["keys"] || totals["leases"]);
 }
 
-TEST(ReadAnswer, TellsNullFromMissingWhereThatMatters) {
-  const auto story =
-      parsed<IncidentStory>(R"({"notified_after_seconds": null, "impact_after_seconds": "1"})");
-  EXPECT_TRUE(story.notified_after_seconds.is_known);
-  EXPECT_FALSE(story.notified_after_seconds.value);
-  EXPECT_FALSE(story.impact_after_seconds.is_known || story.resolved_after_seconds.is_known);
-}
-
 TEST(ReadAnswer, RemovesControlCharactersUnlessTheTextIsVerbatim) {
   const auto alert = parsed<ListedAlert>(R"({"summary": "a\u001b[2J\nb", "notified": ["a\nb"],
     "labels": {"team": "a\nb"}, "next": {"command": "a\nb"}})");

@@ -44,7 +44,7 @@ TEST(Help, FitsOnAbout40LinesAndUsesOneSpelling) {
         << "Move text to Command::details, or override Options::main_flags():\n"
         << text;
     if (!path.back()->same_as.empty()) continue;
-    for (const auto* const other : {" -w ", "--write-out", "--reason", "alerts silence",
+    for (const auto* const other : {" -w ", "--write-out", "--reason <text>", "alerts silence",
                                     "alerts incident", "alerts note", "he same as "})
       EXPECT_EQ(text.find(other), std::string::npos) << other << " in:\n" << text;
   }

@@ -47,9 +47,9 @@ TEST(StatusText, ShowsTheLoadOfEachMemberAndItsWindows) {
      "metrics": {"read_requests_per_second": 200, "write_requests_per_second": 6,
                  "probe_read_p50_seconds": 0.00125, "wal_fsync_p99_seconds": null}}]})");
   const std::string table = R"(
-  MEMBER  ROLE      STATE      READS/S  WRITES/S  READ P50  FSYNC P99  DB SIZE
-  m1      leader    reachable  200      failing   1.25 ms   -          2.6 GB
-  m2      follower  down       -        -         -         -          -
+  MEMBER  ROLE      STATE    READS/S  WRITES/S  READ P50  FSYNC P99  DB SIZE
+  m1      leader    serving  200      failing   1.25 ms   -          2.6 GB
+  m2      follower  down     -        -         -         -          -
 )";
   EXPECT_EQ(member_load_text(members, metrics, Detail::kAll), table);
   metrics["windows"] = {{"rates_seconds", 6}, {"quantiles_seconds", 12}, {"probes_seconds", 60}};
