@@ -12,7 +12,7 @@ NUMBER = r"\d[\d,]*(?:\.\d+)?"
 VARYING = [
     (r"\d{4}-\d\d-\d\d(?:[ T]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?|\d{8}T\d{6}Z|(?<![\d.])\d\d:\d\d(?::\d\d(?:\.\d+)?)?", "TIME"),
     (r"(?<=127\.0\.0\.1:)\d{5}", "PORT"),
-    (r"(?<=/tmp/etcdmon-)\w+|\b[0-9a-f]{8,16}\b|(?<=incident show )[0-9a-f]{4,}", "ID"),
+    (r"(?<=/tmp/etcdmon-)[\w-]+(?:/[a-z2-7]{6}\b)?|\b[0-9a-f]{8,16}\b|(?<=incident show )[0-9a-f]{4,}", "ID"),
     # The measurements in the table of `status`.
     (r"(?m)^(  \S+ +(?:leader|follower) +[a-z]+)  .*[B-]$", r"\1 MEASUREMENTS"),
     (rf"(?<![\w.]){NUMBER} ?[kKMG]?i?B\b", "SIZE"),

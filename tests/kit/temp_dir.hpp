@@ -9,17 +9,31 @@
 #include <string_view>
 #include <utility>
 
-#include "launcher/scratch_dir.hpp"
+#include "os/temporary_file.hpp"
 
 namespace etcdmon::kit {
 
-/// Destruction removes it. Throws std::runtime_error where it cannot be created.
+/// Destruction removes it. Throws std::runtime_error where it cannot be created. It is not below a
+/// private folder, so a test can give it to a server that runs as another user.
 class TempDir {
  public:
-  TempDir() : dir_(make("")) {}
-  explicit TempDir(std::filesystem::path parent) : dir_(make(std::move(parent))) {}
+  TempDir() : TempDir(std::filesystem::temp_directory_path()) {}
+  explicit TempDir(const std::filesystem::path& parent) {
+    auto made = os::create_unique_directory((parent / "etcdmon-test-").string());
+    if (!made) throw std::runtime_error(parent.string() + ": " + made.error().message());
+    path_ = *std::move(made);
+  }
+  TempDir(TempDir&& other) noexcept : path_(std::exchange(other.path_, {})) {}
+  TempDir& operator=(TempDir&& other) noexcept {
+    std::swap(path_, other.path_);
+    return *this;
+  }
+  ~TempDir() {
+    std::error_code ignored;
+    if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  }
 
-  const std::filesystem::path& path() const { return dir_.path(); }
+  const std::filesystem::path& path() const { return path_; }
   std::string file(std::string_view name) const { return (path() / name).string(); }
 
   /// Writes a file and returns its path.
@@ -33,13 +47,7 @@ class TempDir {
   }
 
  private:
-  static launcher::ScratchDir make(std::filesystem::path parent) {
-    auto dir = launcher::ScratchDir::make(std::move(parent), launcher::ScratchDir::Fate::kRemove);
-    if (!dir) throw std::runtime_error(dir.error().message);
-    return *std::move(dir);
-  }
-
-  launcher::ScratchDir dir_;
+  std::filesystem::path path_;
 };
 
 }  // namespace etcdmon::kit

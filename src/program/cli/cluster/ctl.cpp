@@ -264,7 +264,7 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     if (!files.segments.empty()) {
       const auto scratch = scratch_for_ctl(open.archive);
       files.scratch_directory =
-          scratch ? scratch->path().parent_path().string() : os::large_temporary_directory();
+          scratch ? scratch->parent().string() : os::large_temporary_directory();
     }
     // In a fleet, another monitor may have taken over.
     const bool has_stopped =

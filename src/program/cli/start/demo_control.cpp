@@ -18,6 +18,7 @@
 #include "async/timeout.hpp"
 #include "base/printable_text.hpp"
 #include "cli/start/demo.hpp"
+#include "launcher/scratch_dir.hpp"
 #include "os/file.hpp"
 #include "os/permissions.hpp"
 
@@ -196,10 +197,8 @@ std::vector<FoundDemo> connect_to_demos(Executor executor) {
   namespace fs = std::filesystem;
   std::vector<FoundDemo> found;
   std::error_code ignored;
-  for (const auto& folder : fs::directory_iterator(fs::temp_directory_path(ignored), ignored)) {
-    if (!folder.path().filename().string().starts_with("etcdmon-") ||
-        os::belongs_to_other_user(folder))
-      continue;
+  for (const auto& folder : launcher::ScratchDir::list(fs::temp_directory_path(ignored))) {
+    if (os::belongs_to_other_user(folder)) continue;
     for (const auto& file : fs::directory_iterator(folder, ignored)) {
       const auto name = file.path().filename().string();
       if (!name.starts_with(kControlSocketPrefix)) continue;
