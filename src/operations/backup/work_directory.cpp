@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/file_error.hpp"
 #include "os/file.hpp"
 #include "os/permissions.hpp"
@@ -31,6 +33,15 @@ void remove_leftovers(const fs::path& directory) {
         fs::file_time_type::clock::now() - std::chrono::hours(1) > entry->last_write_time(gone);
     if (name.starts_with(kSnapshotPrefix) || is_old_record) fs::remove(entry->path(), gone);
   }
+}
+
+bool has_snapshot_file(const fs::path& directory) {
+  std::error_code failure;
+  for (fs::directory_iterator entry(directory, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    if (entry->path().filename().string().starts_with(kSnapshotPrefix)) return true;
+  }
+  return false;
 }
 
 std::vector<fs::path> missing_directories(fs::path path) {
@@ -61,6 +72,14 @@ Result<void> make_private_directory(const fs::path& path) {
 Result<std::optional<WorkDirectory>> WorkDirectory::claim(const fs::path& path) {
   if (auto made = make_private_directory(path); !made) return made.error();
   const auto file = path / "lock";
+  // The lock file is created before any snapshot and never deleted, so it marks the directory.
+  if (std::error_code unknown; has_snapshot_file(path) && !fs::exists(file, unknown) && !unknown) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{} is needed for unfinished backups, but has a file {} that this "
+                             "program did not create: move that file elsewhere",
+                             path.string(), kSnapshotPrefix),
+                 Cause::kLocal};
+  }
   auto lock = os::File::create_private(file, os::File::IfExists::kKeep);
   if (!lock) return file_error("opening", file, lock.error());
   os::give_to_owner_of_parent(file);

@@ -18,7 +18,8 @@ namespace etcdmon::backup {
 class WorkDirectory {
  public:
   /// Creates the directory, and deletes what a killed process has left there. nullopt: another
-  /// process uses it. Errors: kPermissionDenied, kNotFound, kResourceExhausted.
+  /// process uses it. Errors: kPermissionDenied, kNotFound, kResourceExhausted;
+  /// kFailedPrecondition: a user has created the directory, and keeps a snapshot there.
   static Result<std::optional<WorkDirectory>> claim(const std::filesystem::path& path);
 
   WorkDirectory(WorkDirectory&&) noexcept = default;

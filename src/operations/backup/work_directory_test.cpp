@@ -27,5 +27,14 @@ TEST(WorkDirectory, InUseKeepsItsFiles) {
   fs::remove_all(path);
 }
 
+TEST(WorkDirectory, ThatAUserHasCreatedKeepsTheirSnapshot) {
+  const auto path = fs::path(testing::TempDir()) / ("of-user-" + std::to_string(os::process_id()));
+  fs::create_directory(path);
+  ASSERT_TRUE(write_atomically(path / "snapshot.db", "data", path));
+  for (int attempt = 0; attempt < 2; ++attempt) EXPECT_FALSE(WorkDirectory::claim(path));
+  EXPECT_TRUE(fs::exists(path / "snapshot.db"));
+  fs::remove_all(path);
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

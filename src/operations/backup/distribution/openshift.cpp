@@ -75,7 +75,8 @@ PlanSteps openshift_steps(const PlanFacts& facts) {
                              "both key counts, and exits with code 2."));
   steps.push_back({.title = "Delete the copy of the backup",
                    .why = "It contains all of the cluster's data.",
-                   .commands = on_first({"rm -r /var/tmp/restore"})});
+                   .commands = on_first({"rm /var/tmp/restore/snapshot_restore.db "
+                                         "/var/tmp/restore/static_kuberesources_*.tar.gz"})});
   return steps;
 }
 

@@ -60,6 +60,16 @@ Result<void> write_scripts(PlannedRestore& planned, ScriptOptions options,
   return {};
 }
 
+// The directory was empty when the command began. It has only written scripts and snapshots there.
+void remove_unfinished_plan(const std::filesystem::path& directory) {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
+    const auto name = entry.path().filename().string();
+    if (entry.is_regular_file(ignored) && (name.ends_with(".sh") || name.find(".db") != name.npos))
+      std::filesystem::remove(entry.path(), ignored);
+  }
+}
+
 }  // namespace
 
 Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
@@ -82,8 +92,7 @@ Result<PlannedRestore> plan_restore(Job& job, const PlanOrder& order) {
     if (written) return planned;
     planned = written.error();
   }
-  for (const auto& entry : fs::directory_iterator(directory, failure))
-    fs::remove_all(entry.path(), failure);
+  remove_unfinished_plan(directory);
   return planned;
 }
 
