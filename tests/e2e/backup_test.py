@@ -327,7 +327,7 @@ class BadDays(BackupCase):
         self.put_megabytes(30)
         self.backup_json("now")
         running = subprocess.Popen([MONITOR, "backup", "verify", f"--config={self.config}"], stdout=subprocess.DEVNULL)
-        wait_for(lambda: list(self.backups.glob(".unfinished/etcdmon-*/data/member/snap/db")), 30, "a restored database")
+        wait_for(lambda: list(self.backups.glob(".unfinished/etcdmon-scratch/*/data/member/snap/db")), 30, "a restored database")
         running.kill()
         running.wait()
         self.assertNotEqual(self.unfinished(), [])
@@ -568,6 +568,13 @@ class Compression(BackupCase):
             done = subprocess.run([*fetch, f"--output={fetched}"], capture_output=True, timeout=60)
             self.assertEqual((done.returncode, done.stdout), (code, b""), done.stderr)
             self.assertEqual((fetched.read_bytes(), fetched.stat().st_mode & 0o777), (saved.read_bytes(), 0o600))
+        get = [MONITOR, "ctl", "get", "", "--prefix", f"--file={saved}"]
+        for command, earlier, mode in ((fetch, b"", 0o600), (get, b"", 0o600), ([*get, "--keys-only"], b"", 0o644), (get, b"a log", 0o644)):
+            fetched.write_bytes(earlier)
+            fetched.chmod(0o644)
+            with fetched.open("ab") as redirected:
+                subprocess.run(command, stdout=redirected, stderr=subprocess.DEVNULL, timeout=60, check=True)
+            self.assertEqual(fetched.stat().st_mode & 0o777, mode, command)
         self.assertTrue(subprocess.check_output([*fetch, "--output=json"], stderr=subprocess.DEVNULL, timeout=60) == saved.read_bytes())
 
     def test_a_recent_file_with_old_data_does_not_displace_a_snapshot(self) -> None:

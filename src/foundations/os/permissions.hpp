@@ -15,6 +15,9 @@ std::string user_name();
 std::error_code create_private_directory(const Path& path);
 /// Removes the access of other users: mode 0600 or 0700, or an access control list on Windows.
 std::error_code make_private(const Path& path);
+/// Does the same to a file that standard output was redirected to, before values are printed. A
+/// file that already has content, such as a log, is left as it is.
+void make_redirected_output_private();
 
 /// Why this user cannot create files in the directory; no error if it can.
 std::error_code check_writable(const Path& directory);

@@ -1,6 +1,7 @@
 #include "ctl/ctl.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "base/printable_text.hpp"
 #include "ctl/command.hpp"
 #include "ctl/terminal/interruptible_write.hpp"
+#include "os/permissions.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
 #include "recovery/history/database_file.hpp"
@@ -38,6 +40,15 @@ tl::expected<OutputOptions, Exit> read_output_flags(std::string_view command,
       .value_only = flags.find("print-value-only") != nullptr && flags.on("print-value-only"),
       // Programs need the stored bytes: a Secret that is saved must be fit to be written back.
       .show_secrets = flags.on("show-secrets") || !os::is_terminal(os::kStdout)};
+}
+
+bool prints_stored_values(std::string_view path, const Request& request) {
+  const auto is_on = [&flags = request.flags](const char* name) {
+    return flags.find(name) != nullptr && flags.on(name);
+  };
+  constexpr std::array<std::string_view, 6> kCommands{"decode",  "diff", "get",
+                                                      "history", "txn",  "watch"};
+  return std::ranges::count(kCommands, path) > 0 && !is_on("keys-only") && !is_on("count-only");
 }
 
 Result<void> apply_escaped_flag(Request& request) {
@@ -103,6 +114,7 @@ int run_command_line(const std::vector<std::string>& words, Environment environm
   if (const auto read = apply_escaped_flag(request); !read)
     return print_error({ExitCode::kBadArguments, read.error().message});
   const auto path = line->command->path;
+  if (prints_stored_values(path, request)) os::make_redirected_output_private();
   const auto local = std::ranges::find(local_commands(), path, &LocalCommand::path);
   if (const auto opened = open_file_flag(request); !opened) {
     if (opened.error().code == ErrorCode::kCancelled) return kEndedBySignal + os::kSigInt;

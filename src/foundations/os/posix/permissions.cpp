@@ -71,6 +71,13 @@ std::error_code make_private(const Path& path) {
   return posix::error_of(::chmod(path.c_str(), status->is_directory ? 0700 : 0600));
 }
 
+void make_redirected_output_private() {
+  struct stat file{};
+  // Only the owner can change the mode.
+  if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode) && file.st_size == 0)
+    static_cast<void>(::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU));
+}
+
 std::error_code check_writable(const Path& directory) {
   return posix::error_of(::access(directory.c_str(), W_OK | X_OK));
 }

@@ -109,6 +109,10 @@ std::error_code make_private(const Path& path) {
   return restrict_to(path, own_sid(TokenUser));
 }
 
+// The shell's handle lacks the right to change the access control list, which the file inherits
+// from its folder.
+void make_redirected_output_private() {}
+
 // access() ignores access control lists.
 std::error_code check_writable(const Path& directory) {
   const auto probe = TemporaryFile::create((directory / ".etcd-monitor-").string());

@@ -11,6 +11,7 @@
 #include "backup/restore_plan.hpp"
 #include "base/digest.hpp"
 #include "net/percent_encoding.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::backup {
 
@@ -194,8 +195,9 @@ Task<Result<void>> BucketFiles::remove(std::vector<std::string> names) {
 
 Task<Result<std::string>> BucketFiles::get_file(StoredFile file, std::string directory) {
   auto path = (std::filesystem::path(directory) / file.name).string();
-  std::ofstream out(path, std::ios::binary);
-  for (std::uint64_t at = 0; at < file.bytes && out;) {
+  auto out = os::File::create_private(path, os::File::IfExists::kTruncate);
+  auto failure = out ? std::error_code() : out.error();
+  for (std::uint64_t at = 0; at < file.bytes && !failure;) {
     const auto end = std::min<std::uint64_t>(at + options_.part_size, file.bytes);
     Request request{.method = "GET",
                     .key = folder_ + file.name,
@@ -204,12 +206,13 @@ Task<Result<std::string>> BucketFiles::get_file(StoredFile file, std::string dir
     if (!part) co_return part.error();
     if (part->body.size() != end - at)
       co_return Error{ErrorCode::kUnavailable, location() + " sent an incomplete part"};
-    out << part->body;
+    failure = out->write(part->body);
     at = end;
   }
-  out.close();
-  if (out) co_return path;
-  co_return Error{ErrorCode::kResourceExhausted, "cannot write " + path, Cause::kLocal};
+  if (!failure) failure = out->close();
+  if (!failure) co_return path;
+  co_return Error{ErrorCode::kResourceExhausted,
+                  fmt::format("cannot write {}: {}", path, failure.message()), Cause::kLocal};
 }
 
 Task<Result<void>> BucketFiles::put_file(StoredFile file, std::string path) {

@@ -14,6 +14,7 @@
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
 #include "os/paths.hpp"
+#include "os/permissions.hpp"
 #include "os/temporary_file.hpp"
 #include "os/terminal.hpp"
 #include "snapshot/bolt_file.hpp"
@@ -148,6 +149,7 @@ Result<Exit> fetch_backup(const BackupRequest& request) {
         "`fetch` writes a snapshot to standard output. Redirect it to a file, and do not use -t "
         "with kubectl or docker; or name a file with --output.");
   }
+  if (request.file.empty()) os::make_redirected_output_private();
   if (!request.file.empty() && os::file_status(request.file))
     return usage_error("{} already exists: name another file with --output", request.file);
   // A path only has to be unpacked, whatever the clusters are.
