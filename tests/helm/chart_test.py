@@ -213,7 +213,7 @@ class Chart(unittest.TestCase):
             state = next(volume for volume in pod_of(objects)["volumes"] if volume["name"] == "state")
             self.assertEqual(state["persistentVolumeClaim"], {"claimName": one(objects, "PersistentVolumeClaim")["metadata"]["name"]}, name)
 
-    def test_backups_outlive_the_release_or_the_notes_warn(self):
+    def test_backups_outlive_the_release_or_the_chart_refuses(self):
         claim = one(self.cases["everything"], "PersistentVolumeClaim")
         self.assertEqual(claim["metadata"]["annotations"], {"helm.sh/resource-policy": "keep"})
         below_state = "config.backup.directory=/var/lib/etcd-monitor/backups"
@@ -234,8 +234,8 @@ class Chart(unittest.TestCase):
             "extraEnv[0].name=ETCD_MONITOR_BACKUP_DIRECTORY,extraEnv[0].value=/tmp": False,
         }.items():
             result = helm("install", "etcd-monitor", str(CHART), "--dry-run=client", f"--set={values}")
-            self.assertEqual(result.returncode, 0, values + result.stderr)
-            self.assertEqual("WARNING: BACKUPS WILL BE DELETED" in result.stdout.partition("\nNOTES:")[2], not is_persistent, values)
+            self.assertEqual(result.returncode == 0, is_persistent, values + result.stderr)
+            self.assertEqual("is not on a persistent volume" in result.stderr, not is_persistent, values)
 
     def test_services_set_no_variables(self):
         """ETCD_MONITOR_API_PORT=tcp://… of a Service etcd-monitor-api is not a valid port."""

@@ -69,6 +69,7 @@ class Recipe:
         self.assertRegex(output, "ok +backups .* is verified")
         self.assertRegex(self.type("cat /var/tmp/slack; : >/var/tmp/slack"), "(?i)test")
         self.type(fetch)
+        self.assertEqual(self.type("stat -c %a prod.db"), "600\n")
         self.assertEqual(self.type("etcd-monitor ctl --file=prod.db get /kept --print-value-only 2>/dev/null; rm prod.db"), "value\n")
 
     def empty_full_database(self, monitor, ctl, status="status"):
@@ -245,6 +246,8 @@ class Compose(Recipe, installations.Compose):
         self.put_key()
         self.expect_message_and_backup(self.follow_blocks(verify), fetch)
         self.empty_full_database("docker compose exec -T etcd-monitor etcd-monitor", f"etcd-monitor ctl {self.flags}")
+        self.type("docker compose down --volumes; docker compose up --detach etcd-monitor")
+        self.assertIn("restored", self.type("docker compose exec -T etcd-monitor etcd-monitor backup list"))
 
 
 class Kubernetes(Recipe, installations.OnKubernetes):
@@ -303,7 +306,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         # Compose.test_recipe builds the image.
         output = self.follow_blocks(*blocks("deploy-kubernetes.md", section="An etcd in a StatefulSet"))
         self.assertIn("sees 3 of 3 members", output)
-        self.expect_message_and_backup(output, "kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
+        self.expect_message_and_backup(output, "(umask 077 && kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db)")
         self.empty_full_database("kubectl -n milvus exec deploy/etcd-monitor -- etcd-monitor",
                                  "etcd-monitor ctl --endpoints=milvus-etcd-headless.milvus.svc.cluster.local:2379")
 
@@ -312,7 +315,7 @@ class Kubernetes(Recipe, installations.OnKubernetes):
         self.network.dns.set("etcd-monitor-etcd.kube-system.svc.cluster.local", self.machine.address)
         self.type(f"{installations.KubeadmNode.etcdctl} --endpoints=https://127.0.0.1:2379 put /kept value")
         output = self.follow_blocks("".join(blocks("deploy-kubernetes.md", section="The etcd of Kubernetes")))
-        self.expect_message_and_backup(output, "kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db")
+        self.expect_message_and_backup(output, "(umask 077 && kubectl -n monitoring exec deploy/etcd-monitor -- etcd-monitor backup fetch >prod.db)")
 
     def test_recipes(self):
         self.start_kubernetes()

@@ -13,6 +13,10 @@
 {{- fail "replicas: multiple monitors cannot share persistence.existingClaim. Their state is stored in PostgreSQL" }}
 {{- end }}
 {{- end }}
+{{- with include "etcd-monitor.ephemeralBackupDirectory" . }}
+{{- $state := ternary "" " With persistence.enabled=true, a directory under /var/lib/etcd-monitor works too." $hasStandby }}
+{{- fail (printf "config.backup.directory: %s is not on a persistent volume, so the backups would be deleted with the pod. Set config.backup.s3 instead, or mount a persistent volume there with extraVolumes and extraVolumeMounts.%s" . $state) }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
