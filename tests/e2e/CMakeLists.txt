@@ -69,7 +69,7 @@ foreach(part Secured Flags Expected Shares Objects)
   set_tests_properties(NoticedDeletions.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()
 
-foreach(part Restarts Restored Members Secured Survivor Room Costs SmallVolume Unwritable StorageNightly SameIdNightly RequestsNightly)
+foreach(part Restarts Restored Members Secured Survivor Room Costs SmallVolume SharedDisk Unwritable StorageNightly SameIdNightly RequestsNightly)
   add_test(NAME ChangeCapture.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/change_capture_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(ChangeCapture.${part} PROPERTIES LABELS e2e TIMEOUT 300)
 endforeach()

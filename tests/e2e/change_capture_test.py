@@ -22,7 +22,7 @@ from harness.certificates import Authority  # noqa: E402
 from harness.processes import memory_mb  # noqa: E402
 from harness.s3_service import REGION, S3Service  # noqa: E402
 
-if "SmallVolume" in sys.argv and not os.environ.get("HAS_OWN_MOUNTS"):
+if {"SmallVolume", "SharedDisk"} & set(sys.argv) and not os.environ.get("HAS_OWN_MOUNTS"):
     os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-B", *sys.argv], os.environ | {"HAS_OWN_MOUNTS": "yes"})
 MONITOR = os.path.abspath(sys.argv.pop(1))
 FAST_START = ["--heartbeat-interval=30", "--election-timeout=300"]
@@ -382,7 +382,7 @@ class SmallVolume(CaptureCase):
             subprocess.run(["mount", *command], check=True)
             self.addCleanup(subprocess.run, ["umount", "--lazy", command[-1]])
         self.start_cluster()
-        self.configure(interval=0, keep_count=2)
+        self.configure(interval=0, keep_count=2, min_free_space="1B")
         self.put("first")
         self.start_monitor()
         self.wait("the watch", lambda: self.log()["member"])
@@ -417,6 +417,37 @@ class SmallVolume(CaptureCase):
         subprocess.run(["mount", "--bind", volume, mounted], check=True)
         self.monitor.signal(signal.SIGHUP)
         self.wait("the end of the alert", lambda: "BackupsMissing" not in dict(self.alerts()))
+
+
+class SharedDisk(CaptureCase):
+    def test_etcd_survives_more_backups_than_its_disk_can_hold(self) -> None:
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=600m", "tmpfs", self.folder], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.folder])
+        self.start_cluster()
+        self.configure(scratch_directory="", verify={"etcd_dir": [os.path.dirname(self.version.etcd)]})
+        for number in range(25):
+            self.put(f"/app/{number}", os.urandom(1_000_000))
+        self.start_monitor()
+
+        def restored() -> List[Dict[str, Any]]:
+            return [each for each in self.api("backups")["backups"] if each["verification"]["state"] == "restored"]
+        self.wait("the first verified backup", restored)
+        size, free = restored()[0]["bytes"], shutil.disk_usage(self.folder).free
+        self.assertLess(free, 27 * size, "the default retention would not fill the disk")
+        self.await_covered(self.put("/app/steady", os.urandom(100_000)))
+        for _ in range(free // size + 2):
+            self.put("/app/steady", os.urandom(10_000))
+            newest = json.loads(self.backup("now", "--no-verify", "-w=json"))["name"]
+            self.assertGreater(shutil.disk_usage(self.folder).free, size + 256_000_000)
+
+        self.monitor.signal(signal.SIGHUP)
+        self.wait("the newest backup to be verified", lambda: newest in [each["name"] for each in restored()])
+        self.assertIn(len(self.api("backups")["backups"]), range(2, 8))
+        self.wait("the alert", lambda: ("BackupDiskLow", "firing") in self.alerts())
+        alert = next(each for each in self.api("alerts")["alerts"] if each["rule"] == "BackupDiskLow")
+        self.assertRegex(alert["summary"], r"^The backups of prod are limited by disk space: .* has only \d+ MB of 629 MB free")
+        self.ctl("defrag")
+        self.put("/app/steady")
 
 
 class StorageNightly(CaptureCase):

@@ -12,7 +12,9 @@
 #include "backup/compression.hpp"
 #include "backup/encryption.hpp"
 #include "backup/files/directory_files.hpp"
+#include "backup/files/local_copies.hpp"
 #include "backup/restore_plan.hpp"
+#include "backup/stored_databases.hpp"
 #include "backup/work_directory.hpp"
 #include "base/printable_text.hpp"
 #include "os/permissions.hpp"
@@ -91,10 +93,11 @@ void compare_with_file(BackupRecord& record, const StoredFile& file, bool is_loc
 }
 
 // The lock file is empty.
-bool has_data(const std::filesystem::path& directory) {
+bool has_data(const std::filesystem::path& directory, const std::filesystem::path& ignored) {
   std::error_code failure;
   for (std::filesystem::recursive_directory_iterator entry(directory, failure), end;
        !failure && entry != end; entry.increment(failure)) {
+    if (entry->path() == ignored) entry.disable_recursion_pending();
     std::error_code no_file;
     if (const auto size = entry->file_size(no_file); !no_file && size > 0) return true;
   }
@@ -152,9 +155,7 @@ Result<std::vector<std::string>> Archive::list_clusters(Job& job) {
 }
 
 void Archive::remove_copies(const Job& job) {
-  std::error_code ignored;
-  if (!os::is_planted(job.local_work_directory()))
-    std::filesystem::remove_all(copies_directory(job), ignored);
+  LocalCopies(copies_directory(job)).clear();
 }
 
 std::string Archive::work_directory() const {
@@ -162,15 +163,26 @@ std::string Archive::work_directory() const {
                     : job_->local_work_directory();
 }
 
-std::optional<std::uint64_t> Archive::free_bytes() const {
-  if (!is_local()) return std::nullopt;
-  const bool was_in_use = has_data(work_directory());
-  std::error_code failure;
-  const auto space = std::filesystem::space(location(), failure);
-  // Some network file systems report a capacity of 0.
-  if (failure || space.capacity == 0 || was_in_use || has_data(work_directory()))
-    return std::nullopt;
-  return space.available;
+std::optional<DiskSpace> Archive::disk_space() const {
+  // The LocalCopies of a bucket are there all the time.
+  const auto is_in_use = [this] { return has_data(work_directory(), copies_directory(*job_)); };
+  const bool was_in_use = is_in_use();
+  const auto disk = read_disk_space(work_directory());
+  return was_in_use || is_in_use() ? std::nullopt : disk;
+}
+
+std::optional<Volume> Archive::volume(std::uint64_t database_bytes) const {
+  const auto disk = disk_space();
+  if (!disk) return std::nullopt;
+  const auto& settings = job_->settings();
+  // Two disks of the same size only make the estimate more cautious.
+  const auto scratch = read_disk_space(job_->local_work_directory()).value_or(DiskSpace());
+  return Volume{
+      .directory = is_local() ? location() : work_directory(),
+      .disk = *disk,
+      .largest_database = largest_stored_database(settings.directory),
+      .receives_snapshots = !settings.encryption.enabled || scratch.capacity == disk->capacity,
+      .database_bytes = database_bytes};
 }
 
 void Archive::explain_timeout(Error& error) const {
@@ -364,6 +376,12 @@ Result<void> Archive::remove_leftovers(WallTime now) {
 }
 
 Result<std::string> Archive::fetch(const BackupRecord& record, const std::string& directory) {
+  const auto written = (is_local() ? 0 : record.file_bytes()) +
+                       (record.compression && !record.encryption ? record.bytes : 0);
+  if (written > 0) {
+    if (const auto granted = job_->grant_space(directory, written, record.bytes); !granted)
+      return granted.error();
+  }
   ETCDMON_TRY(auto file,
               wait(files_->get_file({.name = record.file_name(), .bytes = record.file_bytes()},
                                     directory)));

@@ -12,6 +12,7 @@
 #include "backup/catalogue.hpp"
 #include "backup/files/file_store.hpp"
 #include "backup/job.hpp"
+#include "backup/volume.hpp"
 
 namespace etcdmon::backup {
 
@@ -44,8 +45,11 @@ class Archive {
   bool is_local() const { return job_->settings().s3.bucket.empty(); }
   /// A local directory from which add() takes files. It need not exist.
   std::string work_directory() const;
-  /// nullopt: unlimited, or unknown while a backup is being taken or verified.
-  std::optional<std::uint64_t> free_bytes() const;
+  /// The disk of work_directory(). nullopt: unknown, also while a backup is being taken or
+  /// verified.
+  std::optional<DiskSpace> disk_space() const;
+  /// The same with what else decides about the space, for a database of that size.
+  std::optional<Volume> volume(std::uint64_t database_bytes) const;
   /// Deletes the LocalCopies, which may hold Secrets.
   static void remove_copies(const Job& job);
   void limit_copies(const CopyLimits& limits) { files_->limit_copies(limits); }
@@ -81,7 +85,7 @@ class Archive {
   /// Deletes what killed processes have uploaded. What may still be in use stays.
   Result<void> remove_leftovers(WallTime now);
   /// The path of the snapshot, in `directory` if it must be downloaded or decompressed. An
-  /// encrypted backup is returned as it is stored. Errors: also kDataLoss.
+  /// encrypted backup is returned as it is stored. Errors: also kDataLoss; those of grant_space().
   Result<std::string> fetch(const BackupRecord& record, const std::string& directory);
   /// For fetch(). `parent` empty: the usual place.
   Result<launcher::ScratchDir> make_fetch_scratch(std::string parent = {}) const;

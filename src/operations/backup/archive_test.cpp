@@ -47,6 +47,35 @@ TEST(Archive, AFileThatChangedAfterItWasRestoredIsNotGood) {
   fs::remove_all(root);
 }
 
+TEST(Archive, KnowsTheLargestDatabaseOfAllClustersInItsDirectory) {
+  const auto root = fs::path(testing::TempDir()) / ("largest-" + std::to_string(os::process_id()));
+  for (const auto& [file, bytes] :
+       {std::pair{"prod/1.db.json", 10}, {"large/1.db.json", 900}, {"large/2.db.json", 700}}) {
+    fs::create_directories((root / file).parent_path());
+    auto record = test::record(1, State::kRestored);
+    record.bytes = static_cast<std::uint64_t>(bytes);
+    std::ofstream(root / file) << to_json_text(record);
+  }
+  Job job({.settings = {.directory = root.string()}, .cluster = "prod"});
+  const auto volume = Archive::open(job).value().volume(10);
+  ASSERT_TRUE(volume);
+  EXPECT_EQ(volume->request(0, job.settings()).database_bytes, 700U);
+  fs::remove_all(root);
+}
+
+TEST(Archive, RemovesOnlyItsOwnCopies) {
+  const auto root = fs::path(testing::TempDir()) / ("copies-" + std::to_string(os::process_id()));
+  const Job job({.settings = {.scratch_directory = root.string()}, .cluster = "prod"});
+  const auto copies = fs::path(job.local_work_directory()) / "copies";
+  fs::create_directories(copies);
+  const auto own = copies / std::string(64, 'a');
+  for (const auto& file : {own, copies / "prod.db"}) std::ofstream(file) << "data";
+  Archive::remove_copies(job);
+  EXPECT_FALSE(fs::exists(own));
+  EXPECT_TRUE(fs::exists(copies / "prod.db"));
+  fs::remove_all(root);
+}
+
 TEST(Archive, OneRefusedRecordDoesNotHideTheOthers) {
   test::FakeBucket bucket;
   for (const int hours : {1, 2}) {

@@ -1,9 +1,12 @@
 #include "backup/job.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 
+#include "backup/stored_databases.hpp"
 #include "backup/work_directory.hpp"
+#include "base/disk_space.hpp"
 #include "os/paths.hpp"
 #include "os/permissions.hpp"
 
@@ -54,10 +57,22 @@ std::string Job::unpack_directory() const {
   return other == std::filesystem::temp_directory_path(missing) ? std::string() : other;
 }
 
-Result<launcher::ScratchDir> Job::make_local_scratch() const {
+std::string Job::local_scratch_directory() const {
   const auto parent = unpack_directory();
-  return launcher::ScratchDir::make(parent.empty() ? os::large_temporary_directory() : parent,
-                                    launcher::ScratchDir::Fate::kRemove);
+  return parent.empty() ? os::large_temporary_directory() : parent;
+}
+
+Result<launcher::ScratchDir> Job::make_local_scratch() const {
+  return launcher::ScratchDir::make(local_scratch_directory(), launcher::ScratchDir::Fate::kRemove);
+}
+
+Result<void> Job::grant_space(const std::string& directory, std::uint64_t bytes,
+                              std::uint64_t database_bytes) {
+  if (!largest_database_) largest_database_ = largest_stored_database(settings().directory);
+  return etcdmon::grant_space(directory,
+                              {.bytes = bytes,
+                               .database_bytes = std::max(database_bytes, *largest_database_),
+                               .min_free = settings().min_free_space.value});
 }
 
 }  // namespace etcdmon::backup

@@ -72,6 +72,11 @@ class Job {
   std::string unpack_directory() const;
   /// For decrypted data: the directory of the backups may be on another machine.
   Result<launcher::ScratchDir> make_local_scratch() const;
+  /// The parent of those folders.
+  std::string local_scratch_directory() const;
+  /// grant_space() for a temporary file or a new backup, with the floor of the settings.
+  Result<void> grant_space(const std::string& directory, std::uint64_t bytes,
+                           std::uint64_t database_bytes);
 
  private:
   Error why_ended() const;
@@ -79,6 +84,7 @@ class Job {
   Options options_;
   Loop loop_{1};
   Deadline deadline_ = Deadline::max();
+  std::optional<std::uint64_t> largest_database_;  ///< read on first use
 };
 
 }  // namespace etcdmon::backup

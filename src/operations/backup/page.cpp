@@ -24,6 +24,15 @@ nlohmann::json commands_or_null(const std::optional<PointInTimeCommands>& comman
   return {{"get", commands->get}, {"revert", commands->revert}, {"restore", commands->restore}};
 }
 
+nlohmann::json volume_or_null(const std::optional<Volume>& volume) {
+  if (!volume) return nullptr;
+  return {{"directory", volume->directory},
+          {"capacity_bytes", volume->disk.capacity},
+          {"free_bytes", volume->disk.available},
+          {"largest_database_bytes", volume->largest_database},
+          {"receives_snapshots", volume->receives_snapshots}};
+}
+
 }  // namespace
 
 std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups, WallTime now) {
@@ -62,6 +71,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"restore_command", text_or_null(page.restore_command)},
       {"point_in_time_commands", commands_or_null(page.point_in_time_commands)},
       {"changes", nlohmann::json::parse(to_json_text(page.changes))},
+      {"disk", volume_or_null(page.volume)},
       {"backups", backups}};
   return value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
 }

@@ -7,6 +7,7 @@
 
 #include "backup/changes/status.hpp"
 #include "backup/record.hpp"
+#include "backup/volume.hpp"
 
 namespace etcdmon::backup {
 
@@ -22,6 +23,7 @@ struct BackupsPage {
   std::string location{};               ///< empty: no place for backups is configured
   std::vector<BackupRecord> backups{};  ///< the newest first
   ChangeLogStatus changes{};
+  std::optional<Volume> volume{};  ///< nullopt: unknown
 
   // Of a running monitor.
   std::optional<WallTime> next{};  ///< when the next backup is due

@@ -138,6 +138,25 @@ std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups)
   return backups;
 }
 
+std::vector<BackupRecord> replaceable_backups(std::vector<BackupRecord> backups) {
+  std::ranges::stable_sort(backups, std::greater{}, &BackupRecord::order_time);
+  auto regular = backups;
+  std::erase_if(regular, std::mem_fn(&BackupRecord::follows_deletion));
+  auto needed = exempt_after_losses(regular);
+  const auto candidates = restore_candidates(backups);
+  auto best = std::ranges::find(candidates, true, &BackupRecord::is_good);
+  if (best == candidates.end()) best = std::ranges::find(candidates, false, &BackupRecord::is_bad);
+  if (best != candidates.end()) needed.insert(best->name);
+  std::set<std::string> extras;
+  for (const auto& extra : dispensable_backups(backups)) extras.insert(extra.name);
+  std::erase_if(backups, [&needed](const auto& backup) { return needed.contains(backup.name); });
+  std::ranges::reverse(backups);
+  std::ranges::stable_sort(backups, {}, [&extras](const BackupRecord& backup) {
+    return std::pair(!backup.is_bad(), !extras.contains(backup.name));
+  });
+  return backups;
+}
+
 std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
                                           const Retention& retention, WallTime now,
                                           const Uptime& uptime) {

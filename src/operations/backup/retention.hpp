@@ -53,6 +53,11 @@ std::vector<BackupRecord> expired_backups(std::vector<BackupRecord> backups,
 /// the newest good one, and those before a loss of data.
 std::vector<BackupRecord> dispensable_backups(std::vector<BackupRecord> backups);
 
+/// The backups that may be deleted to make room for a new one, in that order: bad ones, dispensable
+/// extra ones, and then the others, the oldest first. Keeps the newest good one, or without one the
+/// newest that is not bad, and those before a loss of data.
+std::vector<BackupRecord> replaceable_backups(std::vector<BackupRecord> backups);
+
 /// Names the newest backup with a time in the future, and what to do; empty: there is none.
 std::string clock_notice(const std::vector<BackupRecord>& backups, WallTime now);
 

@@ -180,7 +180,8 @@ const Schema& BackupSettings::schema() {
        field("s3", &T::s3, "A bucket for backups, instead of `directory`."),
        field("scratch_directory", &T::scratch_directory,
              "Local directory for test restores, and for plaintext snapshots before they are "
-             "uploaded or encrypted. Needs twice the size of the largest database plus 200 MB. "
+             "uploaded or encrypted. Needs twice the size of the largest database plus 200 MB, "
+             "above `min_free_space`. "
              "Empty: the system's temporary directory, or `storage.directory` if that is not "
              "writable; unencrypted local backups are verified in `directory`."),
        field("min_free_space", &T::min_free_space,

@@ -111,6 +111,10 @@ Task<Result<SavedSnapshot>> save_snapshot(ClusterConnection& connection, async::
     }
     if (options.on_progress)
       options.on_progress(download.received, download.received + download.remaining);
+    if (options.grant_space && next->size() > 0) {
+      const auto granted = options.grant_space(next->size() + download.remaining);
+      if (!granted) co_return granted.error();
+    }
     std::swap(full, next);
   } while (full->size() > 0);
   if (download.remaining > 0 || download.received == 0) co_return incomplete_snapshot();

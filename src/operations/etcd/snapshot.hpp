@@ -19,6 +19,8 @@ struct SaveSnapshotOptions {
   Deadline deadline = Deadline::max();
   /// Called from time to time; `total` is 0 until it is known.
   std::function<void(std::uint64_t done, std::uint64_t total)> on_progress{};
+  /// Called as often, with the bytes that are not written yet. An error ends the download.
+  std::function<Result<void>(std::uint64_t remaining)> grant_space{};
 };
 
 struct SavedSnapshot {

@@ -9,6 +9,43 @@
 
 namespace etcdmon::archiver {
 
+std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
+                                          std::optional<std::uint64_t> database_bytes,
+                                          const backup::BackupSettings& settings) {
+  if (!page.volume) return {};
+  const auto& backups = page.backups;
+  auto volume = *page.volume;
+  volume.database_bytes = database_bytes.value_or(backups.empty() ? 0 : backups.front().bytes);
+  // Deleting files in a bucket does not free any space on this disk.
+  const bool is_local = settings.s3.bucket.empty();
+  const auto budget = is_local ? budget_of(volume, backups, page.changes.bytes, settings)
+                               : budget_of(volume, {}, 0, settings);
+  const auto next_bytes = backups.empty() ? volume.database_bytes : backups.front().file_bytes();
+  const bool may_grow = !is_local || volume.disk.available >= budget.reserve + next_bytes;
+  if (budget.fits_backup && may_grow) return {};
+  const auto figures =
+      fmt::format("{} has only {} of {} free", volume.directory, human_bytes(volume.disk.available),
+                  human_bytes(volume.disk.capacity));
+  alert::Finding finding;
+  if (budget.fits_backup) {
+    finding.summary =
+        fmt::format("The backups of {} are limited by disk space: {}.", page.cluster, figures);
+    finding.detail = fmt::format(
+        "Below {} free, the change log stops growing and each new backup replaces an old one, but "
+        "two are always allowed. Stored backups: {}. The monitor never uses the last {}.",
+        human_bytes(budget.reserve), backups.size(), human_bytes(budget.floor));
+  } else {
+    finding.summary =
+        fmt::format("There is no disk space for another backup of {}: {}.", page.cluster, figures);
+    finding.detail = fmt::format(
+        "A backup needs {}, and {} must stay free so that etcd on the same disk keeps working. "
+        "Stored backups: {}.",
+        human_bytes(space_to_take(volume, settings)), human_bytes(budget.floor), backups.size());
+  }
+  finding.summary = printable_line(finding.summary);
+  return {finding};
+}
+
 std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page) {
   const auto& log = page.changes;
   const auto shortfall = shortfall_of(log);

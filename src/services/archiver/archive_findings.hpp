@@ -1,6 +1,8 @@
 // archiver/archive_findings.hpp: what the listing of a cluster's folder means for alerts. Pure.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "alert/rule_input.hpp"
@@ -8,6 +10,10 @@
 
 namespace etcdmon::archiver {
 
+/// For the rule BackupDiskLow. `database_bytes`: the cluster's present size; nullopt: unknown.
+std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
+                                          std::optional<std::uint64_t> database_bytes,
+                                          const backup::BackupSettings& settings);
 /// For the rule ChangeLogShort.
 std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page);
 /// For the rule BackupsShared. A cluster that has not written there for a day no longer counts.

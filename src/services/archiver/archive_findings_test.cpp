@@ -14,6 +14,37 @@ std::string text_of_findings(const std::vector<alert::Finding>& findings) {
   return text;
 }
 
+TEST(ArchiveFindings, ALowDiskIsReportedWithItsFigures) {
+  const backup::BackupSettings bucket{.s3 = {.bucket = "b"}};
+  const struct {
+    std::uint64_t free_megabytes;
+    backup::BackupSettings settings;
+    const char* text;
+  } table[] = {
+      {11'000, {}, ""},
+      {9'000,
+       {},
+       "The backups of prod are limited by disk space: /b has only 9 GB of 100 GB free. Below 10 "
+       "GB "
+       "free, the change log stops growing and each new backup replaces an old one, but two are "
+       "always allowed. Stored backups: 0. The monitor never uses the last 356 MB."},
+      {400,
+       {},
+       "There is no disk space for another backup of prod: /b has only 400 MB of 100 GB free. A "
+       "backup needs 105 MB, and 356 MB must stay free so that etcd on the same disk keeps "
+       "working. Stored backups: 0."},
+      {9'000, bucket, ""},
+  };
+  for (const auto& row : table) {
+    const backup::BackupsPage page{
+        .cluster = "prod",
+        .volume = backup::Volume{.directory = "/b",
+                                 .disk = {100'000'000'000, row.free_megabytes * 1'000'000}}};
+    EXPECT_EQ(text_of_findings(find_low_disk(page, 100'000'000, row.settings)), row.text);
+  }
+  EXPECT_TRUE(find_low_disk({.cluster = "prod"}, 100'000'000, {}).empty()) << "unknown";
+}
+
 TEST(ArchiveFindings, AShortLogNamesTheRoomThatItNeeds) {
   const struct {
     const char* name;

@@ -90,7 +90,16 @@ Result<std::vector<backup::BackupRecord>> records_in(const std::string& page) {
 
 void read_storage_facts(const std::string& text, backup::BackupsPage& page) {
   const auto json = nlohmann::json::parse(text);
-  page.location = json.value("location", std::string());
+  const auto earlier = std::exchange(page.location, json.value("location", std::string()));
+  // While a backup is running, the free space is unknown, and the last figures stay.
+  if (page.location != earlier) page.volume.reset();
+  if (const auto disk = json.value("disk", nlohmann::json()); disk.is_object()) {
+    const auto bytes = [&disk](const char* key) { return disk.value(key, std::uint64_t{0}); };
+    page.volume = backup::Volume{.directory = disk.value("directory", std::string()),
+                                 .disk = {bytes("capacity_bytes"), bytes("free_bytes")},
+                                 .largest_database = bytes("largest_database_bytes"),
+                                 .receives_snapshots = disk.value("receives_snapshots", true)};
+  }
   page.changes = backup::parse_change_log_status(json.value("changes", nlohmann::json()).dump())
                      .value_or(backup::ChangeLogStatus());
 }

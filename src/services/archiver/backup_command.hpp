@@ -38,7 +38,7 @@ Task<Result<BackupOutput>> finish_backup_command(std::shared_ptr<async::Subproce
 
 /// `page`: the output of `backup list`. Errors: kInternal; those of backup::parse_record().
 Result<std::vector<backup::BackupRecord>> records_in(const std::string& page);
-/// Sets the location and the change log. Requires a text that records_in() accepts.
+/// Sets the location, the disk and the change log. Requires a text that records_in() accepts.
 void read_storage_facts(const std::string& text, backup::BackupsPage& page);
 
 }  // namespace etcdmon::archiver

@@ -426,6 +426,10 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
     findings.push_back(*std::move(missing));
   }
   host_.set_findings(name, alert::kBackupsMissing, std::move(findings));
+  const auto view = host_.view(name);
+  host_.set_findings(
+      name, alert::kBackupDiskLow,
+      find_low_disk(cluster.page, view ? view->metrics.db_size : std::nullopt, settings));
   host_.set_findings(name, alert::kChangeLogShort, find_short_log(cluster.page));
   host_.set_findings(name, alert::kBackupsShared,
                      find_other_cluster(cluster.page, SystemClock{}.now().wall));

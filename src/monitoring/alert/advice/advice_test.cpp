@@ -402,6 +402,8 @@ const std::vector<StepCase> kSteps = {
     {"BackupsMissing", "", as_it_is,
      "Check that the volume of the backups is mounted, and that no cleanup job or lifecycle rule "
      "deletes them.\n$ \n()"},
+    {"BackupDiskLow", "", as_it_is,
+     "Free space on that disk, or move the backups to a larger disk or a bucket.\n$ \n()"},
     {"BackupsShared", "", as_it_is,
      "Give one of the clusters another name, directory or prefix.\n$ \n()"},
     {"ChangeLogShort", "", as_it_is,

@@ -66,6 +66,16 @@ std::vector<Rule> backup_rules() {
                  "reported for {duration}."},
        .next = without_command("Check that the volume of the backups is mounted, and that no "
                                "cleanup job or lifecycle rule deletes them.")},
+      {.name = kBackupDiskLow,
+       .help = "Backups are limited or refused, because their disk is low on space.",
+       .tuning = after(0s, 10s),
+       .meaning = {.headline = "The disk of the backups is low on space.",
+                   .past = {"The disk of the backups was low on space."}},
+       .ended = {Condition::kNone,
+                 "The backups of {cluster} have enough disk space again. It was low for "
+                 "{duration}."},
+       .next = without_command("Free space on that disk, or move the backups to a larger disk or a "
+                               "bucket.")},
       {.name = kBackupsShared,
        .help = "Two clusters store their backups in the same folder.",
        .tuning = after(0s, 10s),

@@ -7,6 +7,7 @@
 namespace etcdmon::alert {
 
 inline constexpr std::string_view kAnomaly = "Anomaly";
+inline constexpr std::string_view kBackupDiskLow = "BackupDiskLow";
 inline constexpr std::string_view kBackupFailing = "BackupFailing";
 inline constexpr std::string_view kBackupsMissing = "BackupsMissing";
 inline constexpr std::string_view kBackupsShared = "BackupsShared";

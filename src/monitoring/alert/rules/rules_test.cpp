@@ -258,6 +258,10 @@ const std::vector<Case> kHealth = {
        s.reported["ChangeLogStalled"] = {{.summary = "The log of prod has stalled."}};
      },
      kWarn, 2min},
+    {"TheDiskHasRoom", "BackupDiskLow", [](Scene&) {}, kSilent},
+    {"TheDiskLacksRoom", "BackupDiskLow",
+     [](Scene& s) { s.reported["BackupDiskLow"] = {{.summary = "The disk of prod lacks room."}}; },
+     kWarn, 1s},
     {"TheLogHasRoom", "ChangeLogShort", [](Scene&) {}, kSilent},
     {"TheLogLacksRoom", "ChangeLogShort",
      [](Scene& s) { s.reported["ChangeLogShort"] = {{.summary = "The log of prod lacks room."}}; },

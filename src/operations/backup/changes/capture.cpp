@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "backup/changes/volume.hpp"
 #include "backup/rivals.hpp"
+#include "backup/volume.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::backup {
@@ -71,7 +72,9 @@ Task<bool> Capture::finish(Deadline deadline) {
   co_await wait_until_stored(steady_time() + (deadline - steady_time()) / 2);
   Result<void> saved;
   if (!spool_.is_drained()) {
-    saved = co_await directory_.save_waiting(spool_.finish_all());
+    const auto& backups = stored_.listing.backups;
+    const std::uint64_t database_bytes = backups.empty() ? 0 : backups.front().bytes;
+    saved = co_await directory_.save_waiting(spool_.finish_all(), database_bytes);
     if (!saved) options_.job.warn("the waiting changes cannot be kept: " + saved.error().message);
     storage_work_.set();
     co_await wait_until_stored(deadline);
@@ -157,16 +160,17 @@ Task<> Capture::probe_storage() {
   // The volume may be gone. What the list then shows also decides about the next segment.
   if (probe->lacks_files) {
     stored_.next_listing = std::min(stored_.next_listing, steady_time() - kStoreAgainAfter);
-    stored_.capacity.reset();
+    stored_.volume.reset();
     co_return;
   }
   if (probe->has_other_writer && !writers_.has_warned)
     stored_.next_listing = std::min(stored_.next_listing, steady_time());
-  if (!probe->free_bytes) co_return;
-  auto capacity = *probe->free_bytes;
-  for (const auto& segment : stored_.listing.segments) capacity += segment.bytes;
-  for (const auto& segment : stored_.expired) capacity += segment.bytes;
-  stored_.capacity = capacity;
+  if (!probe->volume) co_return;
+  stored_.volume = probe->volume;
+  stored_.log_bytes = 0;
+  for (const auto& segment : stored_.listing.segments) stored_.log_bytes += segment.bytes;
+  for (const auto& segment : stored_.expired) stored_.log_bytes += segment.bytes;
+  stored_.largest_log_bytes = std::max(stored_.largest_log_bytes, stored_.log_bytes);
   const auto was_small = stored_.is_volume_small;
   fit_to_volume();
   if (was_small || stored_.is_volume_small) plan(0);
@@ -340,7 +344,12 @@ ChangeLogSettings Capture::fit_to_volume() {
   const auto database_bytes =
       std::max(backups.empty() ? 0 : backups.front().bytes,
                static_cast<std::uint64_t>(recorder_->backlog().basis().database_bytes));
-  const auto left = space_for_changes(stored_.capacity, database_bytes, options_.job.settings);
+  auto left = std::numeric_limits<std::uint64_t>::max();
+  if (auto& volume = stored_.volume) {
+    volume->database_bytes = database_bytes;
+    const auto budget = budget_of(*volume, backups, stored_.log_bytes, options_.job.settings);
+    left = std::max(budget.max_log_bytes, stored_.largest_log_bytes);
+  }
   stored_.is_volume_small = left < room_for_changes(settings, backups);
   stored_.fits_extra_backup = left > database_bytes;
   // 0 would mean the default.
@@ -366,8 +375,8 @@ void Capture::plan(std::uint64_t next_bytes) {
   if (stored_.listed_for != cluster_id() || stored_.is_ambiguous) expired.clear();
   if (stored_.is_volume_small && !expired.empty()) {
     options_.job.warn(fmt::format(
-        "the changes until {} are being deleted: the volume has only {} for them beside the space "
-        "for the next backup",
+        "the changes until {} are being deleted: the disk is low on space, and has room for only "
+        "{} of them",
         to_rfc3339(expired.back().name.until), human_bytes(settings.max_size.value)));
   }
   stored_.expired.insert(stored_.expired.end(), expired.begin(), expired.end());
@@ -400,7 +409,7 @@ void Capture::set_state(CaptureReport& report) const {
     log.why =
         fmt::format("the storage has not answered for more than {}", human_duration(kSlowStorage));
   } else if (stored_.plan.is_full && !spool_.is_drained() && stored_.is_volume_small) {
-    log.why = fmt::format("the volume has only {} for changes beside the space for the next backup",
+    log.why = fmt::format("the disk is low on space, and has room for only {} of changes",
                           human_bytes(log.max_bytes));
   } else if (stored_.plan.is_full && !spool_.is_drained()) {
     log.why = fmt::format(
@@ -426,7 +435,7 @@ void Capture::set_state(CaptureReport& report) const {
           "to "
           "true";
     } else if (!stored_.fits_extra_backup) {
-      log.why = "the volume has no space for an extra backup";
+      log.why = "the disk has no space for an extra backup";
     }
   }
 }

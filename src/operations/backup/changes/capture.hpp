@@ -67,8 +67,10 @@ class Capture {
     ChangeLogStatus status{};
     std::optional<Chain> planned_chain{};
     RoomPlan plan{};
-    /// The size of the segments and the free space of a directory; nullopt: unlimited.
-    std::optional<std::uint64_t> capacity{};
+    std::optional<Volume> volume{};  ///< at the last probe; nullopt: unlimited
+    std::uint64_t log_bytes = 0;     ///< at that time
+    /// The log may always regain this size, or a full disk would shrink it with each deletion.
+    std::uint64_t largest_log_bytes = 0;
     bool is_volume_small = false;  ///< it has less room than the settings allow
     bool fits_extra_backup = true;
     bool is_probed = false;   ///< since the last write or wait
@@ -106,7 +108,7 @@ class Capture {
   Task<> probe_storage();
   Task<Duration> store(FinishedSegment segment);
   Task<> delete_some();
-  /// With a `max_size` that leaves space for the next backup.
+  /// With a `max_size` that the disk has room for: see SpaceBudget.
   ChangeLogSettings fit_to_volume();
   void plan(std::uint64_t next_bytes);
   void on_watch_changed();

@@ -12,8 +12,8 @@
 
 #include "backup/encryption.hpp"
 #include "backup/files/file_store.hpp"
+#include "base/disk_space.hpp"
 #include "os/permissions.hpp"
-#include "snapshot/files/database.hpp"
 
 namespace etcdmon::backup {
 
@@ -51,7 +51,8 @@ std::vector<std::pair<SegmentName, std::filesystem::path>> waiting_in(
 }  // namespace
 
 CaptureDirectory::CaptureDirectory(const Job::Options& job)
-    : recipients_(job.settings.encryption.recipients) {
+    : recipients_(job.settings.encryption.recipients),
+      min_free_(job.settings.min_free_space.value) {
   // The state directory outlasts a restart, and is the same for a service and a user's shell.
   const auto& scratch = job.settings.scratch_directory;
   path_ = !job.state_directory.empty() ? job.state_directory
@@ -79,15 +80,18 @@ std::vector<FinishedSegment> CaptureDirectory::read_waiting() const {
   return segments;
 }
 
-Task<Result<void>> CaptureDirectory::save_waiting(std::deque<FinishedSegment> segments) {
-  if (!claim() || snapshot::is_nearly_full(path_.string()))
-    co_return Error{ErrorCode::kUnavailable, path_.string() + " is in use, full or not writable"};
+Task<Result<void>> CaptureDirectory::save_waiting(std::deque<FinishedSegment> segments,
+                                                  std::uint64_t database_bytes) {
+  if (!claim())
+    co_return Error{ErrorCode::kUnavailable, path_.string() + " is in use or not writable"};
   for (auto& segment : segments) {
     Result<std::string> bytes = std::move(segment.bytes);
     if (segment.name.is_encrypted && !segment.is_sealed)
       bytes = co_await encrypt_bytes(recipients_, *std::move(bytes));
     if (!bytes) co_return bytes.error();
-    const auto written = write_atomically(path_ / to_string(segment.name), *bytes, path_);
+    auto written = grant_space(
+        path_, {.bytes = bytes->size(), .database_bytes = database_bytes, .min_free = min_free_});
+    if (written) written = write_atomically(path_ / to_string(segment.name), *bytes, path_);
     if (!written) co_return written;
   }
   co_return Result<void>{};

@@ -30,7 +30,8 @@ class CaptureDirectory {
   std::vector<FinishedSegment> read_waiting() const;
   /// Adds to the waiting segments, and encrypts them like stored ones. Errors: of the first one
   /// that could not be saved.
-  Task<Result<void>> save_waiting(std::deque<FinishedSegment> segments);
+  Task<Result<void>> save_waiting(std::deque<FinishedSegment> segments,
+                                  std::uint64_t database_bytes);
   /// They are all stored now.
   void forget_waiting() const;
 
@@ -56,6 +57,7 @@ class CaptureDirectory {
  private:
   std::filesystem::path path_;
   std::vector<std::string> recipients_;
+  std::uint64_t min_free_ = 0;
   std::optional<WorkDirectory> lock_;
 };
 

@@ -26,6 +26,7 @@ CopyLimits copies_for_proof(const BackupSettings& settings,
     limits.bytes = std::max(limits.bytes, room_for_changes(settings.changes, backups) / 3);
   // A verification has the backup, the previous one and the restored data on the same disk.
   if (!backups.empty()) limits.reserved_bytes += 4 * backups.front().bytes;
+  limits.reserved_bytes += settings.min_free_space.value;
   if (settings.interval.count() > 0)
     limits.age = std::min<Duration>(limits.age, settings.interval + std::chrono::hours(1));
   return limits;
@@ -46,6 +47,8 @@ struct StorageThread::Stores {
   Archive archive;
   std::string listed;  // the fingerprint of the last list()
   SteadyTime next_probe{};
+  std::optional<Volume> volume;  // of a directory; only its free space is read between listings
+  std::uint64_t database_bytes = 0;
   std::filesystem::file_time_type known_change{};  // see last_change()
 
   // Of the folder with the segments. A bucket has no such time.
@@ -62,6 +65,8 @@ struct StorageThread::Stores {
     ETCDMON_TRY(listing.segments, archive.list_segments());
     ETCDMON_TRY(listing.backups, archive.list_backups());
     listed = fingerprint_of(listing.backups);
+    database_bytes = listing.backups.empty() ? 0 : listing.backups.front().bytes;
+    volume.reset();
     archive.limit_copies(copies_for_proof(job.settings(), listing.backups));
     next_probe = std::chrono::steady_clock::now() + kBucketProbeInterval;
     return listing;
@@ -75,11 +80,26 @@ struct StorageThread::Stores {
     return {.lacks_files = backups && fingerprint_of(*backups) != listed};
   }
 
+  std::optional<Volume> measure_volume() {
+    if (!volume) return volume = archive.volume(database_bytes);
+    const auto disk = archive.disk_space();
+    if (!disk) return std::nullopt;
+    volume->disk = *disk;
+    return volume;
+  }
+
+  Result<void> grant_segment(std::uint64_t bytes) const {
+    if (!archive.is_local()) return {};
+    const auto known = volume.value_or(Volume{.database_bytes = database_bytes});
+    return grant_space(std::filesystem::path(archive.location()) / kChangesFolder,
+                       known.request(bytes, job.settings()));
+  }
+
   // `files`: below the folder of the backups.
   StorageProbe probe(const std::vector<std::filesystem::path>& files) {
     if (!archive.is_local()) return probe_bucket();
     const std::filesystem::path folder = archive.location();
-    return {.free_bytes = archive.free_bytes(),
+    return {.volume = measure_volume(),
             .lacks_files = std::ranges::any_of(
                 files,
                 [&folder](const auto& file) {
@@ -102,6 +122,7 @@ struct StorageThread::Stores {
                                                         std::move(segment.bytes))));
     }
     const std::uint64_t size = segment.bytes.size();
+    if (const auto granted = grant_segment(size); !granted) return granted.error();
     const bool is_known = last_change() == known_change;
     auto added = archive.add(segment.name, std::move(segment.bytes));
     if (is_known) known_change = last_change();

@@ -11,6 +11,7 @@
 #include "async/blocking_pool.hpp"
 #include "backup/changes/spool.hpp"
 #include "backup/job.hpp"
+#include "backup/volume.hpp"
 
 namespace etcdmon::backup {
 
@@ -19,9 +20,9 @@ std::string fingerprint_of(const std::vector<BackupRecord>& backups);
 
 /// What a quick look shows. In a bucket, that is one request every ten minutes.
 struct StorageProbe {
-  std::optional<std::uint64_t> free_bytes{};  ///< see Archive::free_bytes()
-  bool lacks_files = false;                   ///< the listing is outdated
-  bool has_other_writer = false;  ///< another process has changed the segments in a directory
+  std::optional<Volume> volume{};  ///< nullopt: unknown, or a bucket
+  bool lacks_files = false;        ///< the listing is outdated
+  bool has_other_writer = false;   ///< another process has changed the segments in a directory
 };
 
 /// Threads:  the loop only.
@@ -36,7 +37,7 @@ class StorageThread {
   /// Looks for the backups and the last segment of `listing`, and for other backups in a bucket.
   Task<Result<StorageProbe>> probe(const StoredFiles& listing);
   /// Encrypts the segment if its name says so. Returns the size of the file.
-  /// Errors: also kOutOfRange: it is too large ever to be stored.
+  /// Errors: also kOutOfRange: it is too large ever to be stored; those of grant_space().
   Task<Result<std::uint64_t>> add(FinishedSegment segment);
   void remove_copies() const;
   Task<Result<void>> remove(std::vector<StoredSegment> segments);

@@ -9,6 +9,7 @@
 
 #include "backup/work_directory.hpp"
 #include "base/digest.hpp"
+#include "base/disk_space.hpp"
 #include "os/file.hpp"
 #include "os/permissions.hpp"
 
@@ -18,12 +19,17 @@ namespace {
 
 constexpr std::size_t kChecksumBytes = 32;
 
+// Files whose names are not those of name_of() belong to someone else.
 std::vector<std::filesystem::directory_entry> entries_in(const std::filesystem::path& directory) {
   std::vector<std::filesystem::directory_entry> entries;
   std::error_code failure;
   for (std::filesystem::directory_iterator entry(directory, failure), end; !failure && entry != end;
-       entry.increment(failure))
-    entries.push_back(*entry);
+       entry.increment(failure)) {
+    const auto name = entry->path().filename().string();
+    if (name.size() == 2 * kChecksumBytes &&
+        name.find_first_not_of("0123456789abcdef") == name.npos)
+      entries.push_back(*entry);
+  }
   return entries;
 }
 
@@ -59,6 +65,14 @@ void LocalCopies::note_use(const std::string& name) const {
                                    ignored);
 }
 
+void LocalCopies::clear() const {
+  std::error_code ignored;
+  for (const auto& name : names()) std::filesystem::remove(directory_ / name, ignored);
+  if (!os::is_planted(directory_.parent_path()) &&
+      std::filesystem::is_directory(directory_, ignored))
+    std::filesystem::remove(directory_, ignored);
+}
+
 void LocalCopies::add(const std::string& name, std::string_view bytes) const {
   namespace fs = std::filesystem;
   if (directory_.empty() || bytes.size() > limits_.bytes / 4 ||
@@ -70,9 +84,11 @@ void LocalCopies::add(const std::string& name, std::string_view bytes) const {
     copies.emplace_back(entry.last_write_time(ignored), entry.file_size(ignored), entry.path());
   std::ranges::sort(copies, std::greater{});
   const auto oldest = fs::file_time_type::clock::now() - limits_.age;
-  std::uint64_t space = fs::space(directory_, ignored).available;
-  for (const auto& [used, size, path] : copies) space += size;
-  const auto limit = std::min(limits_.bytes, space - std::min(space, limits_.reserved_bytes));
+  auto disk = read_disk_space(directory_).value_or(DiskSpace());
+  for (const auto& [used, size, path] : copies) disk.available += size;
+  const auto limit =
+      std::min(limits_.bytes,
+               grantable_space(disk, {.min_free = limits_.reserved_bytes, .is_growth = true}));
   std::uint64_t total = bytes.size();
   for (const auto& [used, size, path] : copies) {
     total += size;

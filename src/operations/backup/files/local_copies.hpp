@@ -28,6 +28,7 @@ class LocalCopies {
   /// Deletes the least recently used ones that exceed a limit.
   void add(const std::string& name, std::string_view bytes) const;
   void note_use(const std::string& name) const;
+  void clear() const;
 
  private:
   std::filesystem::path directory_;

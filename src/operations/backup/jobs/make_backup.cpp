@@ -12,7 +12,7 @@
 #include "backup/encryption.hpp"
 #include "backup/jobs/verify.hpp"
 #include "backup/work_directory.hpp"
-#include "base/units.hpp"
+#include "os/file.hpp"
 
 namespace etcdmon::backup {
 
@@ -33,23 +33,17 @@ Result<WorkDirectory> claim_work_directory(const Job& job, const std::string& pa
   return Error{ErrorCode::kAborted, "another process is still taking a backup"};
 }
 
-// Better before than after hours of receiving.
-Result<void> check_free_space(const std::string& file, std::uint64_t needed) {
-  std::error_code failure;
-  const auto directory = std::filesystem::path(file).parent_path();
-  const auto space = std::filesystem::space(directory, failure);
-  if (failure || space.available >= needed) return {};
-  return Error{ErrorCode::kResourceExhausted,
-               fmt::format("{} has {} free, but the snapshot needs {}", directory.string(),
-                           human_bytes(space.available), human_bytes(needed)),
-               Cause::kLocal};
+// Before `file` is written from `source`, which is at least about as large.
+Result<void> grant_copy(Job& job, const std::string& source, const std::string& file,
+                        const BackupRecord& record) {
+  const auto bytes = os::file_status(source).value_or(os::FileStatus()).size;
+  return job.grant_space(std::filesystem::path(file).parent_path().string(), bytes, record.bytes);
 }
 
 Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const SourceMember& source,
                                    const std::string& file) {
   const auto started = SystemClock{}.now();
   const auto uptime = read_uptime();
-  if (const auto room = check_free_space(file, source.db_size); !room) return room.error();
   if (const auto saved = receive_snapshot(job, access, source, file); !saved) return saved.error();
   auto record = inspect_snapshot(file);
   if (!record) return with_context(std::move(record).error(), "the received snapshot is damaged");
@@ -110,6 +104,8 @@ Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
   auto file = snapshot;
   if (settings.compression == CompressionFormat::kGzip) {
     file = work.compressed_snapshot();
+    if (const auto granted = grant_copy(job, snapshot, file, record); !granted)
+      return granted.error();
     ETCDMON_TRY(record.compression, job.wait(compress_file(snapshot, file)));
   }
   // An encrypted backup cannot be verified later.
@@ -125,6 +121,7 @@ Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
   if (settings.encryption.enabled) {
     job.restart_timeout();
     const auto plain = std::exchange(file, target.encrypted_snapshot());
+    if (const auto granted = grant_copy(job, plain, file, record); !granted) return granted.error();
     ETCDMON_TRY(record.encryption,
                 job.wait(encrypt_file(settings.encryption.recipients, plain, file)));
   }
@@ -161,7 +158,8 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
   // Also before the backup, so that a full disk does not keep expired ones.
   auto names =
       delete_expired(archive, SystemClock{}.now().wall, read_uptime()).value_or(Deletion()).names;
-  make_space(archive, sources.front().db_size);
+  ETCDMON_TRY(const auto released, make_space(archive, sources.front().db_size));
+  names.insert(names.end(), released.begin(), released.end());
   ETCDMON_TRY(auto record, take_from_any(job, order, sources, work.snapshot()));
   record.reason = order.reason;
   for (const auto& chain : CaptureDirectory(job.options()).read_chains())
@@ -174,6 +172,10 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
     deletion =
         Deletion{.warning = "failed to delete an expired backup: " + deletion.error().message};
   deletion->names.insert(deletion->names.begin(), names.begin(), names.end());
+  if (deletion->names.empty()) {
+    if (auto replaced = replace_old_backup(archive, record))
+      deletion->names.push_back(*std::move(replaced));
+  }
   return MadeBackup{std::move(record), *std::move(deletion)};
 }
 

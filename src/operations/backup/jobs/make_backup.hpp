@@ -27,8 +27,8 @@ struct MadeBackup {
 };
 
 /// Receives, compresses, verifies, encrypts and stores a snapshot. After an error, nothing is
-/// stored. Errors: kResourceExhausted: a disk is full; kDataLoss: the snapshot arrived damaged;
-/// those of the order, the archive and receive_snapshot().
+/// stored. Errors: kResourceExhausted: not enough disk space; kDataLoss: the snapshot arrived
+/// damaged; those of the order, the archive and receive_snapshot().
 Result<MadeBackup> make_backup(Archive& archive, const BackupOrder& order);
 
 }  // namespace etcdmon::backup

@@ -1,6 +1,7 @@
 #include "backup/jobs/member_access.hpp"
 
 #include <chrono>
+#include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
@@ -63,8 +64,13 @@ Result<void> receive_snapshot(Job& job, const MemberAccess& access, const Source
   async::BlockingPool pool({.name = "backup", .threads = 1});
   auto done = may_lack_quorum ? job.wait(read_any_key(connection)) : Result<void>();
   if (done) {
-    const auto saved = job.wait(etcd::save_snapshot(
-        connection, pool, {.path = path, .on_progress = job.options().progress}));
+    etcd::SaveSnapshotOptions save{.path = path, .on_progress = job.options().progress};
+    // Other backups and programs may write to the same disk meanwhile.
+    const auto directory = std::filesystem::path(path).parent_path().string();
+    save.grant_space = [&](std::uint64_t remaining) {
+      return job.grant_space(directory, remaining, member.db_size);
+    };
+    const auto saved = job.wait(etcd::save_snapshot(connection, pool, std::move(save)));
     if (!saved) done = with_missing_role(saved.error(), access.login.user);
   }
   job.end_progress();

@@ -1,16 +1,19 @@
 #include "backup/jobs/upkeep.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "backup/changes/capture_directory.hpp"
-#include "backup/changes/volume.hpp"
 #include "backup/data_loss.hpp"
 #include "backup/expiry.hpp"
+#include "backup/volume.hpp"
 #include "backup/work_directory.hpp"
 #include "base/units.hpp"
 
@@ -18,9 +21,10 @@ namespace etcdmon::backup {
 
 namespace {
 
+constexpr std::chrono::minutes kLongestRelease{1};
+
 void remove_interrupted(const Archive& archive) {
-  const auto& scratch = archive.job().settings().scratch_directory;
-  if (!scratch.empty()) launcher::ScratchDir::remove_orphans(scratch);
+  launcher::ScratchDir::remove_orphans(archive.job().local_scratch_directory());
   for (const auto& directory : {archive.work_directory(), archive.job().local_work_directory()}) {
     std::error_code ignored;
     if (!std::filesystem::is_directory(directory, ignored)) continue;
@@ -72,9 +76,10 @@ Result<BackupsPage> read_page(Archive& archive) {
   const auto& backups = listing.catalogue.files().backups;
   auto log = status_of(listing.catalogue.coverage(), backups, settings.changes);
   log.other_clusters = other_clusters_in(listing.catalogue);
-  if (const auto free_bytes = archive.free_bytes(); free_bytes && !backups.empty()) {
-    log.max_bytes = std::min(
-        log.max_bytes, space_for_changes(*free_bytes + log.bytes, backups.front().bytes, settings));
+  auto volume = archive.volume(backups.empty() ? 0 : backups.front().bytes);
+  if (volume && archive.is_local()) {
+    log.max_bytes =
+        std::min(log.max_bytes, budget_of(*volume, backups, log.bytes, settings).max_log_bytes);
   }
   if (auto stall = CaptureDirectory(archive.job().options()).read_stall()) {
     log.state = CaptureState::kStalled;
@@ -85,7 +90,8 @@ Result<BackupsPage> read_page(Archive& archive) {
   return BackupsPage{.cluster = archive.job().cluster(),
                      .location = archive.location(),
                      .backups = backups,
-                     .changes = std::move(log)};
+                     .changes = std::move(log),
+                     .volume = std::move(volume)};
 }
 
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime) {
@@ -125,23 +131,63 @@ Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& up
   return deletion;
 }
 
-void make_space(Archive& archive, std::uint64_t database_bytes) {
-  const auto free_bytes = archive.free_bytes();
-  if (!free_bytes) return;
-  const auto catalogue = archive.read_catalogue();
-  if (!catalogue || !catalogue->require_one_cluster()) return;
-  const auto& [backups, segments] = catalogue->files();
-  const auto released =
-      give_way(segments, backups, *free_bytes, database_bytes, archive.job().settings());
+Result<std::vector<std::string>> make_space(Archive& archive, std::uint64_t database_bytes) {
+  auto& job = archive.job();
+  const auto& settings = job.settings();
+  std::vector<std::string> names;
+  const auto volume = archive.volume(database_bytes);
+  if (!volume) return names;
+  // Nothing is deleted for a snapshot that cannot be received.
+  if (!volume->receives_snapshots) {
+    const auto granted =
+        job.grant_space(job.local_work_directory(), database_bytes, database_bytes);
+    if (!granted) return granted.error();
+  }
+  ReleasedFiles released;
+  if (archive.is_local()) {
+    if (const auto catalogue = archive.read_catalogue();
+        catalogue && catalogue->require_one_cluster())
+      released =
+          give_way(catalogue->files().segments, catalogue->files().backups, *volume, settings);
+  }
   std::uint64_t bytes = 0;
   for (const auto& segment : released.segments)
     if (archive.remove(std::span(&segment, 1))) bytes += segment.bytes;
   for (const auto& backup : released.backups)
-    if (archive.remove(backup)) bytes += backup.file_bytes();
-  if (bytes == 0) return;
+    if (archive.remove(backup)) names.push_back(backup.name);
+  auto deleted = names;
+  if (bytes > 0)
+    deleted.push_back(fmt::format("the oldest {} of the change log", human_bytes(bytes)));
+  if (!deleted.empty()) {
+    job.warn(fmt::format("deleted {} to make room for this backup: {} had only {} free",
+                         fmt::join(deleted, ", "), volume->directory,
+                         human_bytes(volume->disk.available)));
+  }
+  // A verification may still have a deleted file open, and some file systems free its space late.
+  const auto deadline = std::chrono::steady_clock::now() + kLongestRelease;
+  while (true) {
+    const auto granted =
+        job.grant_space(volume->directory, space_to_take(*volume, settings), database_bytes);
+    if (granted) return names;
+    if (deleted.empty() || !job.check() || std::chrono::steady_clock::now() > deadline)
+      return granted.error();
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
+std::optional<std::string> replace_old_backup(Archive& archive, const BackupRecord& added) {
+  const auto volume = archive.is_local() ? archive.volume(added.bytes) : std::nullopt;
+  if (!volume) return std::nullopt;
+  const auto catalogue = archive.read_catalogue();
+  if (!catalogue || !catalogue->require_one_cluster()) return std::nullopt;
+  const auto replaced =
+      replaced_backup(added.name, catalogue->files().backups, catalogue->coverage().bytes, *volume,
+                      archive.job().settings());
+  if (!replaced || !archive.remove(*replaced)) return std::nullopt;
   archive.job().warn(fmt::format(
-      "{} had only {} free, so the oldest {} of the change log were deleted for this backup",
-      archive.location(), human_bytes(*free_bytes), human_bytes(bytes)));
+      "this backup replaces {}: {} had only {} of {} free", replaced->name, volume->directory,
+      human_bytes(volume->disk.available), human_bytes(volume->disk.capacity)));
+  return replaced->name;
 }
 
 }  // namespace etcdmon::backup

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,10 @@ struct Deletion {
 Result<Deletion> delete_expired(Archive& archive, WallTime now, const Uptime& uptime);
 
 /// Deletes what give_way() chooses, before the backup of a database of that size, and warns.
-void make_space(Archive& archive, std::uint64_t database_bytes);
+/// Returns the names of the deleted backups. Errors: those of grant_space().
+Result<std::vector<std::string>> make_space(Archive& archive, std::uint64_t database_bytes);
+
+/// Deletes what replaced_backup() chooses, after a backup was stored, and warns. Returns its name.
+std::optional<std::string> replace_old_backup(Archive& archive, const BackupRecord& added);
 
 }  // namespace etcdmon::backup

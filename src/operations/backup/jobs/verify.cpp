@@ -80,6 +80,7 @@ struct RestoreTest {
   std::vector<std::string> etcd_dirs{};  // searched before PATH
   std::string scratch_directory{};       // must exist
   etcd::Credentials login{};             // with the root role, if the backup has authentication
+  Result<void> space{};  // whether `scratch_directory` has room for the restored member
 };
 
 std::string last_line_of(std::string_view text) {
@@ -253,13 +254,6 @@ std::optional<Verification> check_file(RestoreTest& test) {
   return std::nullopt;
 }
 
-std::optional<Verification> check_scratch_space(const RestoreTest& test) {
-  std::error_code failure;
-  const auto space = std::filesystem::space(test.scratch_directory, failure);
-  if (failure) return std::nullopt;
-  return judge_scratch_space(test.backup, test.scratch_directory, space.available);
-}
-
 // Searches `directories`, then those in PATH. nullopt: this minor release is not there.
 Task<std::optional<RestoreTools>> find_restore_tools(std::vector<std::string> directories,
                                                      std::string version, Deadline deadline) {
@@ -287,7 +281,7 @@ Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   if (version.empty()) co_return not_verified("its etcd version is unknown");
   const auto tools = co_await find_restore_tools(test.etcd_dirs, version, deadline);
   if (!tools) co_return not_verified(std::string(kNeedsEtcd) + version);
-  if (auto full = check_scratch_space(test)) co_return *std::move(full);
+  if (!test.space) co_return not_verified(test.space.error().message);
   co_return co_await start_and_compare(test, *tools, deadline);
 }
 
@@ -297,19 +291,34 @@ Verification restore_in_test(Job& job, const Subject& subject, const etcd::Crede
     const auto same = check_encrypted_file(subject.record, subject.file);
     return same ? subject.record.verification : judge_storage_error(same.error());
   }
-  RestoreTest test{.backup = subject.record,
-                   .file = subject.file,
-                   .etcd_dirs = job.settings().verify.etcd_dir,
-                   .scratch_directory = subject.scratch,
-                   .login = login};
+  RestoreTest test{
+      .backup = subject.record,
+      .file = subject.file,
+      .etcd_dirs = job.settings().verify.etcd_dir,
+      .scratch_directory = subject.scratch,
+      .login = login,
+      .space = job.grant_space(subject.scratch, space_for_restore(subject.record.bytes),
+                               subject.record.bytes)};
   return run_interruptible(job.loop(), restore_and_compare(std::move(test), job.deadline()),
                            job.stop(), job.deadline() + std::chrono::seconds(10))
       .value_or(not_verified("took longer than `backup.timeout`"));
 }
 
+// The usual place may be too full, for example if the backups share a disk with etcd.
+std::string choose_scratch(Job& job, const Subject& subject) {
+  if (!job.settings().scratch_directory.empty()) return job.settings().scratch_directory;
+  const auto bytes = subject.record.bytes;
+  const auto has_room = [&](const std::string& directory) {
+    return job.grant_space(directory, space_for_restore(bytes), bytes).has_value();
+  };
+  if (has_room(subject.scratch)) return subject.scratch;
+  const auto other = job.local_scratch_directory();
+  return has_room(other) && !os::check_writable(other) ? other : subject.scratch;
+}
+
 Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Credentials& login) {
   using launcher::ScratchDir;
-  if (!job.settings().scratch_directory.empty()) subject.scratch = job.settings().scratch_directory;
+  subject.scratch = choose_scratch(job, subject);
   if (const auto made = make_private_directory(subject.scratch); !made)
     return not_verified(made.error().message);
   job.restart_timeout();

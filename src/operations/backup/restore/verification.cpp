@@ -84,15 +84,6 @@ std::uint64_t space_for_restore(std::uint64_t snapshot_bytes) {
   return snapshot_bytes + kLogSpace;
 }
 
-std::optional<Verification> judge_scratch_space(const BackupRecord& expected,
-                                                const std::string& directory,
-                                                std::uint64_t available) {
-  const auto needed = space_for_restore(expected.bytes);
-  if (available >= needed) return std::nullopt;
-  return not_verified(fmt::format("{} has {} free, but the restore needs {}", directory,
-                                  human_bytes(available), human_bytes(needed)));
-}
-
 Verification judge_tool_failure(std::string message, bool was_killed) {
   if (was_killed || is_local_trouble(message)) return not_verified(std::move(message));
   return restore_failed(std::move(message));

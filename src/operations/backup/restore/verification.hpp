@@ -28,9 +28,6 @@ std::optional<Verification> judge_file(const BackupRecord& record, const std::st
 /// What the restored member must have. `found`: the record that was read from the file.
 BackupRecord expected_from_file(BackupRecord record, const BackupRecord& found);
 std::uint64_t space_for_restore(std::uint64_t snapshot_bytes);
-std::optional<Verification> judge_scratch_space(const BackupRecord& expected,
-                                                const std::string& directory,
-                                                std::uint64_t available);
 /// `snapshot restore` has failed with this message.
 Verification judge_tool_failure(std::string message, bool was_killed);
 /// In bytes. With etcd's default, a large database would raise an alarm.

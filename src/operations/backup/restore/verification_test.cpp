@@ -24,8 +24,6 @@ TEST(TestRestore, FailsOnlyForFaultsOfTheBackup) {
       {judge_file(record, "/b", damaged), "failed: why"},
       {judge_file(record, "/b", invalid), "failed: why"},
       {judge_file(record, "/b", denied), "not verified: why"},
-      {judge_scratch_space(record, "/s", 200'001'000), "continues"},
-      {judge_scratch_space(record, "/s", 200'000'999), "not verified: /s has"},
       {judge_tool_failure("bad page", false), "failed: bad page"},
       {judge_tool_failure("bad page", true), "not verified"},
       {judge_tool_failure("write: No space left on device", false), "not verified"},

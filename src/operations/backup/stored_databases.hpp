@@ -1,0 +1,13 @@
+// backup/stored_databases.hpp: the size of the databases whose backups share a directory.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace etcdmon::backup {
+
+/// The largest snapshot among the newest backups of all clusters in `backup.directory`. Any of them
+/// may run on the same disk, and need that much to defragment. 0: there is none.
+std::uint64_t largest_stored_database(const std::string& directory);
+
+}  // namespace etcdmon::backup
