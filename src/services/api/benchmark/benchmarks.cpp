@@ -69,6 +69,12 @@ void read_field(const std::string& key, const json& value, BenchmarkParameters& 
     parameters.workload = std::move(text);
     return;
   }
+  // A role in the monitor must not lend etcd's credentials for these.
+  if (key == "prefix" || key == "compact" || key == "force") {
+    errors.push_back(fmt::format(
+        "{0}: is not available in the API; run `etcd-monitor bench --{0}` instead", key));
+    return;
+  }
   const auto flag = replaced(key, '_', '-');
   const auto known = known_flags();
   if (std::ranges::find(known, flag) == known.end() || key != replaced(flag, '-', '_')) {
