@@ -12,9 +12,9 @@ from typing import Any
 # The answers that `cli` and `top` read. The schemas that they refer to are added.
 ANSWERS = """
     Acknowledgements AlertHistory AlertStory Alerts Anomalies Backups Channels ClusterStatus Clusters Configuration CreatedSilence
-    CurrentMetrics DeadLetters Deliveries Events Explanation Health HistoryStatus IncidentStory Incidents KeyUsage Leader MaintenanceList
-    MaintenancePlan Me Members MetricHistory MetricLimits Monitors Peers Permissions Problem RepairPlans RepairStop Repairs Rules Setup
-    Silences Trial WriteHistory""".split()
+    CurrentMetrics DeadLetters Deliveries Events Explanation Health HistoryStatus IncidentStory Incidents KeyUsage Leader LoginLink
+    MaintenanceList MaintenancePlan Me Members MetricHistory MetricLimits Monitors Peers Permissions Problem RepairPlans RepairStop
+    Repairs Rules Setup Silences Trial WriteHistory""".split()
 
 # Texts that are parsed, compared or copied, and so keep their line breaks and control characters.
 VERBATIM = {"Configuration.text", "KeyUsagePrefix.prefix", "KeyUsagePrefix.resource", "ListedAlert.labels", "MaintenanceStep.command",

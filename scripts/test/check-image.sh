@@ -75,8 +75,8 @@ try_monitor() {
   done
   engine healthcheck run monitor || fail "$flavor: the health check fails as user $1: $(engine logs monitor 2>&1)"
   engine exec monitor etcd-monitor state check --storage-directory=/var/lib/etcd-monitor >/dev/null || fail "$flavor: user $1 keeps no state"
-  curl -fsS -X POST "$api/api/v1/performance/benchmark" -H 'Content-Type: application/json' \
-    -d '{"cluster": "default", "type": "write", "duration": "60s"}' >/dev/null || fail "$flavor: cannot start a benchmark"
+  engine exec monitor etcd-monitor api /api/v1/performance/benchmark --api-port="${api##*:}" \
+    --data='{"cluster": "default", "type": "write", "duration": "60s"}' >/dev/null || fail "$flavor: cannot start a benchmark"
   wait_for_keys
   stop monitor
   [ "$(benchmark_keys)" = 0 ] || fail "$flavor: the stopped monitor left $(benchmark_keys) keys of its benchmark"

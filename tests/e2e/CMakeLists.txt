@@ -79,6 +79,9 @@ set_tests_properties(ChangeCapture.Room ChangeCapture.StorageNightly ChangeCaptu
 add_test(NAME RecordedCauses COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/recorded_causes_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(RecordedCauses PROPERTIES LABELS e2e TIMEOUT 300)
 
+add_test(NAME DefaultAccess COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/default_access_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(DefaultAccess PROPERTIES LABELS e2e TIMEOUT 300)
+
 add_test(NAME Doctor COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/doctor_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(Doctor PROPERTIES LABELS e2e TIMEOUT 300)
 

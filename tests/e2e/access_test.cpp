@@ -180,8 +180,9 @@ TEST_F(Access, UsersAndTokensChangeWithoutARestart) {
   // The program's own commands accept the token.
   const kit::TempDir elsewhere;
   const auto alerts = [&](const std::string& flag) {
-    return kit::run_command({kit::monitor_binary(), "alerts", "silence", "add",
-                             "cluster=secret-one", "--for=1h", "--server=" + monitor.url(), flag});
+    return kit::run_command({"env", "HOME=" + elsewhere.path().string(), kit::monitor_binary(),
+                             "alerts", "silence", "add", "cluster=secret-one", "--for=1h",
+                             "--server=" + monitor.url(), flag});
   };
   EXPECT_EQ(alerts("--token=" + secret).status.code, 0);
   EXPECT_THAT(alerts("--by=me").err,
@@ -259,13 +260,16 @@ TEST_F(Access, CommandsExplainErrors) {
 }
 
 TEST_F(Access, PrintsAtItsStartWhoHasAccess) {
-  Monitor open({.flags = {"--config=" + dir_.write("open.yaml", kClusters), "--api-host=0.0.0.0"}});
-  EXPECT_TRUE(open.program().await_text("any client that can reach this port can read everything"));
+  Monitor usual({.flags = {"--config=" + dir_.write("usual.yaml", kClusters)},
+                 .environment = {{"ETCD_MONITOR_API_ANONYMOUS_ROLE", ""}}});
+  EXPECT_TRUE(usual.program().await_text("to log in, run: etcd-monitor open --api-port="));
+  EXPECT_EQ(kit::fetch(usual.url("/api/v1/silences")).status, 401);
+  Monitor open({.flags = {"--config=" + dir_.file("usual.yaml"), "--api-anonymous-role=operator"}});
+  EXPECT_TRUE(open.program().await_text("can reach this port has the role operator"));
   const auto silences = open.url("/api/v1/silences");
   EXPECT_EQ(kit::fetch(silences).status, 200);
-  EXPECT_EQ(kit::fetch(silences, {"-X", "POST"}).status, 403)
-      << "the Host header is not a loopback name";
-  EXPECT_EQ(kit::fetch(silences, {"-X", "POST", "-H", "Host: localhost"}).status, 400);
+  EXPECT_EQ(kit::fetch(silences, {"-X", "POST", "-H", "Host: other.example"}).status, 403);
+  EXPECT_EQ(kit::fetch(silences, {"-X", "POST"}).status, 400);
   auto locked = start(config(""));
   EXPECT_TRUE(locked.program().await_text("clients must log in or use a token"));
 }

@@ -220,7 +220,7 @@ TEST_P(Bench, RunsByHttp) {
     return kit::fetch(monitor.url(kPath), {"-X", "POST", "-d", body, "-H", header, "-H",
                                            "Content-Type: application/json"});
   };
-  EXPECT_EQ(post("{}", "X-Forwarded-For: 10.0.0.7").status, 403);
+  EXPECT_EQ(post("{}", "Origin: https://elsewhere").status, 403);
   const auto wrong = post(R"({"clinets": 1, "ops": -1})");
   EXPECT_EQ(wrong.status, 400);
   EXPECT_EQ(json::parse(wrong.body)["errors"].size(), 2U) << wrong.body;
@@ -380,11 +380,10 @@ TEST(BenchChild, GetsSecretsByPipe) {
   cluster.enable_auth("root-password", {{"bench", "hunter2", "readwrite"}});
   const Monitor monitor({.flags = {"--endpoints=" + cluster.endpoint(0),
                                    "--cacert=" + authority.ca(), "--user=bench:hunter2"}});
-  ASSERT_EQ(
-      kit::fetch(monitor.url(kPath), {"-X", "POST", "-H", "Content-Type: application/json", "-d",
-                                      R"({"type": "write", "duration": "2s", "force": true})"})
-          .status,
-      202);
+  ASSERT_EQ(kit::fetch(monitor.url(kPath), {"-X", "POST", "-H", "Content-Type: application/json",
+                                            "-d", R"({"type": "write", "duration": "2s"})"})
+                .status,
+            202);
   const auto one = std::string(kPath) + "/1";
   const auto children = kit::run_checked({"ps", "-o", "args", "e", "-A"});
   std::istringstream lines(children);

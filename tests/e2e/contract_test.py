@@ -26,7 +26,7 @@ MONITOR, NODE_TOOLS = sys.argv[1:3]
 del sys.argv[1:3]
 METHODS = ("get", "post", "put", "delete", "patch")
 # Without authentication these answer with an error; access_test.cpp tests them.
-LOGIN_ROUTES = ("/auth/login", "/auth/callback", "/auth/logout")
+LOGIN_ROUTES = ("/auth/login", "/auth/callback", "/auth/link", "/auth/logout")
 # Repairs are off; repairs_test.py tests them.
 REPAIR_ROUTES = ("/api/v1/repairs/{id}/approve", "/api/v1/repairs/{id}/reject")
 # Neither repairs nor backups are configured, so none can be started.
@@ -171,6 +171,9 @@ class Contract(ContractCase):
                 body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("example")
                 query = urllib.parse.urlencode(self.query(operation))
                 answer = self.ask(method, f"{self.with_id(path)}?{query}", body)
+                if (method, path) in (("get", "/auth/login"), ("get", "/auth/logout"), ("post", "/auth/logout")):
+                    self.assertEqual(answer[0], 200 if method == "get" else 303, answer)
+                    continue
                 refused = path in LOGIN_ROUTES + REPAIR_ROUTES or (method == "post" and path in TURNED_OFF)
                 # A count of the keys waits for a benchmark or a fault to end; key_count_test.py tests when.
                 refused |= path == "/api/v1/kv/prefixes/count" and answer[0] == 409

@@ -148,7 +148,8 @@ class Doctor(MonitorCase):
         self.configure({"user": "watcher", "password": "secret"}, alerts=self.alerts, backup=self.backup,
                        api={"tls": {"cert_file": str(self.folder / "api.crt"), "key_file": str(self.folder / "api.key")}, "auth": {"enabled": True}})
         self.start_answering_monitor()
-        self.expect(2, "unknown +configuration .* requires a valid token", "unknown +members")
+        # In another home, a command does not find the local token.
+        self.expect(2, "unknown +configuration .* requires a valid token", "unknown +members", HOME=str(self.folder / "other"))
         token = self.command("token", "create", "ann", "--role=operator").stdout.strip()
         denied = "FAILED +permissions +prod: etcd does not allow backups for the user watcher"
         self.expect(1, "ok +members", denied, "Fix: .*`privileged: ", "unknown +backups", ETCD_MONITOR_TOKEN=token)

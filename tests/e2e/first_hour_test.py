@@ -18,7 +18,7 @@ from typing import Any, Dict
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
-from harness import Receiver, etcds, free_port, get_json, wait_for  # noqa: E402
+from harness import Receiver, etcds, free_port, wait_for  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
@@ -76,7 +76,11 @@ class Terminal(unittest.TestCase):
         return process
 
     def api(self, path: str) -> Any:
-        return get_json(self.port, f"/api/v1/{path}")
+        done = subprocess.run(["etcd-monitor", "api", f"/api/v1/{path}", f"--server=127.0.0.1:{self.port}"], cwd=self.folder, env=self.environment,
+                              capture_output=True, text=True)
+        if done.returncode != 0:
+            raise OSError(done.stderr)
+        return json.loads(done.stdout)
 
 
 class Demo(Terminal):

@@ -175,7 +175,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto& route = routes[data[0] % routes.size()];
   net::Request request;
   request.method = route.method;
-  request.loopback = true;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   const auto line = std::min(text.find('\n'), text.size());
   request.target = route.pattern + "?" + std::string(text.substr(0, line));

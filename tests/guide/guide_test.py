@@ -45,11 +45,11 @@ def first_id(output):
 
 
 def api(reader, path, text):
-    return reader.type(eventually(f"curl -fsS 'localhost:8080/api/v1/{path}'", re.escape(text)))
+    return reader.type(eventually(f"etcd-monitor api '/api/v1/{path}'", re.escape(text)))
 
 
 def follow_next_step(reader, part):
-    return reader.type(reader.type(eventually("curl -fsS localhost:8080/api/v1/cluster/status | jq -r .next.command", part)))
+    return reader.type(reader.type(eventually("etcd-monitor api /api/v1/cluster/status | jq -r .next.command", part)))
 
 
 @scenario("getting-started.md")
@@ -118,6 +118,8 @@ def demo(stage, reader):
     terminal.start(reader.pages[page].code("bash")[1], ready="found prod: 3 members")
     reader.show(page, Command("etcd-monitor doctor", prints="is verified"), varies=[RELEASE])
     assert len(stage.slack.requests) == 1
+    link = re.search(r"http\S+", reader.show(page, "etcd-monitor open", varies=[r"(?<=code=)\S+"]))[0]
+    reader.type(Command(f"curl -fsS -c /run/cookies '{link}' && curl -fsS -b /run/cookies 127.0.0.1:8080/api/v1/config", prints="config.yaml"))
     terminal.stop_monitor()
 
     make, own_cluster = Page(ROOT / "README.md").code("bash")

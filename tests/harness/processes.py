@@ -14,6 +14,10 @@ from typing import Callable, Dict, List, Optional, Sequence, Tuple
 ROOT = Path(__file__).resolve().parents[2]
 BIN = ROOT / "build/release/bin"
 
+# Most tests are not about access, and ask a monitor without a credential. The others pass DEFAULT_ACCESS.
+OPEN_ACCESS = {"ETCD_MONITOR_API_ANONYMOUS_ROLE": "admin"}
+DEFAULT_ACCESS = {"ETCD_MONITOR_API_ANONYMOUS_ROLE": ""}
+
 _libc = ctypes.CDLL(None)
 _PR_SET_PDEATHSIG = 1
 
@@ -92,7 +96,7 @@ class Program:
         self.began = time.monotonic()
         self.process = subprocess.Popen(self.argv, stdin=subprocess.DEVNULL, preexec_fn=die_with_parent,
                                         stdout=subprocess.PIPE if read_stdout else self._log, stderr=self._log,
-                                        env={**(os.environ if inherit_env else {}), **(env or {})})
+                                        env={**(os.environ if inherit_env else {}), **OPEN_ACCESS, **(env or {})})
         self.pid = self.process.pid
         if read_stdout:
             threading.Thread(target=self._read, daemon=True).start()

@@ -203,7 +203,7 @@ class Chart(unittest.TestCase):
         self.assertEqual(endpoint["authorization"], {"credentials": {"name": "etcd-monitor-metrics", "key": "token"}})
         notes = helm("install", "etcd-monitor", str(CHART), "--dry-run=client", "--namespace=monitoring", *values).stdout.partition("\nNOTES:")[2]
         self.assertIn("create secret generic etcd-monitor-metrics --from-literal=token=", notes)
-        self.assertTrue(notes.rstrip().endswith('exec deploy/etcd-monitor -- etcd-monitor doctor --token="$token"'), notes)
+        self.assertTrue(notes.rstrip().endswith('exec deploy/etcd-monitor -- etcd-monitor doctor'), notes)
         self.assertNotIn("authorization", one(render("--set=serviceMonitor.enabled=true"), "ServiceMonitor")["spec"]["endpoints"][0])
 
     def test_a_changed_value_keeps_the_state(self):

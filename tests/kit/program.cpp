@@ -1,5 +1,6 @@
 #include "kit/program.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <stdexcept>
 
@@ -21,6 +22,10 @@ Program::Program(std::vector<std::string> argv,
     : state_(std::make_unique<State>()) {
   async::Subprocess::Options options;
   options.argv = std::move(argv);
+  // Most tests are not about access, and ask a monitor without a credential.
+  const std::string role = "ETCD_MONITOR_API_ANONYMOUS_ROLE";
+  if (std::ranges::none_of(environment, [&](const auto& each) { return each.first == role; }))
+    environment.emplace_back(role, "admin");
   options.environment = std::move(environment);
   options.out = async::Stdio::file(state_->dir.file("out"));
   options.err = async::Stdio::file(state_->dir.file("err"));

@@ -88,7 +88,7 @@ class Commands(recipes.Hosts):
         self.ctl(f"snapshot save saved.db --endpoints={self.urls[0]}")
         self.machine.install(PROGRAM.with_name("print_next_steps"))
         steps = json.loads(self.type(f"print_next_steps {CONFIG}"))
-        pages = [self.type(f"curl -fsS localhost:8080/docs/runbooks/{page.name}?cluster=prod") for page in sorted(ROOT.glob("docs/runbooks/*.md"))]
+        pages = [self.type(f"etcd-monitor api /docs/runbooks/{page.name} --cluster=prod") for page in sorted(ROOT.glob("docs/runbooks/*.md"))]
         for source, least, commands in (("next steps", 20, steps), ("runbooks", 60, [each for page in pages for each in commands_in(page)])):
             chosen = [command for command in dict.fromkeys(commands) if re.search(ADDRESSES_CLUSTER, command)]
             print(f"{len(chosen)} commands of the {source}", flush=True)

@@ -114,6 +114,10 @@ std::string_view name_of(Reason reason) {
   return kNames.at(static_cast<std::size_t>(reason));
 }
 
+Identity local_identity(Proof how) {
+  return {.subject = "local", .roles = {"admin"}, .how = how, .expires = {}};
+}
+
 Authenticator::Authenticator(Options options, Credentials credentials)
     : options_(std::move(options)),
       credentials_(std::move(credentials)),
@@ -131,6 +135,8 @@ Authenticator::Outcome Authenticator::authenticate(const net::Request& request, 
   if (count > 1) return unauthorised(Reason::kManyCredentials);
   const auto given =
       split_authorization(std::ranges::find_if(request.headers, is_authorization)->value);
+  if (options_.only_api_tokens && !given.value.starts_with(kApiTokenPrefix))
+    return without_authorization(request, now);
   if (equal_ignoring_case(given.scheme, "bearer")) return bearer(given.value, now);
   if (equal_ignoring_case(given.scheme, "basic") && !credentials_.users.empty()) {
     return basic(given.value, request, now);
@@ -164,6 +170,8 @@ Authenticator::Outcome Authenticator::bearer(std::string_view token, Now now) {
   }
   // Not cached, so that revoked tokens are refused at once.
   if (token.starts_with(kApiTokenPrefix)) {
+    if (detail::equal_in_constant_time(token, options_.local_token.reveal()))
+      return local_identity(Proof::kLocalToken);
     const auto* known = credentials_.tokens.find(token, now.wall);
     if (known == nullptr) return bad_token(Reason::kUnknownApiToken);
     return Identity{.subject = known->name,
@@ -310,6 +318,7 @@ void Authenticator::continue_sessions(LoginSessions sessions) {
 
 void Authenticator::revise_sessions() {
   sessions_.revise([this](Identity& who, const std::string& proof) {
+    if (who.how == Proof::kLink) return true;
     if (who.how != Proof::kPassword) return find_issuer(proof) != nullptr;
     const auto* user = credentials_.users.find(who.subject);
     if (user == nullptr || user->password.text() != proof) return false;
@@ -359,7 +368,6 @@ const Issuer* Authenticator::find_issuer(std::string_view name) const {
   return found == credentials_.issuers.end() ? nullptr : &*found;
 }
 
-/// Lists the supported authentication schemes.
 Refusal Authenticator::unauthorised(Reason reason) const {
   Refusal refusal{.reason = reason, .response = answer(401, advice_for(reason))};
   auto& headers = refusal.response.headers;

@@ -86,6 +86,9 @@ struct CertificateRule {
   std::vector<std::string> roles;
 };
 
+/// The user that runs the monitor, who may do everything. `how`: kLocalToken or kLink.
+Identity local_identity(Proof how);
+
 /// All accepted credentials.
 struct Credentials {
   std::vector<Issuer> issuers{};
@@ -108,6 +111,9 @@ class Authenticator {
     LoginThrottle::Options throttle{};
     LoginSessions::Options sessions{};
     unsigned passwords_at_once = 2;  ///< each needs at least 32 MiB and a CPU core
+    /// Ignores an Authorization header without an API token: it is meant for a proxy in front.
+    bool only_api_tokens = false;
+    Secret local_token{};  ///< of local_identity(); empty: there is none
   };
 
   Authenticator(Options options, Credentials credentials);
@@ -140,6 +146,8 @@ class Authenticator {
   LoginSessions& sessions() { return sessions_; }
   /// Continues the sessions of another Authenticator with the same users.
   void continue_sessions(LoginSessions sessions);
+  /// 401, with the supported schemes.
+  Refusal unauthorised(Reason reason) const;
   /// Whether any user with a password exists.
   bool has_users() const { return !credentials_.users.empty(); }
 
@@ -160,7 +168,6 @@ class Authenticator {
   Issuer* find_issuer(std::string_view name);
   const Issuer* find_issuer(std::string_view name) const;
   void revise_sessions();
-  Refusal unauthorised(Reason reason) const;
   Refusal bad_token(Reason reason, std::optional<JwtFault> fault = {}) const;
   Refusal bad_password(std::string who) const;
 

@@ -81,7 +81,8 @@ std::string_view name_of(Action action) {
 }
 
 std::string_view name_of(Proof how) {
-  constexpr std::array<std::string_view, 4> kNames{"jwt", "password", "api_token", "certificate"};
+  constexpr std::array<std::string_view, 6> kNames{"jwt",         "password",    "api_token",
+                                                   "certificate", "local_token", "link"};
   return kNames.at(static_cast<std::size_t>(how));
 }
 

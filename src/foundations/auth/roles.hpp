@@ -26,7 +26,14 @@ enum class Action : std::uint8_t {
 std::string_view name_of(Action action);
 
 /// How a client was authenticated.
-enum class Proof : std::uint8_t { kJwt, kPassword, kApiToken, kCertificate };
+enum class Proof : std::uint8_t {
+  kJwt,
+  kPassword,
+  kApiToken,
+  kCertificate,
+  kLocalToken,  ///< the token in the monitor's private file
+  kLink,        ///< a link that the holder of that token has created
+};
 /// "api_token".
 std::string_view name_of(Proof how);
 

@@ -186,9 +186,12 @@ const Schema& AuthSettings::schema() {
   using T = AuthSettings;
   static const auto kSchema = Schema::of<T>(
       "API server",
-      {field("enabled", &T::enabled, "Require authentication; roles decide what a client may do."),
+      {field("enabled", &T::enabled,
+             "Accept users, certificates and OIDC, and require a credential for everything about "
+             "clusters, including /metrics."),
        field("allow_plain_http", &T::allow_plain_http,
-             "Accept passwords and tokens from other machines without TLS. Use only behind a proxy "
+             "Give credentials from other machines all of their permissions without TLS. Use only "
+             "behind a proxy "
              "that terminates TLS."),
        field("session", &T::session, "Lifetime of a browser session.")
            .min(std::chrono::minutes(1))

@@ -45,7 +45,8 @@ bool is_on_this_machine(std::string_view url) {
 void prepare(const HttpRequest& request, detail::Transfer& transfer, CURL* handle) {
   detail::set_option(handle, CURLOPT_URL, request.url.reveal().c_str());
   detail::set_option(handle, CURLOPT_PROTOCOLS_STR, "http,https");
-  if (is_on_this_machine(request.url.reveal())) detail::set_option(handle, CURLOPT_NOPROXY, "*");
+  if (request.bypasses_proxy || is_on_this_machine(request.url.reveal()))
+    detail::set_option(handle, CURLOPT_NOPROXY, "*");
   detail::set_option(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
   if (request.method == "GET") {
     detail::set_option(handle, CURLOPT_HTTPGET, 1L);

@@ -29,6 +29,7 @@ struct HttpRequest {
   /// Sends a body of more than 1 MiB only after "100 Continue", or after a second without an
   /// answer. A server that refuses the request can say why before it closes the connection.
   bool waits_for_continue = false;
+  bool bypasses_proxy = false;  ///< always true for loopback and link-local addresses
 };
 
 struct HttpReply {

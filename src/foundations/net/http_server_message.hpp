@@ -30,7 +30,7 @@ struct Request {
   std::string body;
   std::string id;                ///< its X-Request-Id, or a generated one
   std::string remote;            ///< "127.0.0.1:53214"
-  bool loopback = false;         ///< the client runs on this machine and is not a proxy
+  bool loopback = false;         ///< the connection does not cross a network; it grants nothing
   bool tls = false;              ///< the connection is encrypted
   std::string certificate_name;  ///< common name in the client's verified certificate
   SteadyTime deadline;           ///< the client gets a 504 then, whatever the handler does

@@ -177,7 +177,6 @@ TEST(HttpServer, Http10ClosesUnlessAskedToKeep) {
                                         "GET /2 HTTP/1.0\r\n\r\n"));
   EXPECT_THAT(received, AllOf(HasSubstr("Connection: keep-alive\r\n\r\nGET /1 "),
                               EndsWith("Connection: close\r\n\r\nGET /2 [end]")));
-  EXPECT_FALSE(server.echo.last_loopback) << "nginx asks so for others";
 }
 
 TEST(HttpServer, LargeBodyArrivesWhole) {

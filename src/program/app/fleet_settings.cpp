@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/invocations.hpp"
 #include "app/state_directory.hpp"
 #include "base/stable_hash.hpp"
 #include "base/version.hpp"
@@ -66,6 +67,7 @@ Result<standby::Standby::Options> standby_options(const Settings& settings) {
       .addresses = member_addresses(settings),
       .api = settings.api,
       .external_url = settings.alerts.external_url,
+      .enter_container = command_to_enter_container(),
       .routing = std::move(routing)};
 }
 

@@ -8,7 +8,7 @@ const std::vector<CommandFamily>& command_families() {
   static const std::vector<CommandFamily> kFamilies{
       {"Get started",
        {demo_command(), config_command(), run_command(), service_command(), doctor_command(),
-        login_command(), logout_command()}},
+        open_command(), login_command(), logout_command()}},
       {"Check status", {status_command(), top_command(), check_command()}},
       {"Respond to alerts",
        {incident_command(), alerts_command(), silence_command(), rules_command()}},
@@ -19,8 +19,8 @@ const std::vector<CommandFamily>& command_families() {
        {member_command(), maintenance_command(), repair_command(), backup_command(),
         bench_command(), ctl_command()}},
       {"Manage the monitor",
-       {health_command(), user_command(), token_command(), fleet_command(), state_command(),
-        bundle_command()}},
+       {health_command(), api_command(), user_command(), token_command(), fleet_command(),
+        state_command(), bundle_command()}},
       {"Other", {completion_command(), complete_command(), version_command(), help_command()}}};
   return kFamilies;
 }

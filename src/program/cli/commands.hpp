@@ -14,6 +14,7 @@ Command config_command();
 Command run_command();
 Command doctor_command();
 Command service_command();
+Command open_command();
 Command login_command();
 Command logout_command();
 
@@ -45,6 +46,7 @@ Command ctl_command();
 
 // monitor/
 Command health_command();
+Command api_command();
 Command user_command();
 Command token_command();
 Command fleet_command();

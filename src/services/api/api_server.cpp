@@ -166,15 +166,15 @@ ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)
       .registry = parts_.registry,
       .logger = parts_.logger,
       .record = [this](store::AuditEntry entry) { parts_.writer.add(std::move(entry)); },
-      .saved = [this] { return parts_.alerts.saved(); }});
-  const bool secure = uses_tls(options_.api) || options_.external_url.starts_with("https://");
+      .saved = [this] { return parts_.alerts.saved(); },
+      .enter_container = options_.enter_container});
   accounts_ = std::make_unique<StoredAccounts>(parts_.state);
   credentials_ = std::make_unique<CredentialSync>(CredentialSync::Parts{.executor = parts_.executor,
                                                                         .access = *access_,
                                                                         .accounts = *accounts_,
                                                                         .http = http_,
                                                                         .logger = parts_.logger},
-                                                  options_.api.auth, secure);
+                                                  options_.api, options_.external_url);
   endpoints_ = std::make_unique<Endpoints>(*this, rest_->router());
   outer_handler_ = std::make_unique<CorsAndCompression>(
       options_.api.cors_origins, [this](const net::Request& request) {
@@ -199,8 +199,7 @@ ApiServer::~ApiServer() = default;
 
 Result<void> ApiServer::start(StandbyClients clients) {
   if (auto started = credentials_->start(); !started) return started;
-  if (auto* const authenticator = access_->authenticator(); authenticator && clients.sessions)
-    authenticator->continue_sessions(*std::move(clients.sessions));
+  if (clients.sessions) access_->authenticator()->continue_sessions(*std::move(clients.sessions));
   for (auto& entry : clients.audit) parts_.writer.add(std::move(entry));
   if (auto listening = listen(); !listening) return listening;
   scope_.spawn("event stream", endpoints_->stream.run());
@@ -220,6 +219,7 @@ Result<void> ApiServer::listen() {
                   parts_.executor, options,
                   [this](const net::Request& request) { return outer_handler_->handle(request); },
                   parts_.logger));
+  access_->local().publish(options_.api, server_->address(), parts_.logger);
   return {};
 }
 
@@ -241,6 +241,8 @@ void ApiServer::start_push(const PushOptions& options, PushFormat (*format)()) {
 }
 
 Task<> ApiServer::stop(Deadline deadline) {
+  // First, since the process may end before the clients do.
+  access_->local().withdraw();
   // The clients of this monitor need the other half of the time.
   const auto now = std::chrono::steady_clock::now();
   if (forwarded_) co_await forwarded_->stop(now + (deadline - now) / 2);

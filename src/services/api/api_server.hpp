@@ -97,6 +97,7 @@ struct ApiServerOptions {
   store::PostgresOptions postgres;  ///< of the fleet
   PushOptions otlp;
   PushOptions remote_write;
+  std::string enter_container{};  ///< see LocalAccess
 };
 
 /// Threads:  the loop only.

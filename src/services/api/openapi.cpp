@@ -68,8 +68,11 @@ void complete(Document& operation, const HttpRouter::Route& route) {
   if (route.access.scope == Access::Scope::kPublic) {
     operation["security"] = Document::array();
   } else {
-    const auto permission =
-        fmt::format("Requires the permission \"{}\".", name_of(route.access.action));
+    auto permission = fmt::format("Requires the permission \"{}\".", name_of(route.access.action));
+    if (route.access.has_public_part)
+      permission +=
+          " Unless `api.auth.enabled` is set, clients without a credential get the public part: "
+          "other fields are left out, even if the schema requires them.";
     const auto own = operation.value("description", std::string());
     operation["description"] = own.empty() ? permission : fmt::format("{} {}", own, permission);
   }

@@ -116,6 +116,10 @@ const Schema& ApiSettings::schema() {
              "Enable /api/v1/kv, which reads the clusters' keys for clients with the permission "
              "\"keys\". Kubernetes secrets stay hidden.")
            .applies_live(),
+       field("anonymous_role", &T::anonymous_role,
+             "Role of every client that has no credential, such as viewer. Empty: such clients get "
+             "only the state and figures of the clusters. Ignored with `auth.enabled`.")
+           .flag_named("api-anonymous-role"),
        field("limits", &T::limits, "Resource limits of the API server."),
        field("tls", &T::tls, "TLS of the API server."),
        field("auth", &T::auth, "Authentication and authorization.")});
@@ -123,6 +127,13 @@ const Schema& ApiSettings::schema() {
 }
 
 std::vector<ValidationError> ApiSettings::check() const {
+  if (const auto roles = auth::roles_of(auth);
+      roles && !anonymous_role.empty() && !roles->knows(anonymous_role)) {
+    return {{"anonymous_role",
+             fmt::format("unknown role \"{}\"; use viewer, operator, admin, or a role of "
+                         "`api.auth.roles`",
+                         anonymous_role)}};
+  }
   const bool encrypted = !tls.cert_file.empty() || auth.allow_plain_http;
   if (!auth.enabled || encrypted || net::is_loopback(host)) return {};
   return {{"auth.enabled",

@@ -45,7 +45,8 @@ struct ApiSettings {
   std::uint16_t port = 8080;  ///< 0: any free port
   log::Level access_log = log::Level::kDebug;
   std::vector<std::string> cors_origins;
-  bool keys = false;  ///< GET /api/v1/kv is enabled
+  bool keys = false;           ///< GET /api/v1/kv is enabled
+  std::string anonymous_role;  ///< empty: clients without a credential get only the public part
   ApiLimits limits;
   ApiTlsSettings tls;
   auth::AuthSettings auth;

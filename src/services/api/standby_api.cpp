@@ -167,14 +167,14 @@ StandbyApi::State::State(StandbyApiParts given, const ApiSettings& options)
                     if (audit.size() < kMaxUnsentAudit) audit.push_back(std::move(entry));
                     has_audit.set();
                   },
-              .saved = [] { return nothing_to_save(); }}),
+              .saved = [] { return nothing_to_save(); },
+              .enter_container = parts.enter_container}),
       credentials({.executor = parts.executor,
                    .access = access,
                    .accounts = accounts,
                    .http = http,
                    .logger = parts.logger},
-                  settings.auth,
-                  !settings.tls.cert_file.empty() || parts.external_url.starts_with("https://")),
+                  settings, parts.external_url),
       login(access, credentials.issuers(), clusters, clock,
             {.external_url = parts.external_url, .tls = !settings.tls.cert_file.empty()}),
       outer_handler(settings.cors_origins,
@@ -185,25 +185,22 @@ StandbyApi::State::State(StandbyApiParts given, const ApiSettings& options)
 
 void StandbyApi::State::add_routes() {
   router.add({"GET", "/health", Access::open(), "health of this monitor"}, this, &State::health);
-  router.add({"GET", "/metrics", Access::monitor(auth::Action::kRead), "metrics of this monitor"},
+  router.add({"GET", "/metrics", Access::monitor(auth::Action::kRead).with_public_part(),
+              "metrics of this monitor"},
              this, &State::metrics);
   login.add_to(router);
-  // Clients need no login for these.
-  for (const auto* path : {"/", "/openapi.json", "/docs/runbooks/{rule}"})
-    router.add({"GET", path, Access::open(), "as on the active monitor"}, this, &State::forward);
 }
 
 Task<Response> StandbyApi::State::handle(const Request& request) {
   if (auto page = dashboard_response(request)) return answered(*std::move(page));
-  const bool knows_users = !settings.auth.enabled || access.authenticator() != nullptr;
-  if (!knows_users && request.path != "/health")
+  if (access.authenticator() == nullptr && request.path != "/health")
     return answered(not_answered(
         request, {ErrorCode::kUnavailable, "this monitor has not received the users yet"}));
   return router.match(request).path != nullptr ? access.handle(request)
                                                : identify_and_forward(request);
 }
 
-// The active monitor checks the permissions.
+// The active monitor checks the permissions, also of a client without a credential.
 Task<Response> StandbyApi::State::identify_and_forward(const Request& request) {
   auto client = co_await access.identify(request);
   if (auto* const refusal = std::get_if<Response>(&client)) co_return std::move(*refusal);
@@ -305,16 +302,21 @@ StandbyApi::~StandbyApi() = default;
 Result<void> StandbyApi::start() {
   auto& state = *state_;
   ETCDMON_TRY(const auto options, server_options(state.settings));
+  if (!state.settings.auth.enabled) {
+    if (auto started = state.credentials.start(); !started) return started;
+  }
   auto handle = [&state](const Request& request) { return state.outer_handler.handle(request); };
   ETCDMON_TRY(state.server,
               start_server(state.parts.executor, options, std::move(handle), state.parts.logger));
+  state.access.local().publish(state.settings, state.server->address(), state.parts.logger);
   state.active.start();
   state.scope.spawn("audit log", state.send_audit());
   return {};
 }
 
 Task<> StandbyApi::stop(Deadline deadline) {
-  // First, since clients wait for its replies.
+  state_->access.local().withdraw();
+  // Before the server, since clients wait for its replies.
   co_await state_->active.stop(deadline);
   if (state_->server) co_await state_->server->stop(deadline);
   co_await state_->scope.close();
@@ -335,7 +337,7 @@ StandbyClients StandbyApi::take_clients() {
 void StandbyApi::set_accounts(std::vector<store::Record> records) {
   auto& state = *state_;
   state.accounts.set(std::move(records));
-  if (!state.settings.auth.enabled || state.access.authenticator() != nullptr) return;
+  if (state.access.authenticator() != nullptr) return;
   const auto started = state.credentials.start();
   if (!started)
     state.parts.logger.error("clients cannot log in to this monitor",

@@ -31,6 +31,7 @@ struct StandbyApiParts {
   std::string holder;                 ///< this monitor, as in the lease
   std::vector<std::string> clusters;  ///< the configured names
   std::string external_url;           ///< as in ApiServerOptions
+  std::string enter_container;        ///< the same
   std::function<StandbyStatus()> status;
 };
 
@@ -50,7 +51,8 @@ class StandbyApi {
   /// Errors: those of server_options() and HttpServer::listen().
   Result<void> start();
   Task<> stop(Deadline deadline);
-  /// The users and tokens in the copy of state.db. Until the first call, no client can log in.
+  /// The users and tokens in the copy of state.db. Until the first call, only the local token
+  /// works; with `api.auth.enabled`, nothing does.
   void set_accounts(std::vector<store::Record> records);
   /// Ends the requests that the last active monitor has not answered.
   void on_new_owner();

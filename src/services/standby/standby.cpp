@@ -66,6 +66,7 @@ api::StandbyApiParts Standby::api_parts(Executor executor) {
           .holder = holder_,
           .clusters = options_.clusters,
           .external_url = options_.external_url,
+          .enter_container = options_.enter_container,
           .status = [this] {
             auto status = status_;
             if (watch_) status.owner_seen = watch_->changed_at();

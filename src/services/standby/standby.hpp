@@ -35,6 +35,7 @@ class Standby {
     std::vector<std::string> addresses;  ///< see measure_connectivity()
     api::ApiSettings api;
     std::string external_url;
+    std::string enter_container{};  ///< see api::LocalAccess
     alert::RoutingOptions routing;
   };
 

@@ -77,7 +77,7 @@ class Monitor:
 
     def _start(self, host):
         variables = [f"ETCDMON_RECORDING={self.steps}"] if self.deployment.cell.records else []
-        host.spawn("env", *variables, "etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
+        host.spawn("env", "ETCD_MONITOR_API_ANONYMOUS_ROLE=admin", *variables, "etcd-monitor", SERVICE, log="/var/log/etcd-monitor.log")
         require(lambda: self._get(host.address, "/health"), 60, f"the monitor on {host.name}")
 
     def restart(self):

@@ -172,7 +172,7 @@ Task<bool> HttpServerConnection::respond() {
   if (request.id.empty()) request.id = server_.next_request_id();
   request.remote = client_.address;
   // By default nginx forwards requests as HTTP/1.0 without a header that says so.
-  request.loopback = client_.loopback && !parser_.http10();
+  request.loopback = client_.loopback;
   request.tls = server_.options.tls != nullptr;
   request.certificate_name = client_name(*stream_);
   request.deadline = request_.began + server_.options.request_timeout;

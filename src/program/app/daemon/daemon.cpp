@@ -20,6 +20,7 @@
 #include "app/daemon/settings_changes.hpp"
 #include "app/daemon/setup.hpp"
 #include "app/fleet_settings.hpp"
+#include "app/invocations.hpp"
 #include "app/notifications.hpp"
 #include "app/settings.hpp"
 #include "app/state_database.hpp"
@@ -486,7 +487,8 @@ Result<void> Daemon::start_api(api::StandbyClients clients) {
           .external_url = settings_.alerts.external_url,
           .postgres = store::postgres_options(settings_.storage.postgres, settings_.fleet),
           .otlp = settings_.exports.otlp,
-          .remote_write = settings_.exports.remote_write});
+          .remote_write = settings_.exports.remote_write,
+          .enter_container = command_to_enter_container()});
   lifecycle_.started("API", stop_of(*api_, milliseconds(500)));
   return api_->start(std::move(clients));
 }

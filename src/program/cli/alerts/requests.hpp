@@ -15,8 +15,8 @@ namespace etcdmon::cli {
 inline constexpr std::array<std::string_view, 3> kSeverities = {"info", "warning", "critical"};
 
 inline constexpr const char* kAlertNotes =
-    "An id may be abbreviated to four or more characters. If authentication is off, changes are "
-    "accepted only\nfrom the monitor's own machine.\n\nExit code 0: done; 1: failed; 2: invalid "
+    "An id may be abbreviated to four or more characters. Run the command as the monitor's user, "
+    "or with\na token.\n\nExit code 0: done; 1: failed; 2: invalid "
     "flags or arguments.";
 
 /// For a filter, which an empty value turns off.

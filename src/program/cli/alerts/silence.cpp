@@ -70,7 +70,9 @@ Result<std::vector<std::string>> silence_matchers(const MonitorClient& monitor,
   std::vector<std::string> matchers;
   for (const auto& word : options.arguments) {
     const bool is_rule = word.find_first_of("=~") == std::string::npos;
-    if (const auto known = is_rule ? check_rule_name(monitor, word) : Result<void>(); !known)
+    const auto known = is_rule ? check_rule_name(monitor, word) : Result<void>();
+    if (!known && known.error().code == ErrorCode::kPermissionDenied) return known.error();
+    if (!known)
       return with_context(known.error(),
                           "expected a rule, LABEL=VALUE, --member=NAME or --alert=ID");
     matchers.push_back(is_rule ? equality_matcher("rule", word) : word);

@@ -313,8 +313,8 @@ Command repair_command() {
       .name = "repair",
       .summary = "list, approve and reject cluster repairs",
       .notes =
-          "Repairs are enabled by a cluster's `remediation` setting. If authentication is off, "
-          "subcommands other than list and plan\nwork only on the monitor's own machine.\n\nExit "
+          "Repairs are enabled by a cluster's `remediation` setting. Run the command as the "
+          "monitor's user, or with a token.\n\nExit "
           "code 0: done; 1: failed; 2: invalid flags or arguments; 130: interrupted.",
       .examples =
           "  etcd-monitor repair list\n"

@@ -166,6 +166,8 @@ Issues read_options(const CommandPath& path, Options& options) {
 std::unique_ptr<Options> options_for(const CommandPath& path, config::ParsedFlags given) {
   auto options = path.back()->action.make_options();
   options->command = path.back()->name;
+  const auto name = full_name(path);
+  options->whole_command = name.substr(name.find(' ') + 1);
   const auto names = std::min(std::ssize(path) - 1, std::ssize(given.arguments));
   options->arguments.assign(given.arguments.begin() + names, given.arguments.end());
   options->given = std::move(given);

@@ -35,6 +35,7 @@ class Options {
   virtual ~Options() = default;
 
   std::string command;        ///< the name of the innermost subcommand
+  std::string whole_command;  ///< with its parents: "silence add"
   Words arguments;            ///< after that name
   config::ParsedFlags given;  ///< to pass the command line on, or to quote it
   StartUp start;              ///< defaults, unless there is a SettingsFlags member

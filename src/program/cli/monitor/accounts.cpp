@@ -70,8 +70,9 @@ Result<std::unique_ptr<store::StateStore>> open_store(const AccountOptions& opti
   ETCDMON_TRY(const auto path, state_path(options.settings()));
   if (path == ":memory:")
     return usage_error(
-        "authentication is off. Set `api.auth.enabled: true` in the configuration (--config) and "
-        "restart the monitor, or specify its data directory with --storage-directory");
+        "a monitor with these settings keeps its state in memory, so it cannot store users or "
+        "tokens. Specify its configuration with --config, or pass the same --storage-directory to "
+        "the monitor and to this command");
   // The first monitor of a fleet waits for the lease before it creates the file.
   constexpr std::chrono::seconds kMonitorStartsWithin{45};
   const auto deadline = std::chrono::steady_clock::now() + kMonitorStartsWithin;
@@ -115,10 +116,8 @@ Result<Exit> save(const AccountOptions& options, Kind kind,
         "until then, the standby still accepts the old {}: run this command on the standby too. "
         "That works once it monitors on its own, 30 seconds after it has lost PostgreSQL",
         kind == Kind::kUser ? "password" : "token");
-  if (!options.accounts().enabled)
-    fmt::print(
-        stderr,
-        "api.auth.enabled is false in this configuration: the API does not authenticate clients\n");
+  if (kind == Kind::kUser && !options.accounts().enabled)
+    fmt::print(stderr, "api.auth.enabled is false in this configuration: users cannot log in\n");
   result["name"] = options.name();
   if (options.output.is_json()) print_as_json(result);
   return Exit::kOk;

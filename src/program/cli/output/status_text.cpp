@@ -139,6 +139,28 @@ std::string cluster_status_text(const openapi::ClusterStatus& status, WallTime n
   return out + cause_and_next_step_text(status, detail);
 }
 
+std::string public_status_text(const openapi::ClusterStatus& status,
+                               const openapi::CurrentMetrics& metrics) {
+  auto out = fmt::format("{}: {}\n", status.cluster, status.state);
+  auto counts = status;
+  counts.state.clear();
+  out += status_counts_line(counts);
+  std::set<std::string_view> checks;
+  for (const auto& verdict : status.verdicts) checks.insert(verdict.check);
+  if (!checks.empty()) out += fmt::format("  Findings: {}\n", fmt::join(checks, ", "));
+  openapi::Members members;
+  for (const auto& measured : metrics.members) {
+    auto& member = members.members.emplace_back();
+    member.name = measured.name;
+    member.id_hex = measured.id_hex;
+    if (measured.name == status.leader) member.role = "leader";
+    if (const auto up = measured.metrics["up"]) member.state = *up > 0 ? "responds" : "no response";
+    if (const auto size = measured.metrics["db_size_bytes"])
+      member.db_size = static_cast<std::int64_t>(*size);
+  }
+  return out + member_load_text(members, metrics, Detail::kBrief);
+}
+
 std::string member_load_text(const openapi::Members& members,
                              const openapi::CurrentMetrics& metrics, Detail detail) {
   std::vector<std::vector<std::string>> rows;

@@ -25,4 +25,8 @@ std::string member_load_text(const openapi::Members& members,
 /// `pages`: one for each cluster.
 std::string member_table_text(const std::vector<openapi::Members>& pages);
 
+/// From the fields that a client gets without a credential.
+std::string public_status_text(const openapi::ClusterStatus& status,
+                               const openapi::CurrentMetrics& metrics);
+
 }  // namespace etcdmon::cli

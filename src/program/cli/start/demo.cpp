@@ -20,6 +20,7 @@
 #include "cli/cluster/ctl_cluster.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
+#include "net/endpoint.hpp"
 #include "os/platform.hpp"
 #include "os/process.hpp"
 
@@ -251,6 +252,11 @@ Result<Exit> start_demo(DemoStartOptions& demo) {
   settings.clusters[0].name = "demo";
   settings.clusters[0].distribution = "demo";
   settings.clusters[0].endpoints = etcd->endpoints();
+  // The demo's keys are made up, but its role must not reach the network unasked.
+  if (loaded.flags.last("api-host") == nullptr && settings.api.host == api::ApiSettings{}.host)
+    settings.api.host = "127.0.0.1";
+  if (settings.api.anonymous_role.empty() && net::is_loopback(settings.api.host))
+    settings.api.anonymous_role = "admin";
   if (!is_idle) show_all_features(settings, etcd->directory(), options.binary.etcd);
   return monitor_demo(loop, std::move(etcd), std::move(loaded), is_idle);
 }

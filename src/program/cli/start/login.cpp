@@ -48,7 +48,7 @@ Result<openapi::Me> identity_at(const MonitorAddress& address, const LoginOption
 }
 
 bool is_anonymous(const openapi::Me& identity) {
-  return identity.authentication == true && identity.name.empty();
+  return identity.name.empty() && (identity.authentication == true || identity.may.empty());
 }
 
 // Adds a token to `address` if the monitor requires one.
@@ -94,7 +94,7 @@ void print_login(const openapi::Me& identity, const std::string& url, const std:
     return;
   }
   const auto& name = identity.name;
-  const auto user = name.empty() ? std::string(" (authentication is off)")
+  const auto user = name.empty() ? std::string(" without a token")
                                  : fmt::format(" as {} ({})", name, fmt::join(roles, ", "));
   fmt::print("Logged in to {}{}.\nClusters: {}\nSaved in {}\n", url, printable_line(user),
              clusters.empty() ? "none" : fmt::format("{}", fmt::join(clusters, ", ")), path);

@@ -13,7 +13,6 @@
 #include "base/version.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/output.hpp"
-#include "net/endpoint.hpp"
 
 namespace etcdmon::cli {
 
@@ -28,15 +27,16 @@ struct RunOptions : Options {
 };
 
 // Which clients can use the API.
-std::string exposed(const api::ApiSettings& api) {
+std::string exposed(const api::ApiSettings& api, std::string_view address) {
   if (api.auth.enabled)
     return "clients must log in or use a token; their roles determine what they can do";
-  if (net::is_loopback(api.host)) return "the API is reachable from this machine only";
-  const std::string open_access =
-      "without api.auth, any client that can reach this port can read everything; changes are ";
-  const bool everywhere = api.host.empty() || api.host == "0.0.0.0" || api.host == "::";
-  return open_access + (everywhere ? "accepted from this machine only"
-                                   : "not accepted, because the API is not listening on 127.0.0.1");
+  if (!api.anonymous_role.empty())
+    return fmt::format("every client that can reach this port has the role {} (api.anonymous_role)",
+                       api.anonymous_role);
+  const auto port = address.substr(address.rfind(':') + 1);
+  return fmt::format(
+      "without a login, clients see only states and figures; to log in, run: etcd-monitor open{}",
+      api.port == api::ApiSettings{}.port ? "" : fmt::format(" --api-port={}", port));
 }
 
 void print_addresses(const app::Daemon& daemon) {
@@ -48,8 +48,9 @@ void print_addresses(const app::Daemon& daemon) {
     text += fmt::format("watching {} ({})\n", cluster.name, fmt::join(sources, ", "));
   }
   const auto url = daemon.api_url();
-  text += fmt::format("API on {}://{}  (dashboard: {}/)\n{}\n", url.substr(0, url.find(':')),
-                      daemon.api_address(), url, exposed(daemon.settings().api));
+  text +=
+      fmt::format("API on {}://{}  (dashboard: {}/)\n{}\n", url.substr(0, url.find(':')),
+                  daemon.api_address(), url, exposed(daemon.settings().api, daemon.api_address()));
   print_notice(text);
 }
 

@@ -90,6 +90,36 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
   return code;
 }
 
+// `advice`: how to get the rest.
+Result<Exit> print_public_status(const MonitorClient& monitor, const std::string& advice,
+                                 const StatusOptions& options) {
+  ETCDMON_TRY(const auto health, monitor.get<openapi::Health>("/health"));
+  Words clusters;
+  for (const auto& cluster : health.clusters) clusters.push_back(cluster.name);
+  if (const auto* const wanted = options.chosen_cluster()) {
+    ETCDMON_TRY(const auto index, select_cluster(clusters, wanted));
+    clusters = {clusters[index]};
+  }
+  auto code = clusters.empty() ? Exit::kUnknown : Exit::kOk;
+  std::vector<openapi::ClusterStatus> all;
+  for (const auto& cluster : clusters) {
+    const auto query = "?cluster=" + url_escape(cluster);
+    ETCDMON_TRY(auto status, monitor.get<openapi::ClusterStatus>("/api/v1/cluster/status" + query));
+    code = std::max(code, exit_code_of_status(status));
+    if (!options.output.is_json()) {
+      ETCDMON_TRY(const auto metrics,
+                  monitor.get<openapi::CurrentMetrics>("/api/v1/metrics/current" + query));
+      fmt::print("{}\n", public_status_text(status, metrics));
+    }
+    all.push_back(std::move(status));
+  }
+  if (options.output.is_json())
+    print_as_json(all.size() == 1 ? all[0].document() : openapi::documents_of(all));
+  fmt::print(options.output.is_json() ? stderr : stdout, "For alerts, causes and next steps, {}\n",
+             advice);
+  return code;
+}
+
 Command direct_status_command() {
   auto command = status_command();
   command.action = check_command().action;
@@ -102,7 +132,11 @@ Result<Exit> print_status(const StatusOptions& options) {
                                       const EitherQueryOptions& /*shared*/) {
     return print_monitor_status(monitor, clusters, options);
   };
-  return ask_either(options, ask_monitor, direct_status_command());
+  auto exit = ask_either(options, ask_monitor, direct_status_command());
+  if (exit || exit.error().code != ErrorCode::kPermissionDenied) return exit;
+  ETCDMON_TRY(const auto monitor, options.connect());
+  const auto advice = monitor.local_command_advice();
+  return advice.empty() ? exit : print_public_status(monitor, advice, options);
 }
 
 }  // namespace

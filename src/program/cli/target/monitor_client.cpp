@@ -10,6 +10,7 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
+#include "net/endpoint.hpp"
 #include "net/percent_encoding.hpp"
 #include "openapi/answers.hpp"
 
@@ -89,23 +90,58 @@ std::string MonitorClient::shown_url() const {
 
 Result<net::HttpReply> MonitorClient::send(std::string method, std::string_view path,
                                            std::string body) const {
+  net::HttpRequest request{.method = std::move(method),
+                           .url = {},
+                           .body = std::move(body),
+                           .max_response_body = kLargestAnswer};
+  if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
+  const auto local =
+      address_.token.empty() ? api::read_local_token(address_.token_places) : std::nullopt;
+  if (local && local->is_for(address_.url)) {
+    MonitorAddress own{.url = local->url, .tls = address_.tls, .token = local->token};
+    if (own.url != address_.url && own.url.starts_with("https://") && own.tls.server_name.empty())
+      own.tls.server_name = net::parse_endpoint(address_.url).value_or(net::Endpoint()).host;
+    auto direct = request;
+    direct.bypasses_proxy = true;
+    auto reply = send_to(own, std::move(direct), path);
+    // A monitor that was killed has left its file, and another one may have its port now.
+    if (!reply || reply->status != 401) return reply;
+  }
+  return send_to(address_, std::move(request), path);
+}
+
+Result<net::HttpReply> MonitorClient::send_to(const MonitorAddress& address,
+                                              net::HttpRequest request,
+                                              std::string_view path) const {
   Loop loop(1);
   net::OutboundTransport outbound(loop.get_executor());
   net::HttpClient http(outbound);
-  net::HttpRequest request{.method = std::move(method),
-                           .url = Secret(fmt::format("{}{}", address_.url, path)),
-                           .body = std::move(body),
-                           .tls = address_.tls,
-                           .max_response_body = kLargestAnswer};
-  if (!request.body.empty()) request.headers.emplace_back("Content-Type", "application/json");
-  // Without logins, the monitor accepts changes only under its loopback address, and not under the
-  // name in its certificate.
-  if (!address_.tls.server_name.empty())
-    request.headers.emplace_back("Host", address_.url.substr(address_.url.find("://") + 3));
-  if (!address_.token.empty())
-    request.headers.emplace_back("Authorization", Secret("Bearer " + address_.token.reveal()));
+  request.url = Secret(fmt::format("{}{}", address.url, path));
+  request.tls = address.tls;
+  // `api.anonymous_role` applies in full under an IP address, but not under the name in the
+  // monitor's certificate.
+  if (!address.tls.server_name.empty())
+    request.headers.emplace_back("Host", address.url.substr(address.url.find("://") + 3));
+  if (!address.token.empty())
+    request.headers.emplace_back("Authorization", Secret("Bearer " + address.token.reveal()));
   return run_on(loop,
                 http.send(std::move(request), std::chrono::steady_clock::now() + choice_.timeout));
+}
+
+std::string MonitorClient::local_command_advice() const {
+  if (!address_.token.empty()) return {};
+  const auto reply = send("GET", "/auth/me", {});
+  if (!reply) return {};
+  const auto me = openapi::read<openapi::Me>(json::parse(reply->body, nullptr, false));
+  const auto& program = me.local_command.program;
+  if (program.empty()) return {};
+  // Any other program begins with sudo, or enters a container.
+  const auto* const as_whom = program == "etcd-monitor" ? ", as the monitor's user" : "";
+  const auto* const where = program.starts_with("kubectl ") ? "" : " on the monitor's host";
+  if (choice_.words.empty())
+    return fmt::format("run this command{}{}, with `{}`", where, as_whom, program);
+  return fmt::format("run{}{}: {} {}{}", where, as_whom, program, printable_line(choice_.words),
+                     me.local_command.flags);
 }
 
 Result<net::HttpReply> MonitorClient::exchange(std::string method, std::string_view path,
@@ -143,6 +179,12 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
   }
   auto detail = problem.detail;
   if (detail.empty()) detail = title.empty() ? fmt::format("HTTP status {}", reply.status) : title;
+  if (const auto advice = reply.status == 401 ? local_command_advice() : ""; !advice.empty()) {
+    return {ErrorCode::kPermissionDenied,
+            "this command needs a credential. Set ETCD_MONITOR_TOKEN to a token from `etcd-monitor "
+            "token create`, or " +
+                advice};
+  }
   if (reply.status == 401 && address_.token.empty())
     detail = fmt::format(
         "the monitor requires a token: run `etcd-monitor login {}`, or set ETCD_MONITOR_TOKEN. To "

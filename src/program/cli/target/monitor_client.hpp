@@ -57,6 +57,15 @@ class MonitorClient {
   /// The response as it is, whoever has sent it. Errors: those of net::HttpClient.
   Result<net::HttpReply> send(std::string method, std::string_view path, std::string body) const;
 
+  /// The error for a response with a status of 400 or more.
+  Error refusal(std::string_view path, const net::HttpReply& reply) const;
+  /// As send(), with the errors of get() if no monitor answers.
+  Result<net::HttpReply> exchange(std::string method, std::string_view path,
+                                  std::string body) const;
+  /// How to run this command so that it has the local token. Empty: the client has a token, or the
+  /// monitor does not say.
+  std::string local_command_advice() const;
+
   /// The names of its clusters.
   Result<std::vector<std::string>> clusters() const;
 
@@ -74,11 +83,10 @@ class MonitorClient {
   }
   Result<nlohmann::json> ask(const std::string& method, std::string_view path,
                              const std::string& body) const;
-  Result<net::HttpReply> exchange(std::string method, std::string_view path,
-                                  std::string body) const;
+  Result<net::HttpReply> send_to(const MonitorAddress& address, net::HttpRequest request,
+                                 std::string_view path) const;
   /// `path` with the whole id; empty if its id is not an abbreviation. Errors: it is ambiguous.
   Result<std::string> with_whole_id(std::string_view path) const;
-  Error refusal(std::string_view path, const net::HttpReply& reply) const;
   Error other_program(int status) const;
 
   MonitorAddress address_;

@@ -1,10 +1,36 @@
 #include "cli/target/monitor_options.hpp"
 
+#include <algorithm>
+
+#include "base/shell_word.hpp"
+
 namespace etcdmon::cli {
 
+namespace {
+
+std::string words_without_monitor(const Options& options) {
+  auto words = options.whole_command;
+  for (const auto& argument : options.arguments) words += " " + shell_word(argument);
+  const auto specs = options.flags();
+  for (const auto& [name, value] : options.given.values) {
+    const auto spec = std::ranges::find(specs, name, &config::FlagSpec::name);
+    if (spec == specs.end() || spec->group == kServerFlags || spec->group == "API server" ||
+        name == "config")
+      continue;
+    words +=
+        name == "w" ? " -o " + shell_word(value) : fmt::format(" --{}={}", name, shell_word(value));
+  }
+  return words;
+}
+
+}  // namespace
+
 MonitorChoice CredentialOptions::credentials() const {
-  MonitorChoice chosen{
-      .cert_file = cert.text(), .key_file = key.text(), .timeout = *timeout, .flags = given};
+  MonitorChoice chosen{.cert_file = cert.text(),
+                       .key_file = key.text(),
+                       .timeout = *timeout,
+                       .flags = given,
+                       .words = words_without_monitor(*this)};
   if (token) chosen.token = *token;
   if (cacert) chosen.ca_file = *cacert;
   if (insecure.is_given()) chosen.insecure_skip_verify = static_cast<bool>(insecure);

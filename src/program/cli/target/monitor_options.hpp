@@ -10,11 +10,12 @@
 namespace etcdmon::cli {
 
 struct CredentialOptions : Options {
-  TextFlag token{*this,
-                 {"token", "token",
-                  "API token from `etcd-monitor token create`, if authentication is on. Prefer the "
-                  "environment variable: flags are visible to other users of the machine.",
-                  "", std::string(kTokenVariable), kServerFlags}};
+  TextFlag token{
+      *this,
+      {"token", "token",
+       "API token from `etcd-monitor token create`; the monitor's user needs none. Prefer the "
+       "environment variable: flags are visible to other users of the machine.",
+       "", std::string(kTokenVariable), kServerFlags}};
   TextFlag cacert{
       *this,
       {"cacert", "file",

@@ -3,7 +3,9 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "api/access/local_token.hpp"
 #include "base/result.hpp"
 #include "base/secret.hpp"
 #include "config/loader.hpp"
@@ -16,6 +18,9 @@ struct MonitorAddress {
   std::string url{};  ///< "http://127.0.0.1:8080", without a slash at the end
   net::TlsOptions tls{};
   Secret token{};  ///< empty: none
+  /// Where the local token may be, for requests without `token`. It is read for each request, since
+  /// it changes when the monitor restarts.
+  std::vector<api::TokenPlace> token_places{};
 };
 
 /// Empty: the environment names no home directory.

@@ -9,6 +9,7 @@
 #include "base/printable_text.hpp"
 #include "base/url.hpp"
 #include "config/secret_text.hpp"
+#include "net/endpoint.hpp"
 #include "net/tls_server.hpp"
 
 namespace etcdmon::cli {
@@ -34,19 +35,21 @@ bool has_local_configuration(const app::Loaded& loaded, const config::Environmen
 }
 
 // The address from the settings, as seen from the same machine.
-Result<MonitorAddress> local_monitor_address(const api::ApiSettings& api) {
-  std::string host = api.host;
-  if (host.empty() || host == "0.0.0.0") host = "127.0.0.1";
-  if (host == "::") host = "::1";
-  if (host.find(':') != std::string::npos && !host.starts_with('[')) host = "[" + host + "]";
-  const auto address = fmt::format("{}:{}", host, api.port);
-  if (api.tls.cert_file.empty()) return MonitorAddress{.url = "http://" + address};
+Result<MonitorAddress> local_monitor_address(const api::ApiSettings& settings,
+                                             const config::Environment& environment,
+                                             const config::ReadFile& read_file) {
+  api::LocalToken local{.url = api::configured_url(settings),
+                        .certificate_file = settings.tls.cert_file};
+  if (settings.host == api::ApiSettings{}.host && settings.tls.cert_file.empty())
+    local = api::read_local_token(api::token_places(settings.port, environment), read_file)
+                .value_or(local);
+  if (local.certificate_file.empty()) return MonitorAddress{.url = local.url};
   // The monitor's own certificate is the only authority, so the name must be one that it contains.
-  ETCDMON_TRY(const auto certificate, net::read_certificate(api.tls.cert_file));
-  auto name = certificate.names.empty() ? host : certificate.names.front();
+  ETCDMON_TRY(const auto certificate, net::read_certificate(local.certificate_file));
+  auto name = certificate.names.empty() ? std::string() : certificate.names.front();
   if (name.starts_with('*')) name.replace(0, 1, "monitor");
-  return MonitorAddress{.url = "https://" + address,
-                        .tls = {.ca_file = api.tls.cert_file, .server_name = std::move(name)}};
+  return MonitorAddress{.url = local.url,
+                        .tls = {.ca_file = local.certificate_file, .server_name = std::move(name)}};
 }
 
 }  // namespace
@@ -65,11 +68,13 @@ Result<MonitorTarget> resolve_target(const MonitorChoice& choice, const app::Loa
   } else if (may_use_login && saved) {
     target.address.url = saved->url;
   } else {
-    ETCDMON_TRY(target.address, local_monitor_address(loaded.settings.api));
+    ETCDMON_TRY(target.address, local_monitor_address(loaded.settings.api, environment, read_file));
     target.is_named = false;
   }
   if (saved && saved->url == target.address.url) target.address = *saved;
   target.address = with_given_credentials(std::move(target.address), choice, environment);
+  if (const auto endpoint = net::parse_endpoint(target.address.url))
+    target.address.token_places = api::token_places(endpoint->port, environment);
   return target;
 }
 

@@ -29,6 +29,7 @@ struct MonitorChoice {
   Duration timeout = std::chrono::seconds(10);  ///< of each request
   std::optional<std::string> cluster{};
   config::ParsedFlags flags{};  ///< to name them in errors
+  std::string words{};          ///< the command without the flags that reach the monitor, or empty
 };
 
 struct MonitorTarget {
@@ -38,7 +39,8 @@ struct MonitorTarget {
 };
 
 /// Takes the first of: --server, its variable, the configuration, the saved login, the default
-/// port. The credentials of the login are only used for its own URL.
+/// port. The credentials of the login are only used for its own URL. If the configuration names
+/// no host, the file of the local token says where the monitor on that port listens.
 /// Errors: the login is damaged, or the configured certificate of the API cannot be read.
 Result<MonitorTarget> resolve_target(const MonitorChoice& choice, const app::Loaded& loaded,
                                      const config::Environment& environment,

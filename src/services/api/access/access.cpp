@@ -35,6 +35,7 @@ std::optional<auth::Action> missing_permission(const Access& access, const net::
                                                const Caller& caller,
                                                const std::vector<std::string>& clusters) {
   if (access.scope == Access::Scope::kPublic) return std::nullopt;
+  if (access.has_public_part && caller.sees_public_part()) return std::nullopt;
   const auto cluster = required_cluster(access.scope, request, clusters);
   const auto may = [&](auth::Action action) {
     return cluster ? caller.may(action, *cluster) : caller.may_somewhere(action, clusters);

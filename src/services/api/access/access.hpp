@@ -22,8 +22,12 @@ struct Access {
     kMonitor,          ///< on all clusters
   };
 
+  constexpr Access(Scope on, auth::Action needed) : scope(on), action(needed) {}
+
   Scope scope;
   auth::Action action;
+  /// A visitor may send the request too. The handler must then answer with public fields only.
+  bool has_public_part = false;
 
   static constexpr Access open() { return {Scope::kPublic, auth::Action::kRead}; }
   static constexpr Access cluster(auth::Action action) { return {Scope::kCluster, action}; }
@@ -32,6 +36,12 @@ struct Access {
   }
   static constexpr Access any_cluster(auth::Action action) { return {Scope::kAnyCluster, action}; }
   static constexpr Access monitor(auth::Action action) { return {Scope::kMonitor, action}; }
+
+  constexpr Access with_public_part() const {
+    auto access = *this;
+    access.has_public_part = true;
+    return access;
+  }
 };
 
 /// nullopt: the caller may send this request. `clusters` are all configured ones.

@@ -88,6 +88,7 @@ class AccessControl::Record {
 
 AccessControl::AccessControl(Parts parts)
     : parts_(std::move(parts)),
+      local_(parts_.enter_container),
       logged_(kLogRate, kMaxBuckets),
       recorded_(kRecordRate, kMaxBuckets),
       reads_(kRepeatedReadRate, kMaxBuckets),
@@ -100,7 +101,11 @@ AccessControl::~AccessControl() = default;
 
 void AccessControl::enable(Options options, auth::Credentials credentials,
                            std::shared_ptr<const auth::Roles> roles) {
-  passwords_.emplace(async::BlockingPool::Options{.name = "passwords", .threads = 2, .queue = 2});
+  policy_ = std::move(options.policy);
+  options.authenticator.local_token = local_.token();
+  options.authenticator.only_api_tokens = !policy_.requires_credential;
+  if (policy_.requires_credential)
+    passwords_.emplace(async::BlockingPool::Options{.name = "passwords", .threads = 2, .queue = 2});
   identities_ = buckets_of(options.per_identity);
   addresses_ = buckets_of(options.per_address);
   authenticator_.emplace(std::move(options.authenticator), std::move(credentials));
@@ -114,23 +119,77 @@ void AccessControl::replace(auth::Credentials credentials,
 }
 
 Task<Response> AccessControl::handle(const Request& request) {
-  if (authenticator_) return with_authentication(request);
-  const auto& caller = Caller::unrestricted();
-  auto match = parts_.router.match(request);
-  if (match.route != nullptr && match.route->access.action != auth::Action::kRead) {
-    if (auto refusal = refuse_unauthenticated_remote(request))
-      return answered(recorded(request, caller, *std::move(refusal)));
-  }
-  // Without a handler nothing can change, so there is nothing to record.
-  if (is_read_only(request) || match.route == nullptr || only_reads(match.route->access))
-    return parts_.router.answer(std::move(match), request, caller);
-  return recorded(std::move(match), request, caller);
+  auto client = co_await identify(request);
+  if (auto* const refusal = std::get_if<Response>(&client)) co_return std::move(*refusal);
+  co_return co_await handle_as(std::get<Caller>(std::move(client)), parts_.router.match(request),
+                               request);
 }
 
 Task<Response> AccessControl::handle_forwarded(const Request& request,
                                                std::optional<auth::Identity> who) {
-  if (!authenticator_ || !who) return handle(request);
-  return handle_as(*std::move(who), parts_.router.match(request), request);
+  return handle_as(caller_of(request, std::move(who)), parts_.router.match(request), request);
+}
+
+Task<std::variant<Caller, Response>> AccessControl::identify(const Request& request) {
+  if (!authenticator_) co_return Caller::unauthenticated();
+  if (auto refused = limit_rate(addresses_, auth::address_of(request.remote)))
+    co_return *std::move(refused);
+  auto verdict = co_await authenticate(request);
+  auto* const refusal = std::get_if<Refusal>(&verdict);
+  if (refusal == nullptr)
+    co_return caller_of(request, std::get<auth::Identity>(std::move(verdict)));
+  if (refusal->reason == Reason::kNoCredentials) co_return caller_of(request, std::nullopt);
+  co_return refuse(request, std::move(*refusal));
+}
+
+Caller AccessControl::caller_of(const Request& request, std::optional<auth::Identity> who) const {
+  using enum Caller::ReadOnly;
+  if (who) {
+    // Others on the network can copy such a credential. With `api.auth.enabled`, the settings rule
+    // this out, and commands send the local token only within their machine.
+    const bool is_exposed = !request.tls && !request.loopback && !policy_.trusts_plain_http &&
+                            !policy_.requires_credential && who->how != auth::Proof::kLocalToken;
+    return {*std::move(who), roles_, is_exposed ? kPlainHttp : kNo};
+  }
+  if (policy_.requires_credential) return Caller::unauthenticated();
+  if (policy_.anonymous_role.empty()) return Caller::visitor();
+  // A browser would otherwise lend this role to every page that it shows.
+  const auto read_only = is_cross_site(request)                          ? kCrossSite
+                         : has_known_host(request, policy_.external_url) ? kNo
+                                                                         : kUnknownHost;
+  return Caller::anonymous(policy_.anonymous_role, roles_, read_only);
+}
+
+Task<Response> AccessControl::handle_as(Caller caller, HttpRouter::Match match,
+                                        const Request& request) {
+  if (const auto* const who = caller.identity()) {
+    if (auto refused = limit_rate(identities_, who->subject)) co_return *std::move(refused);
+    if (!is_read_only(request) && is_cross_site(request))
+      co_return recorded(request, caller, refuse_cross_site(request));
+  }
+  const bool is_anonymous = caller.identity() == nullptr;
+  // No handler runs without a route, and logins record themselves.
+  if (match.route == nullptr ||
+      (is_anonymous && match.route->access.scope == Access::Scope::kPublic))
+    co_return co_await parts_.router.answer(std::move(match), request, caller);
+  if (is_anonymous && caller.why_read_only().empty() &&
+      !parts_.router.permits(match, request, caller))
+    co_return refuse(request, missing_credential(request));
+  co_return co_await recorded(std::move(match), request, caller);
+}
+
+Refusal AccessControl::missing_credential(const Request& request) const {
+  if (!authenticator_)
+    return {.response = net::problem(503, "the monitor has not loaded its users yet")};
+  auto refusal = authenticator_->unauthorised(Reason::kNoCredentials);
+  if (policy_.requires_credential) return refusal;
+  const auto detail = fmt::format(
+      "this requires a credential. As the monitor's user, run `{}`, or `{}` for a browser. For "
+      "other programs, create a token with `etcd-monitor token create`, and send \"Authorization: "
+      "Bearer TOKEN\"",
+      local_command().line("api PATH"), local_command().line("open"));
+  refusal.response.body = net::problem(401, net::reason_phrase(401), detail, request.path).body;
+  return refusal;
 }
 
 Task<Response> AccessControl::recorded(HttpRouter::Match match, const Request& request,
@@ -249,47 +308,6 @@ void AccessControl::record(store::AuditEntry entry) {
     recorded_.take(address, now);
   }
   parts_.record(std::move(entry));
-}
-
-Task<Response> AccessControl::with_authentication(const Request& request) {
-  if (auto refused = limit_rate(addresses_, auth::address_of(request.remote)))
-    co_return *std::move(refused);
-  auto match = parts_.router.match(request);
-  // No handler will run: the response is 404 or 405.
-  if (match.route == nullptr)
-    co_return co_await parts_.router.answer(std::move(match), request, Caller::unauthenticated());
-
-  auto verdict = co_await authenticate(request);
-  if (auto* refusal = std::get_if<Refusal>(&verdict)) {
-    const bool is_public = match.route->access.scope == Access::Scope::kPublic;
-    if (is_public && refusal->reason == Reason::kNoCredentials)
-      co_return co_await parts_.router.answer(std::move(match), request, Caller::unauthenticated());
-    co_return refuse(request, std::move(*refusal));
-  }
-  auto who = std::get<auth::Identity>(std::move(verdict));
-  co_return co_await handle_as(std::move(who), std::move(match), request);
-}
-
-Task<std::variant<Caller, Response>> AccessControl::identify(const Request& request) {
-  if (!authenticator_) co_return Caller::unrestricted();
-  if (auto refused = limit_rate(addresses_, auth::address_of(request.remote)))
-    co_return *std::move(refused);
-  auto verdict = co_await authenticate(request);
-  if (auto* refusal = std::get_if<Refusal>(&verdict))
-    co_return refuse(request, std::move(*refusal));
-  co_return Caller(std::get<auth::Identity>(std::move(verdict)), roles_);
-}
-
-Task<Response> AccessControl::handle_as(auth::Identity who, HttpRouter::Match match,
-                                        const Request& request) {
-  const Caller caller(std::move(who), roles_);
-  if (auto refused = limit_rate(identities_, caller.identity()->subject))
-    co_return *std::move(refused);
-  if (!is_read_only(request) && is_cross_site(request))
-    co_return recorded(request, caller, refuse_cross_site(request));
-  if (match.route == nullptr)
-    co_return co_await parts_.router.answer(std::move(match), request, caller);
-  co_return co_await recorded(std::move(match), request, caller);
 }
 
 void AccessControl::report(const Request& request, const Refusal& refusal) {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "api/access/local_access.hpp"
 #include "api/http/caller.hpp"
 #include "api/http/http_router.hpp"
 #include "async/blocking_pool.hpp"
@@ -65,9 +66,9 @@ class PasswordChecks {
   std::map<std::string, std::shared_ptr<Check>, std::less<>> running_;
 };
 
-/// While authentication is off, every client may read, and only clients on the monitor's own
-/// machine may do more. Once it is on, a request needs valid credentials, unless its route is
-/// public; the router then checks the permissions.
+/// The one gate of the API. It decides who the caller of a request is; the router then checks the
+/// permission that the route declares. Permissions come from a credential or from
+/// `api.anonymous_role`, never from the client's address.
 ///
 /// The audit log gets every request that may change something, every refused one, and every login.
 /// Refused ones are limited per address, so that they cannot displace other entries.
@@ -86,9 +87,18 @@ class AccessControl {
     std::function<void(store::AuditEntry)> record;  ///< to the audit log
     /// Waits until all changes are in state.db. Errors: why they are not.
     std::function<Task<Result<void>>()> saved;
+    std::string enter_container{};  ///< see LocalAccess
   };
-  /// Limits on requests; a burst of 0 sets no limit.
+  /// What clients get without a credential, or without TLS.
+  struct Policy {
+    bool requires_credential = true;  ///< `api.auth.enabled`; the next two then have no effect
+    std::string anonymous_role{};
+    bool trusts_plain_http = false;
+    std::string external_url{};
+  };
+  /// Limits on requests: a burst of 0 sets no limit.
   struct Options {
+    Policy policy{};
     auth::Authenticator::Options authenticator{};
     auth::RateLimit per_identity{.burst = 0};
     auth::RateLimit per_address{.burst = 0};
@@ -99,12 +109,16 @@ class AccessControl {
   AccessControl(const AccessControl&) = delete;
   AccessControl& operator=(const AccessControl&) = delete;
 
-  /// Turns authentication on. To be called once.
+  /// To be called once. Until then, no credential is valid, and there is no public part.
   void enable(Options options, auth::Credentials credentials,
               std::shared_ptr<const auth::Roles> roles);
   /// Replaces all users, tokens and roles; after enable().
   void replace(auth::Credentials credentials, std::shared_ptr<const auth::Roles> roles);
-  /// Null while authentication is off.
+  bool requires_credential() const { return policy_.requires_credential; }
+  const LocalCommand& local_command() const { return local_.command(); }
+  /// The server publishes its token once it listens.
+  LocalAccess& local() { return local_; }
+  /// Null before enable().
   auth::Authenticator* authenticator() { return authenticator_ ? &*authenticator_ : nullptr; }
 
   /// Verifies a name and a password from the login form, and records the login.
@@ -117,7 +131,7 @@ class AccessControl {
   /// For net::HttpServer::Handler.
   Task<net::Response> handle(const net::Request& request);
   /// Only authenticates the client, for a request that another monitor answers. Returns the caller,
-  /// or the refusal.
+  /// or the refusal of an invalid credential.
   Task<std::variant<Caller, net::Response>> identify(const net::Request& request);
   /// A request without credentials, whose client another monitor has authenticated as `who`.
   Task<net::Response> handle_forwarded(const net::Request& request,
@@ -126,9 +140,10 @@ class AccessControl {
  private:
   class Record;
 
-  Task<net::Response> with_authentication(const net::Request& request);
-  Task<net::Response> handle_as(auth::Identity who, HttpRouter::Match match,
+  Caller caller_of(const net::Request& request, std::optional<auth::Identity> who) const;
+  Task<net::Response> handle_as(Caller caller, HttpRouter::Match match,
                                 const net::Request& request);
+  auth::Refusal missing_credential(const net::Request& request) const;
   Task<auth::Authenticator::Resolution> authenticate(const net::Request& request);
   Task<auth::Authenticator::Resolution> verify(const net::Request& request,
                                                auth::PasswordCheck check);
@@ -150,6 +165,8 @@ class AccessControl {
                                           std::string_view name);
 
   Parts parts_;
+  LocalAccess local_;
+  Policy policy_;
   std::shared_ptr<const auth::Roles> roles_;
   std::optional<auth::Authenticator> authenticator_;
   std::optional<auth::TokenBuckets> identities_;

@@ -47,6 +47,7 @@ class AccessControlTest : public testing::Test {
     };
     add("GET", "/open", Access::open());
     add("GET", "/one", Access::cluster(Action::kRead));
+    add("GET", "/part", Access::cluster(Action::kRead).with_public_part());
     add("GET", "/some", Access::any_cluster(Action::kRead));
     add("GET", "/all", Access::monitor(Action::kRead));
     add("POST", "/read", Access::any_cluster(Action::kRead));
@@ -73,6 +74,14 @@ class AccessControlTest : public testing::Test {
           .grants = {{.clusters = {"prod"}, .actions = {Action::kRead, Action::kOperate}}}}});
     access_.enable(std::move(options), std::move(credentials),
                    std::make_shared<const auth::Roles>(*std::move(roles)));
+  }
+
+  // As without `api.auth.enabled`.
+  void open(std::string anonymous_role = {}, bool trusts_plain_http = false) {
+    lock({.policy = {.requires_credential = false,
+                     .anonymous_role = std::move(anonymous_role),
+                     .trusts_plain_http = trusts_plain_http,
+                     .external_url = "https://monitor.example/etcd"}});
   }
 
   net::Response ask(std::string method, const std::string& target,
@@ -114,8 +123,8 @@ class AccessControlTest : public testing::Test {
   }
 };
 
-TEST_F(AccessControlTest, AdmitsLocalClientsWhileAuthenticationIsOff) {
-  loopback_ = true;
+TEST_F(AccessControlTest, GivesEveryoneTheAnonymousRole) {
+  open("admin");
   EXPECT_EQ(ask("GET", "/all").body, "unauthenticated");
   EXPECT_THAT(audit_, IsEmpty());
   EXPECT_EQ(ask("POST", "/all").status, 200);
@@ -130,23 +139,75 @@ TEST_F(AccessControlTest, AdmitsLocalClientsWhileAuthenticationIsOff) {
   EXPECT_EQ(audit_.size(), 1U) << "no handler ran";
 }
 
-TEST_F(AccessControlTest, LetsRemoteClientsOnlyReadWhileAuthenticationIsOff) {
+TEST_F(AccessControlTest, GivesOnlyThePublicPartToAnyAddress) {
+  open();
+  for (const bool loopback : {false, true}) {
+    loopback_ = loopback;
+    const std::vector<net::HttpField> local{{"Host", "localhost:8080"}};
+    EXPECT_EQ(ask("GET", "/open", local).status, 200);
+    EXPECT_EQ(ask("GET", "/part", local).status, 200);
+    for (const auto* const path : {"/one", "/some", "/all", "/keys"})
+      EXPECT_EQ(ask("GET", path, local).status, 401) << path;
+    for (const auto* const path : {"/read", "/one", "/some", "/all"})
+      EXPECT_EQ(ask("POST", path, local).status, 401) << path;
+  }
+  EXPECT_THAT(ask("GET", "/all").body, testing::HasSubstr("`etcd-monitor api PATH`"));
+  EXPECT_EQ(ask("GET", "/part", {basic("ann", kSecret)}).body, "unauthenticated")
+      << "the password is that of a proxy";
+  EXPECT_EQ(ask("GET", "/part", {{"Authorization", "Bearer etcdmon_revoked"}}).status, 401);
+}
+
+TEST_F(AccessControlTest, IsClosedUntilItIsEnabled) {
+  EXPECT_EQ(ask("GET", "/open").status, 200);
+  EXPECT_EQ(ask("GET", "/part").status, 503);
+  EXPECT_EQ(ask("POST", "/all").status, 503);
+}
+
+TEST_F(AccessControlTest, IgnoresTheAnonymousRoleIfCredentialsAreRequired) {
+  lock({.policy = {.anonymous_role = "admin"}});
+  EXPECT_EQ(ask("GET", "/part").status, 401);
+  EXPECT_EQ(
+      ask("POST", "/all", {{"Authorization", "Bearer " + access_.local().token().reveal()}}).body,
+      "local");
+}
+
+TEST_F(AccessControlTest, LetsTokensOnlyReadOverPlainHttpFromOtherAddresses) {
+  open();
+  EXPECT_EQ(ask("GET", "/all", as("admin")).status, 200);
+  EXPECT_EQ(ask("GET", "/keys", as("admin")).status, 403);
+  EXPECT_THAT(ask("POST", "/all", as("admin")).body, testing::HasSubstr("plain HTTP"));
+  EXPECT_EQ(
+      ask("POST", "/all", {{"Authorization", "Bearer " + access_.local().token().reveal()}}).status,
+      200);
+  auto encrypted = test::request_to("POST", "/all");
+  encrypted.headers = as("admin");
+  encrypted.tls = true;
+  EXPECT_EQ(test::answer_of(access_.handle(encrypted)).status, 200);
+  loopback_ = true;
+  EXPECT_EQ(ask("POST", "/all", as("admin")).status, 200);
+  EXPECT_EQ(ask("POST", "/all", as("viewer")).status, 403);
+}
+
+TEST_F(AccessControlTest, TrustsPlainHttpBehindAProxyThatTerminatesTls) {
+  open({}, true);
+  EXPECT_EQ(ask("POST", "/all", as("admin")).status, 200);
+}
+
+TEST_F(AccessControlTest, KeepsTheAnonymousRoleFromPagesOfOtherSites) {
+  open("admin");
   const struct {
-    bool loopback;
     std::vector<net::HttpField> headers;
     int status;  // of what takes more than the right to read
   } table[] = {
-      {true, {{"Host", "localhost:8080"}}, 200},
-      {true, {{"Host", "localhost:8080"}, {"Origin", "http://localhost:8080"}}, 200},
-      {true, {{"Host", "localhost:8080"}, {"Origin", "http://evil.example"}}, 403},
-      {true, {{"Host", "monitor.example"}}, 403},
-      {true, {{"X-Forwarded-For", "10.0.0.7"}}, 403},
-      {true, {{"X-Real-IP", "10.0.0.7"}}, 403},
-      {false, {{"Host", "localhost:8080"}}, 403},
+      {{{"Host", "localhost:8080"}}, 200},
+      {{{"Host", "localhost:8080"}, {"Origin", "http://localhost:8080"}}, 200},
+      {{{"Host", "localhost:8080"}, {"Origin", "http://evil.example"}}, 403},
+      {{{"Host", "monitor.example"}}, 200},
+      {{{"Host", "evil.example"}, {"Origin", "http://evil.example"}}, 403},
+      {{{"X-Forwarded-For", "10.0.0.7"}}, 200},
   };
-  for (const auto& [loopback, headers, status] : table) {
+  for (const auto& [headers, status] : table) {
     SCOPED_TRACE(headers.back().value);
-    loopback_ = loopback;
     EXPECT_EQ(ask("GET", "/one", headers).status, 200);
     EXPECT_EQ(ask("POST", "/read", headers).status, 200);
     EXPECT_EQ(ask("GET", "/keys", headers).status, status);
@@ -156,10 +217,19 @@ TEST_F(AccessControlTest, LetsRemoteClientsOnlyReadWhileAuthenticationIsOff) {
   EXPECT_EQ(audit_.size(), std::size(table) + 1) << "the refused read is recorded once";
 }
 
+TEST(Caller, TakesTheAuthorFromACredentialThatNamesOne) {
+  const auto roles = std::make_shared<const auth::Roles>();
+  EXPECT_EQ(Caller::anonymous("admin", roles).author("ann"), "ann");
+  EXPECT_EQ(Caller(auth::local_identity(auth::Proof::kLocalToken), roles).author("ann"), "ann");
+  EXPECT_EQ(Caller(auth::local_identity(auth::Proof::kLink), roles).author("ann"), "ann");
+  const auth::Identity zoe{.subject = "zoe", .roles = {}, .expires = {}};
+  EXPECT_EQ(Caller(zoe, roles).author("ann"), "zoe");
+}
+
 TEST_F(AccessControlTest, ConfirmsAChangeOnlyIfItIsSaved) {
   router_.add({"POST", "/login", Access::open(), "", HttpRouter::Changes::kNothingSaved},
               [](const net::Request&, const PathParameters&) { return answered({}); });
-  loopback_ = true;
+  open("admin");
   for (const bool is_full : {false, true}) {
     disk_is_full_ = is_full;
     EXPECT_EQ(ask("GET", "/all").status, 200);
@@ -172,7 +242,7 @@ TEST_F(AccessControlTest, ConfirmsAChangeOnlyIfItIsSaved) {
   EXPECT_EQ(audit_.back().status, 503);
 }
 
-TEST(UnauthenticatedRemote, IncludesLocalClientsWithAnotherHostName) {
+TEST(KnownHost, IsAnAddressOrLocalhost) {
   const std::pair<const char*, bool> table[] = {
       {"localhost", true},
       {"localhost:8080", true},
@@ -184,15 +254,14 @@ TEST(UnauthenticatedRemote, IncludesLocalClientsWithAnotherHostName) {
       {"127.0.0.1.evil.example", false},
       {"localhost.evil.io", false},
       {"[::1].evil.example", false},
-      {"10.0.0.1:8080", false},
+      {"10.0.0.1:8080", true},
       {"", false},
   };
   net::Request request;
-  request.loopback = true;
-  EXPECT_FALSE(is_unauthenticated_remote(request, Caller::unrestricted())) << "no Host";
+  EXPECT_TRUE(has_known_host(request, "")) << "no Host";
   for (const auto& [host, may] : table) {
     request.headers = {{"Host", host}};
-    EXPECT_EQ(!is_unauthenticated_remote(request, Caller::unrestricted()), may) << host;
+    EXPECT_EQ(has_known_host(request, ""), may) << host;
   }
 }
 
@@ -205,6 +274,7 @@ TEST_F(AccessControlTest, ChecksThePermissionsOfTheRoles) {
   };
   const Row table[] = {
       {"GET", "/open", {200, 200, 200, 200, 200, 200}},
+      {"GET", "/part?cluster=test", {401, 200, 200, 200, 403, 403}},
       {"GET", "/one?cluster=prod", {401, 200, 200, 200, 200, 403}},
       {"GET", "/one?cluster=test", {401, 200, 200, 200, 403, 403}},
       {"GET", "/one?cluster=x", {401, 200, 200, 200, 403, 403}},
@@ -425,7 +495,7 @@ TEST_F(AccessControlTest, IdentifiesClientsOfRequestsThatHaveNoRoute) {
   credentials.users =
       *auth::Users::make({{.name = "ann", .password = password(), .roles = {"none"}}});
   access_.enable({}, std::move(credentials), std::make_shared<const auth::Roles>());
-  EXPECT_EQ(identified().status, 401);
+  EXPECT_EQ(identified().body, "") << "the active monitor decides what it gets";
   request.headers = {basic("ann", "wrong horse battery")};
   EXPECT_EQ(identified().status, 401);
   request.headers = {basic("ann", kSecret)};

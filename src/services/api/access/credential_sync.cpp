@@ -35,6 +35,41 @@ std::vector<Issuers::Issuer> issuers_of(const auth::AuthSettings& settings) {
   return issuers;
 }
 
+auth::AuthSettings effective_settings(auth::AuthSettings settings) {
+  if (settings.enabled) return settings;
+  settings.users.clear();
+  settings.certificates.clear();
+  settings.issuers.clear();
+  settings.max_rate = settings.max_address_rate = 0;
+  return settings;
+}
+
+Result<auth::Accounts> accounts_from(const auth::AuthSettings& settings,
+                                     Result<std::vector<store::Record>> records,
+                                     const Logger& logger) {
+  if (records && !settings.enabled)
+    std::erase_if(*records, [](const auto& record) { return record.kind == store::Kind::kUser; });
+  auto accounts =
+      records ? auth::accounts_of(settings, *records) : Result<auth::Accounts>(records.error());
+  if (accounts || settings.enabled) return accounts;
+  // The local token still works, so this must not prevent a start or a reload.
+  logger.error("cannot read the tokens in state.db; they are refused",
+               {{"why", accounts.error().message}});
+  return auth::accounts_of(settings, {});
+}
+
+AccessControl::Options access_options(const ApiSettings& api, const std::string& external_url) {
+  const auto settings = effective_settings(api.auth);
+  const bool has_https = !api.tls.cert_file.empty() || external_url.starts_with("https://");
+  return {.policy = {.requires_credential = settings.enabled,
+                     .anonymous_role = api.anonymous_role,
+                     .trusts_plain_http = settings.allow_plain_http,
+                     .external_url = external_url},
+          .authenticator = {.sessions = {.keep = settings.session, .secure = has_https}},
+          .per_identity = rate_limit(settings.max_rate),
+          .per_address = rate_limit(settings.max_address_rate)};
+}
+
 }  // namespace
 
 Result<std::vector<store::Record>> StoredAccounts::load() {
@@ -53,46 +88,39 @@ Task<Result<std::vector<store::Record>>> StoredAccounts::read() {
   co_return records;
 }
 
-CredentialSync::CredentialSync(Parts parts, auth::AuthSettings settings, bool secure)
+CredentialSync::CredentialSync(Parts parts, const ApiSettings& api, const std::string& external_url)
     : parts_(std::move(parts)),
-      settings_(std::move(settings)),
-      secure_(secure),
+      settings_(effective_settings(api.auth)),
+      options_(access_options(api, external_url)),
       issuers_(parts_.http, issuers_of(settings_)),
       failing_(settings_.issuers.size()),
       scope_(parts_.executor, parts_.logger) {}
 
 Result<void> CredentialSync::start() {
-  if (!settings_.enabled) return {};
-  ETCDMON_TRY(const auto records, parts_.accounts.load());
-  ETCDMON_TRY(auto accounts, auth::accounts_of(settings_, records));
+  ETCDMON_TRY(auto accounts, accounts_from(settings_, parts_.accounts.load(), parts_.logger));
   if (!accounts.shadowed.empty())
     parts_.logger.warn(
         "ignoring users or tokens in state.db: the configuration defines the same names",
         {{"names", fmt::format("{}", fmt::join(accounts.shadowed, ", "))}});
   const auto& known = accounts.credentials;
-  if (known.users.empty() && known.tokens.empty() && known.issuers.empty())
+  if (settings_.enabled && known.users.empty() && known.tokens.empty() && known.issuers.empty())
     parts_.logger.warn(
         "no user can log in yet; `etcd-monitor user add NAME --role=admin` adds the first one");
-  parts_.access.enable(
-      {.authenticator = {.sessions = {.keep = settings_.session, .secure = secure_}},
-       .per_identity = rate_limit(settings_.max_rate),
-       .per_address = rate_limit(settings_.max_address_rate)},
-      std::move(accounts.credentials), std::move(accounts.roles));
+  parts_.access.enable(options_, std::move(accounts.credentials), std::move(accounts.roles));
   scope_.spawn("accounts", watch());
   return {};
 }
 
 Task<Result<void>> CredentialSync::reload(auth::AuthSettings settings) {
-  if (!settings.enabled) co_return Result<void>();
+  settings = effective_settings(std::move(settings));
   auto loaded = co_await load_accounts(settings);
   if (loaded) settings_ = std::move(settings);
   co_return loaded;
 }
 
 Task<Result<void>> CredentialSync::load_accounts(const auth::AuthSettings& settings) {
-  const auto records = co_await parts_.accounts.read();
-  if (!records) co_return records.error();
-  auto accounts = auth::accounts_of(settings, *records);
+  auto records = co_await parts_.accounts.read();
+  auto accounts = accounts_from(settings, std::move(records), parts_.logger);
   if (!accounts) co_return std::move(accounts).error();
   parts_.access.replace(std::move(accounts->credentials), std::move(accounts->roles));
   co_return Result<void>();

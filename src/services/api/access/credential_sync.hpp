@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "api/access/access_control.hpp"
 #include "api/access/issuers.hpp"
+#include "api/settings.hpp"
 #include "async/task.hpp"
 #include "async/task_scope.hpp"
 #include "auth/accounts.hpp"
@@ -42,7 +44,8 @@ class StoredAccounts final : public AccountSource {
 };
 
 /// Loads the users and tokens of the configuration and of state.db. Changes by `etcd-monitor user`
-/// and `etcd-monitor token` apply within two seconds.
+/// and `etcd-monitor token` apply within two seconds. Without `api.auth.enabled`, only tokens
+/// count.
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the parts outlive it.
@@ -55,11 +58,11 @@ class CredentialSync {
     net::HttpClient& http;
     Logger logger;
   };
-  /// `secure`: browsers use HTTPS, so that cookies can be restricted to it.
-  CredentialSync(Parts parts, auth::AuthSettings settings, bool secure);
+  /// `external_url`: the address for browsers, or empty.
+  CredentialSync(Parts parts, const ApiSettings& api, const std::string& external_url);
 
-  /// Turns authentication on if it is configured. Blocks while it reads the accounts.
-  /// Errors: those of auth::accounts_of().
+  /// Enables the access control. Blocks while it reads the accounts.
+  /// Errors: with `api.auth.enabled`, those of auth::accounts_of().
   Result<void> start();
   /// Errors: the same; the previous credentials then stay valid.
   Task<Result<void>> reload(auth::AuthSettings settings);
@@ -76,7 +79,7 @@ class CredentialSync {
 
   Parts parts_;
   auth::AuthSettings settings_;
-  bool secure_;
+  AccessControl::Options options_;
   Issuers issuers_;
   std::vector<bool> failing_;  ///< by issuer: the last fetch of its keys failed
   async::TaskScope scope_;

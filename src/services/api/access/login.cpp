@@ -40,7 +40,7 @@ bool is_for_users(const Error& error) {
 }
 
 Response disabled(const Request& request) {
-  return net::problem(404, "Authentication is off", "logging in requires api.auth.enabled",
+  return net::problem(404, "Logins are off", "passwords and OIDC require api.auth.enabled",
                       request.path);
 }
 
@@ -63,6 +63,11 @@ void Login::add_to(HttpRouter& router) {
              this, &Login::log_in_with_password);
   router.add({"GET", "/auth/callback", Access::open(), "redirect URI for OIDC issuers"}, this,
              &Login::handle_callback);
+  router.add({"POST", "/auth/link", Access::monitor(auth::Action::kAdmin),
+              "create a link that logs a browser in", HttpRouter::Changes::kNothingSaved},
+             this, &Login::create_link);
+  router.add({"GET", "/auth/link", Access::open(), "log in with such a link"}, this,
+             &Login::log_in_with_link);
   router.add({"GET", "/auth/logout", Access::open(), "logout page"}, this, &Login::show_logout);
   router.add(
       {"POST", "/auth/logout", Access::open(), "log out", HttpRouter::Changes::kNothingSaved}, this,
@@ -94,7 +99,13 @@ Response Login::login_page(const Request& request, int status, std::string_view 
   }
   const auto problem =
       alert.empty() ? "" : fmt::format("<p role=\"alert\">{}</p>\n", html_escaped(alert));
-  if (!authenticator.has_users()) {
+  if (!access_.requires_credential()) {
+    body += problem + fmt::format(
+                          "<p>To log in, run this command on the monitor's host, as the monitor's "
+                          "user. It prints a "
+                          "link.</p>\n<p><code>{}</code></p>\n",
+                          html_escaped(access_.local_command().line("open")));
+  } else if (!authenticator.has_users()) {
     body += problem;
     if (!has_issuer)
       body +=
@@ -120,7 +131,6 @@ Response Login::refuse(const Request& request, int status, std::string_view why)
 }
 
 Task<Response> Login::show_form(const Request& request) {
-  if (access_.authenticator() == nullptr) co_return disabled(request);
   std::size_t methods = access_.authenticator()->has_users() ? 1 : 0;
   std::size_t only = 0;
   for (std::size_t i = 0; i < issuers_.all().size(); ++i) {
@@ -174,7 +184,7 @@ OidcLogin::Client Login::client_of(const Request& request, std::size_t issuer) c
 }
 
 Task<Response> Login::log_in_with_password(const Request& request) {
-  if (access_.authenticator() == nullptr) co_return disabled(request);
+  if (!access_.requires_credential()) co_return disabled(request);
   if (is_cross_site(request)) co_return refuse_cross_site(request);
   Request form;
   net::parse_target("/?" + request.body, form.path, form.query);
@@ -205,8 +215,33 @@ Response Login::start_session(const Request& request, const auth::Identity& who,
   return response;
 }
 
+// A session would outlive the revocation of any other credential.
+Response Login::create_link(const Request& request, const Caller& caller) {
+  if (caller.identity() == nullptr || caller.identity()->how != auth::Proof::kLocalToken)
+    return net::problem(403, net::reason_phrase(403),
+                        "only the local token can create a link: run `etcd-monitor open` on the "
+                        "monitor's host, without another token",
+                        request.path);
+  JsonWriter out;
+  out.begin_object().member("code", links_.create(clock_.now().steady).reveal());
+  out.member("expires_in_seconds", std::chrono::seconds(auth::LoginLinks::kLifetime).count());
+  return json_response(200, out.end_object().take());
+}
+
+Response Login::log_in_with_link(const Request& request) {
+  // Link checkers must not use it up.
+  if (request.method == "HEAD") return html_page(200, "etcd-monitor: log in", {});
+  if (!links_.redeem(request.parameter("code").value_or(""), clock_.now().steady)) {
+    access_.record_login(request, "", auth::Proof::kLink, 403, "unknown_link");
+    return refuse(request, 403, "This link has expired or has already been used.");
+  }
+  const auto who = auth::local_identity(auth::Proof::kLink);
+  access_.record_login(request, who.subject, who.how, 200);
+  return start_session(request, who, {}, request.parameter("next").value_or("/"));
+}
+
 Task<Response> Login::handle_callback(const Request& request) {
-  if (access_.authenticator() == nullptr) co_return disabled(request);
+  if (!access_.requires_credential()) co_return disabled(request);
   const auto cookie = access_.authenticator()->sessions().cookie_of(request, kLoginCookie);
   const auto login = cookie ? OidcLogin::from_cookie(*cookie) : std::nullopt;
   const bool valid = login && has_browser_login(login->issuer()) &&
@@ -289,11 +324,10 @@ Task<Result<auth::Claims>> Login::verified(std::size_t issuer, const OidcLogin& 
 
 // Only a POST logs out: a page of another site can cause a GET.
 Response Login::show_logout(const Request& request) const {
-  return access_.authenticator() == nullptr ? disabled(request) : login_page(request, 200, {});
+  return login_page(request, 200, {});
 }
 
 Response Login::log_out(const Request& request, const Caller& caller) {
-  if (access_.authenticator() == nullptr) return disabled(request);
   if (is_cross_site(request)) return refuse_cross_site(request);
   const auto everywhere = boolean_parameter(request, "everywhere");
   if (!everywhere) return refusal(request, everywhere.error());
@@ -308,14 +342,22 @@ Response Login::log_out(const Request& request, const Caller& caller) {
 
 Response Login::show_identity(const Caller& caller) const {
   JsonWriter out;
-  out.begin_object().member("authentication", access_.authenticator() != nullptr);
+  out.begin_object().member("authentication", access_.requires_credential());
   const auto* who = caller.identity();
   out.member_or_null("name", who != nullptr ? std::string_view(who->subject) : "");
   out.member_or_null("how", who != nullptr ? name_of(who->how) : "");
   out.member("roles", who != nullptr ? who->roles : std::vector<std::string>());
   write_actions(out, "may", caller, "");
+  out.member_or_null("read_only", caller.why_read_only()).key("local_command");
+  if (access_.requires_credential()) {
+    out.null();
+  } else {
+    const auto& command = access_.local_command();
+    out.begin_object().member("program", command.program).member("flags", command.flags);
+    out.end_object();
+  }
   out.key("clusters").begin_array();
-  for (const auto& cluster : caller.visible(views_.clusters())) {
+  for (const auto& cluster : caller.listed(views_.clusters())) {
     out.begin_object().member("name", cluster);
     write_actions(out, "may", caller, cluster);
     out.end_object();

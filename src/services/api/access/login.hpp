@@ -1,4 +1,4 @@
-// api/access/login.hpp: endpoints for browser logins, with a password or through an OIDC issuer.
+// api/access/login.hpp: endpoints for browser logins, with a link, a password or OIDC.
 #pragma once
 
 #include <string>
@@ -9,12 +9,14 @@
 #include "api/http/http_router.hpp"
 #include "api/http/public_url.hpp"
 #include "async/task.hpp"
+#include "auth/login_links.hpp"
 #include "base/clock.hpp"
 
 namespace etcdmon::api {
 
 /// Threads:  the loop only.
-/// Lifetime: outlives the router that it was added to; so do the references.
+/// Lifetime: outlives the router that it was added to; so do the references. No request reaches it
+///           before AccessControl::enable().
 class Login {
  public:
   Login(AccessControl& access, Issuers& issuers, const ViewSource& views, const Clock& clock,
@@ -27,6 +29,8 @@ class Login {
   Task<net::Response> show_form(const net::Request& request);
   Task<net::Response> log_in_with_password(const net::Request& request);
   Task<net::Response> handle_callback(const net::Request& request);
+  net::Response create_link(const net::Request& request, const Caller& caller);
+  net::Response log_in_with_link(const net::Request& request);
   net::Response show_logout(const net::Request& request) const;
   net::Response log_out(const net::Request& request, const Caller& caller);
   net::Response show_identity(const Caller& caller) const;
@@ -52,6 +56,7 @@ class Login {
   const ViewSource& views_;
   const Clock& clock_;
   PublicUrl url_;
+  auth::LoginLinks links_;
 };
 
 }  // namespace etcdmon::api

@@ -143,8 +143,7 @@ Result<alert::Acknowledgement> read_acknowledgement(const Request& request, cons
   ETCDMON_TRY(auto body, JsonBody::read(request));
   alert::Acknowledgement acknowledgement;
   acknowledgement.at = now;
-  acknowledgement.by = body.text("by");
-  if (caller.identity() != nullptr) acknowledgement.by = caller.identity()->subject;
+  acknowledgement.by = caller.author(body.text("by"));
   acknowledgement.comment = body.text("comment");
   if (const auto duration = body.duration("for")) acknowledgement.until = now + *duration;
   if (acknowledgement.by.empty()) body.fail("author missing: set \"by\": \"your name\"");

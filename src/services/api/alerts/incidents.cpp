@@ -314,9 +314,9 @@ Task<Response> Incidents::add_note(const Request& request, const Caller& caller,
     co_return forbidden(request, auth::Action::kAlert);
   auto body = JsonBody::read(request);
   if (!body) co_return refusal(request, body.error());
-  model::IncidentNote note{
-      .at = sources_.clock.now().wall, .by = body->text("by"), .text = body->text("text")};
-  if (caller.identity() != nullptr) note.by = caller.identity()->subject;
+  model::IncidentNote note{.at = sources_.clock.now().wall,
+                           .by = caller.author(body->text("by")),
+                           .text = body->text("text")};
   if (note.text.find_first_not_of(" \t\r\n") == std::string::npos)
     body->fail("text missing: set \"text\": \"what you found or did\"");
   if (note.text.size() > kLongestNote)

@@ -192,7 +192,7 @@ Task<Silences::Change> Silences::put(const Request& request, const Caller& calle
   }
   if (auto refused = refuse(request, caller, silence))
     co_return tl::unexpected(*std::move(refused));
-  if (caller.identity() != nullptr) silence.created_by = caller.identity()->subject;
+  silence.created_by = caller.author(std::move(silence.created_by));
   const auto made = service_.add_silence(std::move(silence));
   if (!made) co_return tl::unexpected(refusal(request, made.error()));
   if (const auto saved = co_await service_.saved(); !saved)

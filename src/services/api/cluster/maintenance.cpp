@@ -36,7 +36,7 @@ Result<NewMaintenance> read_maintenance(const Request& request, const Caller& ca
     body.fail("duration missing: set either \"for\": \"1h\", or \"until\" to a time");
   if (auto error = body.error()) return *std::move(error);
   wanted.until = until ? *until : wanted.starts_at + *duration;
-  if (caller.identity() != nullptr) wanted.by = caller.identity()->subject;
+  wanted.by = caller.author(std::move(wanted.by));
   if (wanted.by.empty()) wanted.by = "an operator";
   return wanted;
 }
@@ -261,8 +261,7 @@ Response MaintenanceEndpoints::extend(const Request& request, const Caller& call
 Response MaintenanceEndpoints::end(const Request& request, const Caller& caller,
                                    std::string_view id) {
   if (auto refused = refuse_change(request, caller, id)) return *std::move(refused);
-  const auto* const who = caller.identity();
-  return answer_with(request, service_.end(id, who == nullptr ? "an operator" : who->subject));
+  return answer_with(request, service_.end(id, caller.author("an operator")));
 }
 
 }  // namespace etcdmon::api

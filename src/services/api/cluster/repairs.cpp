@@ -15,8 +15,7 @@ namespace etcdmon::api {
 namespace {
 
 std::string name_of_caller(const Caller& caller) {
-  const auto* const who = caller.identity();
-  return who == nullptr ? "an operator" : who->subject;
+  return caller.author("an operator");
 }
 
 void write_decided(JsonWriter& out, std::string_view name,

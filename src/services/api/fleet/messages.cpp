@@ -18,22 +18,10 @@ using nlohmann::json;
 using std::chrono::milliseconds;
 
 // All that the API reads, except credentials.
-constexpr std::array<std::string_view, 16> kForwardedHeaders{"accept",
-                                                             "accept-encoding",
-                                                             "content-type",
-                                                             "forwarded",
-                                                             "host",
-                                                             "if-none-match",
-                                                             "last-event-id",
-                                                             "origin",
-                                                             "sec-fetch-mode",
-                                                             "sec-fetch-site",
-                                                             "via",
-                                                             "x-forwarded-for",
-                                                             "x-forwarded-proto",
-                                                             "x-real-ip",
-                                                             "x-requested-with",
-                                                             kStandbyHeader};
+constexpr std::array<std::string_view, 12> kForwardedHeaders{
+    "accept",         "accept-encoding",   "content-type",     "host",
+    "if-none-match",  "last-event-id",     "origin",           "sec-fetch-mode",
+    "sec-fetch-site", "x-forwarded-proto", "x-requested-with", kStandbyHeader};
 
 bool is_forwarded(const net::HttpField& field) {
   return std::ranges::any_of(kForwardedHeaders, [&](std::string_view name) {
@@ -69,8 +57,7 @@ json identity_json(const auth::Identity& who) {
 auth::Identity read_identity(const json& in) {
   auth::Identity who{.subject = in.at("subject"), .roles = in.at("roles"), .expires = {}};
   const int how = in.at("how");
-  who.how =
-      static_cast<auth::Proof>(std::clamp(how, 0, static_cast<int>(auth::Proof::kCertificate)));
+  who.how = static_cast<auth::Proof>(std::clamp(how, 0, static_cast<int>(auth::Proof::kLink)));
   if (in.contains("expires")) who.expires = wall_time(in["expires"]);
   return who;
 }
@@ -118,9 +105,11 @@ std::string to_text(const FleetMessage& message) {
   const auto& request = message.request;
   auto headers = request.headers;
   std::erase_if(headers, [](const auto& field) { return !is_forwarded(field); });
+  // Monitors up to 0.9.0 give all permissions to a loopback client without a credential.
+  const bool is_local_credential = request.loopback && message.who.has_value();
   json head{
       {"method", request.method}, {"target", request.target}, {"headers", fields_json(headers)},
-      {"id", request.id},         {"remote", request.remote}, {"loopback", request.loopback},
+      {"id", request.id},         {"remote", request.remote}, {"loopback", is_local_credential},
       {"tls", request.tls}};
   const auto left = request.deadline - std::chrono::steady_clock::now();
   head["timeout_ms"] = std::chrono::floor<milliseconds>(left).count();

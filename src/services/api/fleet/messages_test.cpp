@@ -45,6 +45,12 @@ TEST(FleetMessages, RequestKeepsAllButCredentials) {
   EXPECT_GE(request.deadline, sent.request.deadline - seconds(1));
 }
 
+TEST(FleetMessages, OlderMonitorsDoNotTakeAVisitorForAnAdministrator) {
+  FleetMessage sent{.request = test::request_to("POST", "/api/v1/silences")};
+  sent.request.loopback = true;
+  EXPECT_FALSE(parse_fleet_message(to_text(sent))->request.loopback);
+}
+
 TEST(FleetMessages, AuditEntriesKeepTheirTimeAndClient) {
   const store::AuditEntry login{.at = WallTime(seconds(1'800'000'000)),
                                 .who = "ann",

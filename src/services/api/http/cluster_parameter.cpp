@@ -31,7 +31,7 @@ std::optional<net::Response> choose_cluster(const net::Request& request, const V
     name = only;
     return std::nullopt;
   }
-  const auto names = caller.visible(source.clusters());
+  const auto names = caller.listed(source.clusters());
   const auto known = fmt::format("{}", fmt::join(names, ", "));
   if (!wanted) {
     return net::problem(400, "Cluster required",

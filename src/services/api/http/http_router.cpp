@@ -47,6 +47,17 @@ net::Response not_found(const net::Request& request) {
                       fmt::format("no route {}; / lists all routes", request.path), request.path);
 }
 
+net::Response refuse_permission(const net::Request& request, const Caller& caller,
+                                const Access& access, auth::Action missing) {
+  const auto why = caller.why_read_only();
+  if (why.empty() || missing == auth::Action::kRead)
+    return forbidden(request, missing,
+                     access.scope == Access::Scope::kMonitor ? "on all clusters" : "");
+  auto response = net::problem(403, "Read-only access", why, request.path);
+  response.headers.push_back({"Cache-Control", "no-store"});
+  return response;
+}
+
 // Handlers read the first value only, except of lists: Prometheus may be set to send several
 // `collect[]`, and clients of Alertmanager send several `filter`.
 std::optional<net::Response> refuse_second_values(const net::Request& request) {
@@ -141,8 +152,7 @@ Task<net::Response> HttpRouter::answer(Match match, const net::Request& request,
   if (match.route == nullptr) return answered(method_not_allowed(*match.path, request));
   const auto& access = match.route->access;
   if (const auto missing = missing_permission(access, request, caller, views_.clusters()))
-    return answered(forbidden(request, *missing,
-                              access.scope == Access::Scope::kMonitor ? "on all clusters" : ""));
+    return answered(refuse_permission(request, caller, access, *missing));
   if (auto refused = refuse_second_values(request)) return answered(*std::move(refused));
   if (const auto known = described_parameters(match.route->method, match.route->pattern)) {
     if (auto refused = refuse_mistyped_parameters(request, *known))

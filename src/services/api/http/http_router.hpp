@@ -98,6 +98,11 @@ class HttpRouter {
   }
 
   Match match(const net::Request& request) const;
+  /// Whether answer() would run a handler. `match` is that of the request.
+  bool permits(const Match& match, const net::Request& request, const Caller& caller) const {
+    return match.route != nullptr &&
+           !missing_permission(match.route->access, request, caller, views_.clusters());
+  }
   /// `match` is that of the request.
   Task<net::Response> answer(Match match, const net::Request& request, const Caller& caller) const;
   /// match() and answer().

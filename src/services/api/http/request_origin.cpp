@@ -1,49 +1,36 @@
 #include "api/http/request_origin.hpp"
 
-#include <algorithm>
-#include <array>
+#include <string>
+
+#include <boost/asio/ip/address.hpp>
+
+#include "base/ascii_case.hpp"
 
 namespace etcdmon::api {
 
 namespace {
-
-// A proxy that identifies its clients sends at least one of these.
-constexpr std::array<std::string_view, 4> kProxyHeaders{"x-forwarded-for", "forwarded", "x-real-ip",
-                                                        "via"};
 
 std::string_view host_of(std::string_view origin) {
   const auto scheme = origin.find("://");
   return scheme == std::string_view::npos ? origin : origin.substr(scheme + 3);
 }
 
-// With DNS rebinding, a page of another site resolves its own host name to this machine. The
-// browser then treats the monitor as part of that site, but still sends that name in `Host`.
-bool is_loopback_name(std::string_view host) {
-  const auto name = host.substr(0, host.find(':', host.starts_with('[') ? host.find(']') : 0));
-  return name == "localhost" || name == "[::1]" ||
-         (name.starts_with("127.") &&
-          name.find_first_not_of("0123456789.") == std::string_view::npos);
+// "::1" for "[::1]:8080/ui/".
+std::string_view without_port(std::string_view host) {
+  host = host.substr(0, host.find('/'));
+  if (host.starts_with('[') && (host.ends_with(']') || host.find("]:") != std::string_view::npos))
+    return host.substr(1, host.find(']') - 1);
+  return host.substr(0, host.find(':'));
 }
 
 }  // namespace
 
-bool is_unauthenticated_remote(const net::Request& request, const Caller& caller) {
-  const bool proxied = std::ranges::any_of(
-      kProxyHeaders, [&](std::string_view name) { return request.header(name).has_value(); });
-  const bool local = request.loopback && !proxied &&
-                     is_loopback_name(request.header("host").value_or("localhost"));
-  return caller.identity() == nullptr && !local;
-}
-
-std::optional<net::Response> refuse_unauthenticated_remote(const net::Request& request) {
-  if (is_unauthenticated_remote(request, Caller::unrestricted())) {
-    return net::problem(403, "Only from this machine",
-                        "while authentication is off, this request is accepted only from the "
-                        "monitor's own machine, at its loopback address",
-                        request.path);
-  }
-  if (is_cross_site(request)) return refuse_cross_site(request);
-  return std::nullopt;
+bool has_known_host(const net::Request& request, std::string_view external_url) {
+  const auto name = without_port(request.header("host").value_or("localhost"));
+  boost::system::error_code is_name;
+  boost::asio::ip::make_address(std::string(name), is_name);
+  return !is_name || name == "localhost" ||
+         (!name.empty() && equal_ignoring_case(name, without_port(host_of(external_url))));
 }
 
 bool is_cross_site(const net::Request& request) {

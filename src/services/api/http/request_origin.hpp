@@ -1,22 +1,16 @@
-// api/http/request_origin.hpp: whether a request comes from this machine, or from another web site.
+// api/http/request_origin.hpp: whether a page of another web site may have sent a request.
 #pragma once
 
-#include <optional>
 #include <string_view>
 
-#include "api/http/caller.hpp"
 #include "net/http_server_message.hpp"
 
 namespace etcdmon::api {
 
-/// The caller has no identity, and the request does not come from this machine to a loopback
-/// address. Requests through a proxy count as remote, since the proxy may forward them for any
-/// client.
-bool is_unauthenticated_remote(const net::Request& request, const Caller& caller);
-
-/// For requests that need more than read access while authentication is off: 403 for remote clients
-/// and for pages of other sites, which can send requests from a browser on this machine.
-std::optional<net::Response> refuse_unauthenticated_remote(const net::Request& request);
+/// Whether `Host` is an IP address, localhost, or the host of `external_url`. With DNS rebinding, a
+/// page resolves its own name to the monitor. The browser then treats the monitor as part of that
+/// site, but still sends that name.
+bool has_known_host(const net::Request& request, std::string_view external_url);
 
 /// A browser sends the request for a page of another site.
 bool is_cross_site(const net::Request& request);

@@ -10,7 +10,6 @@
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
-#include "api/http/request_origin.hpp"
 #include "api/rest/common.hpp"
 #include "config/suggest.hpp"
 #include "insight/distinct_events.hpp"
@@ -176,9 +175,8 @@ Task<Response> Events::answer(const Request& request, const Caller& caller) {
     if (query->clusters.empty()) query->limit = 0;
   }
   // Entries of the audit log belong to no cluster.
-  const bool with_audit = query->clusters.empty() && query->limit > 0 &&
-                          caller.may(auth::Action::kAdmin, "") &&
-                          !is_unauthenticated_remote(request, caller) && !is_cross_site(request);
+  const bool with_audit =
+      query->clusters.empty() && query->limit > 0 && caller.may(auth::Action::kAdmin, "");
   auto page = co_await log_.events(*query);
   if (with_audit) co_await add_audit_entries(*query, page);
   if (*distinct) page.events = insight::distinct_events(std::move(page.events));

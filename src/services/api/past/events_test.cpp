@@ -73,7 +73,6 @@ struct EventsTest : testing::Test {
   }
   net::Response ask(const std::string& query, const Caller& caller = Caller::unrestricted()) {
     auto request = test::request_to("GET", "/api/v1/events" + query);
-    request.loopback = loopback;
     return test::answer_of(router.dispatch(request, caller));
   }
   std::vector<std::string> types(const std::string& query,
@@ -91,7 +90,6 @@ struct EventsTest : testing::Test {
   HttpRouter router{views};
   store::HistoryStore log{nullptr, {}, Logger{}};
   std::vector<store::AuditEntry> audit;
-  bool loopback = false;
   Events events{log,
                 [this](store::AuditQuery query) { return read_audit(audit, std::move(query)); },
                 views, clock};
@@ -183,8 +181,9 @@ TEST_F(EventsTest, IncludesTheAuditLogForAdministrators) {
   const auto viewer = test::caller_on("*", {auth::Action::kRead});
   EXPECT_EQ(types("", viewer).size(), 4U);
   EXPECT_THAT(types("?type=login,action", viewer), IsEmpty());
-  EXPECT_EQ(types("").size(), 4U) << "a remote client while authentication is off";
-  loopback = true;
+  const auto cross_site = Caller::anonymous("admin", std::make_shared<const auth::Roles>(),
+                                            Caller::ReadOnly::kCrossSite);
+  EXPECT_EQ(types("", cross_site).size(), 4U);
   EXPECT_EQ(types("").size(), 6U);
 }
 

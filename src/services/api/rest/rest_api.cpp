@@ -18,6 +18,7 @@
 #include "api/metrics/prometheus.hpp"
 #include "api/openapi.hpp"
 #include "api/rest/pages.hpp"
+#include "api/rest/public_fields.hpp"
 #include "distribution/distribution.hpp"
 #include "net/http_server_message.hpp"
 
@@ -87,17 +88,20 @@ struct PageRow {
   std::string_view path;
   std::string_view about;
   std::string (*render)(const ClusterView&);
+  rest::PublicFields (*public_fields)() = nullptr;  ///< null: the page has no public part
 };
 
 constexpr std::array kRows = std::to_array<PageRow>({
     {"/api/v1/cluster/status", "health of a cluster, with the findings of its checks",
-     rest::status_page},
+     rest::status_page, rest::public_status_fields},
     {"/api/v1/cluster/members", "state of each member", rest::members_page},
-    {"/api/v1/cluster/leader", "current leader and previous leader changes", rest::leader_page},
+    {"/api/v1/cluster/leader", "current leader and previous leader changes", rest::leader_page,
+     rest::public_leader_fields},
     {"/api/v1/cluster/peers", "network links between the members", rest::peers_page},
     {"/api/v1/metrics/current", "latest metrics of a cluster and its members",
-     rest::current_metrics_page},
-    {"/api/v1/metrics/latency", "latencies by member and operation", rest::latency_page},
+     rest::current_metrics_page, rest::public_metrics_fields},
+    {"/api/v1/metrics/latency", "latencies by member and operation", rest::latency_page,
+     rest::public_latency_fields},
 });
 
 constexpr std::size_t kPathColumn = 26;  // of the index
@@ -119,8 +123,9 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
                "health of the monitor itself; with ?ready 503 until the first health checks have "
                "completed"},
               this, &RestApi::health);
-  router_.add({"GET", "/metrics", Access::monitor(Action::kRead), "metrics for Prometheus"}, this,
-              &RestApi::metrics_page);
+  router_.add({"GET", "/metrics", Access::monitor(Action::kRead).with_public_part(),
+               "metrics for Prometheus"},
+              this, &RestApi::metrics_page);
   router_.add({"GET", "/openapi.json", Access::open(), "this API as an OpenAPI 3.1 document"}, this,
               &RestApi::openapi_page);
   router_.add({"GET", "/docs/runbooks/{rule}", Access::open(),
@@ -132,23 +137,30 @@ RestApi::RestApi(ViewSource& source, RestApiOptions options)
       {"GET", "/api/v1/clusters", Access::any_cluster(Action::kRead), "summary of all clusters"},
       this, &RestApi::clusters_page);
   for (std::size_t i = 0; i < kPages; ++i) {
-    router_.add({"GET", std::string(kRows[i].path), Access::cluster(Action::kRead),
-                 std::string(kRows[i].about)},
-                [this, i](const Request& r, const RequestedCluster& cluster) {
-                  return cluster_page(r, i, cluster.name);
+    auto access = Access::cluster(Action::kRead);
+    if (kRows[i].public_fields != nullptr) access = access.with_public_part();
+    router_.add({"GET", std::string(kRows[i].path), access, std::string(kRows[i].about)},
+                [this, i](const Request& r, const Caller& caller, const RequestedCluster& cluster) {
+                  return cluster_page(r, caller, i, cluster.name);
                 });
   }
 }
 
-net::Response RestApi::cluster_page(const net::Request& request, std::size_t page,
-                                    const std::string& name) {
+net::Response RestApi::cluster_page(const net::Request& request, const Caller& caller,
+                                    std::size_t page, const std::string& name) {
   const auto view = source_.view(name);
-  auto& cached = pages_of(name)[page];
+  const bool is_full = caller.may_see(name);
+  auto& pages = pages_of(name);
+  auto& cached = is_full ? pages.full[page] : pages.public_parts[page];
   const auto version = view ? view->version : 0;
   if (!cached.body || cached.version != version) {
     ClusterView none_yet;
     none_yet.cluster = name;
-    render(cached, version, kRows[page].render(view ? *view : none_yet));
+    auto body = kRows[page].render(view ? *view : none_yet);
+    if (!is_full) body = rest::public_part(body, kRows[page].public_fields());
+    render(cached, version, std::move(body));
+    // A client that has logged in must not keep the public part. The dashboard reads this prefix.
+    if (!is_full) cached.etag.insert(1, "public-");
   }
   return conditional(request, cached);
 }
@@ -196,7 +208,7 @@ net::Response RestApi::health(const net::Request& request, const Caller& caller)
   const auto asks_ready = boolean_parameter(request, "ready");
   if (!asks_ready) return refusal(request, asks_ready.error());
   const auto all = source_.views();
-  const auto names = caller.visible(source_.clusters());
+  const auto names = caller.listed(source_.clusters());
   auto visible = all;
   if (names.size() != all.size()) {
     visible.clear();
@@ -213,7 +225,7 @@ net::Response RestApi::index(const Caller& caller) const {
   for (const auto& route : router_.routes())
     body += fmt::format("{:<6} {:<{}} {}\n", route.method, route.pattern, kPathColumn, route.about);
   body += "\nRoutes for a single cluster take ?cluster=NAME";
-  const auto names = joined(caller.visible(source_.clusters()));
+  const auto names = joined(caller.listed(source_.clusters()));
   body += names.empty() ? ".\n" : fmt::format("; clusters: {}.\n", names);
   return text(std::move(body));
 }

@@ -58,9 +58,12 @@ class RestApi {
     std::shared_ptr<const std::string> body;  ///< null: not rendered yet
     std::string etag;
   };
-  using Pages = std::array<Page, kPages>;
+  struct Pages {
+    std::array<Page, kPages> full;
+    std::array<Page, kPages> public_parts;
+  };
 
-  net::Response cluster_page(const net::Request& request, std::size_t page,
+  net::Response cluster_page(const net::Request& request, const Caller& caller, std::size_t page,
                              const std::string& name);
   net::Response clusters_page(const net::Request& request, const Caller& caller);
   net::Response health(const net::Request& request, const Caller& caller) const;

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "alert/rule.hpp"
+#include "api/rest/public_fields.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
 #include "api/testing/views.hpp"
@@ -48,6 +49,37 @@ TEST_F(RestApiTest, TheClusterIsOptionalIfThereIsOnlyOne) {
     EXPECT_EQ(response.content_type, "application/json");
     EXPECT_EQ(json::parse(response.bytes())["cluster"], "prod");
   }
+}
+
+TEST_F(RestApiTest, VisitorsGetEveryPublicFieldAndAnotherEtag) {
+  source.set("prod", shared(example_view()));
+  const std::pair<const char*, rest::PublicFields> table[] = {
+      {"/api/v1/cluster/status", rest::public_status_fields()},
+      {"/api/v1/cluster/leader", rest::public_leader_fields()},
+      {"/api/v1/metrics/current", rest::public_metrics_fields()},
+      {"/api/v1/metrics/latency", rest::public_latency_fields()}};
+  for (const auto& [target, fields] : table) {
+    const auto full = get(target);
+    const auto request = request_to("GET", target);
+    const auto part = answer_of(api.handle(request, Caller::visitor()));
+    EXPECT_NE(header(part, "ETag"), header(full, "ETag"));
+    EXPECT_EQ(get(target).bytes(), full.bytes());
+    const auto page = json::parse(part.bytes());
+    for (const auto field : fields)
+      EXPECT_TRUE(page.contains(field.substr(0, field.find('.')))) << target << " " << field;
+    for (const auto* const name : {"headline", "next", "cause", "endpoints", "backup", "probes"})
+      EXPECT_FALSE(page.contains(name)) << target << " " << name;
+  }
+}
+
+TEST(PublicPart, HasOnlyListedValues) {
+  constexpr std::string_view kFields[] = {"id", "a", "list.name", "none.name", "figures.*"};
+  EXPECT_EQ(rest::public_part(R"({"new": 1, "id": 18446744073709551615, "a": {"text": "x"},
+                                  "list": [{"name": "m1", "new": 1}, "x"], "none": null,
+                                  "figures": {"n": 1, "unknown": null, "text": "x"}})",
+                              kFields),
+            R"({"id":18446744073709551615,"list":[{"name":"m1"},null],"none":null,)"
+            R"("figures":{"n":1,"unknown":null}})");
 }
 
 TEST_F(RestApiTest, EveryPageIsJsonAndNamesItsCluster) {

@@ -26,6 +26,7 @@ def install(node, image, config, folders):
     """The node has the client certificate in CERTIFICATES. The pod gets these folders of the node at the same paths."""
     repository, tag = image.name.split(":")
     values = {"clusterName": "prod", "config": config, "image": {"registry": REGISTRY, "repository": repository, "tag": tag},
+              "extraEnv": [{"name": "ETCD_MONITOR_API_ANONYMOUS_ROLE", "value": "admin"}],
               "extraVolumes": [{"name": f"folder{n}", "hostPath": {"path": folder}} for n, folder in enumerate(folders)],
               "extraVolumeMounts": [{"name": f"folder{n}", "mountPath": folder} for n, folder in enumerate(folders)]}
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}

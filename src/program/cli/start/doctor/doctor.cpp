@@ -81,6 +81,7 @@ openapi::Health health_in(const net::HttpReply& reply) {
 // Without the token, since it is not known yet who listens there.
 Result<net::HttpReply> ask_health(MonitorAddress address, const MonitorChoice& choice) {
   address.token = {};
+  address.token_places.clear();
   return MonitorClient(std::move(address), choice).send("GET", "/health", {});
 }
 

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <chrono>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -111,10 +113,13 @@ Finding judge_refusal(const Expectation& expected, const openapi::Health& health
   const auto summary = fmt::format("etcd-monitor {} answers at {}, but cannot be asked: {}.",
                                    health.version, expected.url, error.message);
   if (error.code != ErrorCode::kPermissionDenied) return unknown(summary);
-  if (error.message.find("authentication is off") != std::string::npos) {
-    return unknown(summary,
-                   "Run this command beside the monitor, with `api.host` set to 127.0.0.1 or "
-                   "0.0.0.0. Otherwise, enable `api.auth`.");
+  // These messages end with their own fix.
+  if (error.message.find("a credential") != std::string::npos) {
+    auto fix = error.message;
+    fix.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(fix.front())));
+    return unknown(fmt::format("etcd-monitor {} answers at {}, but refuses this user.",
+                               health.version, expected.url),
+                   std::move(fix));
   }
   return unknown(fmt::format("etcd-monitor {} answers at {}, but requires a valid token with the "
                              "role operator.",

@@ -1,0 +1,22 @@
+#include "auth/login_links.hpp"
+
+#include <gtest/gtest.h>
+
+namespace etcdmon::auth {
+namespace {
+
+TEST(LoginLinks, WorkOnceAndExpire) {
+  const SteadyTime start(std::chrono::hours(1));
+  const auto end = start + LoginLinks::kLifetime;
+  LoginLinks links;
+  const auto first = links.create(start);
+  const auto second = links.create(start);
+  EXPECT_FALSE(links.redeem("", start));
+  EXPECT_FALSE(links.redeem(first.reveal() + "x", start));
+  EXPECT_TRUE(links.redeem(first.reveal(), end - std::chrono::seconds(1)));
+  EXPECT_FALSE(links.redeem(first.reveal(), start));
+  EXPECT_FALSE(links.redeem(second.reveal(), end));
+}
+
+}  // namespace
+}  // namespace etcdmon::auth
