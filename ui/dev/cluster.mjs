@@ -148,7 +148,7 @@ export class Monitor {
         clusters: clusters.map((c) => ({ name: c.name, endpoints: c.members.map((m) => m.client) })),
         monitoring: { health_check_interval: "5s", metrics_interval: "5s" },
         storage: { directory: join(monitor.folder, "state") },
-        api: { host: "127.0.0.1", port: monitor.port, keys: true, ...api },
+        api: { host: "127.0.0.1", port: monitor.port, keys: true, anonymous_role: "admin", ...api },
         ...rest,
       }),
     );

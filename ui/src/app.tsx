@@ -8,10 +8,12 @@ import { NoHeadline } from "./components/headline";
 import { Notice } from "./components/notice";
 import { Shortcuts, useShortcuts } from "./components/shortcuts";
 import { ShownCluster } from "./components/shown_cluster";
+import { Problem } from "./data/client";
 import { useAlertStory, useClusters, useMe } from "./data/cluster";
 import { useIncident } from "./data/incidents";
 import { useMaintenance } from "./data/maintenance";
-import { useConnection } from "./data/page";
+import { loginAddress, useConnection } from "./data/page";
+import { isVisitor } from "./data/rights";
 import { followVisibility } from "./data/stream";
 import type { ClusterSummary } from "./data/types";
 import { AlertScreen } from "./screens/alert";
@@ -29,6 +31,7 @@ import { ManualScreen } from "./screens/manual";
 import { MemberScreen } from "./screens/member";
 import { Metrics } from "./screens/metrics";
 import { Overview } from "./screens/overview";
+import { PublicOverview } from "./screens/public_overview";
 import { RepairsScreen } from "./screens/repairs";
 import { Settings } from "./screens/settings";
 
@@ -174,10 +177,18 @@ function PublicManual({ view }: { view: View }) {
   );
 }
 
+function ToLoginPage() {
+  useEffect(() => location.assign(loginAddress()), []);
+  return <Loading />;
+}
+
 export function App() {
   const view = useView();
   const { data: me, problem } = useMe();
-  if (view.page !== "manual") return <Dashboard view={view} />;
-  if (!me && !problem) return <Loading />;
-  return me?.authentication && me.name === null ? <PublicManual view={view} /> : <Dashboard view={view} />;
+  const isManual = view.page === "manual";
+  if (isManual && !me && !problem) return <Loading />;
+  if (!isManual && problem instanceof Problem && problem.status === 401) return <ToLoginPage />;
+  if (!me || !isVisitor(me)) return <Dashboard view={view} />;
+  if (isManual) return <PublicManual view={view} />;
+  return me.local_command ? <PublicOverview me={me} command={me.local_command} /> : <ToLoginPage />;
 }

@@ -1147,6 +1147,8 @@ export function serveFake(clusters, port = 0) {
     how: null,
     roles: [],
     may: ["read", "alert", "operate", "keys", "admin"],
+    read_only: null,
+    local_command: { program: "etcd-monitor", flags: "" },
     clusters: [],
   };
   const all = () => clusters.flatMap(alerts);

@@ -47,7 +47,7 @@ export function AcknowledgeButton({ alerts, children, className }: Props) {
       className={className}
       shortcut="a"
     >
-      {!rights.authentication && (
+      {!rights.namesAuthor && (
         <label>
           Your name
           <input name="by" required defaultValue={savedName()} autoComplete="name" />

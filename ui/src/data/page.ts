@@ -1,6 +1,5 @@
 // The data of this browser page: what it requests, and whether that is up to date.
 import { useCallback, useSyncExternalStore } from "react";
-import { viewOf } from "../address";
 import { serverClock } from "./clock";
 import { type Fault, LATE, type Options, type Resource, Resources } from "./resources";
 import { currentPath, onMonitor } from "./root";
@@ -14,9 +13,8 @@ export const ME = "/auth/me";
 
 export const resources: Resources = new Resources(undefined, (status) => {
   if (status !== 401) return;
-  // The manual needs no login, so its reader stays when the session ends.
-  if (viewOf(currentPath()).page === "manual") resources.refresh(ME);
-  else location.assign(loginAddress());
+  // The page then shows what needs no login, or leads to the login page.
+  resources.refresh(ME);
 });
 
 /** A page of the API, kept up to date while the component is shown. Null: none. */

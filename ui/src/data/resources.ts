@@ -13,6 +13,8 @@ export interface Options {
   vital?: boolean;
   /** The headline needs it, so it does not wait for others. */
   urgent?: boolean;
+  /** The public part of the page is enough. */
+  isPublic?: boolean;
 }
 
 export interface Resource<T> {
@@ -244,6 +246,9 @@ export class Resources {
     entry.sent = this.now();
     try {
       const response = await send(entry.path, entry.etag ? { headers: { "If-None-Match": entry.etag } } : {});
+      // After a session has ended, some routes answer with fewer fields than the screens need.
+      if (!entry.options.isPublic && response.headers.get("etag")?.includes('"public-'))
+        throw new Problem(401, "You are not logged in.");
       if (response.status !== 304) {
         const data = await read<unknown>(response);
         entry.etag = response.headers.get("etag");

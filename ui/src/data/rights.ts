@@ -1,5 +1,6 @@
 // What the user of this page may do.
 import { useMe } from "./cluster";
+import type { Me } from "./types";
 
 export type Action = "read" | "alert" | "operate" | "keys" | "admin";
 
@@ -10,26 +11,34 @@ export interface Rights {
   /** Why a control is missing. */
   why(action: Action): string;
   name: string | null;
-  authentication: boolean;
+  /** The server records changes under the name of the login. Otherwise, a form asks for a name. */
+  namesAuthor: boolean;
 }
 
-const isLoopback = (host: string) => host === "localhost" || host === "[::1]" || /^127\.\d+\.\d+\.\d+$/.test(host);
+/** Without a login and without a role. */
+export const isVisitor = (me: Me): boolean =>
+  me.name === null && me.may.length === 0 && me.clusters.every((each) => each.may.length === 0);
+
+function reasonFor(me: Me | undefined, action: Action): string {
+  if (!me) return "Loading your permissions.";
+  if (me.read_only) return `Your access is read-only, because ${me.read_only}.`;
+  return me.name === null && !me.authentication
+    ? `Log in to get the permission “${action}”.`
+    : `Your roles do not include the permission “${action}”.`;
+}
 
 export function useRights(): Rights {
   const me = useMe().data;
-  const authentication = me?.authentication ?? false;
   const may = (action: Action, cluster?: string | null) => {
-    if (!me) return false;
-    // Without authentication, the server accepts changes from its own machine only.
-    if (!authentication) return action === "read" || isLoopback(location.hostname);
-    const own = cluster ? me.clusters.find((each) => each.name === cluster)?.may : undefined;
-    return (own ?? me.may).includes(action);
+    const own = cluster ? me?.clusters.find((each) => each.name === cluster)?.may : undefined;
+    return (own ?? me?.may ?? []).includes(action);
   };
-  const why = (action: Action) =>
-    !me
-      ? "Loading your permissions."
-      : authentication
-        ? `Your roles do not include the permission “${action}”.`
-        : "Authentication is off, so this is only available on the monitor’s host, at http://localhost.";
-  return { known: me !== undefined, may, why, name: me?.name ?? null, authentication };
+  const name = me?.name ?? null;
+  return {
+    known: me !== undefined,
+    may,
+    why: (action) => reasonFor(me, action),
+    name,
+    namesAuthor: name !== null && me?.how !== "link",
+  };
 }

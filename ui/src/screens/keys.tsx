@@ -129,11 +129,11 @@ interface KeyAccess {
 
 /** The page requests only what the monitor would answer, since `api.keys` is off by default. */
 function useKeyAccess(cluster: string): KeyAccess {
-  const { may, why, known, authentication } = useRights();
+  const { may, why, known } = useRights();
   const isPermitted = may("keys", cluster);
   const { data, problem } = useWrites(cluster, "", { from: "1m", to: null });
   const isOn = problem && !data ? true : data?.shows_keys;
-  const counts = isPermitted || (known && !authentication);
+  const counts = isPermitted;
   if (!isPermitted) return { counts, keys: known ? false : undefined, text: why("keys") };
   const off = "This page shows prefixes only. To browse keys and values, set `api: {keys: true}` in the configuration.";
   const on = "The monitor scans keys and values to measure their sizes. A value is shown when you open its key.";

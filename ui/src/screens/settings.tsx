@@ -9,7 +9,7 @@ import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useConfiguration, useMe } from "../data/cluster";
-import { useResource } from "../data/page";
+import { loginAddress, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
 import { setTimesUtc, timesAreUtc } from "../data/settings";
@@ -71,7 +71,7 @@ function User() {
       <h2>Account</h2>
       <Block of={me}>
         {(data) =>
-          data.authentication ? (
+          data.name !== null ? (
             <>
               <dl className="pairs line">
                 <div>
@@ -96,8 +96,8 @@ function User() {
             </>
           ) : (
             <p className="second">
-              Authentication is off. Anyone who can reach this page can read it, but changes are accepted only from the
-              monitor’s host. To turn it on, set <code>api.auth</code> in the configuration.
+              You are not logged in. Anyone who can reach this page has the role in <code>api.anonymous_role</code>.{" "}
+              <a href={loginAddress()}>Log in</a>
             </p>
           )
         }

@@ -171,7 +171,7 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
   const [length, setLength] = useState("4h");
   const [problem, setProblem] = useState<Error>();
   const [asked, setAsked] = useState(false);
-  const { authentication } = useRights();
+  const { namesAuthor } = useRights();
   const effect = useEffectOf(matchers);
   const now = useNow(MINUTE);
   const chosen = LENGTHS.find((each) => each.value === length);
@@ -222,7 +222,7 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
         Reason
         <input name="comment" required />
       </label>
-      {!authentication && (
+      {!namesAuthor && (
         <label>
           Your name
           <input name="by" required defaultValue={savedName()} autoComplete="name" />

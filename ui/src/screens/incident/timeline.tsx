@@ -29,7 +29,7 @@ function Words({ entry }: { entry: IncidentFact }) {
 }
 
 function NoteForm({ story }: { story: IncidentStory }) {
-  const { may, authentication } = useRights();
+  const { may, namesAuthor } = useRights();
   const field = useRef<HTMLInputElement>(null);
   const [isSending, setSending] = useState(false);
   const [problem, setProblem] = useState<Error>();
@@ -69,7 +69,7 @@ function NoteForm({ story }: { story: IncidentStory }) {
         placeholder="Add a note for the team"
         data-key="n"
       />
-      {!authentication && (
+      {!namesAuthor && (
         <input
           name="by"
           required

@@ -227,7 +227,7 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
                 Reason
                 <input name="reason" placeholder="etcd 3.6.12 to 3.6.13" />
               </label>
-              {!rights.authentication && (
+              {!rights.namesAuthor && (
                 <label>
                   Your name
                   <input name="by" required defaultValue={savedName()} autoComplete="name" />
