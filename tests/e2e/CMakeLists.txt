@@ -173,7 +173,7 @@ set_tests_properties(Bucket.GetSeaweedFs PROPERTIES FIXTURES_SETUP seaweedfs LAB
 set_tests_properties(Bucket.SeaweedFsNightly PROPERTIES FIXTURES_REQUIRED seaweedfs PROCESSORS 2)
 
 # A standby that takes over. `make nightly` runs the other bad days.
-foreach(part TakeOver Pair NamedChannels Answers Logins BadDays)
+foreach(part TakeOver Pair NamedChannels Answers DefaultAccess Logins BadDays)
   add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2 COST 60)
 endforeach()

@@ -86,7 +86,7 @@ class DefaultAccess(MonitorCase):
 
         def is_written():
             self.ctl("put", f"/registry/a/widgets/{MARKER}-namespace/one", pod)
-            return MARKER in self.own("/api/v1/writes")
+            return f"{MARKER}-writer" in self.own("/api/v1/writes")
         self.wait("a sample of the writes", is_written)
         self.ctl("del", "--prefix", f"/{MARKER}-prefix/")
         self.wait("the alert about the deletion", lambda: f"{MARKER}-prefix" in self.own("/api/v1/alerts"))

@@ -81,7 +81,9 @@ class Doctor(MonitorCase):
         self.assertEqual(len(list(self.folder.glob("backups/prod/*.db"))), 1, "a repeated check takes no further backup")
 
         other.write_text(json.dumps(settings | {"api": {"port": self.port}}))
-        self.expect(1, "answers only with TLS", flags=[f"--config={other}"])
+        self.expect(1, "Another monitor holds https://", flags=[f"--config={other}"])
+        # Without the file of the local token, which has the scheme.
+        self.expect(1, "answers only with TLS", flags=[f"--config={other}"], HOME=str(self.folder / "other"))
         other.write_text(json.dumps(settings | {"api": {"port": self.webhook.port}}))
         self.expect(1, "Another program holds", flags=[f"--config={other}"])
 

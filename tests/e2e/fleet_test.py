@@ -11,7 +11,8 @@ import time
 import unittest
 from typing import List, Tuple
 
-from fleet_case import Events, FleetCase, Gate
+from fleet_case import MONITOR, Events, FleetCase, Gate
+from harness import DEFAULT_ACCESS
 
 ALERTS = 1_000
 
@@ -193,6 +194,21 @@ class Answers(FleetCase):
             return next(line for line in self.a.send("GET", "/metrics")[2].decode().splitlines() if line.startswith("etcdmon_stream_clients "))
         self.wait("the end of the streams at the active monitor", lambda: clients().endswith(" 0"), 40)
         self.assertEqual(self.rows(), "0")
+
+
+class DefaultAccess(FleetCase):
+    def test_each_monitor_has_its_own_token(self) -> None:
+        self.a.environment = self.b.environment = DEFAULT_ACCESS
+        self.start_pair()
+        for monitor in (self.a, self.b):
+            self.assertEqual(monitor.send("GET", "/api/v1/silences")[0], 401)
+            self.assertEqual(monitor.send("GET", "/metrics")[0], 200)
+            self.assertNotIn("next", monitor.get("/api/v1/cluster/status"))
+            for words in (["silence", "list"], ["open"]):
+                done = subprocess.run([MONITOR, *words, f"--api-port={monitor.port}"], capture_output=True, text=True, timeout=30)
+                self.assertEqual(done.returncode, 0, done.stderr)
+            cookie = monitor.send("GET", done.stdout[done.stdout.index("/auth/"):].strip())[1]["Set-Cookie"].partition(";")[0]
+            self.assertEqual(monitor.send("GET", "/api/v1/audit", cookie=cookie)[0], 200)
 
 
 class Logins(FleetCase):

@@ -180,10 +180,13 @@ Error MonitorClient::refusal(std::string_view path, const net::HttpReply& reply)
   auto detail = problem.detail;
   if (detail.empty()) detail = title.empty() ? fmt::format("HTTP status {}", reply.status) : title;
   if (const auto advice = reply.status == 401 ? local_command_advice() : ""; !advice.empty()) {
+    // No other token can create a link.
+    const auto* const other =
+        path == "/auth/link"
+            ? ":"
+            : ". Set ETCD_MONITOR_TOKEN to a token from `etcd-monitor token create`, or";
     return {ErrorCode::kPermissionDenied,
-            "this command needs a credential. Set ETCD_MONITOR_TOKEN to a token from `etcd-monitor "
-            "token create`, or " +
-                advice};
+            fmt::format("this command needs a credential{} {}", other, advice)};
   }
   if (reply.status == 401 && address_.token.empty())
     detail = fmt::format(
