@@ -15,11 +15,13 @@
 #include "etcd/kv.hpp"
 #include "etcd/permissions.hpp"
 #include "etcd/watch.hpp"
+#include "integration/asker.hpp"
 #include "kit/blocking_client.hpp"
 #include "kit/certificates.hpp"
 #include "kit/etcd_cluster.hpp"
 #include "kit/loop_thread.hpp"
 #include "kit/program.hpp"
+#include "kit/python_peer.hpp"
 #include "kit/run.hpp"
 #include "kit/temp_dir.hpp"
 #include "net/resolver.hpp"
@@ -46,55 +48,6 @@ Deadline soon() {
 Credentials login(std::string user, std::string password) {
   return {std::move(user), Secret(std::move(password))};
 }
-
-/// A client on a loop of its own, for a test that blocks.
-class Asker {
- public:
-  struct Options {
-    net::TlsOptions tls{};
-    std::shared_ptr<TokenSource> tokens{};
-  };
-
-  explicit Asker(const std::string& url) : Asker(url, Options{}) {}
-  Asker(const std::string& url, std::shared_ptr<TokenSource> tokens)
-      : Asker(url, Options{.tokens = std::move(tokens)}) {}
-  Asker(const std::string& url, Options options) {
-    auto endpoint = net::parse_endpoint(url);
-    auto tls = net::TlsContext::client(std::move(options.tls));
-    if (!endpoint || !tls) throw std::runtime_error("not a usable endpoint: " + url);
-    EndpointConnectionOptions made{.endpoint = std::move(*endpoint),
-                                   .tls = std::move(*tls),
-                                   .tokens = std::move(options.tokens)};
-    thread_.call([&] {
-      resolver_.emplace(thread_.executor());
-      link_.emplace(thread_.executor(), *resolver_, std::move(made), Logger{});
-    });
-  }
-  ~Asker() {
-    thread_.run(link_->close());
-    thread_.call([this] {
-      link_.reset();
-      resolver_.reset();
-    });
-  }
-
-  Client* operator->() { return &link_->client(); }
-  Client& client() { return link_->client(); }
-  EndpointConnection& link() { return *link_; }
-  template <class T>
-  T operator()(Task<T> question) {
-    return thread_.run(std::move(question));
-  }
-  template <class Function>
-  auto on_loop(Function function) {
-    return thread_.call(std::move(function));
-  }
-
- private:
-  kit::LoopThread thread_;
-  std::optional<net::Resolver> resolver_;
-  std::optional<EndpointConnection> link_;
-};
 
 // What a member counted of one method, whatever its outcome.
 int calls_handled(const std::string& url, std::string_view method) {
@@ -440,6 +393,43 @@ TEST_P(EtcdClient, AuthSwitchedOnWhileRunning) {
   cluster.etcdctl({"auth", "disable"});
   EXPECT_TRUE(named(named->range(one_key("key"), soon())));
   EXPECT_TRUE(nameless(nameless->range(one_key("key"), soon())));
+}
+
+TEST_P(EtcdClient, CallsAsTheConfiguredUserInsteadOfTheOneInTheCertificate) {
+  const kit::TempDir dir;
+  kit::CertificateAuthority authority(dir.path());
+  auto made = options(1);
+  made.tls = authority.etcd_tls(kit::CertificateAuthority::ClientAuth::kRequired);
+  EtcdCluster cluster(std::move(made));
+  cluster.enable_auth("root-password", {{"reader", "r", "read"}});
+  const auto may_hash = [&](const char* in_certificate, Credentials configured) {
+    const auto files = authority.client(in_certificate);
+    Asker ask(cluster.endpoint(0),
+              {.tls = {.ca_file = authority.ca(), .cert_file = files.cert, .key_file = files.key},
+               .tokens = make_token_source(std::move(configured))});
+    return ask(ask->hash_kv(0, soon())).has_value();
+  };
+  EXPECT_TRUE(may_hash("no-such-user", login("root", "root-password")));
+  EXPECT_FALSE(may_hash("root", login("reader", "r")));
+}
+
+TEST_P(EtcdClient, LogsInWhereTheNameInTheCertificateIsNotAUser) {
+  EtcdCluster cluster(options(1));
+  cluster.enable_auth("root-password");
+  Loop loop;
+  const auto member = cluster.endpoint(0);
+  const PythonPeer proxy(
+      loop, "picky_proxy.py",
+      {member.substr(member.find("//") + 2), "Status=UNKNOWN_USER", "HashKV=UNKNOWN_USER"});
+  const auto address = fmt::format("127.0.0.1:{}", proxy.port("grpc"));
+  Asker for_status(address, make_token_source(login("root", "root-password")));
+  EXPECT_TRUE(for_status(for_status->status(soon())));
+  Asker for_hash(address, make_token_source(login("root", "root-password")));
+  EXPECT_TRUE(for_hash(for_hash->hash_kv(0, soon())));
+  Asker wrong(address, make_token_source(login("root", "not-that")));
+  const auto refused = wrong(wrong->status(soon()));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("logging in as root"));
 }
 
 TEST_P(EtcdClient, AWrongPasswordIsTriedOnceAndNotAgainForAWhile) {

@@ -249,6 +249,7 @@ void TokenSource::on_login(const rpc::Connection& connection, std::string token)
   last_error_.reset();
   replacements_.learner_waits = false;
   const auto address = address_of(connection);
+  is_auth_off_ = token.empty();
   if (token.empty()) {
     rejections_ = {};
     own_tokens_.clear();

@@ -43,9 +43,9 @@ class LoginTurns {
   async::Event ended_;
 };
 
-/// Authenticate is a raft proposal. So a token is requested only after a member rejected a call, by
-/// one coroutine at a time, and not again until a back-off has passed after a failure. Only a
-/// member that does not complete its login lets another one try earlier.
+/// Authenticate is a raft proposal. So a token is requested once, and then only after a member has
+/// rejected it: by one coroutine at a time, and not again until a back-off has passed after a
+/// failure. Only a member that does not complete its login lets another one try earlier.
 ///
 /// A member does not reject every token that it cannot use. A simple token contains the raft index
 /// of its login, and the member waits until it has applied that index. After a restore, the indexes
@@ -61,6 +61,8 @@ class TokenSource {
   const std::string& current() const { return token_; }
   /// The same for calls to one member.
   const std::string& current(const rpc::Connection& connection) const;
+  /// There is no token, and no member has said that authentication is turned off.
+  bool needs_login() const { return token_.empty() && !fixed_ && !is_auth_off_; }
   /// The member has answered a call with this token. `error`: nullptr after a success.
   void on_answer(const rpc::Connection& connection, std::string_view method,
                  const std::string& token, const Error* error);
@@ -99,6 +101,7 @@ class TokenSource {
   Credentials credentials_;
   std::string token_;
   bool fixed_ = false;  ///< the token cannot be renewed
+  bool is_auth_off_ = false;
   std::optional<Error> last_error_;
   bool is_error_over_ = false;
   SteadyTime not_before_{};

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "async/when_all.hpp"
+#include "etcd/detail/paths.hpp"
 
 namespace etcdmon::etcd {
 
@@ -67,10 +68,24 @@ void note_response(TokenSource& tokens, const rpc::Connection& connection, const
                      "the member did not check the auth token in time", Cause::kTimeout};
 }
 
+// A login needs a quorum, and these calls are how the monitor learns about a cluster without one.
+bool must_work_without_quorum(std::string_view method) {
+  return method == path::kStatus || method == path::kMemberList || method == path::kRange;
+}
+
+// Without a token, etcd takes the name in the client certificate for the user. From 3.6 on, calls
+// that need the root role say that this user does not exist.
+bool asks_for_login(const Error& error, const std::string& token) {
+  return is_not_authorised(error) || (token.empty() && is_unknown_user(error));
+}
+
 Task<Result<std::string>> call_authenticated(rpc::Connection& connection,
                                              std::shared_ptr<TokenSource> tokens,
                                              std::string_view method, std::string request,
                                              Deadline deadline, UnaryOutputs outputs) {
+  // After a failure the call is still made, since it may not need a login.
+  if (tokens->needs_login() && !must_work_without_quorum(method))
+    static_cast<void>(co_await tokens->renew(connection, std::string(), deadline));
   // Every Call is a named variable: g++ 12 destroys an aggregate twice that is created inside a
   // co_await expression.
   rpc::Metadata metadata;
@@ -82,14 +97,15 @@ Task<Result<std::string>> call_authenticated(rpc::Connection& connection,
                      : call_once(connection, std::move(first), outputs);
   auto response = co_await std::move(attempt);
   note_response(*tokens, connection, {method, token, deadline}, response);
-  if (response || !is_not_authorised(response.error())) co_return response;
+  if (response || !asks_for_login(response.error(), token)) co_return response;
   // The token was accepted: the user lacks the permission, and a new token would not add it.
   if (response.error().code == ErrorCode::kPermissionDenied && !token.empty()) co_return response;
 
   auto renewed = co_await tokens->renew(connection, token, deadline);
   if (!renewed && is_unsupported_for_learner(renewed.error())) co_return renewed;
   // The member's "user name is empty" would suggest that no user is configured.
-  if (!renewed && token.empty() && !is_not_authorised(renewed.error()))
+  if (!renewed && token.empty() &&
+      (!is_not_authorised(renewed.error()) || is_unknown_user(response.error())))
     co_return Error{ErrorCode::kUnauthenticated, renewed.error().message};
   if (!renewed || *renewed == token) co_return response;
   // Empty if authentication was turned off meanwhile: etcd 3.4 then rejects any token.

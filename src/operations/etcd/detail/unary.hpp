@@ -20,8 +20,9 @@ struct UnaryOutputs {
   std::unique_ptr<rpc::MessageStream>* rest = nullptr;
 };
 
-/// Makes a call with the current token. If the member rejects the token, renews it and repeats the
-/// call once, which is safe: a rejected call changed nothing. After a timeout, the next
+/// Makes a call with the current token. If there is none yet, it logs in first, except for the
+/// calls that must work without a quorum. If the member rejects the call, it renews the token and
+/// repeats the call once, which is safe: a rejected call changed nothing. After a timeout, the next
 /// call to this member also checks the token: see TokenSource::check().
 Task<Result<std::string>> unary_with_token(rpc::Connection& connection,
                                            std::shared_ptr<TokenSource> tokens,
