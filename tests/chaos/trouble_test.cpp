@@ -130,13 +130,16 @@ class StatusRefuser {
   auto in_front_of(auto made) {
     made.advertise_client = [this](const auto& member) {
       const auto target = member.client_url.substr(member.client_url.find("//") + 2);
-      proxy_.emplace(loop_, "picky_proxy.py",
-                     std::vector<std::string>{target, "Status=PERMISSION_DENIED"});
+      std::vector<std::string> arguments{target, "Status=PERMISSION_DENIED"};
+      if (refuses_alarms) arguments.emplace_back("Alarm=PERMISSION_DENIED");
+      proxy_.emplace(loop_, "picky_proxy.py", std::move(arguments));
       return "http://" + address();
     };
     return made;
   }
   std::string address() { return fmt::format("127.0.0.1:{}", proxy_->port("grpc")); }
+
+  bool refuses_alarms = false;
 
  private:
   Loop loop_;
@@ -151,6 +154,30 @@ TEST_P(Trouble, AnAlarmIsReportedWhereStatusIsRefused) {
   RecordedMonitor monitor(RecordedMonitor::Options{.endpoints = {proxy.address()}});
   monitor.until(has(Check::kAlarmNospace, cluster.member(0).name), 10s, "the alarm");
   EXPECT_TRUE(has(Check::kNotAuthorised)(*monitor.view()));
+}
+
+TEST_P(Trouble, ADatabaseThatFillsUpIsNoticedWhereStatusIsRefused) {
+  StatusRefuser proxy;
+  auto made = options(1);
+  made.quota_bytes = 4U << 20U;
+  EtcdCluster cluster(proxy.in_front_of(std::move(made)));
+  RecordedMonitor monitor(RecordedMonitor::Options{.endpoints = {proxy.address()}});
+  monitor.until([](const model::ClusterView& view) { return view.observation.alarms.has_value(); },
+                20s, "the first list of alarms");
+  cluster.fill_quota();
+  monitor.until(has(Check::kAlarmNospace), 40s, "the alarm");
+}
+
+TEST_P(Trouble, WritesAreUnknownWhereStatusAndAlarmsAreRefused) {
+  StatusRefuser proxy;
+  proxy.refuses_alarms = true;
+  EtcdCluster cluster(proxy.in_front_of(options(1)));
+  cluster.raise_alarm(0, "NOSPACE");
+  RecordedMonitor monitor(RecordedMonitor::Options{.endpoints = {proxy.address()}});
+  const auto only_reads_are_known = [](const model::ClusterView& view) {
+    return view.assessment.service.reads == true && !view.assessment.service.writes;
+  };
+  monitor.until(only_reads_are_known, 20s, "unknown writes");
 }
 
 TEST_P(Trouble, ARestoredClusterIsFollowedWhereStatusIsRefused) {

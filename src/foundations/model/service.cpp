@@ -47,6 +47,15 @@ int count_untried_voters(const Assessment& judged) {
   }));
 }
 
+// The monitor may neither list the alarms nor call Status, which also names them. A full database
+// then looks like a healthy one.
+bool are_alarms_unknown(const Observation& seen) {
+  return seen.alarms_not_authorised &&
+         std::ranges::none_of(seen.members, [](const MemberFacts& member) {
+           return member.status && member.pulse && member.pulse->ok();
+         });
+}
+
 }  // namespace
 
 bool fails_requests(const Verdict& verdict) {
@@ -69,6 +78,7 @@ Service service_of(const Observation& seen, const Assessment& judged, const Serv
     service.reads = quorum.has_quorum;
   const auto outage = start_of_any(judged, {kQuorumLost, kNoLeader, kAlarmNospace, kAlarmCorrupt});
   service.writes = outage ? std::optional(false) : service.reads;
+  if (service.writes == true && are_alarms_unknown(seen)) service.writes.reset();
   service.impact = worst_impact(judged, service.writes);
   const bool continues = service.impact == before.impact && before.since != SteadyTime{};
   service.since = outage.value_or(continues ? before.since : judged.at.steady);

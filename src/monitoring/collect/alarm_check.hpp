@@ -13,14 +13,19 @@ namespace etcdmon::collect {
 /// Whether an answer to Status names an alarm; nullopt: no member answers.
 std::optional<bool> shows_alarm(const std::vector<const model::MemberFacts*>& cluster);
 
+/// Whether a few writes may raise the alarm NOSPACE. True if the size or the quota is unknown.
+bool may_reach_quota(const model::MemberView& member);
+
 /// The Alarm RPC passes through raft, so it is called only if Status does not answer, or shows
-/// other alarms than the last list; from then on every five minutes.
+/// other alarms than the last list; from then on every five minutes. If all members refuse Status,
+/// it is called every ten seconds while there is an alarm, or a database is nearly full.
 ///
 /// Threads: the loop only.
 class AlarmCheck {
  public:
   bool is_due(const std::vector<WatchPtr>& watches) const;
-  /// True if Status shows an alarm and the last list has none, or the reverse.
+  /// True if Status shows an alarm and the last list has none, or the reverse. Without Status: if
+  /// an alarm may have begun or ended.
   bool is_outdated(const std::vector<WatchPtr>& watches) const;
   /// Asks one healthy voter. False: not asked, because a call is running or this version of etcd is
   /// harmed by it.

@@ -40,5 +40,28 @@ TEST(AlarmsWithoutAnswers, AreUnknown) {
   EXPECT_EQ(shows_alarm({&dead}), std::nullopt);
 }
 
+TEST(AlarmsInAnOldStatus, AreUnknownOnceStatusIsRefused) {
+  model::MemberFacts member;
+  member.status.emplace();
+  member.pulse.emplace().error = Error{ErrorCode::kPermissionDenied, "permission denied"};
+  EXPECT_EQ(shows_alarm({&member}), std::nullopt);
+}
+
+TEST(AlarmsWithoutStatus, AreListedOftenNearTheQuota) {
+  struct Row {
+    std::optional<double> size;
+    std::optional<double> quota;
+    bool is_near;
+  };
+  const Row table[] = {
+      {1e9, 2e9, false}, {1.8e9, 2e9, true}, {3e6, 4e6, true}, {{}, 2e9, true}, {1e6, {}, true}};
+  for (const auto& [size, quota, is_near] : table) {
+    model::MemberView member;
+    member.values.assign(model::Metric::kDbSize, size);
+    member.values.assign(model::Metric::kDbQuota, quota);
+    EXPECT_EQ(may_reach_quota(member), is_near) << size.value_or(0) << " of " << quota.value_or(0);
+  }
+}
+
 }  // namespace
 }  // namespace etcdmon::collect

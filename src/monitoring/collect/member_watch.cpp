@@ -573,10 +573,11 @@ Task<Result<etcd::MemberListReply>> MemberWatch::quorum_members(Deadline deadlin
   co_return co_await connection->client().member_list(etcd::Consistency::kLinearizable, deadline);
 }
 
-Task<Result<etcd::AlarmReply>> MemberWatch::alarms(Deadline deadline) {
+Task<Result<etcd::AlarmReply>> MemberWatch::alarms(bool is_privileged, Deadline deadline) {
   const auto connection = connection_.current();
   if (!connection) co_return no_connection();
-  co_return co_await connection->client().alarm_list(deadline);
+  auto client = connection->client_as(is_privileged ? context_.privileged_tokens : context_.tokens);
+  co_return co_await client.alarm_list(deadline);
 }
 
 void MemberWatch::record_hash(model::HashSample sample) {

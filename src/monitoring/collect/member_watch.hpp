@@ -76,7 +76,7 @@ class MemberWatch : public std::enable_shared_from_this<MemberWatch> {
   Task<Result<model::HashSample>> hash(std::int64_t revision, Deadline deadline);
   /// The member list through quorum (3.5+; on 3.4 this member's own).
   Task<Result<etcd::MemberListReply>> quorum_members(Deadline deadline);
-  Task<Result<etcd::AlarmReply>> alarms(Deadline deadline);
+  Task<Result<etcd::AlarmReply>> alarms(bool is_privileged, Deadline deadline);
 
   const model::MemberFacts& facts() const { return facts_; }
   MemberConnection& connections() { return connection_; }

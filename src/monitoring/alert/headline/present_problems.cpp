@@ -163,6 +163,8 @@ std::string_view effect_of_others(const ClusterView& cluster) {
     return "Another problem may be affecting applications.";
   if (service.impact >= Impact::kSomeFail) return kOthersAffect;
   if (any_requests_fail_now(cluster)) return "Some requests are failing.";
+  if (!service.writes && service.reads == true)
+    return "It is unknown whether writes work, because etcd's alarms cannot be read.";
   if (!service.writes || has_unseen_voter(cluster)) return "Applications may not be working.";
   return service.impact == Impact::kSlow ? kSomeAreSlow : kApplicationsWork;
 }
