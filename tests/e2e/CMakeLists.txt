@@ -91,6 +91,9 @@ set_tests_properties(RejectedClient PROPERTIES LABELS e2e TIMEOUT 300)
 add_test(NAME TeamChannels COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/team_channels_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(TeamChannels PROPERTIES LABELS e2e TIMEOUT 400)
 
+add_test(NAME UnusableState COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/unusable_state_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(UnusableState PROPERTIES LABELS e2e TIMEOUT 300)
+
 add_test(NAME KeyCount COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/key_count_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(KeyCount PROPERTIES LABELS e2e TIMEOUT 300)
 
@@ -182,7 +185,7 @@ foreach(part SharedRedis FormerOwner ReadOnlyDatabase BadDaysNightly RepairsNigh
   add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_days_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
 endforeach()
-foreach(part Names HandOver WithoutDatabaseNightly IsolationNightly)
+foreach(part Names HandOver UnusableState WithoutDatabaseNightly IsolationNightly)
   add_test(NAME Fleet.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/fleet_lease_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Fleet.${part} PROPERTIES LABELS e2e TIMEOUT 240 PROCESSORS 2)
 endforeach()

@@ -2,9 +2,11 @@
 
 import json
 import signal
+import sqlite3
 import subprocess
 import time
 import unittest
+from contextlib import closing
 from typing import Any, List
 
 from fleet_case import MONITOR, FleetCase, Gate, Monitor
@@ -84,6 +86,28 @@ class HandOver(LeaseCase):
         refused = self.fleet(self.a, "hand-over")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("no standby can take over", refused.stderr)
+
+
+class UnusableState(LeaseCase):
+    def test_the_last_monitor_keeps_watching_and_the_fleet_keeps_its_state(self) -> None:
+        self.a.start()
+        self.wait("it to watch", self.a.watches, 30)
+        self.assertEqual(self.silence(self.a)[0], 201)
+        state = self.a.folder / "state.db"
+
+        self.a.program.stop()
+        with closing(sqlite3.connect(state)) as database:
+            database.execute("PRAGMA user_version = 99")
+        self.a.start()
+        self.wait("it to watch from memory", lambda: self.a.watches() and "StateNotSaved" in self.receiver.rules(), 30)
+        self.assertEqual(self.silences(self.a), 0)
+
+        self.a.program.stop()
+        state.write_bytes(b"not a database" * 1000)
+        self.a.start()
+        self.wait("it to watch with the copy", self.a.watches, 40)
+        self.assertEqual((self.a.health()["status"], self.silences(self.a)), ("ok", 1))
+        self.assertEqual(len(list(self.a.folder.glob("state.db.damaged-*Z"))), 1)
 
 
 class WithoutDatabaseNightly(LeaseCase):

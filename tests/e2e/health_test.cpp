@@ -10,6 +10,7 @@
 #include "kit/closed_port.hpp"
 #include "kit/command.hpp"
 #include "kit/monitor.hpp"
+#include "kit/program.hpp"
 #include "kit/temp_dir.hpp"
 
 namespace etcdmon {
@@ -44,7 +45,7 @@ TEST(HealthCommand, AsksTheMonitorAndNotEtcd) {
 }
 
 // As in a container with --read-only and no volume.
-TEST(ReadOnlyStateDirectory, IsNeededOnlyForNotificationsAndLogins) {
+TEST(ReadOnlyStateDirectory, IsReportedOnlyWithNotificationsOrLogins) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root can mount";
   const kit::ClosedPort no_etcd;
   const kit::TempDir folder;
@@ -59,13 +60,10 @@ TEST(ReadOnlyStateDirectory, IsNeededOnlyForNotificationsAndLogins) {
   EXPECT_EQ(health({"--server=" + monitor.url()}).status.code, 0);
 
   const kit::TempDir other;
-  auto argv = read_only;
-  argv.insert(argv.end(),
-              {kit::monitor_binary(), "--api-host=127.0.0.1", "--api-port=0",
-               "--config=" + other.write("config.yaml", "api: {auth: {enabled: true}}\n")});
-  const auto refused = kit::run_command(std::move(argv));
-  EXPECT_NE(refused.status.code, 0);
-  EXPECT_THAT(refused.err, HasSubstr("mount a volume at this path"));
+  const auto config = other.write("config.yaml", "api: {auth: {enabled: true}}\n");
+  const kit::Monitor with_logins({.flags = {"--config=" + config}, .before = read_only});
+  const auto report = kit::fetch(with_logins.url() + "/health").body;
+  EXPECT_THAT(report, testing::AllOf(HasSubstr("degraded"), HasSubstr("is read-only")));
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ using detail::Database;
 using detail::FileLock;
 using detail::OutboxTables;
 using detail::Sharing;
+using detail::used_by_another;
 
 constexpr auto kMaxInt64 = std::numeric_limits<std::int64_t>::max();
 constexpr std::chrono::seconds kStateTimeout{10};  // for waiting behind other queries
@@ -40,16 +41,8 @@ std::int64_t nanoseconds(WallTime time) {
   return time.time_since_epoch().count();
 }
 
-Result<void> check_integrity(Database& database) {
-  auto query = database.query("PRAGMA quick_check(1)");
-  const auto row = query.step();
-  if (!row) return row.error();
-  if (query.text(0) != "ok") return Error{ErrorCode::kDataLoss, query.text(0)};
-  return {};
-}
-
 Result<void> check_and_migrate(Database& database) {
-  if (auto checked = check_integrity(database); !checked) return checked;
+  if (auto checked = detail::check_integrity(database); !checked) return checked;
   return detail::migrate(database, detail::state_steps());
 }
 
@@ -69,14 +62,6 @@ constexpr std::string_view kMemory = ":memory:";
 
 // Takes about 10 ms, in which no alert is saved.
 constexpr std::size_t kChangesAtOnce = 20'000;
-
-Error used_by_another(const std::string& path) {
-  return {ErrorCode::kFailedPrecondition,
-          fmt::format("{} is in use by another process: two monitors cannot share a directory; set "
-                      "storage.directory, or stop the other one",
-                      path),
-          Cause::kLocal};
-}
 
 Error is_standby(const std::string& path, const std::string& owner) {
   return {

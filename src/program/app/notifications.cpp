@@ -4,15 +4,13 @@
 #include <stdexcept>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "alert/rules/about_monitor.hpp"
 #include "app/state_directory.hpp"
+#include "app/state_findings.hpp"
 #include "async/when_all.hpp"
 #include "config/describe.hpp"
 #include "config/time_zones.hpp"
 #include "notify/sending/digest_time.hpp"
-#include "os/machine.hpp"
 #include "standby/fleet_alerts.hpp"
 #include "standby/orphaned_alerts.hpp"
 
@@ -40,23 +38,6 @@ notify::DigestSender::Options digest_options(const DeliverySettings& delivery) {
   if (!delivery.digest_location.empty())
     options.zone = config::find_time_zone(delivery.digest_location).value_or(TimeZone::local());
   return options;
-}
-
-std::vector<alert::Finding> findings_about(const store::WriteFailure& failure, bool is_over,
-                                           const std::string& path, Now now) {
-  if (is_over) return {};
-  return {
-      {.subject = "state.db",
-       .summary = fmt::format("The monitor cannot save its state: {}.", failure.why),
-       .detail = "Alerts are still being sent. A restart would repeat some of them and lose recent "
-                 "silences and acknowledgements.",
-       .since = now.steady - (now.wall - failure.since),
-       .next = model::Advice{
-           .text =
-               "Free up space on the monitor's disk, and do not restart the monitor until then.",
-           .host = os::host_name(),
-           .command = fmt::format("df -h {}", path),
-           .touches = "nothing"}}};
 }
 
 // libcurl is loaded at the first use.
@@ -140,10 +121,14 @@ Result<void> Notifications::start() {
   scope_.spawn("daily digest", digest_.run(parts_.logger));
   writer().start([this] { delivery_.wake(); },
                  [this](const store::WriteFailure& failure, bool is_over) {
-                   monitor_alerts_.set_findings(
-                       alert::kStateNotSaved,
-                       findings_about(failure, is_over, parts_.state.path(), clock_.now()));
+                   std::vector<alert::Finding> findings;
+                   if (!is_over)
+                     findings.push_back(finding_about(failure, parts_.state.path(), clock_.now()));
+                   monitor_alerts_.set_findings(alert::kStateNotSaved, std::move(findings));
                  });
+  if (const auto& unusable = parts_.state.unusable())
+    monitor_alerts_.set_findings(alert::kStateNotSaved,
+                                 {finding_about(*unusable, parts_.state.path())});
   if (parts_.state.fleet() != nullptr) {
     scope_.spawn("alerts about the fleet", check_fleet());
     scope_.spawn("alerts of other monitors",
@@ -220,7 +205,9 @@ void Notifications::start_heartbeat(std::function<std::vector<notify::ClusterSta
                                                    parts_.registry, parts_.logger);
   auto checked = [this, clusters = std::move(clusters)] {
     auto all = clusters();
-    if (!all.empty() && writer().failing_for(clock_.now().steady) >= kMaxWithoutSaving) {
+    const bool cannot_save =
+        parts_.state.unusable() || writer().failing_for(clock_.now().steady) >= kMaxWithoutSaving;
+    if (!all.empty() && cannot_save) {
       all.front().state = notify::ClusterStatus::State::kUnwatched;
       all.front().why = "state.db cannot be written: alerts will be lost if the monitor restarts";
     }

@@ -13,16 +13,14 @@ namespace {
 
 constexpr std::chrono::seconds kSaveWithin{5};
 
-Result<store::StateWriter::Options> writer_options(const Settings& settings,
-                                                   const std::string& path,
-                                                   store::StateStore& store) {
-  ETCDMON_TRY(const auto marks, store::load_run_marks(store));
+Result<store::StateWriter::Options> writer_options(const Settings& settings, StateDatabase& state) {
+  ETCDMON_TRY(const auto marks, store::load_run_marks(state.store()));
   store::StateWriter::Options options{.retention = settings.storage.retention,
                                       .audit_retention = settings.storage.audit,
                                       .retention_time = marks.retention_time,
                                       .deliver_after = settings.queue.redis.deliver_after};
-  if (path == kInMemory) return options;
-  options.backup_path = path + ".backup";
+  if (!state.has_file()) return options;
+  options.backup_path = state.path() + ".backup";
   ETCDMON_TRY(options.memory, store::StateStore::open({.path = std::string(kInMemory)}));
   return options;
 }
@@ -38,23 +36,37 @@ void leave_fleet(const std::string& path, const Logger& logger) {
 }  // namespace
 
 Result<std::unique_ptr<StateDatabase>> StateDatabase::open(
-    const Settings& settings, std::unique_ptr<store::Ownership> ownership, const Executor& executor,
-    const Logger& logger) {
+    const Settings& settings, std::unique_ptr<store::Ownership> ownership,
+    std::optional<Error> file_error, const Executor& executor, const Logger& logger) {
   std::unique_ptr<StateDatabase> state(new StateDatabase(std::move(ownership), logger));
-  ETCDMON_TRY(state->path_, state_path(settings));
-  ETCDMON_TRY(state->store_, store::StateStore::open({.path = state->path_}));
-  if (!state->ownership_) leave_fleet(state->path_, logger);
-  ETCDMON_TRY(auto options, writer_options(settings, state->path_, *state->store_));
+  const auto path = state_path(settings);
+  if (!path && !file_error) file_error = path.error();
+  state->path_ = path ? *path : saved_state_path(settings);
+  ETCDMON_TRY(state->opened_, store::open_state_or_memory(state->path_, file_error));
+  if (const auto& unusable = state->unusable())
+    logger.error("state.db cannot be used: the monitor runs from memory", {{"why", unusable->why}});
+  else if (!state->ownership_)
+    leave_fleet(state->path_, logger);
+  ETCDMON_TRY(auto options, writer_options(settings, *state));
   state->writer_ =
-      std::make_unique<store::StateWriter>(executor, *state->store_, std::move(options), logger);
+      std::make_unique<store::StateWriter>(executor, state->store(), std::move(options), logger);
   return state;
+}
+
+bool StateDatabase::has_file() const {
+  return path_ != kInMemory && !unusable();
+}
+
+std::optional<store::WriteFailure> StateDatabase::failure() const {
+  if (unusable()) return store::WriteFailure{.since = opened_at_, .why = unusable()->why};
+  return writer_->failure();
 }
 
 Result<void> StateDatabase::start(metrics::Registry& registry) {
   registry.gauge("etcdmon_state_db_failing",
                  "1 while state.db cannot be written: notifications are sent from memory.", {},
-                 [this] { return writer_->failure() ? 1.0 : 0.0; });
-  if (!ownership_) return {};
+                 [this] { return failure() ? 1.0 : 0.0; });
+  if (fleet() == nullptr) return {};
   registry.gauge(
       "etcdmon_fleet_standbys", "Standbys that can take over from this monitor.", {}, [this] {
         return static_cast<double>(
@@ -63,7 +75,7 @@ Result<void> StateDatabase::start(metrics::Registry& registry) {
   registry.gauge("etcdmon_fleet_lease_failing",
                  "1 while PostgreSQL does not confirm that this monitor is the active one.", {},
                  [this] { return ownership_->is_unavailable() ? 1.0 : 0.0; });
-  return ownership_->start(*store_);
+  return ownership_->start(store());
 }
 
 Task<> StateDatabase::flush(Deadline deadline) {
@@ -77,10 +89,12 @@ Task<> StateDatabase::flush(Deadline deadline) {
 Task<> StateDatabase::close(Deadline deadline) {
   co_await writer_->stop(deadline);
   if (ownership_) co_await ownership_->release(deadline);
-  co_await store_->close(deadline);
+  co_await store().close(deadline);
+  opened_.lock.reset();
 }
 
 Task<Result<void>> StateDatabase::saved() {
+  if (unusable()) co_return Error{ErrorCode::kUnavailable, unusable()->why, Cause::kLocal};
   const auto deadline = std::chrono::steady_clock::now() + kSaveWithin;
   auto done = co_await writer_->saved(deadline);
   if (!done || !ownership_) co_return done;

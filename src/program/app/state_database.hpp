@@ -2,23 +2,29 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "app/settings.hpp"
 #include "base/metrics.hpp"
 #include "store/fleet/ownership.hpp"
+#include "store/open_state.hpp"
 #include "store/state_writer.hpp"
 
 namespace etcdmon::app {
 
+/// If the file is unusable, the state is in memory, and saved() fails. The monitor then does not
+/// take part in its fleet, whose copy of the state it would overwrite.
+///
 /// Threads:  the loop only.
 /// Lifetime: close() must have completed before destruction.
 class StateDatabase {
  public:
-  /// Blocks until state.db is open. `ownership` is null if there is no fleet.
-  /// Errors: those of StateStore::open(); kDataLoss.
+  /// Blocks until state.db is open. `ownership` is null if there is no fleet. `file_error`: why the
+  /// file must not be used. Errors: those of open_state_or_memory(); kDataLoss.
   static Result<std::unique_ptr<StateDatabase>> open(const Settings& settings,
                                                      std::unique_ptr<store::Ownership> ownership,
+                                                     std::optional<Error> file_error,
                                                      const Executor& executor,
                                                      const Logger& logger);
 
@@ -31,7 +37,12 @@ class StateDatabase {
 
   /// kInMemory: there is no file.
   const std::string& path() const { return path_; }
-  store::StateStore& store() { return *store_; }
+  /// False: the state is in memory.
+  bool has_file() const;
+  const std::optional<store::UnusableState>& unusable() const { return opened_.unusable; }
+  /// Why changes are not saved; nullopt: they are, or no directory is configured.
+  std::optional<store::WriteFailure> failure() const;
+  store::StateStore& store() { return *opened_.store; }
   store::StateWriter& writer() { return *writer_; }
 
   /// Waits until all changes are in state.db. In a fleet, also in PostgreSQL. Errors: those of
@@ -39,11 +50,13 @@ class StateDatabase {
   Task<Result<void>> saved();
 
   /// Null: there is no fleet.
-  store::Ownership* fleet() { return ownership_.get(); }
+  store::Ownership* fleet() { return unusable() ? nullptr : ownership_.get(); }
   /// Why another monitor may be the owner of the clusters; empty: this one is.
   std::string fleet_obstacle() const { return ownership_ ? ownership_->repair_obstacle() : ""; }
   /// As PostgresOptions::fleet_holder.
-  std::string fleet_holder() const { return ownership_ ? ownership_->row().holder : ""; }
+  std::string fleet_holder() const {
+    return ownership_ && !unusable() ? ownership_->row().holder : "";
+  }
 
  private:
   StateDatabase(std::unique_ptr<store::Ownership> ownership, Logger logger)
@@ -52,7 +65,8 @@ class StateDatabase {
   std::unique_ptr<store::Ownership> ownership_;
   Logger logger_;
   std::string path_;
-  std::unique_ptr<store::StateStore> store_;
+  WallTime opened_at_ = SystemClock{}.now().wall;
+  store::OpenedState opened_;
   std::unique_ptr<store::StateWriter> writer_;
 };
 

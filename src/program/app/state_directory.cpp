@@ -26,19 +26,18 @@ bool is_read_only(const std::string& directory) {
   return os::check_writable(directory) == std::errc::read_only_file_system;
 }
 
-// Empty: a monitor with these settings saves nothing.
-std::string saved_state_path(const Settings& settings) {
-  auto directory = settings.storage.directory;
-  if (directory.empty()) directory = default_state_directory();
-  if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
-  return directory.empty() ? directory : (std::filesystem::path(directory) / "state.db").string();
-}
-
 }  // namespace
 
 std::string default_state_directory() {
   const char* const directory = std::getenv("STATE_DIRECTORY");
   return directory != nullptr ? directory : "";
+}
+
+std::string saved_state_path(const Settings& settings) {
+  auto directory = settings.storage.directory;
+  if (directory.empty()) directory = default_state_directory();
+  if (directory.empty() && needs_directory(settings)) directory = kFallbackDirectory;
+  return directory.empty() ? directory : (std::filesystem::path(directory) / "state.db").string();
 }
 
 Result<std::string> state_directory(const Settings& settings) {
@@ -48,10 +47,7 @@ Result<std::string> state_directory(const Settings& settings) {
     // A container with a read-only root and no volume.
     if (!directory.empty() && is_read_only(directory)) {
       if (!needs_directory(settings)) return std::string();
-      return Error{ErrorCode::kPermissionDenied,
-                   fmt::format("{} is read-only, but notifications and logins are stored there: "
-                               "mount a volume at this path, or set storage.directory",
-                               directory),
+      return Error{ErrorCode::kPermissionDenied, fmt::format("{} is read-only", directory),
                    Cause::kLocal};
     }
   }

@@ -21,6 +21,8 @@ Result<std::string> state_directory(const Settings& settings);
 
 /// The path of state.db in that directory; kInMemory if nothing is kept. Errors: the same.
 Result<std::string> state_path(const Settings& settings);
+/// The same without creating or checking the directory. Empty: nothing is kept.
+std::string saved_state_path(const Settings& settings);
 /// Gives each cluster the members that a monitor with these settings has saved. Creates nothing.
 void recall_members(Settings& settings);
 /// The alerts that such a monitor has saved, whether it still runs or not.

@@ -11,6 +11,7 @@
 #include "standby/isolation.hpp"
 #include "standby/orphaned_alerts.hpp"
 #include "store/history/spooled_history.hpp"
+#include "store/open_state.hpp"
 
 namespace etcdmon::standby {
 
@@ -42,9 +43,16 @@ Standby::Standby(Executor executor, Options options, const Logger& logger)
 Result<void> Standby::start() {
   ETCDMON_TRY(auto copy, store::StateCopy::open(options_.path));
   copy_.file = std::make_shared<store::StateCopy>(std::move(copy));
-  ETCDMON_TRY(origin_, store::read_origin(options_.path));
+  if (auto origin = store::read_origin(options_.path)) {
+    origin_ = *std::move(origin);
+  } else {
+    logger_.error("state.db is treated as one from outside the fleet",
+                  {{"why", origin.error().message}});
+    save_origin({});
+  }
   // The holders of another fleet say nothing about this one.
   if (origin_.fleet != options_.fleet) origin_ = {};
+  if (origin_.is_in_fleet()) drop_damaged_state();
   const bool is_older = !origin_.is_in_fleet() && has_state_file(options_.path);
   const bool yields = origin_.hands_over || origin_.short_runs >= LeaseTimes::kMaxShortRuns;
   watch_.emplace(holder_, store::OwnerWatch::LocalState{.holders = origin_.holders,
@@ -57,6 +65,16 @@ Result<void> Standby::start() {
     logger_.warn("changes that only this monitor has may be missing",
                  {{"why", opened.error().message}});
   return api_.start();
+}
+
+// PostgreSQL has a copy, which this monitor reads like any other standby. If the file cannot be
+// renamed, the monitor runs from memory when it becomes active.
+void Standby::drop_damaged_state() {
+  const auto aside = store::set_aside_damaged_state(options_.path, SystemClock{}.now().wall);
+  if (!aside || aside->empty()) return;
+  logger_.error("state.db is damaged, and will be replaced by the copy in PostgreSQL",
+                {{"kept_as", *aside}});
+  save_origin({.copied_from = options_.facts.host});
 }
 
 api::StandbyApiParts Standby::api_parts(Executor executor) {

@@ -63,6 +63,7 @@ class Standby {
   Result<void> check_clusters(const store::Owner& owner) const;
   store::TakenLease watch_without_database(store::HeldLease lease);
   Task<> exchange_ledger();
+  void drop_damaged_state();
   /// Before this monitor starts with state.db.
   Task<> apply_ledger(store::TakenLease& lease);
   /// After rows were copied: gives the API the users and tokens of the ledger.

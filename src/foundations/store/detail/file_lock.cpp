@@ -2,6 +2,8 @@
 
 #include <system_error>
 
+#include <fmt/format.h>
+
 #include "os/file.hpp"
 #include "os/permissions.hpp"
 
@@ -22,6 +24,14 @@ Error lock_error(std::error_code error) {
 
 void create_private(const std::string& path) {
   if (os::File::create_private(path, os::File::IfExists::kFail)) os::give_to_owner_of_parent(path);
+}
+
+Error used_by_another(const std::string& path) {
+  return {ErrorCode::kFailedPrecondition,
+          fmt::format("{} is in use by another process: two monitors cannot share a directory; set "
+                      "storage.directory, or stop the other one",
+                      path),
+          Cause::kLocal};
 }
 
 Result<bool> FileLock::take(const std::string& path) {

@@ -15,6 +15,9 @@ void create_private(const std::string& path);
 /// Defined only on Windows, where SQLite does not copy the permissions of a database to its log.
 void make_sqlite_files_private();
 
+/// The error for a monitor that finds the file at `path` locked.
+Error used_by_another(const std::string& path);
+
 /// Held until it is destroyed or the process ends.
 class FileLock {
  public:

@@ -105,18 +105,19 @@ MigrationSteps history_steps() {
   return kHistorySteps;
 }
 
+Result<void> check_version(std::int64_t version, MigrationSteps steps) {
+  if (version <= static_cast<std::int64_t>(steps.size())) return {};
+  return Error{ErrorCode::kFailedPrecondition,
+               fmt::format("written by a newer etcd-monitor (schema version {}, this one supports "
+                           "{}): run that version, or use another directory",
+                           version, steps.size())};
+}
+
 Result<void> migrate(Database& database, MigrationSteps steps) {
   const auto version = version_of(database);
   if (!version) return version.error();
+  if (auto known = check_version(*version, steps); !known) return known;
   const auto newest = static_cast<std::int64_t>(steps.size());
-  if (*version > newest) {
-    return Error{
-        ErrorCode::kFailedPrecondition,
-        fmt::format(
-            "written by a newer etcd-monitor (schema version {}, this one supports {}): run "
-            "that version, or use another directory",
-            *version, newest)};
-  }
   for (auto next = *version; next < newest; ++next) {
     const auto done = database.transaction([&]() -> Result<void> {
       if (auto made = database.run(steps[static_cast<std::size_t>(next)]); !made) return made;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "net/percent_encoding.hpp"
 #include "os/platform.hpp"
 #include "store/detail/file_lock.hpp"
 
@@ -141,6 +142,25 @@ Result<Database> Database::open_to_read(const std::string& path) {
   if (code != SQLITE_OK) return sqlite_error(handle, code);
   if (auto set = database.run("PRAGMA query_only=ON"); !set) return std::move(set).error();
   return database;
+}
+
+Result<Database> Database::open_immutable(const std::string& path) {
+  Database database;
+  sqlite3* handle = nullptr;
+  const auto uri = fmt::format("file:{}?immutable=1", net::percent_encoded(path, "/:"));
+  const int code = sqlite3_open_v2(
+      uri.c_str(), &handle, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX, nullptr);
+  database.handle_.reset(handle);
+  if (code != SQLITE_OK) return sqlite_error(handle, code);
+  return database;
+}
+
+Result<void> check_integrity(Database& database) {
+  auto query = database.query("PRAGMA quick_check(1)");
+  const auto row = query.step();
+  if (!row) return row.error();
+  if (query.text(0) != "ok") return Error{ErrorCode::kDataLoss, query.text(0)};
+  return {};
 }
 
 Query Database::query(const char* sql) {

@@ -91,6 +91,8 @@ class Database {
   static Result<Database> open(const std::string& path, Sharing sharing = Sharing::kExclusive);
   /// An existing file, also while another process shares it. Does not wait for locks.
   static Result<Database> open_to_read(const std::string& path);
+  /// An existing file that no process changes. Ignores its log, and creates no file.
+  static Result<Database> open_immutable(const std::string& path);
 
   /// `sql` must stay valid at the same address, as a literal does: it is the key of the prepared
   /// statement.
@@ -128,6 +130,9 @@ class Database {
 /// or read-only, or an I/O error; others.
 Error sqlite_error(sqlite3* handle, int code);
 
+/// Reads all pages. Errors: kDataLoss.
+Result<void> check_integrity(Database& database);
+
 /// Each step migrates a file from one schema version to the next. Released steps are never changed.
 using MigrationSteps = std::span<const char* const>;
 MigrationSteps state_steps();
@@ -135,7 +140,9 @@ MigrationSteps history_steps();
 
 /// The schema version: the number of steps that were applied.
 Result<std::int64_t> version_of(Database& database);
-/// Applies the missing steps. Errors: kFailedPrecondition: the file is newer than this program.
+/// Errors: kFailedPrecondition: a file of this version is newer than this program.
+Result<void> check_version(std::int64_t version, MigrationSteps steps);
+/// Applies the missing steps. Errors: those of check_version().
 Result<void> migrate(Database& database, MigrationSteps steps);
 
 }  // namespace etcdmon::store::detail

@@ -17,14 +17,14 @@ constexpr std::chrono::seconds kCheckLossesEvery{5};
 constexpr std::chrono::minutes kLossEndsAfter{10};
 constexpr MemoryHistoryLimits kMemoryLimits{};
 
-HistoryStore::Options log_options(const StorageSettings& settings, const std::string& directory) {
+HistoryStore::Options log_options(const StorageSettings& settings, bool is_in_memory) {
   const auto& history = settings.history;
   HistoryStore::Options options;
   options.retention = {.raw = history.raw,
                        .minutes = history.minutes,
                        .hours = history.hours,
                        .events = settings.retention};
-  if (directory.empty()) {
+  if (is_in_memory) {
     options.retention.raw = std::min(history.raw, kMemoryLimits.age);
     options.max_waiting_rows = kMemoryLimits.waiting_bytes / sizeof(MetricsRow);
   }
@@ -42,36 +42,45 @@ EventLogEntry to_log_entry(const model::Event& event) {
           .detail = event.cause ? to_event_detail(*event.cause) : std::string()};
 }
 
-// Null: no metrics are kept.
-Result<std::shared_ptr<HistoryBackend>> open_backend(const StorageSettings& settings,
-                                                     const std::string& directory,
-                                                     const Logger& logger) {
-  using Backend = std::shared_ptr<HistoryBackend>;
-  if (!settings.history.enabled) return Backend();
+struct OpenedBackend {
+  std::shared_ptr<HistoryBackend> backend{};  ///< null: no metrics are kept
+  bool is_in_memory = false;
+  std::optional<HistoryRecorder::Loss> loss{};
+};
+
+Result<OpenedBackend> open_backend(const StorageSettings& settings, const std::string& directory,
+                                   const Logger& logger) {
+  using Loss = HistoryRecorder::Loss;
+  if (!settings.history.enabled) return OpenedBackend{.is_in_memory = directory.empty()};
   if (directory.empty()) {
     logger.info(kHistoryInMemoryNotice);
-    return Backend(make_memory_history(kMemoryLimits));
+    return OpenedBackend{.backend = make_memory_history(kMemoryLimits), .is_in_memory = true};
   }
   const auto path = [&](const char* name) {
     return (std::filesystem::path(directory) / name).string();
   };
   const auto& postgres = settings.postgres;
+  const bool uses_postgres = settings.type == StorageType::kPostgres;
   const auto now = SystemClock{}.now().wall;
-  std::string warning;
-  auto backend =
-      settings.type == StorageType::kPostgres
-          ? open_history(postgres_options(postgres),
-                         {.path = path(kSpoolFile), .max_bytes = postgres.max_spool.value}, now,
-                         warning)
-          : open_history(path("history.db"), now, warning);
-  if (!warning.empty()) logger.error(warning);
-  // A migration needs space. Clusters must be monitored on a full disk, too.
-  if (!backend && backend.error().code == ErrorCode::kResourceExhausted) {
-    logger.error("metrics history will not be stored until the next start",
-                 {{"why", backend.error().message}});
-    return Backend();
+  std::string damage;
+  auto file = uses_postgres
+                  ? open_history(postgres_options(postgres),
+                                 {.path = path(kSpoolFile), .max_bytes = postgres.max_spool.value},
+                                 now, damage)
+                  : open_history(path("history.db"), now, damage);
+  if (!damage.empty()) logger.error(damage);
+  if (file) {
+    OpenedBackend opened{.backend = *std::move(file)};
+    if (!damage.empty()) opened.loss = Loss{.what = Loss::What::kOldRows, .why = damage};
+    return opened;
   }
-  return backend;
+  // A wrong URL is an error of the configuration, not of a file.
+  if (uses_postgres && !make_postgres_history(postgres_options(postgres))) return file.error();
+  const auto& why = file.error().message;
+  logger.error("the history is kept in memory until the next start", {{"why", why}});
+  return OpenedBackend{.backend = make_memory_history(kMemoryLimits),
+                       .is_in_memory = true,
+                       .loss = Loss{.what = Loss::What::kFile, .why = why}};
 }
 
 }  // namespace
@@ -79,10 +88,12 @@ Result<std::shared_ptr<HistoryBackend>> open_backend(const StorageSettings& sett
 Result<std::unique_ptr<HistoryRecorder>> HistoryRecorder::open(
     const StorageSettings& settings, const std::string& directory,
     std::chrono::milliseconds metrics_interval, Executor executor, const Logger& logger) {
-  ETCDMON_TRY(auto backend, open_backend(settings, directory, logger));
-  auto recorder = std::make_unique<HistoryRecorder>(
-      std::move(backend), log_options(settings, directory), metrics_interval, executor, logger);
-  recorder->is_persistent_ = recorder->keeps_metrics_ && !directory.empty();
+  ETCDMON_TRY(auto opened, open_backend(settings, directory, logger));
+  auto recorder = std::make_unique<HistoryRecorder>(std::move(opened.backend),
+                                                    log_options(settings, opened.is_in_memory),
+                                                    metrics_interval, executor, logger);
+  recorder->is_persistent_ = recorder->keeps_metrics_ && !opened.is_in_memory;
+  recorder->loss_at_start_ = std::move(opened.loss);
   return recorder;
 }
 
@@ -110,41 +121,56 @@ void HistoryRecorder::start(metrics::Registry& registry) {
                  [this] { return static_cast<double>(log_.status().spooled); });
   registry.gauge("etcdmon_history_failing",
                  "1 while history cannot be written or its database is unavailable.", {}, [this] {
-                   return log_.health().failing_since || log_.status().unavailable_since ? 1.0
-                                                                                         : 0.0;
+                   const bool fails = log_.health().failing_since ||
+                                      log_.status().unavailable_since || lacks_file();
+                   return fails ? 1.0 : 0.0;
                  });
   scope_.spawn("history", log_.run());
   scope_.spawn("losses of history", watch_losses());
 }
 
 Task<> HistoryRecorder::watch_losses() {
-  std::uint64_t known = 0;
-  std::optional<Now> started;
+  std::uint64_t known_dropped = 0;
+  std::string known_damage;
+  auto unreported = loss_at_start_;
+  std::optional<Loss> reported;
   SteadyTime last{};
   while (true) {
     co_await async::sleep_for(kCheckLossesEvery);
     log_.report_hang();
-    const auto now = SystemClock{}.now();
-    const auto dropped = log_.health().dropped;
-    if (dropped > known) {
-      last = now.steady;
-      if (!started) {
-        started = now;
+    const auto now = SystemClock{}.now().steady;
+    if (const auto& damage = log_.status().damage_report; damage != known_damage) {
+      known_damage = damage;
+      unreported = Loss{.what = Loss::What::kOldRows, .why = damage};
+    }
+    if (const auto dropped = log_.health().dropped; dropped > known_dropped) {
+      known_dropped = dropped;
+      last = now;
+      if (!reported || reported->what == Loss::What::kOldRows) {
         logger_.error("history is being dropped: too many rows are waiting to be written",
                       {{"why", failure()}});
-        if (on_loss_) on_loss_({.since = now.wall, .why = failure(), .over = false});
+        unreported = Loss{.what = Loss::What::kNewRows, .why = failure()};
       }
-    } else if (started && now.steady - last >= kLossEndsAfter && !log_.health().failing_since &&
-               !log_.status().unavailable_since) {
-      logger_.info("history is no longer being dropped");
-      if (on_loss_) on_loss_({.since = started->wall, .why = {}, .over = true});
-      started.reset();
     }
-    known = dropped;
+    if (unreported) {
+      last = now;
+      reported = std::exchange(unreported, std::nullopt);
+      if (on_loss_) on_loss_(*reported);
+    } else if (reported && now - last >= kLossEndsAfter && !lacks_file() &&
+               !log_.health().failing_since && !log_.status().unavailable_since) {
+      logger_.info("history is no longer being dropped");
+      if (on_loss_) on_loss_({.over = true});
+      reported.reset();
+    }
   }
 }
 
+bool HistoryRecorder::lacks_file() const {
+  return loss_at_start_ && loss_at_start_->what == Loss::What::kFile;
+}
+
 std::string HistoryRecorder::failure() const {
+  if (lacks_file()) return loss_at_start_->why;
   const auto& status = log_.status();
   return status.unavailable_since ? status.why : log_.health().last_error;
 }

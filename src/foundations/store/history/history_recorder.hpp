@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -28,8 +29,8 @@ namespace etcdmon::store {
 class HistoryRecorder {
  public:
   /// Opens history.db in `directory`, or the PostgreSQL of the settings. Blocks. If the directory
-  /// is empty, the history is in memory. If history is disabled, only the last events are kept.
-  /// Errors: those of open_history().
+  /// is empty or the file is unusable, the history is in memory. If history is disabled, only the
+  /// last events are kept. Errors: those of make_postgres_history().
   static Result<std::unique_ptr<HistoryRecorder>> open(const StorageSettings& settings,
                                                        const std::string& directory,
                                                        std::chrono::milliseconds metrics_interval,
@@ -54,10 +55,15 @@ class HistoryRecorder {
   /// Errors: those of EventJournal::restore().
   Result<void> keep_events(StateStore& state, EventJournal::Save save);
 
-  /// Rows were dropped because they could not be written in time.
   struct Loss {
-    WallTime since;
-    std::string why;
+    enum class What : std::uint8_t {
+      kNewRows,  ///< they were dropped, because they could not be written in time
+      kOldRows,  ///< a damaged file was replaced
+      kFile,     ///< it cannot be opened, so the history is in memory until the next start
+    };
+
+    What what = What::kNewRows;
+    std::string why{};
     bool over = false;
   };
   /// Called when a loss starts and when it is over. To be set before start().
@@ -79,6 +85,7 @@ class HistoryRecorder {
   };
 
   Task<> watch_losses();
+  bool lacks_file() const;
 
   std::chrono::milliseconds metrics_interval_;
   bool keeps_metrics_;
@@ -87,6 +94,7 @@ class HistoryRecorder {
   std::optional<EventJournal> journal_;
   Logger logger_;
   std::function<void(const Loss&)> on_loss_;
+  std::optional<Loss> loss_at_start_;
   async::TaskScope scope_;
   std::map<std::string, LastRows> last_rows_;  ///< by cluster
 };

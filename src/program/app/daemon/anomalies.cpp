@@ -11,7 +11,6 @@
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/monitored_clusters.hpp"
 #include "app/notifications.hpp"
-#include "app/state_directory.hpp"
 #include "collect/schedule.hpp"
 #include "insight/anomalies/cluster_anomalies.hpp"
 #include "store/history/history_recorder.hpp"
@@ -165,7 +164,7 @@ void Anomalies::add(const model::ClusterView& view) {
                            .at = view.observation.at.wall});
   }
   // Without a file, the records would only be a second copy in memory.
-  const bool is_kept = parts_.state.path() != kInMemory || parts_.state.fleet() != nullptr;
+  const bool is_kept = parts_.state.has_file() || parts_.state.fleet() != nullptr;
   if (is_kept && view.observation.at.steady >= cluster.save_at) save_series(cluster);
 }
 

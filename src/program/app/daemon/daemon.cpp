@@ -1,5 +1,6 @@
 #include "app/daemon/daemon.hpp"
 
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -25,6 +26,7 @@
 #include "app/settings.hpp"
 #include "app/state_database.hpp"
 #include "app/state_directory.hpp"
+#include "app/state_findings.hpp"
 #include "base/standard_streams.hpp"
 #include "bench/spec.hpp"
 #include "config/describe.hpp"
@@ -49,12 +51,6 @@ namespace {
 template <class Part, class... Limit>
 Lifecycle::Stop stop_of(Part& part, Limit... limit) {
   return [&part, limit...] { return part.stop((steady_clock::now() + limit)...); };
-}
-
-std::vector<alert::Finding> findings_about(const store::HistoryRecorder::Loss& loss) {
-  if (loss.over) return {};
-  return {{.subject = "history",
-           .summary = fmt::format("Metrics and events are not being stored: {}.", loss.why)}};
 }
 
 }  // namespace
@@ -190,7 +186,7 @@ Result<void> Daemon::start(TakeOver from) {
   configure_console();
   add_output_metrics(registry_);
   // Ends a second monitor in the same directory before it opens history.db.
-  if (auto opened = open_state(std::move(from.ownership)); !opened) return opened;
+  if (auto opened = open_state(from); !opened) return opened;
   if (auto started = start_notifications(); !started) return started;
   if (auto started = start_history(); !started) return started;
   if (auto created = create_clusters(); !created) return created;
@@ -205,9 +201,9 @@ Result<void> Daemon::start(TakeOver from) {
   return start_api(std::move(from.clients));
 }
 
-Result<void> Daemon::open_state(std::unique_ptr<store::Ownership> ownership) {
-  ETCDMON_TRY(state_,
-              StateDatabase::open(settings_, std::move(ownership), loop_.get_executor(), logger_));
+Result<void> Daemon::open_state(TakeOver& from) {
+  ETCDMON_TRY(state_, StateDatabase::open(settings_, std::move(from.ownership), from.state_error,
+                                          loop_.get_executor(), logger_));
   lifecycle_.started("notifications and state.db", [this] { return close_state(); });
   return {};
 }
@@ -247,7 +243,7 @@ Result<void> Daemon::start_notifications() {
 }
 
 Result<void> Daemon::start_history() {
-  ETCDMON_TRY(const auto directory, state_directory(settings_));
+  const auto directory = std::filesystem::path(state_->path()).parent_path().string();
   if (const auto provided = default_state_directory(); directory.empty() && !provided.empty())
     logger_.warn(
         "silences and history will be lost when the monitor stops: the directory is read-only",
@@ -259,7 +255,9 @@ Result<void> Daemon::start_history() {
                                                      settings_.monitoring.metrics_interval,
                                                      loop_.get_executor(), logger_));
   history_->on_loss([this](const store::HistoryRecorder::Loss& loss) {
-    notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, findings_about(loss));
+    std::vector<alert::Finding> findings;
+    if (!loss.over) findings.push_back(finding_about(loss));
+    notifications_->monitor_alerts().set_findings(alert::kHistoryDropped, std::move(findings));
   });
   history_->log().extend_retention([this] { return state_->writer().retention_lag(); });
   auto save = [this](store::Change change) { state_->writer().add(std::move(change)); };

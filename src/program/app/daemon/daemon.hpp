@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,10 +47,11 @@ class Repairs;
 class SetupCheck;
 class StateDatabase;
 
-/// What a standby passes on when it becomes the active monitor.
+/// What a standby passes on when it becomes the active monitor, or a start that has failed.
 struct TakeOver {
   std::unique_ptr<store::Ownership> ownership{};  ///< null: there is no fleet
   api::StandbyClients clients{};
+  std::optional<Error> state_error{};  ///< why state.db must not be used
 };
 
 /// Starts the parts that the settings require, and stops them in reverse order.
@@ -65,7 +67,8 @@ class Daemon final : private EventPublisher {
   Daemon(const Daemon&) = delete;
   Daemon& operator=(const Daemon&) = delete;
 
-  /// Errors: kInvalidArgument for invalid certificates; those of HttpServer::listen.
+  /// Errors: kInvalidArgument for invalid certificates; those of HttpServer::listen; kDataLoss: a
+  /// record in state.db is damaged.
   Result<void> start(TakeOver from = {});
   /// Each part gets `limit` to stop. False: at least one did not stop in time.
   Task<bool> stop(std::chrono::milliseconds limit);
@@ -99,7 +102,7 @@ class Daemon final : private EventPublisher {
   void publish(const model::Event& event) override;
 
   // In the order of the start.
-  Result<void> open_state(std::unique_ptr<store::Ownership> ownership);
+  Result<void> open_state(TakeOver& from);
   Result<void> start_notifications();
   Result<void> start_history();
   Result<void> create_clusters();

@@ -15,7 +15,6 @@
 #include "app/daemon/objectives.hpp"
 #include "app/daemon/reports.hpp"
 #include "app/state_database.hpp"
-#include "app/state_directory.hpp"
 #include "async/task_scope.hpp"
 #include "insight/forecast/cluster_past.hpp"
 #include "prefixes/clients/expired_keys.hpp"
@@ -73,7 +72,7 @@ std::unique_ptr<prefixes::WriteSampler> make_write_sampler(const Insight::Parts&
       .resolver = clusters.resolver(),
       .store = parts.state.store(),
       .writer = parts.state.writer(),
-      .has_state_file = parts.state.path() != kInMemory,
+      .has_state_file = parts.state.has_file(),
       .observer =
           [&clusters](const std::string& cluster, MemberId member) {
             auto* const monitor = clusters.find(cluster);

@@ -259,7 +259,7 @@ api::MonitorFacts MonitoredClusters::monitor() const {
           .build = std::string(compiler()),
           .started_at = started_.wall,
           .uptime = steady_clock::now() - started_.steady,
-          .write_failure = state_.writer().failure(),
+          .write_failure = state_.failure(),
           .alerts = notifications_.monitor_alerts().active()};
 }
 

@@ -4,6 +4,8 @@
 #include <atomic>
 #include <cstdlib>
 #include <filesystem>
+#include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -17,6 +19,7 @@
 #include "async/blocking_pool.hpp"
 #include "async/timeout.hpp"
 #include "base/units.hpp"
+#include "os/permissions.hpp"
 #include "os/platform.hpp"
 #include "os/process.hpp"
 #include "os/service.hpp"
@@ -66,7 +69,9 @@ struct Process {
   os::StopRequests stop_requests{{.handler = &on_stop_request, .wakes_loop = true}};
   ProcessOptions options;
   const Logger& logger;
-  Daemon daemon;
+  std::unique_ptr<Daemon> daemon;
+  /// One that found a damaged record. It is kept, since its threads must outlive the loop.
+  std::unique_ptr<Daemon> failed_daemon{};
   Lifecycle lifecycle;                          ///< for parts outside the daemon
   std::unique_ptr<standby::Standby> standby{};  ///< null: there is no fleet
   bool stands_by = false;
@@ -84,7 +89,7 @@ struct Process {
         signals(l.get_executor(), os::kSigTerm, os::kSigInt),
         options(std::move(o)),
         logger(log),
-        daemon(l, options.loaded, log, find_invocations(options)),
+        daemon(make_daemon()),
         lifecycle(log),
         scope(l.get_executor(), log, [](std::string_view) { std::abort(); }),
         standing_by(l.get_executor(), log, [](std::string_view) { std::abort(); }),
@@ -92,6 +97,10 @@ struct Process {
     if (os::supports(os::kReloadBySignal) && (options.request || !os::ignores_hang_up()))
       signals.add(os::kSigHup);
     lifecycle.started("reload", [this] { return reloads.close(); });
+  }
+
+  std::unique_ptr<Daemon> make_daemon() const {
+    return std::make_unique<Daemon>(loop, options.loaded, logger, find_invocations(options));
   }
 };
 
@@ -104,7 +113,7 @@ Task<> stop(Process& process) {
   if (std::exchange(process.is_stopping, true)) co_return;
   // First the parts that could start others.
   const bool alone = co_await process.lifecycle.stop(kStepBound);
-  const bool clean = co_await process.daemon.stop(kStepBound);
+  const bool clean = co_await process.daemon->stop(kStepBound);
   if (process.restarts && !stop_asked) restart(process);
   if (!alone || !clean) process.exit_code = EXIT_FAILURE;
   if (process.options.on_stopped) co_await process.options.on_stopped();
@@ -137,7 +146,7 @@ Task<> reload(Process& process) {
     process.logger.info("reloaded: restarting the standby with the new configuration");
     restart(process);
   }
-  const auto done = co_await process.daemon.reload(loaded->settings, loaded->digests);
+  const auto done = co_await process.daemon->reload(loaded->settings, loaded->digests);
   if (!done) co_return refuse(process, done.error().message);
   for (const auto& line : *done) process.logger.info("reloaded", {{"change", line}});
   if (done->empty()) process.logger.info("reloaded: nothing has changed");
@@ -169,11 +178,28 @@ void fail_to_start(Process& process, const Error& error) {
   process.scope.spawn("stop", stop(process));
 }
 
+void start_watching(Process& process, TakeOver from);
+
+// Many parts parse their records only when they start, so the damage shows after state.db is open.
+Task<> start_again_from_memory(Process& process, Error damage) {
+  process.logger.error("a record in state.db is damaged", {{"why", damage.message}});
+  static_cast<void>(co_await process.daemon->stop(kStepBound));
+  process.failed_daemon = std::exchange(process.daemon, process.make_daemon());
+  start_watching(process, {.state_error = std::move(damage)});
+  if (process.exit_code == EXIT_SUCCESS) co_await reload_as_asked(process);
+}
+
 void start_watching(Process& process, TakeOver from) {
-  const auto started = process.daemon.start(std::move(from));
+  const auto started = process.daemon->start(std::move(from));
+  if (!started && started.error().code == ErrorCode::kDataLoss && !process.failed_daemon) {
+    // A reload must wait for the new daemon.
+    process.reloading = true;
+    process.reloads.spawn("start from memory", start_again_from_memory(process, started.error()));
+    return;
+  }
   if (!started) return fail_to_start(process, started.error());
   for (const auto& warning : process.options.loaded.warnings) process.logger.warn(warning);
-  if (process.options.on_started) process.options.on_started(process.daemon);
+  if (process.options.on_started) process.options.on_started(*process.daemon);
 }
 
 void become_standby(const Process& process, const store::Owner& owner) {
@@ -204,7 +230,8 @@ Task<> stand_by(Process& process) {
                                 .on_replaced = std::move(on_replaced),
                                 .restart = std::move(restarter)},
       process.logger);
-  start_watching(process, {std::move(ownership), process.standby->take_clients()});
+  start_watching(process,
+                 {.ownership = std::move(ownership), .clients = process.standby->take_clients()});
 }
 
 Task<> stop_standby(Process& process) {
@@ -213,7 +240,20 @@ Task<> stop_standby(Process& process) {
     co_await process.standby->stop(std::chrono::steady_clock::now() + kStepBound);
 }
 
+std::optional<Error> state_directory_error(const Settings& settings) {
+  const auto directory = state_directory(settings);
+  if (!directory) return directory.error();
+  const auto failure = os::check_writable(*directory);
+  if (!failure) return std::nullopt;
+  return Error{ErrorCode::kPermissionDenied,
+               fmt::format("cannot write to {}: {}", *directory, failure.message()), Cause::kLocal};
+}
+
 void start_standby(Process& process) {
+  // It cannot keep a copy of the state, and may be the last monitor of the fleet. Notifications
+  // that arrive twice are better than none.
+  if (auto error = state_directory_error(process.options.loaded.settings))
+    return start_watching(process, {.state_error = std::move(error)});
   auto options = standby_options(process.options.loaded.settings);
   if (!options) return fail_to_start(process, options.error());
   process.standby = std::make_unique<standby::Standby>(process.loop.get_executor(),

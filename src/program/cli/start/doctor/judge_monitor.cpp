@@ -242,7 +242,8 @@ Finding judge_configuration(const Expectation& expected, const openapi::Health& 
   if (!health.problems.empty()) {
     return failed(fmt::format("{} runs {}, but {}.", monitor, expected.file,
                               fmt::join(health.problems, "; ")),
-                  "Make sure that `storage.directory` is writable and has free space.");
+                  "Make sure that `storage.directory` is writable and has free space. For a "
+                  "damaged file, see `etcd-monitor rules show StateNotSaved`.");
   }
   if (is_service_meant && !unit->is_enabled) {
     return failed(
