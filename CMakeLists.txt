@@ -65,6 +65,7 @@ include(cmake/StaticProgram.cmake)
 # Component `program` is for users, `library` for programs that link libetcdmon.
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
   install(FILES deploy/systemd/etcd-monitor.service DESTINATION lib/systemd/system COMPONENT program)
+  install(FILES deploy/systemd/etcd-monitor.sysusers DESTINATION lib/sysusers.d RENAME etcd-monitor.conf COMPONENT program)
 endif()
 install(FILES config.example.yaml LICENSE README.md CHANGELOG.md DESTINATION share/doc/etcd-monitor COMPONENT program)
 install(DIRECTORY docs DESTINATION share/doc/etcd-monitor COMPONENT program)

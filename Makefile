@@ -117,6 +117,9 @@ LIBRARIES = $(if $(filter Linux,$(shell uname)),etcdmon etcdmon_client_library)
 install: build  ## Install below PREFIX (default /usr/local), honours DESTDIR
 	JOBS=$(JOBS) $(WITH)scripts/build.sh $(RELEASE) etcd-monitor $(LIBRARIES)
 	DESTDIR=$(DESTDIR) $(WITH)cmake --install build/$(RELEASE) --prefix $(PREFIX) $(if $(LIBRARIES),,--component program)
+# A service that is already set up must find its user at the next restart.
+	@if [ -z "$(DESTDIR)" ] && [ -f /etc/systemd/system/etcd-monitor.service.d/apply.conf ]; then \
+	  SYSTEMD_NSS_DYNAMIC_BYPASS=1 systemd-sysusers $(PREFIX)/lib/sysusers.d/etcd-monitor.conf; fi
 
 MANIFEST = build/$(RELEASE)/install_manifest$(if $(LIBRARIES),,_program).txt
 uninstall:  ## Remove what install put there

@@ -76,6 +76,7 @@ pack_deb() {
   cp -r deploy/debian "$work/debian"
   # debhelper writes the scripts that start and stop the service, and knows where the distribution has its units.
   mv "$tree/lib/systemd/system/etcd-monitor.service" "$work/debian/"
+  mv "$tree/lib/sysusers.d/etcd-monitor.conf" "$work/debian/etcd-monitor.sysusers"
   rm -r "$tree/lib" "$documentation/LICENSE"
   mv "$tree/share/zsh/site-functions" "$tree/share/zsh/vendor-completions"
   mkdir -p "$work/etc/etcd-monitor"

@@ -13,7 +13,7 @@ fail() {
 }
 
 cmake --install "$build" --prefix "$tmp/prefix" >"$tmp/install.log"
-for file in bin/etcd-monitor include/etcdmon/monitor_service.hpp include/etcdmon/client.hpp lib/systemd/system/etcd-monitor.service; do
+for file in bin/etcd-monitor include/etcdmon/monitor_service.hpp include/etcdmon/client.hpp lib/systemd/system/etcd-monitor.service lib/sysusers.d/etcd-monitor.conf; do
   test -f "$tmp/prefix/$file" || fail "not installed: $file"
 done
 "$tmp/prefix/bin/etcd-monitor" version

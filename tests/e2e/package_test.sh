@@ -28,6 +28,7 @@ apt_get update
 cp "$program" "$root/new.deb"
 install_package /new.deb
 [ ! -e "$root/etc/systemd/system/multi-user.target.wants/etcd-monitor.service" ] || fail "installing enabled the service"
+inside getent passwd etcd-monitor >/dev/null || fail "the user of the service is missing"
 inside etcd-monitor config check --config=/etc/etcd-monitor/config.example.yaml >/dev/null || fail "the example configuration is invalid"
 inside etcd-monitor config docs | cmp -s - "$root/usr/share/doc/etcd-monitor/docs/reference/configuration.md" ||
   fail "the configuration reference is missing or outdated"
@@ -39,7 +40,8 @@ systemd-analyze security --offline=true --threshold=20 --no-pager --root="$root"
   fail "the unit allows too much: $(tail -n 1 "$tmp/security")"
 
 echo 'etcd: {endpoints: ["127.0.0.1:1"]}' >"$root/etc/etcd-monitor/config.yaml"
-mkdir -p "$root/var/lib/etcd-monitor"
+mkdir -p "$root/var/lib/etcd-monitor/backups"
+touch "$root"/var/lib/etcd-monitor/{state.db,state.db.backup,history.db,backups/prod.db}
 dpkg-deb --raw-extract "$program" "$tmp/next"
 sed -i 's/^Version: .*/&+next/' "$tmp/next/DEBIAN/control"
 dpkg-deb -Znone --build "$tmp/next" "$root/next.deb" >/dev/null
@@ -48,6 +50,8 @@ inside dpkg-query --show etcd-monitor | grep -q next || fail "apt did not upgrad
 inside etcd-monitor config check --config=/etc/etcd-monitor/config.yaml >/dev/null || fail "the upgrade changed the configuration"
 
 inside dpkg --purge etcd-monitor >/dev/null
+rm "$root/var/lib/etcd-monitor/backups/prod.db" || fail "purge deleted a backup"
+(cd "$root/var/lib" && rmdir etcd-monitor/backups etcd-monitor) || fail "purge left the state"
 left=$(own_files)
 [ -z "$left" ] || fail "purge left $left"
 

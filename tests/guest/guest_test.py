@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
-"""guest_test.py PACKAGE.deb: installs the package in a Debian guest, follows docs/guide/deploy-host.md there, uses the service, and reboots.
+"""guest_test.py PACKAGE.deb [Recipe|Upgrade]: installs the package in a Debian guest, follows docs/guide/deploy-host.md there or upgrades a
+running service, uses the service, and reboots.
 
 This is the only test in which the unit runs with its sandbox. QEMU emulates the processor, so the test does not need KVM.
 It needs root, and the programs of `scripts/install-deps.sh --guest`.
@@ -23,6 +24,8 @@ from harness.certificates import Authority  # noqa: E402
 PACKAGE = Path(sys.argv[1]).resolve()
 IMAGE = ROOT / ".deps/guest"
 CONFIG = "/etc/etcd-monitor/config.yaml"
+STATE = "/var/lib/etcd-monitor"
+UNIT = ROOT / "deploy/systemd/etcd-monitor.service"
 SHELL_PORT = 2323
 # The guest's address for this machine's loopback.
 OUTSIDE = "10.0.2.2"
@@ -66,7 +69,7 @@ class Guest:
         return self.run(read_id)[1]
 
 
-class Recipe(unittest.TestCase):
+class GuestCase(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.slack = self.enterContext(Receiver(lambda _: (200, b"ok")))
@@ -83,6 +86,15 @@ class Recipe(unittest.TestCase):
             self.fail(f"exit code {result}; expected: {code}, and {prints!r} in the output. The journal has:\n{journal}")
         return output
 
+    def wait_until(self, condition: str) -> None:
+        self.type(f"for _ in $(seq 80); do if {condition}; then exit; fi; sleep 3; done; false")
+
+    def reboot(self, boot: str) -> None:
+        self.type("systemd-run --quiet --on-active=1s --timer-property=AccuracySec=1s systemctl reboot")
+        self.guest.wait_for_boot(previous=boot)
+
+
+class Recipe(GuestCase):
     def start_etcd(self) -> None:
         """With TLS and a login, whose files only root can read."""
         authority = Authority.create(self.folder)
@@ -112,9 +124,6 @@ class Recipe(unittest.TestCase):
         self.type(start, prints="(?s)LoadCredential=.*:/root/slack\n.*Started the service")
         self.type(start, prints=r"\ARestarted the service")
         self.assertEqual(re.findall(r"^\$ (.*)", page, re.MULTILINE), ["etcd-monitor doctor"])
-
-    def wait_until(self, condition: str) -> None:
-        self.type(f"until {condition}; do sleep 3; done")
 
     def renew_certificate(self) -> None:
         """First with a key that is half written, then with the whole key."""
@@ -161,9 +170,9 @@ class Recipe(unittest.TestCase):
         return backup
 
     def expect_sandbox(self) -> None:
-        self.type("cmp - /lib/systemd/system/etcd-monitor.service", stdin=(ROOT / "deploy/systemd/etcd-monitor.service").read_bytes())
+        self.type("cmp - /lib/systemd/system/etcd-monitor.service", stdin=UNIT.read_bytes())
         self.type("cd /proc/$(systemctl show --value -p MainPID etcd-monitor); grep -E '^(Uid|CapBnd|NoNewPrivs|Seccomp):' status; grep -m1 ' / / ' mountinfo",
-                  prints=r"Uid:\s6\d{4}\s.*\nCapBnd:\s0+\nNoNewPrivs:\s1\nSeccomp:\s2\n.* / / ro,")
+                  prints=r"Uid:\s[1-9]\d{2}\s.*\nCapBnd:\s0+\nNoNewPrivs:\s1\nSeccomp:\s2\n.* / / ro,")
 
     def expect_named_failures(self) -> None:
         """What `doctor` learns from systemd."""
@@ -183,14 +192,62 @@ class Recipe(unittest.TestCase):
         self.change_threshold()
         self.repair_full_database()
 
-        self.type("systemd-run --quiet --on-active=1s --timer-property=AccuracySec=1s systemctl reboot")
-        self.guest.wait_for_boot(previous=boot)
+        self.reboot(boot)
         self.assertNotEqual(self.expect_working_service(), first)
         self.type("systemctl is-active etcd-monitor-renew.timer")
         self.type(f"etcd-monitor backup fetch {first} --output=first.db; etcd-monitor ctl --file=first.db get /kept", prints="(?m)^value$")
         self.type(f"sed -i '/^storage:/,+1d' {CONFIG}; etcd-monitor state check; test ! -e data", prints="/var/lib/etcd-monitor/state.db")
         self.update_old_recipe()
         self.expect_named_failures()
+
+
+class Upgrade(GuestCase):
+    """The earlier release is this program with the unit of 0.9.0. tests/e2e opens the files that the releases have written."""
+
+    def run_as_dynamic_user(self) -> None:
+        self.type(f"""mkdir -p earlier/{{DEBIAN,lib/systemd/system}}
+                      sed -E '/^(Group|RuntimeDirectory.*)=/d; s/^User=.*/DynamicUser=yes/' >earlier/lib/systemd/system/etcd-monitor.service
+                      printf '%s\\n' 'Package: etcd-monitor' 'Version: 0' 'Architecture: all' 'Maintainer: test' 'Description: test' >earlier/DEBIAN/control
+                      dpkg-deb --build earlier; dpkg --install earlier.deb; dpkg-deb --fsys-tarfile /var/tmp/package.deb | tar -xC / ./usr/bin/etcd-monitor
+                      mkdir /etc/etcd-monitor; echo 'groups: []' >rules.yml; chmod 600 rules.yml
+                      printf '%s\\n' 'clusters: [{{name: prod, endpoints: [127.0.0.1:2379]}}]' 'api: {{host: 127.0.0.1, auth: {{enabled: true}}}}' \\
+                        'backup: {{directory: {STATE}/backups, verify: {{enabled: false}}, changes: {{enabled: false}}}}' >{CONFIG}
+                      systemctl daemon-reload; systemctl enable --now etcd-monitor""", stdin=UNIT.read_bytes())
+        self.wait_until(f"ls {STATE}/backups/prod/*.json")
+        self.type(f"etcd-monitor token create earlier --role=viewer >/dev/null; readlink {STATE}; id -u etcd-monitor", prints=r"private/etcd-monitor\n6\d{4}\n")
+
+    def expect_backup_in(self, directory: str) -> None:
+        self.wait_until(f"ls {directory}/prod/*.json")
+        self.type(f"stat -c '%U %a' {directory}/prod/*.db", prints=r"\A(etcd-monitor 600\n)+\Z")
+
+    def test_state_disks_and_deleted_rule_file(self) -> None:
+        boot = self.guest.wait_for_boot()
+        self.type("cat >/var/tmp/package.deb", stdin=PACKAGE.read_bytes())
+        self.run_as_dynamic_user()
+        backup = self.type(f"ls {STATE}/backups/prod/*.db").strip()
+        self.type("dpkg --install /var/tmp/package.deb; grep ^etcd-monitor: /etc/passwd; systemctl is-active etcd-monitor")
+        self.wait_until(f"test ! -L {STATE} && test -z \"$(find {STATE} ! -user etcd-monitor)\"")
+        self.type(f"test -s {backup}; test -s {STATE}/history.db; ls -A /var/lib/private | wc -l; etcd-monitor token list", prints=r"(?s)\A0\n.*earlier")
+
+        # Bind mounts take the place of disks.
+        self.type(f"""mv {STATE}/backups /var/tmp/; mkdir {STATE}/backups /mnt/disk-2 /disk1 /disk2
+                      printf '%s %s none bind,nofail\\n' /disk1 {STATE}/backups /disk2 /mnt/disk-2 >>/etc/fstab; mount -a
+                      echo 'alerts: {{rule_files: [/root/rules.yml]}}' >>{CONFIG}; etcd-monitor service apply; rm rules.yml""")
+        self.reboot(boot)
+        self.wait_until("journalctl -b -u etcd-monitor -o cat | grep 'rules.yml was deleted'")
+        self.type("stat -c '%U:%G %a' /run/etcd-monitor", prints="etcd-monitor:etcd-monitor 750")
+        self.expect_backup_in("/disk1")
+
+        self.type(f"sed -i '/^alerts/d; s|{STATE}/backups|/mnt/disk-2/etcd|' {CONFIG}; etcd-monitor service apply")
+        self.expect_backup_in("/disk2/etcd")
+        self.type("systemctl stop etcd-monitor; umount /mnt/disk-2; sed -i 's|disk-2 none bind,|disk-2 ext4 |' /etc/fstab; systemctl daemon-reload")
+        self.type("systemctl start etcd-monitor; systemctl is-failed 'mnt-disk\\x2d2.mount'")
+        self.wait_until("etcd-monitor health")
+        self.type("ls -A /mnt/disk-2 | wc -l", prints=r"\A0\n")
+
+        self.type(f"sed -i 's|/mnt/disk-2/etcd|/root/backups|' {CONFIG}; etcd-monitor service apply")
+        self.expect_backup_in("/root/backups")
+        self.type(f"touch {STATE}/backups/kept; dpkg --purge etcd-monitor; ls {STATE} {STATE}/backups", prints=r"etcd-monitor:\nbackups\n(?s:.*)kept")
 
 
 def dependencies() -> list[str]:
@@ -202,7 +259,7 @@ def dependencies() -> list[str]:
 if __name__ == "__main__":
     if os.getpid() == 1:
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-        unittest.main(argv=sys.argv[:1])
-    subprocess.run([ROOT / "scripts/fetch/get-guest.sh", IMAGE, "etcd-server", "etcd-client", *dependencies()], check=True)
+        unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
+    subprocess.run([ROOT / "scripts/fetch/get-guest.sh", IMAGE, "etcd-server", "etcd-client", "libnss-systemd", *dependencies()], check=True)
     # The guest's shell does not have a login, so only this test may reach it.
     sys.exit(subprocess.call(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--pid", "--mount-proc", "--kill-child", sys.executable, "-B", *sys.argv]))

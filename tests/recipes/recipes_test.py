@@ -57,6 +57,10 @@ class Recipe:
         self.webhook = f"http://{address}:8099/hook"
         self.machine.run(f"rm -f /var/tmp/slack; setsid --fork /usr/bin/python3 -c {shlex.quote(SLACK)} </dev/null >/var/tmp/slack.log 2>&1")
 
+    def install_user(self):
+        self.type("mkdir -p /usr/local/lib/sysusers.d")
+        self.machine.write("/usr/local/lib/sysusers.d/etcd-monitor.conf", (ROOT / "deploy/systemd/etcd-monitor.sysusers").read_text())
+
     def follow_blocks(self, *commands):
         """Pastes each one twice, into a new shell that stops at the first error. `config init` must refuse to replace its file."""
         scripts = [block + block.replace("etcd-monitor config init", "! etcd-monitor config init") for block in commands]
@@ -121,6 +125,7 @@ class Hosts(Recipe, unittest.TestCase):
             self.type(f"install -D -o {owner} -m 600 {keys}/{source} {path}; chown {owner} $(dirname {path}); chmod 700 $(dirname {path})")
         self.machine.install(PROGRAM, HERE / "systemctl")
         self.machine.write("/usr/local/lib/systemd/system/etcd-monitor.service", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
+        self.install_user()
         tls = "".join(f" --{flag}={path}" for flag, path in zip(("cacert", "cert", "key"), files))
         self.type(f"until etcd-monitor ctl --endpoints={scheme}://127.0.0.1:2379{tls} put /kept value; do sleep 1; done")
 
@@ -144,7 +149,7 @@ class Hosts(Recipe, unittest.TestCase):
         self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
         self.assertIn("sees 3 of 3 members", output)
         self.expect_message_and_backup(output, "etcd-monitor backup fetch --output=prod.db")
-        self.assertEqual(self.type("find /var/lib/private/etcd-monitor -user root"), "", "the service must own all its files")
+        self.assertEqual(self.type("find /var/lib/etcd-monitor -user root"), "", "the service must own all its files")
         return json.loads(self.type(f"{self.monitor} config show -o json"))
 
     def expect_nagios(self, line):
@@ -195,7 +200,7 @@ class Hosts(Recipe, unittest.TestCase):
 
 
 class Systemd(Recipe, installations.Systemd):
-    """Real systemd hands over the credentials. This host may not mount anything, so the unit gets a fixed user instead of its sandbox."""
+    """Real systemd hands over the credentials. This host may not mount anything, so the unit runs without its sandbox."""
 
     test_package_of_debian_12 = test_package_of_debian_13 = test_two_hosts_are_gone = None
 
@@ -208,8 +213,9 @@ class Systemd(Recipe, installations.Systemd):
         url = "https://127.0.0.1:2379"
         self.machine.write("/etc/default/etcd", f"ETCD_LISTEN_CLIENT_URLS={url}\nETCD_ADVERTISE_CLIENT_URLS={url}\nETCD_CLIENT_CERT_AUTH=true\n"
                            "ETCD_TRUSTED_CA_FILE=/etc/pki/ca.crt\nETCD_CERT_FILE=/etc/pki/server.crt\nETCD_KEY_FILE=/etc/pki/server.key\n")
-        kept = re.findall(r"(?m)^(?:\[|Type|ExecStart|StateDirectory|WorkingDirectory|WantedBy).*\n", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
-        self.machine.write("/etc/systemd/system/etcd-monitor.service", "".join(kept).replace("[Service]", "[Service]\nUser=daemon"))
+        kept = re.findall(r"(?m)^(?:\[|Type|ExecStart|User|Group|RuntimeDirectory|StateDirectory|WorkingDirectory|WantedBy).*\n", (ROOT / "deploy/systemd/etcd-monitor.service").read_text())
+        self.machine.write("/etc/systemd/system/etcd-monitor.service", "".join(kept))
+        self.install_user()
         self.addCleanup(lambda: print(self.type("cat /var/log/etcd-monitor.service.log || true")))
         self.type("systemctl restart etcd")
         _, configure, start = blocks("deploy-host.md")
@@ -217,6 +223,10 @@ class Systemd(Recipe, installations.Systemd):
         self.start_slack("127.0.0.1")
         output = self.follow_blocks(configure.replace("config init", f"config init {flags}"), start, "etcd-monitor doctor\n")
         self.assertRegex(output, "(?s)sees 1 of 1 member.*is verified")
+
+        self.type("echo 'groups: []' >/root/rules.yml; sed -i 's|^alerts:|&\\n  rule_files: [/root/rules.yml]|' /etc/etcd-monitor/config.yaml")
+        self.type("etcd-monitor service apply && rm /root/rules.yml && systemctl restart etcd-monitor")
+        self.type("for i in $(seq 30); do grep -q 'rules.yml was deleted' /var/log/etcd-monitor.service.log && exit; sleep 1; done; false")
 
 
 class Compose(Recipe, installations.Compose):

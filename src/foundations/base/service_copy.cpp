@@ -4,6 +4,7 @@
 #include <cctype>
 #include <charconv>
 #include <cstdlib>
+#include <fstream>
 
 #include <fmt/format.h>
 
@@ -33,6 +34,14 @@ std::string encode_credential(std::string_view path, std::string_view kept) {
   return name;
 }
 
+bool is_placeholder(const std::string& copy) {
+  const auto status = os::file_status(copy);
+  if (!status || status->size != kMissingCredential.size()) return false;
+  std::string text;
+  std::getline(std::ifstream(copy), text);
+  return text == kMissingCredential;
+}
+
 }  // namespace
 
 std::string credential_name(std::string_view path) {
@@ -56,7 +65,12 @@ std::string readable_path(const std::string& path) {
   const auto directory = credentials_directory();
   if (directory.empty() || !path.starts_with('/')) return path;
   const auto copy = directory + credential_name(path);
-  return os::file_status(copy) ? copy : path;
+  return os::file_status(copy) && !is_placeholder(copy) ? copy : path;
+}
+
+bool was_missing_at_start(const std::string& path) {
+  const auto directory = credentials_directory();
+  return !directory.empty() && is_placeholder(directory + credential_name(path));
 }
 
 std::vector<std::string> copied_files_matching(const std::string& pattern) {
@@ -66,7 +80,7 @@ std::vector<std::string> copied_files_matching(const std::string& pattern) {
   for (const auto& copy : os::expand_pattern(directory + encode_credential(pattern, "._-*?[]!^"))) {
     auto path = path_of_credential(copy.substr(directory.size()));
     // In the name of a credential, * also matches what was a slash.
-    if (std::ranges::count(path, '/') == std::ranges::count(pattern, '/'))
+    if (std::ranges::count(path, '/') == std::ranges::count(pattern, '/') && !is_placeholder(copy))
       paths.push_back(std::move(path));
   }
   return paths;

@@ -18,6 +18,7 @@
 #include "app/settings.hpp"
 #include "app/settings_check.hpp"
 #include "base/digest.hpp"
+#include "base/service_copy.hpp"
 #include "config/loader.hpp"
 #include "config/yaml.hpp"
 #include "distribution/local_member.hpp"
@@ -166,6 +167,12 @@ void read_rule_files(const LoadRequest& request, Loaded& loaded) {
                                             alerts.rule_files[i]));
     for (const auto& name : names) {
       const auto text = request.read_file(name);
+      // The service may be restarting unattended, and the other rules must keep working.
+      if (!text && was_missing_at_start(name)) {
+        loaded.warnings.push_back(fmt::format(
+            "alerts.rule_files[{}]: {} was deleted, so its rules are not evaluated", i, name));
+        continue;
+      }
       if (!text) {
         loaded.issues.push_back(
             {{name, 0}, fmt::format("alerts.rule_files[{}]", i), text.error().message});

@@ -19,11 +19,6 @@ namespace {
 
 constexpr std::string_view kDraftPrefix = ".unfinished.";
 
-// A cluster may be named "..".
-std::string folder_of(const std::string& cluster) {
-  return cluster.starts_with('.') ? "_" + cluster : cluster;
-}
-
 // nullopt: it is a directory, or was deleted meanwhile.
 std::optional<StoredFile> describe_entry(const fs::directory_entry& entry, std::string name) {
   std::error_code failure;
@@ -51,6 +46,11 @@ void remove_drafts(const fs::path& folder) {
 }
 
 }  // namespace
+
+// A cluster may be named "..".
+std::string folder_of(const std::string& cluster) {
+  return cluster.starts_with('.') ? "_" + cluster : cluster;
+}
 
 DirectoryFiles::DirectoryFiles(const fs::path& root, const std::string& cluster)
     : directory_(fs::absolute(root).lexically_normal() / folder_of(cluster)) {}

@@ -10,6 +10,9 @@
 
 namespace etcdmon::backup {
 
+/// The name of the folder in `backup.directory` that has the files of this cluster.
+std::string folder_of(const std::string& cluster);
+
 /// The subdirectory in which files are written before they are moved to their place.
 inline constexpr std::string_view kUnfinishedFolder = ".unfinished";
 

@@ -428,23 +428,13 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   fmt::print("Then check that everything works:\n    etcd-monitor doctor{}\n", flag);
 }
 
-void warn_about_failing_backups(const std::string& path, const app::Settings& settings,
-                                bool lacks_root) {
-  const auto& directory = settings.backup.directory;
-  if (directory.empty()) return;
-  // These warnings must be the last lines, also in a pipe.
+void warn_about_failing_backups(const app::Settings& settings, bool lacks_root) {
+  if (settings.backup.directory.empty() || !lacks_root) return;
+  // This warning must be the last line, also in a pipe.
   std::fflush(stdout);
-  if (lacks_root) {
-    print_warning(
-        "every backup will fail without a login that has the root role: run this command again "
-        "with --force, --privileged-user=NAME and --privileged-password-file=FILE");
-  }
-  if (path == app::kServiceConfigFile && !(directory + "/").starts_with("/var/lib/etcd-monitor/")) {
-    print_warning(
-        "the service cannot write to {}, unless its unit has ReadWritePaths= for it: use "
-        "--backup-directory=/var/lib/etcd-monitor/backups",
-        directory);
-  }
+  print_warning(
+      "every backup will fail without a login that has the root role: run this command again "
+      "with --force, --privileged-user=NAME and --privileged-password-file=FILE");
 }
 
 Result<Exit> write_initial_configuration(const InitOptions& options) {
@@ -487,7 +477,7 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
   if (!written) return written.error();
   if (!options.output.is_json())
     print_steps_after_init(path, channels, loaded.settings.backup.is_configured());
-  warn_about_failing_backups(path, loaded.settings, tested && tested->lacks_root);
+  warn_about_failing_backups(loaded.settings, tested && tested->lacks_root);
   return Exit::kOk;
 }
 

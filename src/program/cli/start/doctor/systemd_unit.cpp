@@ -31,6 +31,8 @@ constexpr auto kLinesWithoutCause = std::to_array<std::string_view>(
      "Main process exited, code=exited", "nothing was started", " INFO ", " WARN ", " DEBUG ",
      R"("level":"info")", R"("level":"warn")", R"("level":"debug")", "-- "});
 
+}  // namespace
+
 Result<std::string> output_of_program(const std::vector<std::string>& argv) {
   Loop loop(1);
   const auto deadline = std::chrono::steady_clock::now() + kSystemdTimeout;
@@ -40,8 +42,6 @@ Result<std::string> output_of_program(const std::vector<std::string>& argv) {
                        result ? fmt::to_string(fmt::join(non_empty_parts(result->err, "\n"), " "))
                               : result.error().message);
 }
-
-}  // namespace
 
 std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime now) {
   std::map<std::string_view, std::string_view> value;

@@ -32,7 +32,9 @@ std::optional<SystemdUnit> parse_unit(std::string_view properties, SteadyTime no
 /// The errors of the last start that had any, from the output of `journalctl --output=cat`.
 std::string last_error_in(std::string_view journal);
 
-/// Returns its output. Blocks. Errors: it is missing, or has failed.
+/// Blocks. Errors: the program is missing, or has failed.
+Result<std::string> output_of_program(const std::vector<std::string>& argv);
+/// The same for systemctl.
 Result<std::string> systemctl(std::vector<std::string> arguments);
 
 /// nullopt: there is no such unit, or no systemd that answers. Blocks.

@@ -25,6 +25,7 @@ constexpr int kOldestSystemd = 247;
 // systemd's limit for all credentials of a unit.
 constexpr std::uintmax_t kMostBytes = 1U << 20U;
 constexpr const char* kUnit = "etcd-monitor.service";
+constexpr const char* kOwner = "etcd-monitor:etcd-monitor";
 constexpr const char* kRecipeDropIn = "/etc/systemd/system/etcd-monitor.service.d/credentials.conf";
 
 struct ApplyOptions : Options {
@@ -81,7 +82,7 @@ app::Loaded check_as_service(const doctor::SystemdUnit& unit) {
   return loaded;
 }
 
-// systemd does not start a unit with a missing credential, but a disabled channel may name one.
+// A disabled channel may name a file that does not exist.
 Result<Words> existing_files(const Words& named) {
   Words files;
   std::uintmax_t total = 0;
@@ -124,9 +125,53 @@ Result<void> remove_old_recipe() {
   return {};
 }
 
+Result<void> check_old_state() {
+  std::error_code unknown;
+  if (!fs::is_symlink("/var/lib/etcd-monitor", unknown) ||
+      !is_old_state_mounted(text_or_empty("/proc/self/mounts"), text_or_empty("/etc/fstab")))
+    return {};
+  return command_error(
+      "a disk is mounted at or below /var/lib/private/etcd-monitor, which the service no longer "
+      "uses. Stop the service, replace the link /var/lib/etcd-monitor with that directory or disk, "
+      "correct /etc/fstab, and run this command again");
+}
+
+// Only the Debian package does this when it is installed. The service of release 0.9.0 may be
+// running as a dynamic user of the same name, which must not count as an existing one.
+Result<void> create_user() {
+  const auto done = doctor::output_of_program(
+      {"env", "SYSTEMD_NSS_DYNAMIC_BYPASS=1", "systemd-sysusers", "etcd-monitor.conf"});
+  return done ? Result<void>() : done.error();
+}
+
+Result<void> give_to_service(const WritableDirectory& directory) {
+  ETCDMON_TRY(const auto owned, create_writable(directory));
+  for (const auto& path : owned) {
+    Words chown{"chown", "--no-dereference", kOwner, path};
+    // Earlier backups belong to root, or to the dynamic user of release 0.9.0.
+    if (path != directory.path) chown.insert(chown.begin() + 1, "--recursive");
+    // An NFS server may refuse this, and let the service write all the same.
+    if (const auto done = doctor::output_of_program(chown); !done)
+      print_warning("backups may fail: {}", done.error().message);
+  }
+  return {};
+}
+
+Result<void> prepare_host(const std::vector<WritableDirectory>& directories) {
+  if (auto checked = check_old_state(); !checked) return checked;
+  if (auto created = create_user(); !created) return created;
+  for (const auto& directory : directories)
+    if (auto given = give_to_service(directory); !given) return given;
+  return {};
+}
+
 Result<void> install_and_restart(const app::Loaded& loaded, bool enables) {
   ETCDMON_TRY(const auto files, existing_files(files_to_hand_over(loaded)));
-  ETCDMON_TRY(const auto units, unit_files(files));
+  const auto directories = writable_directories(loaded.settings);
+  ETCDMON_TRY(const auto units, unit_files(files, directories));
+  // The timer leaves the directories alone: their disk may be missing just now.
+  if (auto ready = prepare_host(enables ? directories : std::vector<WritableDirectory>()); !ready)
+    return ready;
   for (const auto& file : units)
     if (auto written = write_unit_file(file); !written) return written;
   if (const auto done = systemctl({"daemon-reload"}); !done) return done.error();
@@ -188,7 +233,8 @@ Command service_command() {
            .action = service::apply,
            .about =
                "Checks /etc/etcd-monitor/config.yaml, has systemd pass every file that it names to "
-               "the sandboxed service, and enables and restarts the service. Also installs a timer "
+               "the sandboxed service, gives the service its user and the backup directory, and "
+               "enables and restarts the service. Also installs a timer "
                "that does the same after a certificate is renewed. Prints each file that it "
                "writes.\n\nRun it as root, and again after each change. It needs systemd 247 or "
                "later.\n\nExit code 0: applied; 1: systemd or the permission is missing, or "

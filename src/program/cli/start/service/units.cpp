@@ -90,7 +90,7 @@ bool is_recipe_line(std::string_view line) {
          std::ranges::any_of(kRecipeCopies, is_loaded);
 }
 
-Result<std::string> load_credential_line(const std::string& path) {
+Result<std::string> credential_lines(const std::string& path) {
   const auto name = credential_name(path);
   if (path != printable_line(path) || path.ends_with(' ') || path.ends_with('\\') ||
       path != std::filesystem::path(path).lexically_normal().generic_string() ||
@@ -102,7 +102,7 @@ Result<std::string> load_credential_line(const std::string& path) {
   }
   auto line = fmt::format("LoadCredential={}:", name);
   for (const char c : path) line.append(c == '%' ? 2 : 1, c);
-  return line + "\n";
+  return fmt::format("{}\nSetCredential={}:{}\n", line, name, kMissingCredential);
 }
 
 bool has_same_settings(const HandedFile& file) {
@@ -122,12 +122,15 @@ std::vector<std::string> files_to_hand_over(const app::Loaded& loaded) {
   return {files.begin(), files.end()};
 }
 
-Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files) {
+Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files,
+                                         const std::vector<WritableDirectory>& directories) {
   std::string drop_in(kDropIn);
   for (const auto& path : files) {
-    ETCDMON_TRY(const auto line, load_credential_line(path));
+    ETCDMON_TRY(const auto line, credential_lines(path));
     drop_in += line;
   }
+  ETCDMON_TRY(const auto writable, directory_settings(directories));
+  drop_in += writable;
   const auto unit = [](std::string_view name, std::string_view text) {
     return UnitFile{fmt::format("/etc/systemd/system/{}", name),
                     fmt::format("{}{}", kHeading, text)};

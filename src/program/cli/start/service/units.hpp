@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "app/load_settings.hpp"
+#include "cli/start/service/directories.hpp"
 
 namespace etcdmon::cli::service {
 
@@ -21,9 +22,10 @@ struct UnitFile {
   std::string text;
 };
 
-/// The drop-in with `files`, and the timer for renewals. Errors: systemd cannot take one of the
-/// paths.
-Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files);
+/// The drop-in with `files` and `directories`, and the timer for renewals. Errors: systemd cannot
+/// take one of the paths.
+Result<std::vector<UnitFile>> unit_files(const std::vector<std::string>& files,
+                                         const std::vector<WritableDirectory>& directories = {});
 
 /// How the running service loads its settings, from /proc/PID/cmdline and /proc/PID/environ: the
 /// user's drop-ins may add flags and variables. Both are empty if it is not running.

@@ -51,8 +51,10 @@ alerts:
 }
 
 TEST(Service, WritesOnlyPathsThatSystemdReadsAsTheyAre) {
-  EXPECT_THAT(unit_files({"/a b/100%:+é.key"}).value().front().text,
-              HasSubstr("\nLoadCredential=+a=20b+100=25=3A=2B=C3=A9.key:/a b/100%%:+é.key\n"));
+  EXPECT_THAT(
+      unit_files({"/a b/100%:+é.key"}).value().front().text,
+      HasSubstr("\nLoadCredential=+a=20b+100=25=3A=2B=C3=A9.key:/a b/100%%:+é.key\n"
+                "SetCredential=+a=20b+100=25=3A=2B=C3=A9.key:etcd-monitor-file-is-missing\n"));
   for (const auto& path : std::vector<std::string>{"/a\nUser=root", "/a\\", "/a ", "/a/../b", "//a",
                                                    "/" + std::string(255, 'a')})
     EXPECT_FALSE(unit_files({path})) << path;
@@ -69,6 +71,24 @@ TEST(Service, ReadsItsCopiesUnderTheOriginalPaths) {
   EXPECT_THAT(app::files_named("/private/*.yml"), ElementsAre("/private/a =+é.yml"));
   EXPECT_EQ(path_of_credential("slack-webhook"), "");
   ::unsetenv("CREDENTIALS_DIRECTORY");
+  std::filesystem::remove_all(folder);
+}
+
+TEST(Service, StartsWithoutARuleFileThatWasDeleted) {
+  const auto folder = os::create_unique_directory(testing::TempDir() + "credentials").value();
+  const auto hand_over = [&folder](std::string_view path, std::string_view text) {
+    ASSERT_FALSE(os::write_atomically(folder / credential_name(path), text));
+  };
+  hand_over(app::kServiceConfigFile, "alerts: {rule_files: [/private/a.yml, '/private/b*.yml']}");
+  hand_over("/private/a.yml", kMissingCredential);
+  hand_over("/private/b1.yml", kMissingCredential);
+  hand_over("/private/b2.yml", "groups: []");
+  ::setenv("CREDENTIALS_DIRECTORY", folder.c_str(), 1);
+  const auto loaded = app::load_settings(request_of_service({}, {}));
+  ::unsetenv("CREDENTIALS_DIRECTORY");
+  EXPECT_EQ(config::to_string(loaded.issues), "");
+  EXPECT_THAT(loaded.warnings, testing::Contains(HasSubstr("/private/a.yml was deleted")));
+  EXPECT_THAT(loaded.files, ElementsAre(app::kServiceConfigFile, "/private/b2.yml"));
   std::filesystem::remove_all(folder);
 }
 
