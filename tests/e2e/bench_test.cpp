@@ -116,6 +116,7 @@ TEST_P(Bench, WritesEveryOutputFormat) {
   const auto compared = kit::run_command({kit::monitor_binary(), "bench", "compare", saved, saved});
   EXPECT_EQ(compared.status.code, 3) << compared.out << "half a second is too short to compare";
   EXPECT_THAT(compared.out, HasSubstr("Verdict: cannot say"));
+  EXPECT_EQ(bench({"write", "--ops=500", "--baseline=" + saved}).status.code, 3);
 }
 
 TEST_P(Bench, KeysOfOtherProgramsAreNotDeleted) {
@@ -144,6 +145,9 @@ TEST_P(Bench, AConfiguredTargetDecidesTheExitCode) {
   const auto missed = bench({"write", "--ops=100", "--clients=1", "--slo-write-rate=10000000"});
   EXPECT_EQ(missed.status.code, 1) << missed.out;
   EXPECT_THAT(missed.out, HasSubstr("missed      write rate >= 10000000 ops/sec"));
+  const auto unjudged = bench({"write", "--ops=20", "--rate=100", "--slo-write-rate=1000"});
+  EXPECT_EQ(unjudged.status.code, 3) << unjudged.out;
+  EXPECT_EQ(bench({"write", "--ops=20", "--slo-read-rate=1"}).status.code, 3);
   const auto preset = bench({"--preset=s", "--duration=1s"});
   EXPECT_THAT(preset.status.code, testing::AnyOf(0, 1)) << preset.err;
   EXPECT_THAT(preset.out, AllOf(HasSubstr("Check perf s:"), HasSubstr("the slowest took")));
@@ -166,6 +170,31 @@ TEST_P(Bench, CtrlCPrintsPartialResultsAndCleansUp) {
   EXPECT_THAT(running.out(),
               AllOf(StartsWith("=== Benchmark Results ==="), HasSubstr("stopped early")));
   EXPECT_THAT(keys(), IsEmpty());
+}
+
+TEST_P(Bench, AClosedTerminalLeavesNoKeys) {
+  kit::Program running(command({"bench", "write", "--duration=60s", "--progress=json"}));
+  ASSERT_TRUE(kit::eventually([&] { return keys().size() > 1'000; }, 30s)) << running.err();
+  running.signal(SIGHUP);
+  running.signal(SIGHUP);
+  ASSERT_TRUE(running.wait()) << running.err();
+  EXPECT_THAT(keys(), IsEmpty());
+}
+
+// A busy machine only makes a run take longer.
+TEST_P(Bench, PreparationAndCleanupObeyTheRate) {
+  const struct {
+    std::vector<std::string> arguments;
+    std::chrono::milliseconds at_least;
+  } table[] = {{{"read", "--ops=1", "--key-space=300", "--rate=100"}, 5s},
+               {{"lease-grant", "--ops=300", "--rate=100"}, 5'500ms}};
+  for (const auto& [arguments, at_least] : table) {
+    const auto began = std::chrono::steady_clock::now();
+    const auto run = bench(arguments);
+    EXPECT_GE(std::chrono::steady_clock::now() - began, at_least) << arguments.front();
+    EXPECT_EQ(run.status.code, 0) << run.err;
+    EXPECT_THAT(keys(), IsEmpty());
+  }
 }
 
 TEST_P(Bench, CtrlCInTheFirstStepOfASearchPrintsIt) {
@@ -285,6 +314,20 @@ TEST_P(Bench, ScheduledRunsAreListedAfterARestart) {
 }
 
 ETCDMON_NEWEST_AND_NIGHTLY(Bench);
+
+TEST(BenchStops, BelowFourFifthsOfTheQuotaWithLargeValues) {
+  constexpr std::uint64_t kQuota = 32U << 20U;
+  EtcdCluster cluster({.members = 1, .quota_bytes = kQuota});
+  const auto run = kit::run_command(
+      {kit::monitor_binary(), "bench", "write", "--value-size=1MiB", "--clients=100",
+       "--duration=20s", "--force", "--endpoints=" + cluster.endpoint(0)},
+      {}, 60s);
+  EXPECT_EQ(run.status.code, 4) << run.out << run.err;
+  EXPECT_THAT(run.out + run.err, HasSubstr("close to its quota"));
+  const auto status = json::parse(cluster.etcdctl({"endpoint", "status", "-w=json"}))[0]["Status"];
+  EXPECT_LE(status["dbSize"].get<std::uint64_t>(), kQuota * 4 / 5);
+  EXPECT_THAT(cluster.etcdctl({"alarm", "list"}), IsEmpty());
+}
 
 TEST(BenchRefuses, AllWrongFlagsAtOnce) {
   const auto refused = kit::run_command({kit::monitor_binary(), "bench", "wirte", "--clinets=4",

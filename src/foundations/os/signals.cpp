@@ -18,7 +18,8 @@ DuplicateSignals duplicate_signals;
 }  // namespace
 
 bool detail::count_stop_request(int signal) {
-  if (duplicate_signals.is_duplicate(signal)) return false;
+  // When a terminal closes, both the kernel and the shell send SIGHUP.
+  if (duplicate_signals.is_duplicate(signal) || (signal == kSigHup && stop_count > 0)) return false;
   stop_signal = signal;
   const int count = ++stop_count;
   if (const auto handler = stop_handler.load()) handler(signal, count);

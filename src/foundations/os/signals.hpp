@@ -22,7 +22,8 @@ std::string signal_name(int number);
 bool ignores_hang_up();
 
 /// While it exists, SIGINT and SIGTERM are counted instead of ending the process. A SIGTERM that
-/// arrives twice counts once. If several exist, only the newest one is in effect.
+/// arrives twice counts once, and SIGHUP counts only as the first request. If several exist, only
+/// the newest one is in effect.
 ///
 /// Threads: the main thread. Lifetime: destroy them in reverse order.
 class StopRequests {
@@ -39,6 +40,8 @@ class StopRequests {
     bool interrupts_output = false;
     /// SIGHUP and SIGQUIT count too, and signals that are ignored stay ignored.
     bool ends_with_terminal = false;
+    /// SIGHUP counts too, unless it is ignored. The event loop receives it as SIGTERM.
+    bool stops_on_hang_up = false;
   };
 
   explicit StopRequests(const Options& options);

@@ -25,6 +25,12 @@ TEST(StopRequests, TheOuterOneContinuesAfterAnInnerOne) {
   EXPECT_EQ(seen, 2);
 }
 
+TEST(StopRequests, ARepeatedHangUpIsOneRequest) {
+  const StopRequests requests(StopRequests::Options{});
+  EXPECT_TRUE(detail::count_stop_request(kSigHup));
+  EXPECT_FALSE(detail::count_stop_request(kSigHup));
+}
+
 }  // namespace
 
 }  // namespace etcdmon::os

@@ -23,8 +23,6 @@ constexpr Milliseconds kStatusTimeout{2'000};
 constexpr Milliseconds kStatusTimeoutAfterStop{250};
 // After a run with unanswered writes, so that they are applied before the keys are deleted.
 constexpr std::chrono::milliseconds kLateWriteDelay{500};
-// Share of the quota at which the run ends: NOSPACE would block the writes of all clients.
-constexpr double kMaxQuotaUseInRun = 0.95;
 
 Result<void> check_objections(const PreflightResult& preflight, bool force,
                               BenchmarkMessages& messages) {
@@ -69,8 +67,12 @@ std::string how_to_delete(const std::string& prefix) {
   return fmt::format("delete them with: etcdctl del --prefix {}", prefix);
 }
 
+CleanupPace cleanup_pace_of(const RunSpec& spec, const BenchmarkHooks& hooks) {
+  return {.rate = spec.setup_rate, .stop = &hooks.stop, .give_up = &hooks.skip_cleanup};
+}
+
 // Deletes the keys that the run itself could not delete, and releases the prefix.
-void clean_up(ClusterClient& cluster, const std::string& prefix,
+void clean_up(ClusterClient& cluster, const std::string& prefix, const CleanupPace& pace,
               const std::vector<std::string>& hanging, RunResult& result,
               BenchmarkMessages& messages) {
   const bool has_unanswered = result.unanswered > 0;
@@ -78,7 +80,8 @@ void clean_up(ClusterClient& cluster, const std::string& prefix,
   // A hanging member may still apply writes that it has received. The claim must remain, so that
   // the next benchmark may delete their keys.
   const bool keep_claim = has_unanswered && !hanging.empty();
-  const auto deleted = keep_claim ? delete_keys(cluster, prefix) : release_prefix(cluster, prefix);
+  const auto deleted =
+      keep_claim ? delete_keys(cluster, prefix, pace) : release_prefix(cluster, prefix, pace);
   if (!deleted) {
     result.keys_removed.reset();
     messages.warnings.push_back(fmt::format("not all keys under {} were deleted: {}; {}", prefix,
@@ -119,7 +122,10 @@ Result<void> finish(const BenchmarkPlan& plan, const BenchmarkHooks& hooks, RunR
   }
   spec.endpoints = std::move(endpoints.responding);
   ETCDMON_TRY(const auto cluster, ClusterClient::make(spec, kCallTimeout));
-  if (spec.clean_up) clean_up(*cluster, spec.prefix, endpoints.hanging, result, messages);
+  if (spec.clean_up) {
+    clean_up(*cluster, spec.prefix, cleanup_pace_of(spec, hooks), endpoints.hanging, result,
+             messages);
+  }
   // After the deletion: compaction keeps the latest version of each existing key.
   if (plan.options.safety.compact) compact(*cluster, result, messages);
   return {};
@@ -149,11 +155,12 @@ Result<report::BenchmarkRecord> run_benchmark(BenchmarkPlan plan, const Benchmar
     return std::move(checked).error();
   {
     ETCDMON_TRY(const auto cluster, ClusterClient::make(plan.spec, kCallTimeout));
-    auto claimed = claim_prefix(*cluster, plan.spec.prefix, claim_owner(), safety.clear_prefix);
+    auto claimed = claim_prefix(*cluster, plan.spec.prefix, claim_owner(), safety.clear_prefix,
+                                cleanup_pace_of(plan.spec, hooks));
     if (!claimed) return std::move(claimed).error();
   }
-  const auto quota = static_cast<double>(plan.cluster->metrics.db_quota.value_or(0));
-  plan.spec.abort.db_size = static_cast<std::uint64_t>(kMaxQuotaUseInRun * quota);
+  plan.spec.abort.db_size =
+      db_size_limit(smallest_quota(*plan.cluster), plan.cluster->metrics.db_size.value_or(0));
   auto run_result = run(
       plan.spec,
       {.on_progress = hooks.on_progress, .stop = &hooks.stop, .skip_cleanup = &hooks.skip_cleanup});

@@ -318,6 +318,7 @@ RunSpec spec_of(const Options& options, std::string workload, std::uint64_t defa
   spec.warm_up = length.warm_up;
   spec.timeout = length.timeout;
   if (options.search.enabled) spec.search = options.search.search;
+  spec.setup_rate = spec.search ? spec.search->max : load.rate;
   const auto& data = options.data;
   spec.keys = {
       .order = data.key_order, .space = data.key_space, .size = data.key_size, .skew = data.skew};

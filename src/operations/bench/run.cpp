@@ -54,9 +54,11 @@ void set_reason(std::string& reason, std::string text) {
 class RunMonitor {
  public:
   // `members`: their status before the run.
-  RunMonitor(const RunSpec& spec, ClusterClient& cluster, const LoadGenerator& load,
+  RunMonitor(const RunSpec& spec, ClusterClient& cluster, LoadGenerator& load,
              const std::vector<MemberStatus>& members)
-      : spec_(spec), cluster_(cluster), load_(load), db_size_(largest_db_size(members)) {}
+      : spec_(spec), cluster_(cluster), load_(load) {
+    update_budget(members);
+  }
 
   // To be called every 100 ms. `at` is the time since the start of the measurement. Returns the
   // abort limit that was exceeded; empty: the run may continue.
@@ -65,7 +67,12 @@ class RunMonitor {
     const auto now = std::chrono::steady_clock::now();
     if (now >= next_members_check_) {
       next_members_check_ = now + kMembersCheckInterval;
-      check_members(at, reason);
+      check_members(at);
+    }
+    if (load_.budget().is_exhausted()) {
+      reason = fmt::format(
+          "the database is close to its quota: it uses {}, and the next writes could exceed {}",
+          human_bytes(db_size_), human_bytes(spec_.abort.db_size));
     }
     check_latency(status, reason);
     if (spec_.abort.no_space && load_.no_space())
@@ -80,20 +87,27 @@ class RunMonitor {
   const std::vector<LeaderChange>& leader_changes() const { return leader_changes_; }
 
  private:
+  // The cleanup adds a tombstone for each key, for which there must be room too.
+  std::uint64_t room_for_cleanup() const {
+    constexpr std::uint64_t kTombstoneOverhead = 56;
+    const bool has_key_space = spec_.workload != "scale" && spec_.workload != "kubernetes";
+    const auto writes = load_.budget().writes();
+    const auto keys = has_key_space ? std::min(writes, spec_.keys.space) : writes;
+    return keys * (spec_.prefix.size() + spec_.keys.size + kTombstoneOverhead);
+  }
+
+  void update_budget(const std::vector<MemberStatus>& members) {
+    // The member with the largest database may be missing in one check, so keep the maximum.
+    db_size_ = std::max(db_size_, largest_db_size(members));
+    const auto limit = spec_.abort.db_size;
+    if (limit > 0) load_.budget().set_room(limit - std::min(limit, db_size_ + room_for_cleanup()));
+  }
+
   // Without a leader, no operation gets a response, so only the members' status shows the change.
-  void check_members(Duration at, std::string& reason) {
+  void check_members(Duration at) {
     const auto members = cluster_.members(kMemberTimeout);
     if (!members) return;
-    const auto size = largest_db_size(*members);
-    // The member with the largest database may be missing in one check, so compare with the
-    // maximum.
-    const auto growth = size > db_size_ ? size - db_size_ : 0;
-    db_size_ = std::max(db_size_, size);
-    // Another growth of this size before the next check would reach the limit.
-    if (spec_.abort.db_size > 0 && size + growth >= spec_.abort.db_size) {
-      set_reason(reason,
-                 fmt::format("the database uses {} and is close to its quota", human_bytes(size)));
-    }
+    update_budget(*members);
     std::uint64_t term = 0;
     for (const auto& member : *members) {
       // A member without a leader increases its term with each election that it starts.
@@ -121,7 +135,7 @@ class RunMonitor {
 
   const RunSpec& spec_;
   ClusterClient& cluster_;
-  const LoadGenerator& load_;
+  LoadGenerator& load_;
   SteadyTime next_members_check_{};
   std::uint64_t db_size_ = 0;     // the largest so far
   std::uint64_t raft_term_ = 0;   // the latest from the status of the members
@@ -269,7 +283,10 @@ class Run {
   RunResult write_keys(std::uint64_t count) {
     RunResult written;
     load_->run(
-        {.make = type_.make_preparation, .ops = count},
+        {.make = type_.make_preparation,
+         .ops = count,
+         .rate = spec_.setup_rate,
+         .is_throttled = true},
         [&](const LoadGenerator::Status& status) {
           report(Progress::Phase::kPreparing, status,
                  static_cast<double>(status.ended_operations) / static_cast<double>(count));
@@ -465,6 +482,10 @@ class Run {
     }
   }
 
+  CleanupPace cleanup_pace() const {
+    return {.rate = spec_.setup_rate, .stop = hooks_.stop, .give_up = hooks_.skip_cleanup};
+  }
+
   void clean_up() {
     const bool has_leases = std::ranges::any_of(load_->leases(), &LeaseRange::count);
     if (!spec_.clean_up || !(wrote_keys_ || has_leases)) return;
@@ -476,7 +497,7 @@ class Run {
     report({.phase = Progress::Phase::kCleaning});
     revoke_leases();
     if (!wrote_keys_) return;
-    auto deleted = delete_keys(*cluster_, spec_.prefix, hooks_.skip_cleanup);
+    auto deleted = delete_keys(*cluster_, spec_.prefix, cleanup_pace());
     if (deleted) {
       result_.keys_removed = *deleted;
     } else {
@@ -487,20 +508,27 @@ class Run {
 
   void revoke_leases() {
     const auto leases = load_->leases();
-    if (std::ranges::none_of(leases, &LeaseRange::count)) return;
+    std::uint64_t count = 0;
+    for (const auto& range : leases) count += range.count;
+    if (count == 0) return;
+    const auto pace = cleanup_pace();
     RunResult revoked;
     load_->run(
         {.make = [&leases](const RunSpec&,
                            WorkerShare share) { return make_revoke(leases[share.worker]); },
-         .ignores_stop = true},
-        [this](const LoadGenerator::Status&) {
-          if (hooks_.skip_cleanup != nullptr && *hooks_.skip_cleanup) load_->halt();
+         .rate = pace.rate_for(count),
+         .ignores_stop = true,
+         .is_throttled = true},
+        [this, &pace](const LoadGenerator::Status&) {
+          if (pace.has_given_up()) load_->halt();
         },
         revoked);
-    if (revoked.failed > 0) {
+    const auto expired = revoked.errors.find(ErrorCode::kNotFound);
+    const auto left =
+        revoked.failed - (expired == revoked.errors.end() ? 0 : expired->second.count);
+    if (left > 0)
       result_.notes.push_back(
-          fmt::format("{} leases could not be revoked: they will expire", revoked.failed));
-    }
+          fmt::format("{} leases could not be revoked: they will expire", left));
   }
 
   const RunSpec& spec_;

@@ -88,7 +88,8 @@ struct AbortLimits {
   std::optional<Milliseconds> p99;  ///< exceeded in three consecutive seconds
   bool leader_change = false;
   bool no_space = true;
-  std::uint64_t db_size = 0;  ///< bytes, of the largest member; 0: no limit
+  /// Bytes, of the largest member. The run does not send a write that could exceed it; 0: no limit.
+  std::uint64_t db_size = 0;
 };
 
 struct RunSpec {
@@ -102,6 +103,8 @@ struct RunSpec {
   LoadTarget target = LoadTarget::kAll;
 
   Load load;
+  /// Keys or leases a second that the preparation writes and the cleanup deletes; 0: no limit.
+  double setup_rate = 0;
   std::optional<Search> search;
   Milliseconds warm_up{0};       ///< with the same load, before the measurement
   std::uint64_t ops = 10'000;    ///< to measure; 0: no limit. scale: number of keys

@@ -50,8 +50,11 @@ struct Run {
   Printer& printer;
   CommandContext context;
   asio::basic_signal_set<Executor> signals;
-  os::StopRequests stop_requests{
-      {.handler = &exit_at_second_request, .wakes_loop = true, .interrupts_output = true}};
+  os::StopRequests stop_requests{{.handler = &exit_at_second_request,
+                                  .wakes_loop = true,
+                                  .interrupts_output = true,
+                                  // These have keys to delete.
+                                  .stops_on_hang_up = command.path.starts_with("check ")}};
   asio::cancellation_signal cancel;
   Exit exit{};
   std::exception_ptr failure;

@@ -41,7 +41,7 @@ void on_stop(int number) {
 }
 
 void on_stop_with_loop(int number) {
-  if (detail::count_stop_request(number)) asio_handler.load()(number);
+  if (detail::count_stop_request(number)) asio_handler.load()(number == SIGHUP ? SIGTERM : number);
 }
 
 void on_alarm(int /*number*/) {
@@ -64,6 +64,8 @@ std::shared_ptr<void> detail::install_stop_handlers(const StopRequests::Options&
   if (options.ends_with_terminal) {
     signals.insert(signals.end(), {SIGHUP, SIGQUIT});
     std::erase_if(signals, [](int number) { return handler_of(number) == SIG_IGN; });
+  } else if (options.stops_on_hang_up && !ignores_hang_up()) {
+    signals.push_back(SIGHUP);
   }
   auto saved = std::make_shared<posix::SavedHandlers>(signals);
   // Asio has one handler for all signals and sets.

@@ -1,7 +1,10 @@
 #include "bench/cluster/prefix_claim.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <cmath>
 #include <optional>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -14,6 +17,25 @@ namespace {
 
 // A single request for a million keys would delay all other requests of the cluster.
 constexpr std::int64_t kKeysPerRequest = 4'000;
+
+// The keys of half a second.
+std::int64_t keys_per_request(double rate) {
+  constexpr auto kMost = static_cast<double>(kKeysPerRequest);
+  return static_cast<std::int64_t>(rate > 0 ? std::min(std::ceil(rate / 2), kMost) : kMost);
+}
+
+// Until `keys` of `all` are due since `began`.
+void wait_for_turn(const CleanupPace& pace, SteadyTime began, std::int64_t keys,
+                   std::uint64_t all) {
+  using Seconds = std::chrono::duration<double>;
+  constexpr Seconds kLongestSleep{0.05};
+  while (pace.rate > 0 && !pace.has_given_up()) {
+    const Seconds left = Seconds(static_cast<double>(keys) / pace.rate_for(all)) -
+                         (std::chrono::steady_clock::now() - began);
+    if (left <= Seconds(0)) return;
+    std::this_thread::sleep_for(std::min(left, kLongestSleep));
+  }
+}
 
 Error holds_foreign_keys(const std::string& prefix, const etcd::RangeReply& keys) {
   return Error{
@@ -34,12 +56,18 @@ Error is_claimed(const std::string& prefix, const std::string& owner) {
 
 }  // namespace
 
+double CleanupPace::rate_for(std::uint64_t count) const {
+  constexpr double kSecondsAfterStop = 20;
+  if (rate <= 0 || stop == nullptr || !*stop) return rate;
+  return std::max(rate, static_cast<double>(count) / kSecondsAfterStop);
+}
+
 std::string claim_key(const std::string& prefix) {
   return prefix + "!benchmark";
 }
 
 Result<void> claim_prefix(ClusterClient& cluster, const std::string& prefix,
-                          const std::string& owner, bool clear) {
+                          const std::string& owner, bool clear, const CleanupPace& pace) {
   const auto first_key = cluster.range({.key = prefix,
                                         .range_end = etcd::KeyRange::prefix(prefix).end,
                                         .limit = 1,
@@ -65,22 +93,26 @@ Result<void> claim_prefix(ClusterClient& cluster, const std::string& prefix,
     if (claim->kvs.front().value != owner) return is_claimed(prefix, claim->kvs.front().value);
   }
   if (claimed_at == 0) return {};
-  const auto deleted = delete_keys(cluster, prefix);
+  const auto deleted = delete_keys(cluster, prefix, pace);
   if (!deleted) return with_context(deleted.error(), fmt::format("clearing {}", prefix));
   return {};
 }
 
 Result<std::uint64_t> delete_keys(ClusterClient& cluster, const std::string& prefix,
-                                  const std::atomic<bool>* stop) {
+                                  const CleanupPace& pace) {
   const etcd::KeyRange whole{claim_key(prefix) + '\0', etcd::KeyRange::prefix(prefix).end};
   etcd::PageBound bound;
   std::uint64_t deleted = 0;
-  for (std::optional range = whole; range && (stop == nullptr || !*stop);) {
+  std::uint64_t all = 0;
+  for (std::optional range = whole; range && !pace.has_given_up();) {
+    const auto began = std::chrono::steady_clock::now();
+    const auto limit = keys_per_request(pace.rate_for(all));
     const auto reply = cluster.range(
-        {.key = range->key, .range_end = range->end, .limit = kKeysPerRequest, .keys_only = true});
+        {.key = range->key, .range_end = range->end, .limit = limit, .keys_only = true});
     if (!reply) return reply.error();
+    all = std::max(all, static_cast<std::uint64_t>(reply->count));
     etcd::PageBound::Page page{
-        .keys = std::ssize(reply->kvs), .limit = kKeysPerRequest, .count = reply->count};
+        .keys = std::ssize(reply->kvs), .limit = limit, .count = reply->count};
     if (page.keys > 0) {
       page.first = reply->kvs.front().key;
       page.last = reply->kvs.back().key;
@@ -89,12 +121,15 @@ Result<std::uint64_t> delete_keys(ClusterClient& cluster, const std::string& pre
       deleted += static_cast<std::uint64_t>(count);
     }
     range = bound.after(page, whole.end);
+    if (range) wait_for_turn(pace, began, page.keys, all);
   }
   return deleted;
 }
 
-Result<std::uint64_t> release_prefix(ClusterClient& cluster, const std::string& prefix) {
-  ETCDMON_TRY(const auto deleted, delete_keys(cluster, prefix));
+Result<std::uint64_t> release_prefix(ClusterClient& cluster, const std::string& prefix,
+                                     const CleanupPace& pace) {
+  ETCDMON_TRY(const auto deleted, delete_keys(cluster, prefix, pace));
+  if (pace.has_given_up()) return deleted;
   ETCDMON_TRY(const auto rest, cluster.delete_range(prefix, etcd::KeyRange::prefix(prefix).end));
   return deleted + static_cast<std::uint64_t>(std::max<std::int64_t>(rest - 1, 0));
 }

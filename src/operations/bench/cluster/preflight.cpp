@@ -14,6 +14,9 @@ namespace {
 
 // Share of the quota. When the quota is used up, etcd raises NOSPACE and rejects all writes.
 constexpr double kMaxQuotaUse = 0.8;
+constexpr double kMaxForcedQuotaUse = 0.95;
+// Of etcd's --quota-backend-bytes.
+constexpr std::uint64_t kDefaultQuota = 2ULL << 30U;
 // Bytes for each version of a key besides key and value: its revision and two index entries.
 constexpr double kVersionOverhead = 200;
 // Assumptions about a search for the highest rate, whose steps are not known in advance.
@@ -89,31 +92,35 @@ double expected_growth(const RunSpec& spec) {
   return versions * (key + value + kVersionOverhead);
 }
 
-std::string without_metrics(std::string_view unknown) {
+std::string without_metrics(std::string_view unknown, std::string_view consequence) {
   return fmt::format(
-      "{} is unknown and was not checked, because the members' /metrics could not be read: set "
-      "--metrics-url",
-      unknown);
+      "{} is unknown and {}, because the members' /metrics could not be read: set --metrics-url",
+      unknown, consequence);
+}
+
+std::uint64_t quota_or_default(std::optional<std::uint64_t> quota) {
+  return quota.value_or(0) > 0 ? *quota : kDefaultQuota;
 }
 
 void check_quota(const model::ClusterView& view, const RunSpec& spec, PreflightResult& result) {
-  const auto size = view.metrics.db_size;
-  const auto quota = view.metrics.db_quota;
-  if (!size || !quota || *quota == 0) {
-    result.unknowns.push_back(without_metrics("the quota"));
-    return;
-  }
-  const auto used = static_cast<double>(*size);
-  const auto limit = kMaxQuotaUse * static_cast<double>(*quota);
+  // The run itself reads the size before it writes.
+  const std::uint64_t size = view.metrics.db_size.value_or(0);
+  const auto reported = smallest_quota(view);
+  const auto quota = quota_or_default(reported);
+  if (reported != quota)
+    result.unknowns.push_back(
+        without_metrics("the quota", "is taken to be etcd's default of 2 GiB"));
+  const auto used = static_cast<double>(size);
+  const auto limit = static_cast<double>(db_size_limit(quota));
   const auto growth = expected_growth(spec);
   if (used > limit) {
     result.objections.push_back({fmt::format("the database uses {} of its quota of {}",
-                                             human_bytes(*size), human_bytes(*quota))});
+                                             human_bytes(size), human_bytes(quota))});
   } else if (used + growth > limit) {
     result.objections.push_back({fmt::format(
         "the run would write about {}, and the database already uses {} of its quota of "
         "{}: reduce the number of operations or the value size",
-        human_bytes(static_cast<std::uint64_t>(growth)), human_bytes(*size), human_bytes(*quota))});
+        human_bytes(static_cast<std::uint64_t>(growth)), human_bytes(size), human_bytes(quota))});
   }
 }
 
@@ -123,7 +130,7 @@ void check_traffic(const model::ClusterView& view, const SafetyOptions& safety,
   const auto rate = view.metrics.request_rate;
   const auto is_unread = [](const model::MemberView& member) { return member.scrapes == 0; };
   if (!rate && std::ranges::any_of(view.members, is_unread)) {
-    result.unknowns.push_back(without_metrics("the cluster's other traffic"));
+    result.unknowns.push_back(without_metrics("the cluster's other traffic", "was not checked"));
   } else if (!rate) {
     result.unknowns.emplace_back("the cluster's other traffic could not be measured");
   } else if (*rate > safety.busy_above) {
@@ -145,6 +152,22 @@ PreflightResult check_cluster(const model::ClusterView& view, const SafetyOption
   check_quota(view, spec, result);
   check_traffic(view, safety, result);
   return result;
+}
+
+std::uint64_t db_size_limit(std::optional<std::uint64_t> quota, std::uint64_t size) {
+  const auto bytes = static_cast<double>(quota_or_default(quota));
+  const bool is_forced = static_cast<double>(size) > kMaxQuotaUse * bytes;
+  return static_cast<std::uint64_t>((is_forced ? kMaxForcedQuotaUse : kMaxQuotaUse) * bytes);
+}
+
+std::optional<std::uint64_t> smallest_quota(const model::ClusterView& view) {
+  auto smallest = view.metrics.db_quota;
+  for (const auto& member : view.members) {
+    const auto quota = member.values.get(model::Metric::kDbQuota).value_or(0);
+    if (quota > 0 && (!smallest || quota < static_cast<double>(*smallest)))
+      smallest = static_cast<std::uint64_t>(quota);
+  }
+  return smallest;
 }
 
 report::Environment environment_of(const model::ClusterView& view) {

@@ -1,6 +1,8 @@
 // bench/cluster/preflight.hpp: checks whether a cluster may be put under load.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,12 @@ struct PreflightResult {
 /// Objects if the cluster is unhealthy, busy, or near its quota, now or after the run's writes.
 PreflightResult check_cluster(const model::ClusterView& view, const SafetyOptions& safety,
                               const RunSpec& spec);
+
+/// The size at which a run stops, for AbortLimits::db_size: 80 % of the quota, or of etcd's default
+/// if the quota is unknown. A database whose `size` is beyond that needs --force, and gets 95 %.
+std::uint64_t db_size_limit(std::optional<std::uint64_t> quota, std::uint64_t size = 0);
+/// One full member stops all writes. nullopt: no member has reported its quota.
+std::optional<std::uint64_t> smallest_quota(const model::ClusterView& view);
 
 /// The facts about the cluster that reports contain.
 report::Environment environment_of(const model::ClusterView& view);

@@ -79,6 +79,17 @@ TEST(Preflight, ObjectionsAndWhetherTheyCanBeForced) {
          spec.search.emplace();
        },
        "the run would write about", true},
+      {"near the default quota, which is all that is known",
+       [](auto& view, auto&, auto&) {
+         view.metrics.db_quota.reset();
+         view.metrics.db_size = 1'900 * kMiB;
+       },
+       "of its quota of 2.1 GB", true},
+      {"near the smaller quota of one member",
+       [](auto& view, auto&, auto&) {
+         view.members.emplace_back().values.set(model::Metric::kDbQuota, 220.0 * kMiB);
+       },
+       "the database uses", true},
       {"busy", [](auto& view, auto&, auto&) { view.metrics.request_rate = 501; },
        "is serving 501 other requests per second", true},
       {"above a lower limit of traffic", [](auto&, auto& safety, auto&) { safety.busy_above = 10; },
@@ -103,6 +114,13 @@ TEST(Preflight, ExpectsNoMoreWritesThanOperations) {
   EXPECT_THAT(check_cluster(idle_cluster(), {}, spec).objections, IsEmpty());
   spec.workload = "read";  // writes all keys before
   EXPECT_EQ(check_cluster(idle_cluster(), {}, spec).objections.size(), 1U);
+}
+
+TEST(Preflight, ARunStopsAtFourFifthsOfTheQuota) {
+  EXPECT_EQ(db_size_limit(1'000), 800U);
+  EXPECT_EQ(db_size_limit(1'000, 800), 800U);
+  EXPECT_EQ(db_size_limit(1'000, 801), 950U) << "only --force starts such a run";
+  EXPECT_EQ(db_size_limit(std::nullopt), db_size_limit(2'048 * kMiB));
 }
 
 TEST(Preflight, ATestClusterMayBeBusy) {

@@ -25,7 +25,8 @@ Result<std::unique_ptr<LoadGenerator>> LoadGenerator::make(
                                     .share = {i, spec.load.threads},
                                     .watchers = type.watchers == nullptr ? 0 : type.watchers(spec),
                                     .token = spec.user.empty() ? nullptr : token,
-                                    .stop = stop};
+                                    .stop = stop,
+                                    .budget = &generator->budget_};
     ETCDMON_TRY(auto worker, LoadWorker::make(options));
     generator->workers_.push_back(std::move(worker));
   }
@@ -62,6 +63,7 @@ WorkerPass LoadGenerator::worker_pass(const LoadPass& pass, WorkerShare share, W
   part.patience = spec_.load.patience;
   part.uses_watchers = pass.uses_watchers;
   part.ignores_stop = pass.ignores_stop;
+  part.is_throttled = pass.is_throttled;
   if (pass.rate <= 0) return part;
   const auto workers = static_cast<double>(share.workers);
   part.pace = PacerOptions{.rate = pass.rate / workers,

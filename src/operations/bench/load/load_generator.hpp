@@ -21,6 +21,7 @@ struct LoadPass {
   double ramp_to = 0;
   bool uses_watchers = false;
   bool ignores_stop = false;
+  bool is_throttled = false;
 };
 
 /// Threads: one; the workers run only within its functions.
@@ -47,6 +48,7 @@ class LoadGenerator {
   /// Ends the current pass. To be called from OnStatus.
   void halt();
 
+  WriteBudget& budget() { return budget_; }
   std::uint64_t raft_term() const;
   bool no_space() const;
   bool is_disconnected() const;
@@ -62,6 +64,7 @@ class LoadGenerator {
 
   const RunSpec& spec_;
   std::uint32_t run_;
+  WriteBudget budget_;
   WorkerThreads threads_;
   std::vector<std::unique_ptr<LoadWorker>> workers_;
   std::vector<LeaseRange> leases_;

@@ -16,6 +16,8 @@ using namespace std::chrono_literals;
 // For the responses to open calls after a stop.
 constexpr Duration kStopGrace = 1s;
 constexpr Duration kDisconnectedAfter = 10s;
+// A throttled pass makes up for at most this much lost time.
+constexpr Duration kThrottleSlack = 50ms;
 
 double to_seconds(Duration duration) {
   return std::chrono::duration<double>(duration).count();
@@ -265,7 +267,7 @@ void LoadWorker::start_due() {
       pass_.counters.lateness.record(
           static_cast<std::uint64_t>((connections_.now() - due).count()));
     }
-    start(client, due);
+    start(client, pass_.pass.is_throttled ? connections_.now() : due);
   }
   pass_.had_free_client = !free_clients_.empty();
 }
@@ -274,6 +276,10 @@ void LoadWorker::start_due() {
 void LoadWorker::drop_overdue() {
   auto& pacer = pass_.pacer;
   if (!pacer) return;
+  if (pass_.pass.is_throttled) {
+    while (connections_.now() - pacer->next() > kThrottleSlack) pacer->advance();
+    return;
+  }
   while (may_start() && connections_.now() - pacer->next() > pass_.pass.patience) {
     if (pacer->next() >= pass_.measure_from) {
       ++pass_.counters.dropped;
@@ -293,7 +299,21 @@ void LoadWorker::start(Client& client, SteadyTime due) {
   send(client, request);
 }
 
+// Without the budget, the operation is taken back, and the pass ends.
+bool LoadWorker::take_budget(Client& client, const Request& request) {
+  const bool adds_data =
+      request.path == path::kPut || request.path == path::kTxn || request.path == path::kLeaseGrant;
+  client.write_cost = adds_data ? WriteBudget::cost_of(message_.view().size()) : 0;
+  if (!adds_data || options_.budget->take(client.write_cost)) return true;
+  halt();
+  client.busy = false;
+  --pass_.in_progress;
+  release(client);
+  return false;
+}
+
 void LoadWorker::send(Client& client, const Request& request) {
+  if (!take_budget(client, request)) return;
   auto& transport = *connections_[client.connection].transport;
   client.operation = request.operation;
   client.sent = connections_.now();
@@ -345,6 +365,8 @@ void LoadWorker::on_end(Call& call, const Error* error) {
   if (call.kind == Call::Kind::kStream && pass_.is_running && !client.is_watcher)
     pass_.pass.workload->on_stream_closed(client);
   if (client.is_watcher || !client.busy) return;
+  if (error == nullptr || !is_outcome_unknown(error->code))
+    options_.budget->settle(std::exchange(client.write_cost, 0));
   if (error != nullptr) {
     if (error->code == ErrorCode::kUnauthenticated && options_.token != nullptr)
       connections_[client.connection].token_rejected = true;

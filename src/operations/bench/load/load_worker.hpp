@@ -13,6 +13,7 @@
 #include "bench/load/counters.hpp"
 #include "bench/load/index_queue.hpp"
 #include "bench/load/pacer.hpp"
+#include "bench/load/write_budget.hpp"
 
 namespace etcdmon::bench {
 
@@ -30,6 +31,7 @@ struct LoadWorkerOptions {
   std::uint32_t watchers = 0;    ///< of the whole run
   SharedToken* token = nullptr;  ///< nullptr: no authentication
   const std::atomic<bool>* stop = nullptr;
+  WriteBudget* budget = nullptr;  ///< of the whole run; never nullptr
 };
 
 /// One period of load: preparation, measurement, a step of a search, or clean-up. The numbers are
@@ -44,6 +46,8 @@ struct WorkerPass {
   Duration patience{0};
   bool uses_watchers = false;
   bool ignores_stop = false;  ///< continues when the run is stopped; only halt() ends it
+  /// `pace` is only an upper limit: a late operation is neither dropped nor made up for.
+  bool is_throttled = false;
 };
 
 struct PassResult {
@@ -152,6 +156,7 @@ class LoadWorker final : private CallEvents, private ConnectionEvents, private E
   void drop_overdue();
   void start(Client& client, SteadyTime due);
   void send(Client& client, const Request& request);
+  bool take_budget(Client& client, const Request& request);
   void apply(Client& client, const NextStep& step);
   void succeed(Client& client);
   void fail(Client& client, ErrorCode code, std::string_view why);

@@ -170,4 +170,10 @@ bool failed(std::span<const SloVerdict> verdicts) {
   });
 }
 
+bool is_undecided(std::span<const SloVerdict> verdicts) {
+  return std::ranges::any_of(verdicts, [](const SloVerdict& verdict) {
+    return verdict.enforced && verdict.outcome == Outcome::kNotJudged;
+  });
+}
+
 }  // namespace etcdmon::bench::report

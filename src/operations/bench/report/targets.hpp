@@ -52,5 +52,7 @@ std::vector<SloVerdict> judge(const RunResult& result, double offered, const Slo
 
 /// Whether a target that is enforced was missed.
 bool failed(std::span<const SloVerdict> verdicts);
+/// Whether a target that is enforced was not judged.
+bool is_undecided(std::span<const SloVerdict> verdicts);
 
 }  // namespace etcdmon::bench::report

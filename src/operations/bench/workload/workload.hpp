@@ -73,6 +73,7 @@ struct Client {
   NextStep next_step;                    ///< from the response of `call`, applied when it ends
   SteadyTime due;                        ///< start of the latency
   SteadyTime sent;                       ///< start of the timeout
+  std::uint64_t write_cost = 0;          ///< of `call`: see WriteBudget
   std::array<std::uint64_t, 4> state{};  ///< for the workload; zero at first
 };
 

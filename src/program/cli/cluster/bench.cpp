@@ -7,8 +7,10 @@
 
 #include "app/cluster_options.hpp"
 #include "base/connection_fix.hpp"
+#include "base/units.hpp"
 #include "bench/benchmark.hpp"
 #include "bench/report/preset.hpp"
+#include "bench/workload/workload.hpp"
 #include "cli/cluster/bench_output.hpp"
 #include "cli/command/interrupt.hpp"
 #include "cli/commands.hpp"
@@ -81,14 +83,44 @@ bool is_valid(bench::RunSpec spec, const app::ClusterSettings& cluster) {
   return errors.empty();
 }
 
-Exit exit_code_of(const bench::report::BenchmarkRecord& record, bool is_regression) {
+// A rate target in the configuration applies only to the workloads that measure it.
+bool warn_about_unmeasured_targets(const BenchOptions& options, std::string_view workload) {
+  bool has_any = false;
+  for (const std::string_view kind : {"read", "write"}) {
+    const auto flag = fmt::format("slo-{}-rate", kind);
+    if (options.given.last(flag) == nullptr || workload == kind || workload == "mixed") continue;
+    print_warning("--{} is not checked: only the workloads {} and mixed measure it", flag, kind);
+    has_any = true;
+  }
+  return has_any;
+}
+
+void announce_long_preparation(const bench::RunSpec& spec) {
+  constexpr double kLongSeconds = 30;
+  const auto count_puts = bench::find_workload(spec.workload)->puts_to_prepare;
+  if (count_puts == nullptr || spec.setup_rate <= 0) return;
+  const auto keys = count_puts(spec);
+  const double seconds = static_cast<double>(keys) / spec.setup_rate;
+  if (seconds < kLongSeconds) return;
+  print_warning(
+      "at this rate, writing the {} keys for the run takes {}, and so does deleting them; a "
+      "smaller --key-space is faster",
+      keys, human_seconds(seconds));
+}
+
+Exit exit_code_of(const bench::report::BenchmarkRecord& record, bench::report::Change change,
+                  bool has_unmeasured_target) {
+  using bench::report::Change;
   const auto& result = record.result;
   if (result.end == bench::RunResult::End::kStopped) return Exit::kInterrupted;
   if (result.end == bench::RunResult::End::kAborted) return Exit::kAborted;
   if (result.succeeded == 0) return Exit::kRefused;
   const bool failed = bench::report::failed(record.targets) ||
-                      (record.preset && !record.preset->passed) || is_regression;
-  return failed ? Exit::kFailed : Exit::kOk;
+                      (record.preset && !record.preset->passed) || change == Change::kWorse;
+  if (failed) return Exit::kFailed;
+  const bool is_undecided = has_unmeasured_target || change == Change::kUnknown ||
+                            bench::report::is_undecided(record.targets);
+  return is_undecided ? Exit::kUnclear : Exit::kOk;
 }
 
 void print_messages(const bench::BenchmarkMessages& messages) {
@@ -125,6 +157,8 @@ Result<bench::report::BenchmarkRecord> inspect_and_run(const app::Settings& sett
 
 Exit measure(const app::Settings& settings, const app::ClusterSettings& cluster,
              const BenchOptions& options, bench::BenchmarkPlan plan) {
+  const bool has_unmeasured_target = warn_about_unmeasured_targets(options, plan.spec.workload);
+  announce_long_preparation(plan.spec);
   Interrupt interrupt;
   ProgressWriter progress(*options.progress, interrupt);
   const bench::BenchmarkHooks hooks{
@@ -156,7 +190,7 @@ Exit measure(const app::Settings& settings, const app::ClusterSettings& cluster,
     print_error(change.error());
     return Exit::kRefused;
   }
-  return exit_code_of(*record, *change == bench::report::Change::kWorse);
+  return exit_code_of(*record, *change, has_unmeasured_target);
 }
 
 Result<Exit> run_bench(const BenchOptions& options) {
@@ -186,7 +220,8 @@ Command bench_command() {
       .details =
           "Exit code 0: done; 1: a configured "
           "SLO was missed, a preset failed, or the result is worse than the baseline; 2: "
-          "invalid\nflags; 3: refused, or could not start; 4: stopped by an abort limit; 130: "
+          "invalid\nflags; 3: refused, could not start, or an SLO or the baseline could not be "
+          "judged; 4: stopped by an\nabort limit; 130: "
           "interrupted.",
       .examples =
           "  etcd-monitor bench --endpoints=localhost:2379\n"

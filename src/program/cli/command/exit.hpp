@@ -22,7 +22,7 @@ enum class Exit : int {
   kFound = 3,    ///< `alerts list --fail-on`
   kNotSafe = 3,  ///< `maintenance --wait-safe`
   kRefused = 3,  ///< `bench`
-  kUnclear = 3,  ///< `bench compare`
+  kUnclear = 3,  ///< `bench`, `bench compare`
   kAborted = 4,  ///< `bench`
   kInterrupted = 130,
 };

@@ -21,7 +21,7 @@ void on_interrupt(int /*signal*/, int /*count*/) {
 os::StopRequests begin_requests() {
   stop_asked.store(false);
   skip_asked.store(false);
-  return os::StopRequests({.handler = &on_interrupt});
+  return os::StopRequests({.handler = &on_interrupt, .stops_on_hang_up = true});
 }
 
 }  // namespace

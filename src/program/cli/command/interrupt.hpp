@@ -8,7 +8,7 @@
 namespace etcdmon::cli {
 
 /// While it exists, the first SIGINT or SIGTERM sets stop(), the second skip_cleanup(), and the
-/// third ends the process. Only one may exist at a time.
+/// third ends the process. SIGHUP only sets stop(). Only one may exist at a time.
 class Interrupt {
  public:
   Interrupt();

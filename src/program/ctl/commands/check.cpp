@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <cstdio>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/go_text.hpp"
+#include "bench/cluster/preflight.hpp"
 #include "bench/options.hpp"
 #include "bench/report/preset.hpp"
 #include "bench/report/progress.hpp"
@@ -77,13 +79,16 @@ struct StopOnCancel {
 
 void show_progress(const bench::Progress& progress) {
   constexpr std::size_t kColumns = 79;
-  fmt::print(stderr, "\r{}\x1b[K", bench::report::bar(progress, kColumns));
+  // fmt::print() would throw after the terminal has closed, before the keys are deleted.
+  std::fputs(fmt::format("\r{}\x1b[K", bench::report::bar(progress, kColumns)).c_str(), stderr);
 }
 
 bench::RunSpec spec_for(const CommandContext& context, bench::Options options,
                         std::string workload) {
   options.safety.abort_on_leader_change = false;
   auto spec = bench::spec_of(options, std::move(workload), 0);
+  // As etcdctl does, it deletes its keys at once.
+  spec.setup_rate = 0;
   spec.endpoints = context.endpoints();
   if (const auto& tls = context.connection_options().tls) spec.tls = tls->options();
   spec.user = context.credentials().user;
@@ -93,13 +98,19 @@ bench::RunSpec spec_for(const CommandContext& context, bench::Options options,
 }
 
 Task<Result<bench::RunResult>> run_load(CommandContext& context, bench::RunSpec spec) {
+  const auto quota = co_await read_member_metric(context, context.endpoints().front().url(),
+                                                 "etcd_server_quota_backend_bytes");
+  spec.abort.db_size = bench::db_size_limit(
+      quota > 0 ? std::optional(static_cast<std::uint64_t>(*quota)) : std::nullopt);
   const StopOnCancel guard;
   auto job = [spec = std::move(spec), stop = guard.stop]() {
     bench::RunHooks hooks{.stop = stop.get()};
     const bool watched = os::is_terminal(os::kStderr);
     if (watched) hooks.on_progress = &show_progress;
     auto result = bench::run(spec, hooks);
-    if (watched) fmt::print(stderr, "\r\x1b[K");
+    if (watched) std::fputs("\r\x1b[K", stderr);
+    if (result && result->end == bench::RunResult::End::kAborted)
+      result = Error{ErrorCode::kAborted, "the check was aborted: " + result->abort_reason};
     return result;
   };
   co_return co_await context.files().run(std::move(job));

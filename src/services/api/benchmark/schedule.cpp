@@ -22,7 +22,7 @@ constexpr auto kCheckInterval = 5s;
 constexpr std::chrono::milliseconds kRetryAfterFailure = 1h;
 constexpr std::chrono::milliseconds kConfirmAfter = 10min;
 constexpr auto kWarmUp = "5s";
-// The keys are written as fast as possible before each run: few, to keep this burst short.
+// The keys are written and deleted at the rate of the run: few, to keep that short.
 constexpr auto kKeySpace = "1000";
 // Regressed runs do not count as a baseline, so keep twice as many as a comparison needs.
 constexpr std::size_t kKeptRuns = 2 * (report::Trend::kMaxRuns + report::Trend::kConfirmedAfter);
