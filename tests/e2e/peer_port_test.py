@@ -14,6 +14,7 @@ if os.environ.get("IN_NAMESPACE") != "yes":
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Program, etcds, wait_for  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ETCD = etcds.versions()[-1].etcd
@@ -72,6 +73,17 @@ class PeerPort(unittest.TestCase):
         self.start(1, (1, 2), *self.peer_certificate("IP:127.0.0.1", "serverAuth"), scheme="https")
         said = self.check_until("lacks the extended key usage clientAuth", client(1))
         self.assertNotRegex(said, "hung|hanging")
+
+    def test_a_peer_certificate_that_expires_soon_is_reported(self) -> None:
+        flags = self.peer_certificate("IP:127.0.0.1", "serverAuth,clientAuth")
+        Authority(self.folder / "ca.crt", self.folder / "ca.key").sign_again(self.folder / "peer.crt", 600)
+        self.start(1, (1,), *flags, scheme="https")
+        wait_for(lambda: monitor("ctl", f"--endpoints={client(1)}", "endpoint", "health").returncode == 0, 40, "m1", pause=0.2)
+        said = monitor("check", f"--endpoints={client(1)}", "--fail-on=warning")
+        self.assertEqual(said.returncode, 1, said)
+        self.assertIn("The peer certificate of m1", said.stdout)
+        self.assertIn("openssl s_client -connect 127.0.0.1:2380", said.stdout)
+        self.assertLessEqual((self.folder / "m1.log").read_text().count("rejected connection"), 1)
 
     def test_the_endpoints_lead_only_to_the_empty_cluster(self) -> None:
         self.start(1, (1,))

@@ -142,6 +142,7 @@ struct HashSample {
 struct CertificateFacts {
   static constexpr std::string_view kClientUrl = "client url";
   static constexpr std::string_view kMetricsUrl = "metrics url";
+  static constexpr std::string_view kPeerUrl = "peer url";
   static constexpr std::string_view kOwn = "our client certificate";
   /// The CA that the member's certificate is verified with.
   static constexpr std::string_view kAuthority = "certificate authority";
@@ -197,6 +198,8 @@ struct MemberFacts {
   std::optional<HashSample> hash;
   SharedList<HashSample> hash_history;  ///< the last few, newest last
   std::vector<CertificateFacts> certificates;
+  /// Why `certificates` lacks that of the peer URL. Empty: it does not, or peers do not verify any.
+  std::string peer_certificate_error;
 
   // Metrics.
   std::optional<MetricsFacts> metrics;  ///< of the last successful scrape

@@ -8,6 +8,7 @@
 #include "collect/request_counter.hpp"
 #include "collect/schedule.hpp"
 #include "distribution/distribution.hpp"
+#include "net/handshakes.hpp"
 
 namespace etcdmon::collect {
 
@@ -242,6 +243,7 @@ void Collector::follow_up() {
   if (membership_.has_new_answers()) update_watches();
   if (peers_.update(facts_of(watches_.list()), steady_clock::now()))
     scope_.spawn("peer ports", check_peer_ports());
+  read_peer_certificates();
   check_for_other_clusters();
 }
 
@@ -291,6 +293,13 @@ Task<> Collector::check_peer_ports() {
   co_await peers_.run(context_, membership_.facts(), is_answering);
   check_for_other_clusters();
   changed(Urgency::kNow);
+}
+
+void Collector::read_peer_certificates() {
+  if (!context_.options.reads_peer_certificates || net::are_handshakes_busy()) return;
+  auto urls = peer_certificates_.take_due(facts_of(watches_.list()), steady_clock::now());
+  if (!urls.empty())
+    scope_.spawn("peer certificates", peer_certificates_.read(context_, std::move(urls)));
 }
 
 void Collector::check_for_other_clusters() {
@@ -427,6 +436,7 @@ model::Observation Collector::observe(Now now) const {
   alarms_.describe(observation);
   ports_.describe(observation);
   peers_.describe(observation);
+  if (context_.options.reads_peer_certificates) peer_certificates_.describe(observation);
   observation.pulse_rounds = pulses_.completed;
   observation.pulse_on = context_.options.monitoring.pulse_interval.count() > 0;
   observation.round_void = pulses_.last_void;

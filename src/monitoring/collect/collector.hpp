@@ -16,6 +16,7 @@
 #include "collect/membership_tracker.hpp"
 #include "collect/options.hpp"
 #include "collect/pause_watch.hpp"
+#include "collect/peer_certificates.hpp"
 #include "collect/peer_check.hpp"
 #include "collect/port_check.hpp"
 #include "collect/rival_check.hpp"
@@ -117,6 +118,7 @@ class Collector {
 
   void check_for_successor();
   Task<> check_peer_ports();
+  void read_peer_certificates();
   void check_for_other_clusters();
   Task<> survey_clusters(WatchPtr watch, std::map<ClusterId, std::string> addresses);
 
@@ -132,6 +134,7 @@ class Collector {
   ClusterSurvey clusters_;
   PortCheck ports_;
   PeerCheck peers_;
+  PeerCertificates peer_certificates_;
   AlarmCheck alarms_;
   DistributionCheck distribution_;
   HashCheck hashes_;

@@ -1,11 +1,13 @@
 // collect/options.hpp: what the collector of a cluster needs to know.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "base/secret.hpp"
 #include "collect/monitoring_options.hpp"
 #include "etcd/client.hpp"
@@ -19,6 +21,10 @@ struct Wanted;
 
 /// From then on CertificateExpiry reports a certificate, and the collector looks for a renewed one.
 inline constexpr std::chrono::hours kCertificateExpiresSoon{30 * 24};
+/// Shorter for a short-lived certificate, which is renewed when a third of its lifetime is left.
+inline Duration expiry_warning_time(Duration lifetime) {
+  return std::min<Duration>(kCertificateExpiresSoon, lifetime / 4);
+}
 
 struct CollectOptions {
   std::string cluster;                   ///< the configured name
@@ -31,6 +37,7 @@ struct CollectOptions {
   etcd::Credentials privileged;          ///< for HashKV; user empty: `credentials`
   std::chrono::milliseconds dial_timeout{5'000};
   MonitoringOptions monitoring;
+  bool reads_peer_certificates = true;  ///< see PeerCertificates
 
   /// "http://{host}:2381/metrics": tried if the client URL does not serve /metrics.
   std::string metrics_url;

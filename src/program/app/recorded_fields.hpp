@@ -54,8 +54,8 @@ struct StepFormat {
   ETCDMON_FIELDS(model::MemberFacts, entry, endpoint, fallback, fallback_reason, connection, path,
                  status, answers, missed, pulse, asked_since, second_probe, linearizable_read,
                  serializable_read, write_probe, new_connection, local_members, local_members_at,
-                 hash, hash_history, certificates, metrics, scrape, metrics_url, answered_by,
-                 answered_cluster, grpc_proxy, has_gateway);
+                 hash, hash_history, certificates, peer_certificate_error, metrics, scrape,
+                 metrics_url, answered_by, answered_cluster, grpc_proxy, has_gateway);
   ETCDMON_FIELDS(model::MemberEntry, id, name, peer_urls, client_urls, learner);
   ETCDMON_FIELDS(model::StatusSample, sent, received, cluster_id, member_id, version, leader,
                  raft_term, raft_index, raft_applied_index, revision, db_size, db_size_in_use,

@@ -45,6 +45,13 @@ Advice renew_certificate(const AdviceCase& about) {
                 fmt::format("Renew the certificate{}. etcd reads the new file without a restart.",
                             name.empty() ? "" : " of " + printable_line(name))};
   }
+  if (about.subject.ends_with(model::CertificateFacts::kPeerUrl) && !member->peer_urls.empty()) {
+    return look_on({},
+                   fmt::format("Renew the peer certificate of {}. etcd reads the new file without "
+                               "a restart, and the monitor sees it within an hour.",
+                               member->name),
+                   certificate_command(member->peer_urls.front()));
+  }
   const bool of_metrics = about.subject.ends_with(model::CertificateFacts::kMetricsUrl);
   return look_on(
       {},

@@ -33,6 +33,7 @@ bool is_flapping(const Measurements& cluster, std::size_t member) {
 bool has_expired_certificate(const Measurements& cluster, std::size_t member) {
   return std::ranges::any_of(cluster.facts(member).certificates, [&](const auto& certificate) {
     return certificate.where != model::CertificateFacts::kOwn &&
+           certificate.where != model::CertificateFacts::kPeerUrl &&
            certificate.not_after <= cluster.assessment().at.wall;
   });
 }

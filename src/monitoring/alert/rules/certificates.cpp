@@ -56,6 +56,10 @@ std::string describe_certificate(std::string_view subject) {
   // etcd reads its own CA file only when it starts, so the members may still use the old one.
   if (subject == CertificateFacts::kAuthority)
     return "This monitor's copy of the CA certificate of";
+  if (subject.ends_with(CertificateFacts::kPeerUrl)) {
+    subject.remove_suffix(CertificateFacts::kPeerUrl.size());
+    return fmt::format("The peer certificate of {}of", subject);
+  }
   const bool of_metrics = subject.ends_with(CertificateFacts::kMetricsUrl);
   const auto use = of_metrics ? CertificateFacts::kMetricsUrl : CertificateFacts::kClientUrl;
   return fmt::format("The TLS certificate of {}{} of", of_metrics ? "the metrics URL of " : "",

@@ -125,6 +125,7 @@ void report_reads(const CheckContext& context, std::size_t i, const MemberMemory
 bool has_invalid_certificate(const model::MemberFacts& facts, WallTime now) {
   return std::ranges::any_of(facts.certificates, [now](const model::CertificateFacts& one) {
     return one.where != model::CertificateFacts::kMetricsUrl &&
+           one.where != model::CertificateFacts::kPeerUrl &&
            (now < one.not_before || now >= one.not_after);
   });
 }

@@ -16,8 +16,7 @@ using std::chrono::hours;
 
 namespace {
 
-// As a fraction of the certificate's lifetime: short-lived ones are renewed when a third is left.
-constexpr int kSoonPart = 4;
+// As a fraction of the certificate's lifetime.
 constexpr int kVerySoonPart = 12;
 
 // In whole days or hours, so that the text seldom changes.
@@ -35,6 +34,8 @@ std::string describe_use(const CheckContext& context, const Subject& subject,
     return fmt::format("This monitor's client certificate for {}", context.input.cluster());
   if (where == CertificateFacts::kAuthority)
     return fmt::format("The CA certificate of {}", context.input.cluster());
+  if (where == CertificateFacts::kPeerUrl)
+    return fmt::format("The peer certificate of {}", context.input.name_of(subject));
   return fmt::format("The TLS certificate of {}{}",
                      where == CertificateFacts::kMetricsUrl ? "the metrics URL of " : "",
                      context.input.name_of(subject));
@@ -57,7 +58,7 @@ void report_certificates(const CheckContext& context, VerdictCollector& verdicts
       const auto left = certificate.not_after - now;
       const auto life = certificate.not_after - certificate.not_before;
       const bool early = now < certificate.not_before;
-      if (!early && left > std::min<Duration>(kCertificateExpiresSoon, life / kSoonPart)) continue;
+      if (!early && left > expiry_warning_time(life)) continue;
       // The monitor's own certificate and the CA are used at every member, but are one verdict.
       const bool is_shared = certificate.where == CertificateFacts::kOwn ||
                              certificate.where == CertificateFacts::kAuthority;

@@ -35,6 +35,15 @@ std::vector<std::string> members_without_connection(const model::ClusterView& vi
   return names;
 }
 
+std::vector<std::string> members_without_peer_certificate(const model::ClusterView& view) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < view.assessment.members.size(); ++i) {
+    if (!view.observation.members[i].peer_certificate_error.empty())
+      names.push_back(view.assessment.members[i].name);
+  }
+  return names;
+}
+
 struct UncheckedPart {
   std::string name;  // in JSON
   std::string text;
@@ -58,6 +67,10 @@ std::vector<UncheckedPart> unchecked_parts(const CheckResult& result) {
   if (const auto names = members_without_connection(result.view); !names.empty()) {
     parts.push_back({"connections", fmt::format("whether existing connections to {} still work",
                                                 model::join_names(names))});
+  }
+  if (const auto names = members_without_peer_certificate(result.view); !names.empty()) {
+    parts.push_back(
+        {"peer_certificates", fmt::format("the peer certificate of {}", model::join_names(names))});
   }
   for (const auto& [gap, text] : kTexts) {
     std::vector<std::string> rules;

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/print_json.hpp"
@@ -33,6 +34,14 @@ void print_firing_count(const openapi::Clusters& summaries, const std::string& c
     if (summary.name != cluster || count == 0) continue;
     fmt::print("\n  {} {} firing: etcd-monitor alerts list --cluster={}{}\n", count,
                count == 1 ? "alert is" : "alerts are", shell_word(cluster), flags);
+  }
+}
+
+void print_unchecked_certificates(const openapi::Members& members) {
+  for (const auto& member : members.members) {
+    if (member.peer_certificate_error.empty()) continue;
+    fmt::print("  Not checked: the peer certificate of {} ({}).\n", printable_line(member.name),
+               printable_line(member.peer_certificate_error));
   }
 }
 
@@ -77,6 +86,7 @@ Result<Exit> print_monitor_status(const MonitorClient& monitor,
     ETCDMON_TRY(const auto metrics,
                 monitor.get<openapi::CurrentMetrics>("/api/v1/metrics/current" + query));
     fmt::print("{}", member_load_text(members, metrics, detail));
+    if (options.all) print_unchecked_certificates(members);
     if (options.all) print_firing_count(summaries, status.cluster, flags);
     fmt::print("\n");
   }

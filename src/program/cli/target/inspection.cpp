@@ -61,6 +61,7 @@ Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
   options.collect.monitoring.hash_check_interval = app::Milliseconds(0);
   options.collect.monitoring.write_probe = false;
   options.collect.monitoring.latency_probe = false;
+  options.collect.reads_peer_certificates = false;
   // Never destroyed: calls may still be in progress, and the process ends after its command.
   static auto& inspections = *new std::list<InspectingMonitor>();
   auto& inspection = inspections.emplace_back(options);

@@ -102,6 +102,7 @@ void write_certificates(JsonWriter& json, const Now& at, const MemberFacts& fact
     json.end_object();
   }
   json.end_array();
+  json.member_or_null("peer_certificate_error", facts.peer_certificate_error);
 }
 
 void write_identity(JsonWriter& json, const MemberFacts& facts, const MemberAssessment& judged) {
