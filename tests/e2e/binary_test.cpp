@@ -203,7 +203,8 @@ TEST(Binary, CheckEvaluatesTheRulesOfTheMonitor) {
       cluster.put(fmt::format("/big/{}", i++), std::string(100'000, 'x'));
   }
   const auto plain = check({"--max-db-size-mb=100", "--max-leader-changes=1"});
-  EXPECT_EQ(plain.status.code, 0) << plain.out << plain.err;
+  EXPECT_EQ(plain.status.code, 2) << plain.out << plain.err;
+  EXPECT_EQ(check({"--max-db-size-mb=100"}).status.code, 0);
   EXPECT_THAT(plain.out, AllOf(HasSubstr(": The database is nearly full."), HasSubstr("/big/"),
                                HasSubstr("Not checked: --max-leader-changes; ")));
   EXPECT_EQ(check({"--fail-on=warning"}).status.code, 1);

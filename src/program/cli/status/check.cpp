@@ -326,7 +326,8 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   loop.run();
   std::vector<const CheckResult*> results;
   for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);
-  if (!request.down.empty()) return print_outlooks(results, request.down, options.output);
+  if (!request.down.empty())
+    return options.with_unchecked_limits(print_outlooks(results, request.down, options.output));
   return print_check_results(results, request, options);
 }
 
@@ -373,18 +374,19 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
     return usage_error("--hosts cannot be used with --down or --fail-on");
   if (!options.hosts && (options.host || options.run_with.is_given()))
     return usage_error("--host and --run-with need --hosts");
-  if (options.down || options.hosts) options.warn_about_unused_limits();
   if (options.hosts) {
     constexpr std::chrono::seconds kHostTimeout{45};
     Words hosts;
     if (options.host) {
       ETCDMON_TRY(hosts, names_of_hosts(fmt::to_string(fmt::join(options.host.all(), ","))));
     }
-    return check_hosts(options.checked_settings(), options.start,
-                       {.hosts = std::move(hosts),
-                        .run_with = options.run_with.is_given() ? *options.run_with : std::string(),
-                        .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
-                        .is_json = options.output.is_json()});
+    const HostsRequest request{
+        .hosts = std::move(hosts),
+        .run_with = options.run_with.is_given() ? *options.run_with : std::string(),
+        .timeout = options.timeout.is_given() ? *options.timeout : kHostTimeout,
+        .is_json = options.output.is_json()};
+    ETCDMON_TRY(const auto exit, check_hosts(options.checked_settings(), options.start, request));
+    return options.with_unchecked_limits(exit);
   }
   CheckRequest request{.down = options.down.value_or(Words()),
                        .is_quiet = options.quiet,
@@ -397,10 +399,9 @@ Result<Exit> check_health(const CheckHealthOptions& options) {
 }
 
 Result<Exit> check_logins(const CheckOptions& options) {
-  options.warn_about_unused_limits();
   ETCDMON_TRY(const auto tested, check_permissions(options.checked_settings(), *options.timeout,
                                                    options.output.is_json()));
-  return tested.exit;
+  return options.with_unchecked_limits(tested.exit);
 }
 
 }  // namespace
@@ -419,9 +420,12 @@ app::Settings CheckOptions::checked_settings() const {
   return checked;
 }
 
-void CheckOptions::warn_about_unused_limits() const {
-  for (const auto& limit : given_limits(given))
-    print_warning("--{} is not checked: it has no effect on this answer", limit.flag);
+Exit CheckOptions::with_unchecked_limits(Exit exit) const {
+  const auto limits = given_limits(given);
+  for (const auto& limit : limits)
+    print_warning("--{} is not checked by this form of `check`; pass it to a plain `check`",
+                  limit.flag);
+  return exit == Exit::kOk && !limits.empty() ? Exit::kUnknown : exit;
 }
 
 Command check_command() {
@@ -434,7 +438,8 @@ Command check_command() {
           "the state, the next step and what needs a running monitor (\"Not checked\").",
       .notes =
           "Exit code 0: the cluster works, also with warnings; 1: it is unhealthy, a limit on the\n"
-          "command line is exceeded, or --fail-on found an alert; 2: unknown.",
+          "command line is exceeded, or --fail-on found an alert; 2: unknown, or such a limit\n"
+          "was not checked.",
       .details =
           "With --down, 0 means that writes would work.\n"
           "With -o nagios: 0 OK, 1 WARNING (such as one lost member), 2 CRITICAL (such as lost\n"

@@ -38,8 +38,9 @@ struct CheckOptions : Options {
 
   /// Without the clusters that --cluster leaves out.
   app::Settings checked_settings() const;
-  /// For the forms of `check` that evaluate no rules, but have always accepted the limits.
-  void warn_about_unused_limits() const;
+  /// For the forms of `check` that accept the limits, but evaluate no rules. Warns about each limit
+  /// on the command line, which turns success into an unknown result.
+  Exit with_unchecked_limits(Exit exit) const;
 };
 
 struct RestoreResult {

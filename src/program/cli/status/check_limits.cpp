@@ -62,6 +62,15 @@ constexpr auto kLimitFlags = std::to_array<LimitFlag>({
      [](const LimitFacts& facts) { return exceeds_limit_of("LeaderChanges", facts); }},
 });
 
+// The run has ended before it could confirm or dismiss an alert of this severity.
+bool has_unconfirmed_alert(const CheckResult& result, model::Severity severity) {
+  return std::ranges::any_of(*result.view.alerts, [&](const model::AlertPtr& alert) {
+    return alert->severity >= severity &&
+           std::ranges::count(result.unchecked, app::UncheckedRule{alert->rule, app::Gap::kTime}) >
+               0;
+  });
+}
+
 }  // namespace
 
 std::vector<GivenLimit> given_limits(const config::ParsedFlags& given) {
@@ -82,7 +91,7 @@ void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleSt
 }
 
 void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result) {
-  if (exit_code_of(result, std::nullopt) != Exit::kOk) return;
+  if (exit_code_of(result, std::nullopt) == Exit::kFailed) return;
   result.without_latency = app::members_without_latency(rules, result.view);
   if (result.without_latency.empty()) return;
   result.view.assessment.healthy.reset();
@@ -97,7 +106,11 @@ Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail
   const bool has_alert = fail_on && !alerts.empty() && alerts.front()->severity >= *fail_on;
   const bool exceeds_limit = std::ranges::any_of(
       result.limits, [](const GivenLimit& limit) { return limit.is_exceeded == true; });
-  return *healthy && !has_alert && !exceeds_limit ? Exit::kOk : Exit::kFailed;
+  if (!*healthy || has_alert || exceeds_limit) return Exit::kFailed;
+  const bool has_unchecked_limit = std::ranges::any_of(
+      result.limits, [](const GivenLimit& limit) { return !limit.is_exceeded.has_value(); });
+  const bool is_undecided = fail_on && has_unconfirmed_alert(result, *fail_on);
+  return has_unchecked_limit || is_undecided ? Exit::kUnknown : Exit::kOk;
 }
 
 }  // namespace etcdmon::cli

@@ -44,7 +44,8 @@ void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleSt
 /// exceeded limit has decided the result. Call it after judge_limits().
 void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result);
 
-/// `fail_on`: the least severe alert that fails the check.
+/// `fail_on`: the least severe alert that fails the check. If nothing fails it, but something that
+/// the command line asks for was not checked, the result is unknown.
 Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail_on);
 
 std::string check_text(const CheckResult& result, Detail detail);

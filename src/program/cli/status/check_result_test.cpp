@@ -124,7 +124,13 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
        s.limit_latency_below_reads();
        s.timeout = 2s;
      },
-     "Not checked: --max-latency-ms; HighLatency (found, but not confirmed yet)"},
+     "Not checked: --max-latency-ms; HighLatency (found, but not confirmed yet)", 2, 2, 2},
+    {"an alert that is not confirmed in time",
+     [](CheckScene& s) {
+       s.thresholds.max_latency = 1ms;
+       s.timeout = 2s;
+     },
+     "Not checked: HighLatency (found, but not confirmed yet)", 0, 2, 0},
     {"the latency is measured late",
      [](CheckScene& s) {
        s.limit_latency_below_reads();
@@ -149,10 +155,19 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
        s.limit_latency_below_reads();
        s.disabled = "HighLatency";
      },
-     "Not checked: --max-latency-ms"},
+     "Not checked: --max-latency-ms", 2, 2, 2},
     {"a limit on the past",
      [](CheckScene& s) { s.flags.values.push_back({"max-leader-changes", "3"}); },
-     "Not checked: --max-leader-changes"},
+     "Not checked: --max-leader-changes", 2, 2, 2},
+    {"one limit is exceeded, and another is not checked",
+     [](CheckScene& s) {
+       s.flags.values.push_back({"max-leader-changes", "3"});
+       s.limit_size(9);
+     },
+     "--max-db-size-mb=9 is not met", 1, 1, 1},
+    {"a peer port is closed",
+     [](CheckScene& s) { s.seen.members[1].peer_certificate_error = "refused"; },
+     "Not checked: the peer certificate of infra2;"},
     {"fewer voters than required",
      [](CheckScene& s) {
        s.thresholds.min_available_nodes = 3;
@@ -229,8 +244,8 @@ TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
          s.thresholds.max_db_size = Bytes{1U << 20U};
        },
        2, "ETCD CRITICAL - prod: ", "The database of prod has reached 1,000 % of its limit"},
-      {[](CheckScene& s) { s.flags.values.push_back({"max-leader-changes", "3"}); }, 0, "ETCD OK",
-       "Not checked: --max-leader-changes. |"},
+      {[](CheckScene& s) { s.flags.values.push_back({"max-leader-changes", "3"}); }, 3,
+       "ETCD UNKNOWN", "Not checked: --max-leader-changes. |"},
       {[](CheckScene& s) { s.discard_latency_of(1); }, 3,
        "ETCD UNKNOWN - prod: Status unknown. The read latency of ", ""},
       {[](CheckScene& s) { s.assessment.healthy.reset(); }, 3,
@@ -321,6 +336,14 @@ TEST(CheckResult, ListsWhatIsNotCheckedInJson) {
             nlohmann::json::array({"values", "data", "links", "trends", "history", "backups"}));
   EXPECT_THAT(page["rules_not_checked"].dump(),
               HasSubstr(R"({"needs":"backups","rule":"BackupAge"})"));
+}
+
+TEST(CheckResult, IsUnknownIfAFormOfCheckIgnoresALimit) {
+  CheckOptions options;
+  EXPECT_EQ(options.with_unchecked_limits(Exit::kOk), Exit::kOk);
+  options.given.values.push_back({"max-db-size-mb", "1"});
+  EXPECT_EQ(options.with_unchecked_limits(Exit::kOk), Exit::kUnknown);
+  EXPECT_EQ(options.with_unchecked_limits(Exit::kFailed), Exit::kFailed);
 }
 
 TEST(CheckResult, KnowsEveryLimitFlagOfTheCommand) {

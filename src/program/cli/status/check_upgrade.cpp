@@ -191,7 +191,6 @@ json to_json(const UpgradeReport& report) {
 }
 
 Result<Exit> check_upgrade(const UpgradeOptions& options) {
-  options.warn_about_unused_limits();
   const auto settings = options.checked_settings();
   const auto target = model::parse_release(options.to.text());
   if (!target || target->major != 3) {
@@ -219,7 +218,7 @@ Result<Exit> check_upgrade(const UpgradeOptions& options) {
   }
   if (options.output.is_json() && !all.empty())
     fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
-  return code;
+  return options.with_unchecked_limits(code);
 }
 
 }  // namespace
