@@ -355,6 +355,27 @@ def wrong_data_directory(stage):
 
 
 @case
+def others_were_rolled_back(stage):
+    """Only the database of the stopped member shows it."""
+    first, *others = stage.serve()
+    for member in others:
+        member.stop()
+        member.host.run(f"cp -a {DATA}/member /var/tmp/member")
+        member.start()
+    for number in range(5):
+        first.put({f"/later/{number}": "write" * 1000})
+    for member in stage.members:
+        member.stop()
+    for member in others:
+        member.host.run(f"rm -r {DATA}/member && mv /var/tmp/member {DATA}/")
+        member.start()
+    require(lambda: others[0].etcdctl("endpoint", "health"), 60, "a leader")
+    stage.has_recording = False
+    finding, = stage.wait_for_cause("two-clusters", ["m1"])
+    assert "m1 has revision 7" in str(finding), finding
+
+
+@case
 def others_were_rebuilt_empty(stage):
     first, *others = stage.serve()
     for member in stage.members:

@@ -245,10 +245,10 @@ StartFinding unexplained(const Situation& situation, const Subject& subject) {
   return finding;
 }
 
-// The logs do not show whether the cluster that serves is the one that the member was part of.
+// Where it is not known whether the cluster that serves is the one that the member was part of.
 void copy_before_start(const Situation& situation, Fix& fix) {
   for (const auto& subject : situation.subjects()) {
-    const auto* const keeper = situation.quorum_for(subject);
+    const auto* const keeper = situation.quorum_that_lists(subject);
     const auto start = std::ranges::find_if(fix.steps, [&subject](const FixStep& step) {
       return step.site == &subject.site() &&
              (step.action == Action::kStart || step.action == Action::kRestart);
@@ -259,7 +259,7 @@ void copy_before_start(const Situation& situation, Fix& fix) {
       continue;
     Steps copy;
     add_copy(copy, situation, subject);
-    copy.back().text += " Other members have started empty, and may lack its keys.";
+    copy.back().text += " The other members may lack its keys.";
     fix.steps.insert(start, copy.begin(), copy.end());
   }
 }

@@ -108,6 +108,7 @@ struct StartFacts {
   /// The user's endpoints at which no etcd has answered, even if their members have done so at
   /// another address.
   std::vector<ClientAnswer> unanswered{};
+  bool is_rolled_back = false;  ///< the monitor's alert DataRolledBack fires
 };
 
 }  // namespace etcdmon::startup

@@ -198,6 +198,10 @@ constexpr auto kFactReaders = std::to_array<FactReader>({
     {"files", &read_files},
     {"db-bytes", [](HostReport& report,
                     string_view text) { report.db_bytes = parse_integer<std::uint64_t>(text); }},
+    {"db-revision",
+     [](HostReport& report, string_view text) {
+       report.db_revision = parse_integer<std::int64_t>(text);
+     }},
     {"free-kb",
      [](HostReport& report, string_view text) {
        if (const auto blocks = parse_integer<std::uint64_t>(text))

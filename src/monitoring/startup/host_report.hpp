@@ -156,6 +156,7 @@ struct HostReport {
   std::string mount_unit{};       ///< `mount-unit`, which mounts it; empty: /etc/fstab does
   Files files = Files::kUnknown;  ///< `files none|no-wal|wal`: whether `member` exists, and has one
   std::optional<std::uint64_t> db_bytes{};    ///< `db-bytes`
+  std::optional<std::int64_t> db_revision{};  ///< `db-revision`: the last one in its database
   std::optional<std::uint64_t> free_bytes{};  ///< `free-kb`
   std::vector<std::string> large_files{};     ///< `large-file BYTES PATH`, outside `member`
   Fact has_other_data{};                      ///< `other-data none|DIRECTORY`

@@ -177,6 +177,18 @@ const Subject* Situation::quorum_for(const Subject& subject) const {
   return nullptr;
 }
 
+const Subject* Situation::quorum_that_lists(const Subject& subject) const {
+  const auto lists = [&subject](const Subject& other) {
+    return &other != &subject && other.site().client.has_quorum &&
+           entry_of(subject, other.answered_members()) != nullptr;
+  };
+  if (const auto* const keeper = quorum_for(subject)) return lists(*keeper) ? keeper : nullptr;
+  // A cluster with another id would reject it.
+  if (!subject.cluster().none()) return nullptr;
+  const auto found = std::ranges::find_if(subjects_, lists);
+  return found == subjects_.end() ? nullptr : &*found;
+}
+
 const Subject* Situation::lister_for(const Subject& subject) const {
   if (const auto* const keeper = quorum_for(subject)) return keeper;
   const auto found = std::ranges::find_if(subjects_, [&subject](const Subject& other) {
@@ -301,6 +313,24 @@ Fact Situation::has_unshared_writes(const Subject& subject, const Subject& keepe
 
 Fact Situation::is_older_than_quorum(const Subject& subject, const Subject& keeper) const {
   if (subject.has_data().is_no() || subject.has_keys().is_no()) return Fact::no(Source::kFile);
+  return either(is_older_by_logs(subject, keeper), is_older_by_records(subject, keeper));
+}
+
+// A cluster that was created or restored again lists its first members without client URLs until
+// they join. That alone is no proof, since etcd 3.6 may drop those URLs in a restart.
+Fact Situation::is_older_by_records(const Subject& subject, const Subject& keeper) const {
+  const auto* const entry = entry_of(subject, keeper.answered_members());
+  if (entry == nullptr || subject.is_serving()) return Fact::no(Source::kAnswer);
+  const bool has_not_joined = !entry->name.empty() && entry->client_urls.empty();
+  const bool has_lost_data = facts_->loss || facts_->is_rolled_back ||
+                             std::ranges::any_of(past_of(keeper), [&keeper](const auto& state) {
+                               return state.revision > keeper.site().client.revision;
+                             });
+  if (has_not_joined && has_lost_data) return Fact::yes(Source::kMemory);
+  return has_not_joined || has_lost_data ? Fact() : Fact::no(Source::kAnswer);
+}
+
+Fact Situation::is_older_by_logs(const Subject& subject, const Subject& keeper) const {
   std::optional<WallTime> first_served;
   std::optional<WallTime> last_served;
   for (const auto& start : since_last_empty(subject)) {
@@ -326,7 +356,7 @@ Fact Situation::is_older_than_quorum(const Subject& subject, const Subject& keep
 // A member that runs may have answered later than the keeper, so its revision proves nothing.
 bool Situation::has_more_than(const Subject& subject, const Subject& keeper) const {
   const bool is_ahead = !subject.is_running() && !subject.has_data().is_no() &&
-                        subject.revision() > keeper.revision();
+                        subject.stored_revision() > keeper.revision();
   return is_ahead || has_unshared_writes(subject, keeper).is_yes() ||
          is_older_than_quorum(subject, keeper).is_yes();
 }

@@ -39,6 +39,8 @@ class Situation {
   /// Another site that has just answered with a quorum, for the cluster that `subject` belongs to
   /// or is meant to join. nullptr: there is none, so its data may be the only copy.
   const Subject* quorum_for(const Subject& subject) const;
+  /// The quorum that it would join if it started. Unlike quorum_for(), that need not have its data.
+  const Subject* quorum_that_lists(const Subject& subject) const;
   /// Another site that has just answered with the list of that cluster, with or without a quorum.
   const Subject* lister_for(const Subject& subject) const;
 
@@ -59,7 +61,8 @@ class Situation {
 
   /// Whether the members that serve have created their cluster again since `subject` last served.
   /// With the same settings, the new cluster has the ids of the old one, and its leader would
-  /// overwrite the data of `subject`. No: their logs do not show such a start.
+  /// overwrite the data of `subject`. No: neither their logs, their member list, a backup nor the
+  /// monitor gives a sign of that.
   Fact is_older_than_quorum(const Subject& subject, const Subject& keeper) const;
   /// Whether it is known to have data that the cluster of `keeper` lacks, for any of these reasons.
   bool has_more_than(const Subject& subject, const Subject& keeper) const;
@@ -80,6 +83,8 @@ class Situation {
  private:
   void add_unanswered(const ClientAnswer& endpoint);
   Census census_of_empty_hosts() const;
+  Fact is_older_by_logs(const Subject& subject, const Subject& keeper) const;
+  Fact is_older_by_records(const Subject& subject, const Subject& keeper) const;
 
   const StartFacts* facts_;
   std::vector<Subject> subjects_;

@@ -181,6 +181,12 @@ std::optional<std::int64_t> Subject::revision() const {
   return std::nullopt;
 }
 
+// In a restart loop, it may have applied writes after the other members answered.
+std::optional<std::int64_t> Subject::stored_revision() const {
+  const bool stays_down = !is_running() && !is_restarted_repeatedly().is_yes();
+  return stays_down ? std::max(revision(), report().db_revision) : revision();
+}
+
 bool Subject::is_revision_exact() const {
   if (is_answered(site_->client.port)) return true;
   for (const auto& start : std::views::reverse(report().starts)) {

@@ -54,6 +54,8 @@ class Subject {
   const std::vector<model::MemberEntry>& answered_members() const;
   /// Its present one, or else that of its last start. The real one may be higher.
   std::optional<std::int64_t> revision() const;
+  /// The same, or that in its database if the member stays down and that one is higher.
+  std::optional<std::int64_t> stored_revision() const;
   /// Whether revision() is more than a lower bound: the member has just answered with it, or has
   /// read it from its database and has not been part of a quorum since.
   bool is_revision_exact() const;

@@ -376,10 +376,13 @@ Fix restore_newest(const Situation& situation, const Subject& subject, const Pee
 
 // All members that have more get the same steps, so that they become one finding.
 Fix save_both(const Situation& situation, const Subject& subject, const Subject& keeper) {
+  const auto has_same_keeper = [&](const Subject& each) {
+    return situation.quorum_for(each) == &keeper || situation.quorum_that_lists(each) == &keeper;
+  };
   Subjects holders;
   for (const auto& each : situation.subjects()) {
-    if (&each == &subject || (!each.is_serving() && situation.quorum_for(each) == &keeper &&
-                              situation.has_more_than(each, keeper)))
+    if (&each == &subject ||
+        (!each.is_serving() && has_same_keeper(each) && situation.has_more_than(each, keeper)))
       holders.push_back(&each);
   }
   Fix fix{

@@ -92,6 +92,51 @@ TEST(OnlyCopy, IsNotStartedIntoAClusterThatWasCreatedAgain) {
         << what;
 }
 
+void forget_first_member(StartFacts& facts) {
+  for (const std::size_t i : {1U, 2U}) facts.sites[i].client.members.back().client_urls = {};
+}
+
+TEST(OnlyCopy, IsFoundWhateverTheLogsSay) {
+  struct Row {
+    const char* what;
+    void (*change)(StartFacts& facts);
+    testing::Matcher<std::string> advice;
+  };
+  const auto saves_both =
+      AllOf(has_in_order({"two-clusters", ">./m1.db"}), Not(HasSubstr("systemctl start")));
+  const auto copies_first = has_in_order({">./m1.db", "systemctl start"});
+  // The others serve revision 6.
+  const auto rows = std::to_array<Row>({
+      {"its database is older", [](StartFacts& facts) { facts.sites[0].report.db_revision = 6; },
+       AllOf(HasSubstr("systemctl start"), Not(HasSubstr("m1.db")))},
+      {"its database is newer", [](StartFacts& facts) { facts.sites[0].report.db_revision = 7; },
+       saves_both},
+      {"it has no log, and the others have no keys",
+       [](StartFacts& facts) {
+         facts.sites[0].report.starts.clear();
+         facts.sites[0].report.db_revision = 7;
+         for (const std::size_t i : {1U, 2U}) facts.sites[i].client.keys = 0;
+       },
+       saves_both},
+      {"the others have never seen it", &forget_first_member, copies_first},
+      {"and the monitor reports a loss",
+       [](StartFacts& facts) {
+         forget_first_member(facts);
+         facts.loss.emplace();
+       },
+       saves_both},
+      {"their disks were rolled back", [](StartFacts& facts) { facts.is_rolled_back = true; },
+       copies_first},
+      {"they lack what the monitor has seen", [](StartFacts& facts) { facts.known.revision = 7; },
+       copies_first},
+  });
+  for (const auto& [what, change, advice] : rows) {
+    auto facts = with_starts({served_at(1, true)}, {served_at(5, true)}, {served_at(5, true)});
+    change(facts);
+    EXPECT_THAT(text_of_findings(diagnose_start(facts)), advice) << what;
+  }
+}
+
 TEST(OnlyCopy, IsSavedUnderANewName) {
   auto facts = with_starts({served_at(1, false)}, {served_at(5, false)}, {served_at(5, false)});
   facts.now = at_hour(0);

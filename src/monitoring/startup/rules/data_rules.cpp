@@ -124,7 +124,7 @@ MaybeFinding forced_out(const Situation& situation, const Subject& subject) {
 Evidence describe_revisions(const Situation& situation, const Subject& subject,
                             const Subject& keeper) {
   return {fmt::format("{} has revision {}, but the cluster has its writes only up to revision {}.",
-                      subject.name(), subject.revision().value_or(0),
+                      subject.name(), subject.stored_revision().value_or(0),
                       situation.shared_revision(subject, keeper))};
 }
 
@@ -426,17 +426,17 @@ StartFinding without_data(const Situation& situation, const Subject& subject) {
 
 // Once it runs, it follows their leader. A member that they have removed cannot do that.
 MaybeFinding find_only_copy(const Situation& situation, const Subject& subject) {
-  const auto* const keeper = situation.quorum_for(subject);
-  if (keeper == nullptr || entry_of(subject, keeper->answered_members()) == nullptr ||
-      !situation.has_more_than(subject, *keeper))
-    return {};
+  const auto* const keeper = situation.quorum_that_lists(subject);
+  if (keeper == nullptr || !situation.has_more_than(subject, *keeper)) return {};
   auto finding =
       finding_for(subject, "two-clusters",
                   fmt::format("{} may have data that the serving members lack.", subject.name()));
+  const auto is_older = situation.is_older_than_quorum(subject, *keeper);
   finding.evidence.push_back(
-      situation.is_older_than_quorum(subject, *keeper).is_yes()
+      !is_older.is_yes() ? describe_revisions(situation, subject, *keeper)
+      : is_older.source() == Source::kLog
           ? Evidence{"Their logs show a start with an empty directory since it last served."}
-          : describe_revisions(situation, subject, *keeper));
+          : Evidence{"Their cluster has lost data, and this member has not joined it since."});
   finding.fix = save_both(situation, subject, *keeper);
   return finding;
 }

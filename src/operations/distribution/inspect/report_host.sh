@@ -160,6 +160,36 @@ report_v2_keys() {
 # shellcheck disable=SC2317 # report_members calls it
 database_from() { tail -c +$(($1 + 1)) "$data/member/snap/db"; }
 
+# The last key of bbolt's bucket "key" begins with the highest revision. Anything unexpected in the file leaves it unknown.
+# A page has a header of 16 bytes: its number, its kind at 8, and its count at 10. Its elements follow, with 16 bytes each.
+report_revision() (
+  size=$(number_at 24 4)
+  [ "$size" -ge 1024 ] && [ "$size" -le 65536 ] || exit
+  meta=0
+  [ "$(number_at $((size + 64)) 8)" -le "$(number_at 64 8)" ] || meta=$size
+  at=$(($(number_at $((meta + 32)) 8) * size))
+  [ "$(number_at $((at + 8)) 2)" = 2 ] || exit
+  bucket=''
+  for i in $(seq "$(number_at $((at + 10)) 2)" | head -n 32); do
+    name=$((at + 16 * i + $(number_at $((at + 16 * i + 4)) 4)))
+    [ "$(number_at $((at + 16 * i + 8)) 4)" = 3 ] && [ "$(database_from $name | head -c 3)" = key ] && bucket=$((name + 3)) && break
+  done
+  [ -n "$bucket" ] || exit
+  page=$(number_at $bucket 8)
+  for _ in 1 2 3 4 5 6 7 8; do
+    # A small bucket has its page inline.
+    if [ "$page" = 0 ]; then at=$((bucket + 16)); else at=$((page * size)); fi
+    count=$(number_at $((at + 10)) 2)
+    [ "$(number_at $at 8)" = "$page" ] && [ "$count" -gt 0 ] || exit
+    last=$((at + 16 * count))
+    [ "$(number_at $((at + 8)) 2)" = 1 ] || break
+    page=$(number_at $((last + 8)) 8)
+  done
+  [ "$(number_at $((at + 8)) 2)" = 2 ] || exit
+  revision=$(database_from $((last + $(number_at $((last + 4)) 4))) | od -An -N9 -tx1 | tr -d ' ' | sed -n 's/5f$//p')
+  [ -z "$revision" ] || say "db-revision $((0x$revision))"
+)
+
 report_other_data() {
   find_data "$data" "$(dirname "$data")"/*etcd* /var/lib/*etcd* /*.etcd | sort -u | head -n 20 | while IFS= read -r other; do
     [ "$(readlink -f "$other")" != "$(readlink -f "$data")" ] || continue
@@ -194,7 +224,7 @@ report_files() {
   report_owner "$wal"
   report_closed "$data"
   [ -z "$account" ] || { [ -d "$data" ] && [ -z "$({ find -H "$data" -maxdepth 0 ! -user "$account"; find -H "$data/member" ${wal:+"$wal"} -maxdepth 2 ! -name lost+found ! -user "$account"; } | head -n 1)" ] && say 'owned yes'; } || say 'owned no'
-  [ -n "$is_serving" ] || { report_members; report_v2_keys; }
+  [ -n "$is_serving" ] || { report_members; report_revision; report_v2_keys; }
   # Another file system may have the same inode, so the holder must have this very file open.
   database=$(stat -L -c %d:%i "$data/member/snap/db")
   awk -v inode="${database#*:}" -v main="$main" '$2 == "FLOCK" && $6 ~ ":" inode "$" && $5 != main { print $5 }' /proc/locks | while read -r pid; do

@@ -209,12 +209,14 @@ std::optional<startup::EarlierState> read_newest_backup(const app::Settings& set
                                .at = newest.taken_at};
 }
 
-std::optional<startup::ReportedLoss> read_reported_loss(const app::Settings& settings,
-                                                        const std::string& cluster) {
-  for (const auto& saved : app::recall_alerts(settings))
-    if (saved.cluster == cluster && saved.rule == alert::kDataLost && saved.firing_since)
-      return startup::ReportedLoss{saved.summary, *saved.firing_since};
-  return {};
+void add_reported_loss(const app::Settings& settings, const std::string& cluster,
+                       startup::StartFacts& facts) {
+  for (const auto& saved : app::recall_alerts(settings)) {
+    if (saved.cluster != cluster || !saved.firing_since) continue;
+    if (saved.rule == alert::kDataLost)
+      facts.loss = startup::ReportedLoss{saved.summary, *saved.firing_since};
+    facts.is_rolled_back |= saved.rule == name_of(model::Check::kDataRolledBack);
+  }
 }
 
 Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, const StartUp& start,
@@ -226,7 +228,7 @@ Result<startup::StartFacts> collect_start_facts(const app::Settings& settings, c
   auto newest_backup = read_newest_backup(settings, cluster);
   auto facts = startup::survey_cluster(std::move(options));
   facts.backup = std::move(newest_backup);
-  facts.loss = read_reported_loss(settings, cluster.name);
+  add_reported_loss(settings, cluster.name, facts);
   if (std::ranges::all_of(facts.sites, &startup::Site::is_only_address))
     return usage_error(
         "no member of {} answers, so its containers are unknown; name one with --host",
