@@ -17,8 +17,15 @@ std::string_view name_of(Severity severity) {
 }
 
 bool counts_against_health(const Verdict& verdict) {
+  if (verdict.is_data_at_risk) return true;
   return verdict.severity != Severity::kInfo && !verdict.monitor_only &&
          definition_of(verdict.check).effect == CheckEffect::kUnhealthy;
+}
+
+std::string_view rule_of(const Verdict& verdict) {
+  const bool is_loss =
+      verdict.check == Check::kDataRolledBack && verdict.severity == Severity::kCritical;
+  return is_loss ? "DataLost" : name_of(verdict.check);
 }
 
 std::string_view name_of(Reach reach) {
@@ -93,6 +100,10 @@ bool Assessment::has_verdict(Check check, MemberId member) const {
   return std::ranges::any_of(verdicts, [&](const Verdict& verdict) {
     return verdict.check == check && (member.none() || verdict.member == member);
   });
+}
+
+bool Assessment::is_data_at_risk() const {
+  return std::ranges::any_of(verdicts, &Verdict::is_data_at_risk);
 }
 
 }  // namespace etcdmon::model

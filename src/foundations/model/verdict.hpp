@@ -33,11 +33,15 @@ struct Verdict {
   /// Figures that its alert saves, so that the finding can continue after a restart of the monitor.
   std::optional<double> value{};
   std::optional<double> threshold{};
+  /// The cluster has lost data that a member may still have, and nobody has accepted the loss.
+  bool is_data_at_risk = false;
 
   bool operator==(const Verdict&) const = default;
 };
 /// True if the verdict makes the cluster, and the member it names, unhealthy.
 bool counts_against_health(const Verdict& verdict);
+/// The rule that reports it. That has the name of its check, except for DataLost.
+std::string_view rule_of(const Verdict& verdict);
 
 /// How a member answers the monitor. Outside the judge it only words details: State says whether
 /// the member works.
@@ -181,6 +185,8 @@ struct Assessment {
   const MemberAssessment* find_member(std::string_view name) const;
   /// `member`: none() for a verdict about any subject.
   bool has_verdict(Check check, MemberId member = {}) const;
+  /// See Verdict::is_data_at_risk.
+  bool is_data_at_risk() const;
 };
 
 }  // namespace etcdmon::model

@@ -117,7 +117,7 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
   const auto facts = diagnosed_facts(input, filling_);
   return advise({.facts = facts,
                  .access = access_,
-                 .rule = model::name_of(verdict.check),
+                 .rule = rule_of(verdict),
                  .subject = verdict.subject,
                  .member = verdict.member,
                  .revision = common_revision(input.seen),

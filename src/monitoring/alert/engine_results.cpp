@@ -120,11 +120,11 @@ std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
   const auto verdict = std::ranges::find_if(verdicts, [&problem](const model::Verdict& each) {
     if (!problem) return each.check != model::Check::kMemberRestarted;
     return each.severity >= problem->severity &&
-           is_same_problem(ref_of(name_of(each.check), each.subject), ref_of(*problem));
+           is_same_problem(ref_of(rule_of(each), each.subject), ref_of(*problem));
   });
   if (verdict != verdicts.end()) {
-    return model::NextStep{std::string(name_of(verdict->check)), verdict->subject,
-                           verdict->severity, advice_.of(*verdict, input)};
+    return model::NextStep{std::string(rule_of(*verdict)), verdict->subject, verdict->severity,
+                           advice_.of(*verdict, input)};
   }
   const auto record = problem ? state_.find(problem->alert_id) : state_.end();
   if (record == state_.end()) return std::nullopt;

@@ -14,6 +14,7 @@
 #include "etcd/address_book.hpp"
 #include "model/etcd_release.hpp"
 #include "model/observation.hpp"
+#include "model/restore_token.hpp"
 #include "model/texts.hpp"
 #include "net/endpoint.hpp"
 
@@ -103,13 +104,6 @@ Result<const Distribution*> choose_distribution(const BackupRecord& backup,
 std::int64_t safe_revision(std::int64_t last_known, WallTime now) {
   const auto clock = std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
   return clock > last_known ? clock : last_known + kUnseenRevisions;
-}
-
-// It decides the cluster id, with which the new members reject those of the old cluster.
-std::string new_token(WallTime now) {
-  const auto time = std::chrono::system_clock::to_time_t(
-      std::chrono::time_point_cast<std::chrono::system_clock::duration>(now));
-  return fmt::format("restored-{:%Y%m%dT%H%M%SZ}", fmt::gmtime(time));
 }
 
 // Other users of this machine must not read the data.
@@ -468,7 +462,7 @@ Result<RestorePlan> restore_plan(const BackupRecord& backup, const RestorePlanOp
       .bump = options.bump_revision.value_or(backup.has_kubernetes_keys ? safe_bump : 0),
       .safe_bump = safe_bump,
       .last_revision = last_revision,
-      .token = new_token(options.now),
+      .token = model::restore_token(options.now),
       .run_by = &distribution::find(distribution->name)};
   const auto& members = options.members.empty() ? backup.members : options.members;
   if (const auto added = add_members(members, facts); !added) return added.error();

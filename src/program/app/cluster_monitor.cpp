@@ -305,12 +305,21 @@ Task<> ClusterMonitor::run() {
   }
 }
 
+collect::Judgement ClusterMonitor::judge(const model::Observation& seen,
+                                         const collect::MonitoringOptions& monitoring) {
+  if (const auto* const notifier = listener_.notifier) {
+    collect::note_accepted_loss(
+        *judged_, loss_accepted_at(name(), notifier->router().acknowledgements(), seen.at.wall));
+  }
+  return collect::judge(std::move(judged_), seen, monitoring);
+}
+
 void ClusterMonitor::step() {
   const auto now = SystemClock{}.now();
   auto view = std::make_shared<model::ClusterView>();
   view->observation = collector_.observe(now);
   const auto monitoring = collector_.monitoring();
-  auto judgement = collect::judge(std::move(judged_), view->observation, monitoring);
+  auto judgement = judge(view->observation, monitoring);
   judged_ = std::move(judgement.state);
   collector_.set_metrics_needed_soon(judgement.needs_metrics_soon);
   view->assessment = std::move(judgement.assessment);

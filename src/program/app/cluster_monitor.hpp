@@ -159,6 +159,8 @@ class ClusterMonitor {
 
  private:
   Task<> run();
+  collect::Judgement judge(const model::Observation& seen,
+                           const collect::MonitoringOptions& monitoring);
   void step();
   void update_recovery();
   void save_causes();

@@ -226,11 +226,12 @@ std::string listening_port(const AdvisedMember& member) {
 Advice advise(const AdviceCase& about) {
   const auto* const next = find_advice(about.rule);
   if (next == nullptr) return {};
-  auto step = end_cause(about);
+  auto step = save_last_copy(about);
+  if (!step) step = end_cause(about);
   if (!step) step = end_outage(about);
   if (!step) step = end_stated_cause(about);
   if (!step) step = next_step_of(*next, about);
-  auto advice = with_cluster_flag(*std::move(step), about.facts.cluster);
+  auto advice = with_cluster_flag(or_accept_loss(about, *std::move(step)), about.facts.cluster);
   return fit_to_host(with_monitor_settings(std::move(advice), about.access), about.facts,
                      about.access);
 }

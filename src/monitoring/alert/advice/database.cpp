@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "alert/advice/steps.hpp"
+#include "alert/engine_state.hpp"
+#include "alert/rule.hpp"
 #include "base/key_argument.hpp"
 #include "base/printable_text.hpp"
 
@@ -243,6 +245,50 @@ Advice defragment_member(const AdviceCase& about) {
                   member->name,
                   member->leader ? ", after the other members because it is the leader" : ""),
       {{"ctl defrag", endpoints_flag({member->url})}}, member->name + " only");
+}
+
+std::optional<Advice> copy_stopped_members(const AdviceCase& about) {
+  const auto stopped = members_that(about.facts, [](const AdvisedMember& member) {
+    return !member.runs && member.state.contact != model::Contact::kUntried;
+  });
+  if (about.facts.loss_rule.empty() || stopped.empty()) return std::nullopt;
+  const bool is_one = stopped.size() == 1;
+  return copy_data_on_hosts(
+      about, fmt::format("Do not start or replace {} yet: {} may have the only copy of the lost "
+                         "data, which the cluster would overwrite. First copy member/snap/db from "
+                         "{}.",
+                         names_of(stopped), is_one ? "it" : "they",
+                         is_one ? "its data directory" : "each data directory"));
+}
+
+std::optional<Advice> save_last_copy(const AdviceCase& about) {
+  using enum ProblemKind;
+  constexpr auto kAboutMembers = kinds::kLostMember | kNoQuorum | kFewerMembers | kRemovedMembers |
+                                 kUnusableEndpoint | kDifferentData | kCorruptAlarm |
+                                 kFullDatabase | kLag;
+  const auto& facts = about.facts;
+  const auto* const rule = find_rule(about.rule);
+  if (facts.loss_rule.empty() || rule == nullptr ||
+      (about.rule != facts.loss_rule && !kAboutMembers.has(rule->problem)))
+    return std::nullopt;
+  if (auto copy = copy_stopped_members(about)) return copy;
+  const auto different = members_that(facts, [](const AdvisedMember& member) {
+    return member.has_other_data && member.state.responds();
+  });
+  if (different.empty()) return std::nullopt;
+  std::vector<OwnCommand> saves;
+  for (const auto* const member : different) saves.push_back(save_command(*member));
+  return own_step(about,
+                  fmt::format("Do not restart or replace {0} yet: the lost data may still be "
+                              "there. First save a snapshot of {0}.",
+                              names_of(different)),
+                  saves, kSaves);
+}
+
+Advice or_accept_loss(const AdviceCase& about, Advice step) {
+  if (about.rule != about.facts.loss_rule) return step;
+  return with_fallback(about, std::move(step), "To accept the loss instead",
+                       "alerts ack " + fingerprint(about.access.cluster, about.rule, {}));
 }
 
 Advice save_member_with_other_data(const AdviceCase& about) {

@@ -190,6 +190,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
     if (verdict.check == model::Check::kDataRolledBack &&
         verdict.severity == model::Severity::kCritical)
       facts.recovery = model::Advice{};
+    if (verdict.is_data_at_risk) facts.loss_rule = rule_of(verdict);
   }
   facts.cut_links = assessment.partition.cut_links;
   return facts;

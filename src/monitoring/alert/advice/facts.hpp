@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -107,6 +108,8 @@ struct AdviceFacts {
   Filling filling{};
   /// How to get the data back, if the cluster has lost it. No text: the backups are unknown.
   std::optional<model::Advice> recovery{};
+  /// The rule that reports the loss while data is at risk (see Verdict); otherwise empty.
+  std::string_view loss_rule{};
   /// Why requests are slow or hang, without its evidence, which changes all the time.
   model::Diagnosis cause{};
   std::vector<model::Diagnosis> stated{};  ///< see stated_causes()

@@ -357,6 +357,7 @@ Advice correct_client_url(const AdviceCase& about) {
 }
 
 Advice start_missing_voters(const AdviceCase& about) {
+  if (auto copy = copy_stopped_members(about)) return *std::move(copy);
   const auto& facts = about.facts;
   // Reads prove only seconds later that a cluster without a leader has lost its quorum.
   if (about.rule == "NoLeader" && facts.has_quorum != false) {
@@ -409,6 +410,7 @@ Advice promote_learner(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || about.facts.has_quorum == false)
     return {.text = "Promote the learner when the cluster has quorum, or remove it."};
+  if (auto copy = copy_stopped_members(about); copy && !member->runs) return *std::move(copy);
   auto step = own_step(about, fmt::format("Promote {} with this command.", member->name),
                        {for_cluster(about, "ctl member promote " + to_hex(member->id))},
                        fmt::format("the member list: {} becomes a voting member", member->name));

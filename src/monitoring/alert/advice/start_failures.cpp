@@ -41,6 +41,12 @@ Advice if_etcd_does_not_start(const AdviceCase& about, Advice step) {
   return with_fallback(about, std::move(step), "If etcd does not come up", check_hosts(about));
 }
 
+Advice copy_data_on_hosts(const AdviceCase& about, std::string text) {
+  if (!can_read_hosts(about)) return {.text = std::move(text)};
+  return own_step(about, text + " This command prints the steps.",
+                  {for_cluster(about, check_hosts(about))});
+}
+
 Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member, std::string text) {
   if (!can_read_hosts(about)) {
     text += " The log of etcd shows the cause.";

@@ -74,6 +74,8 @@ model::Advice find_stopped_clients(const AdviceCase& about);
 /// the log of `member` instead, which may be null.
 model::Advice find_cause_on_hosts(const AdviceCase& about, const AdvisedMember* member,
                                   std::string text);
+/// `text`, with `check --hosts` as the command that prints how to copy the data of stopped members.
+model::Advice copy_data_on_hosts(const AdviceCase& about, std::string text);
 /// `step`, which starts etcd, followed by that command.
 model::Advice if_etcd_does_not_start(const AdviceCase& about, model::Advice step);
 model::Advice end_wait(const AdviceCase& about, const model::PeerFinding& finding);
@@ -100,6 +102,13 @@ model::Advice look_at_disk(const AdviceCase& about);
 model::Advice find_frozen_watcher(const AdviceCase& about);
 
 // database.cpp: databases that are full, fragmented, damaged or different.
+/// While data is at risk, this replaces every step that would start a stopped member.
+std::optional<model::Advice> copy_stopped_members(const AdviceCase& about);
+/// While data is at risk and a member may still have it, this replaces the steps of the loss and of
+/// all rules whose steps would bring back or replace a member.
+std::optional<model::Advice> save_last_copy(const AdviceCase& about);
+/// `step`, followed by how to accept the loss if the case is about data at risk.
+model::Advice or_accept_loss(const AdviceCase& about, model::Advice step);
 model::Advice free_space_and_disarm(const AdviceCase& about);
 model::Advice free_space(const AdviceCase& about);
 /// nullopt: the member must not be restarted now, it has room again, or the monitor repairs the

@@ -144,7 +144,8 @@ Headline healthy(const ClusterView& cluster) {
 }
 
 bool leads_with(const Problems& problems, HeadlineKind mildest) {
-  return !problems.present.empty() && problems.present.front().kind <= mildest;
+  if (problems.present.empty()) return false;
+  return problems.present.front().kind <= mildest || problems.present.front().is_data_at_risk;
 }
 
 // Of a maintenance, unless a problem has another cause, or requests fail.

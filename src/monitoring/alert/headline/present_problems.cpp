@@ -112,6 +112,10 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.since = expired->not_after;
       return;
     case kOther:
+      problem.is_data_at_risk =
+          std::ranges::any_of(cluster.assessment.verdicts, [&problem](const auto& verdict) {
+            return verdict.is_data_at_risk && rule_of(verdict) == problem.rule;
+          });
       if (problem.rule == error_ratio_rule()) problem.method = cluster.metrics.failing_method;
       if (ref_of(problem).kind == ProblemKind::kPartition) {
         problem.members = cluster.assessment.partition.cut_off;
@@ -173,7 +177,7 @@ std::string_view effect_of_others(const ClusterView& cluster) {
 std::size_t verdict_of(const model::Alert& alert, const ClusterView& cluster) {
   const auto& verdicts = cluster.assessment.verdicts;
   const auto found = std::ranges::find_if(verdicts, [&alert](const model::Verdict& verdict) {
-    return name_of(verdict.check) == alert.rule && verdict.subject == alert.subject;
+    return rule_of(verdict) == alert.rule && verdict.subject == alert.subject;
   });
   return static_cast<std::size_t>(found - verdicts.begin());
 }
@@ -273,7 +277,7 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
   const auto now = cluster.assessment.at;
   for (std::size_t i = 0; i < reported.size(); ++i) {
     const auto& verdict = cluster.assessment.verdicts[i];
-    const auto rule = name_of(verdict.check);
+    const auto rule = rule_of(verdict);
     if (reported[i] || !counts_against_health(verdict) ||
         is_planned(cluster, rule, verdict.subject))
       continue;

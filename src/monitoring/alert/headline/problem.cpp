@@ -9,6 +9,7 @@
 
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/names.hpp"
+#include "alert/rules/reported.hpp"
 #include "base/units.hpp"
 
 namespace etcdmon::alert {
@@ -231,7 +232,8 @@ Problem problem_of(std::string_view rule, std::string_view subject, Severity sev
                   .subject = std::string(subject),
                   .meaning = built_in == nullptr ? nullptr : &built_in->meaning,
                   .severity = severity,
-                  .since = since};
+                  .since = since,
+                  .is_data_at_risk = rule == kDataLost};
   if (!subject.empty()) problem.members.push_back(member_in(subject));
   return problem;
 }

@@ -57,6 +57,8 @@ struct Problem {
   model::Impact worst_of_incident = model::Impact::kNone;
   Duration without_writes{0};  ///< the total of all outages of its incident
   std::string_view method{};   ///< that has most of the failed requests; empty: none
+  /// As in Verdict. Without a view of the cluster, it is assumed for DataLost.
+  bool is_data_at_risk = false;
 };
 
 /// The kind of headline, judged by rule and subject alone. The cluster's state may refine it.

@@ -16,7 +16,9 @@ auto rank_of_kind(const Problem& problem) {
   // Two clusters are as bad as two leaders, and the other problems may concern the empty one.
   if (reported == ProblemKind::kTwoClusters) kind = HeadlineKind::kTwoLeaders;
   const bool only_delays = level_of(problem) <= model::Impact::kSlow && !is_loss(problem);
-  return std::tuple(std::min(kind, HeadlineKind::kFollowersApart), only_delays, kind);
+  // Whatever repairs another problem may overwrite the last copy of lost data.
+  return std::tuple(!problem.is_data_at_risk, std::min(kind, HeadlineKind::kFollowersApart),
+                    only_delays, kind);
 }
 
 // A loss is a problem until a newer one begins, unless that has passed without an alert.

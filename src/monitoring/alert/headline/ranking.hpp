@@ -22,9 +22,9 @@ struct Problems {
   std::vector<Problem> ended;
 };
 
-/// Sorts the worst problem first: by its kind, its severity, and then by what breaks ties.
+/// Sorts the worst problem first: data at risk, then by kind, by severity, and by what breaks ties.
 using Rank =
-    std::tuple<std::tuple<HeadlineKind, bool, HeadlineKind>, int, bool, int, bool, WallTime>;
+    std::tuple<std::tuple<bool, HeadlineKind, bool, HeadlineKind>, int, bool, int, bool, WallTime>;
 Rank rank_of(const Problem& problem);
 
 /// Precondition: all of them have begun by `now`.

@@ -133,6 +133,8 @@ NextStop judge(const ClusterView& view, std::span<const MaintainedMember> member
                const MaintainedMember* next, std::string_view other_work) {
   const auto& assessment = view.assessment;
   const auto& quorum = assessment.quorum;
+  if (assessment.is_data_at_risk())
+    return blocked(StopObstacle::kDataDiffers, "The cluster has lost data.");
   for (const auto& danger : kDangers) {
     if (assessment.has_verdict(danger.check)) return blocked(danger.obstacle, danger.reason);
   }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "collect/judge/checks.hpp"
+#include "model/restore_token.hpp"
 
 namespace etcdmon::collect {
 
@@ -20,6 +21,10 @@ namespace {
 constexpr std::uint32_t kLowerPulses = 3;
 // So many voters survive the loss of one.
 constexpr int kSafeVoters = 3;
+// The alert saves this detail, so it still marks the restore after a restart of the monitor.
+constexpr const char* kOwnRestore =
+    "It was restored with a plan of etcd-monitor. Clients that watch or cache keys do not notice "
+    "it.";
 
 struct Revisions {
   int voters = 0;  ///< that answer
@@ -100,6 +105,15 @@ void end_older_data(ClusterMemory& cluster) {
   cluster.loss.reset();
 }
 
+// The members keep their IDs, which therefore explain only the loss that came with the new IDs.
+bool is_own_restore(const CheckContext& context) {
+  constexpr std::chrono::minutes kNoticedWithin{5};
+  const auto& seen = context.input.observation;
+  return context.memory.cluster.new_id_at > context.input.now - kNoticedWithin &&
+         !seen.membership.members.empty() &&
+         model::was_restored_by_plan(seen.membership.members.front(), seen.at.wall);
+}
+
 void report_restore(const CheckContext& context, std::int64_t before, std::int64_t now,
                     SteadyTime since) {
   auto& cluster = context.memory.cluster;
@@ -110,8 +124,9 @@ void report_restore(const CheckContext& context, std::int64_t before, std::int64
                   "so it lacks the "
                   "changes since then.",
                   context.input.cluster(), before, now),
-      "It was restored from a snapshot, or its disks were rolled back. Clients that watch or cache "
-      "keys do not notice it.",
+      is_own_restore(context) ? kOwnRestore
+                              : "It was restored from a snapshot, or its disks were rolled back. "
+                                "Clients that watch or cache keys do not notice it.",
       static_cast<double>(now), static_cast<double>(before)};
 }
 
@@ -221,7 +236,10 @@ void find_unseen_rollback(const CheckContext& context, const DataPosition& now) 
                   "changes up to revision {}.",
                   context.input.cluster(), is_proven ? "lacks" : "may lack",
                   is_proven ? cluster.lost_revision : before->revision),
-      "New writes have reused its revisions. Clients that watch or cache keys do not notice it."};
+      is_own_restore(context) ? kOwnRestore
+                              : "New writes have reused its revisions. Clients that watch or cache "
+                                "keys do not notice it."};
+  if (is_proven) cluster.rolled_back->revision_before = static_cast<double>(cluster.lost_revision);
 }
 
 void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
@@ -234,6 +252,9 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
     cluster.first_lower.reset();
     return;
   }
+  if (const auto& before = cluster.seen ? cluster.seen : cluster.before_restart;
+      before && before->cluster != revisions.newest.cluster)
+    cluster.new_id_at = now;
   // The revision in state.db may be minutes older than the end of the change log.
   if (!cluster.rolled_back) cluster.revision = std::max(cluster.revision, cluster.lost_revision);
   if (revisions.newest.revision >= cluster.revision) {
@@ -255,12 +276,25 @@ void find_older_data(const CheckContext& context, ClusterMemory& cluster) {
   cluster.is_interrupted = false;
 }
 
+bool is_data_at_risk(const CheckContext& context) {
+  const auto& cluster = context.memory.cluster;
+  const auto& change = cluster.rolled_back;
+  if (!change || !change->revision_before || change->detail == kOwnRestore) return false;
+  const auto& now = context.input.observation.at;
+  return cluster.loss_accepted_at < now.wall - (now.steady - change->since);
+}
+
+// Time alone must not end the report then: the next step would be to start that member.
+bool may_absent_member_have_data(const CheckContext& context) {
+  return context.quorum.available < context.quorum.voters && is_data_at_risk(context);
+}
+
 // Only a client that watches keys can still have values from before. The monitor cannot see whether
 // such a client was restarted.
 void end_older_data_without_watches(const CheckContext& context, ClusterMemory& cluster) {
   auto& since = cluster.unwatched_since;
   if (!cluster.rolled_back || cluster.loss || context.quorum.has_quorum != true ||
-      count_watches(context) != 0)
+      count_watches(context) != 0 || may_absent_member_have_data(context))
     return since.reset();
   since = std::max(since.value_or(context.input.now), cluster.rolled_back->since);
   if (context.input.now - *since >= kClientsReturnWithin) cluster.rolled_back.reset();
@@ -290,17 +324,17 @@ void find_removed_majority(const CheckContext& context, ClusterMemory& cluster) 
                 : "There are fewer copies of the data now, and any failure stops the cluster."};
 }
 
-void report_change(Check check, Severity severity, SteadyTime now,
-                   std::optional<ReportedChange>& change, VerdictCollector& verdicts) {
+void forget_if_old(SteadyTime now, std::optional<ReportedChange>& change) {
   if (change && now - change->since >= kAcceptedAfter) change.reset();
-  if (!change) return;
-  verdicts.add({.check = check,
-                .severity = severity,
-                .summary = change->summary,
-                .detail = change->detail,
-                .since = change->since,
-                .value = change->revision,
-                .threshold = change->revision_before});
+}
+
+model::Verdict verdict_of_change(Check check, const ReportedChange& change) {
+  return {.check = check,
+          .summary = change.summary,
+          .detail = change.detail,
+          .since = change.since,
+          .value = change.revision,
+          .threshold = change.revision_before};
 }
 
 // Releases up to 0.8.0 saved the revisions only in the summary.
@@ -325,11 +359,18 @@ void report_changes(const CheckContext& context, VerdictCollector& verdicts) {
   find_older_data(context, cluster);
   end_older_data_without_watches(context, cluster);
   find_removed_majority(context, cluster);
-  report_change(Check::kDataRolledBack, cluster.loss ? Severity::kCritical : Severity::kWarning,
-                now, cluster.rolled_back, verdicts);
-  if (!cluster.rolled_back) cluster.loss.reset();
-  report_change(Check::kMajorityRemoved, Severity::kWarning, now, cluster.majority_removed,
-                verdicts);
+  if (!may_absent_member_have_data(context)) forget_if_old(now, cluster.rolled_back);
+  forget_if_old(now, cluster.majority_removed);
+  if (cluster.rolled_back) {
+    auto verdict = verdict_of_change(Check::kDataRolledBack, *cluster.rolled_back);
+    if (cluster.loss) verdict.severity = Severity::kCritical;
+    verdict.is_data_at_risk = is_data_at_risk(context);
+    verdicts.add(std::move(verdict));
+  } else {
+    cluster.loss.reset();
+  }
+  if (cluster.majority_removed)
+    verdicts.add(verdict_of_change(Check::kMajorityRemoved, *cluster.majority_removed));
 }
 
 std::optional<DataLoss> find_data_loss(const JudgeState& state) {
@@ -338,6 +379,10 @@ std::optional<DataLoss> find_data_loss(const JudgeState& state) {
 
 void note_lost_revision(JudgeState& state, std::int64_t revision) {
   state.cluster.lost_revision = revision;
+}
+
+void note_accepted_loss(JudgeState& state, std::optional<WallTime> at) {
+  state.cluster.loss_accepted_at = at;
 }
 
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state) {

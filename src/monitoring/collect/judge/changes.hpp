@@ -24,6 +24,10 @@ std::optional<DataLoss> find_data_loss(const JudgeState& state);
 /// may have reached its number again, so the cluster's own revision need not show that.
 void note_lost_revision(JudgeState& state, std::int64_t revision);
 
+/// When an operator acknowledged the alert DataLost or DataRolledBack; nullopt: nobody has. That
+/// accepts what was lost until then, so the data is no longer at risk.
+void note_accepted_loss(JudgeState& state, std::optional<WallTime> at);
+
 /// Continues the verdict of an alert DataLost or DataRolledBack after a restart of the monitor.
 void restore_older_data(const model::Alert& alert, SteadyTime since, JudgeState& state);
 

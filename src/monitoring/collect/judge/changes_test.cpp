@@ -1,10 +1,13 @@
 // A cluster that comes back with other data: empty, restored, or with its earlier data.
 #include "collect/judge/changes.hpp"
 
+#include <functional>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "collect/testing/test_cluster.hpp"
+#include "model/restore_token.hpp"
 
 namespace etcdmon::collect {
 namespace {
@@ -185,6 +188,116 @@ TEST(OtherData, ALossContinuesAfterARestartOfTheMonitorAndCanEnd) {
     switch_data(step, cluster);
     EXPECT_THAT(data_verdict(cluster), testing::StartsWith(verdict));
   }
+}
+
+TEST(DataAtRisk, IsAProvenLossThatNobodyIntended) {
+  const struct {
+    const char* name;
+    std::vector<DataStep> steps;
+    bool is_at_risk;
+  } table[] = {
+      {"empty", {kEmptyData}, true},
+      {"restored by other means", {kSnapshotData}, true},
+      {"disks rolled back", {{6, 4900, 4000}}, true},
+      {"the volume is mounted again", {kEmptyData, kOriginalAgain}, false},
+      {"rollback of a higher revision", {kBumpedData, kOriginalAgain}, false},
+  };
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    switch_data(kOriginalData, cluster);
+    for (const auto& step : row.steps) switch_data(step, cluster);
+    EXPECT_EQ(cluster.assessment.is_data_at_risk(), row.is_at_risk) << row.name;
+    EXPECT_EQ(cluster.assessment.healthy, !row.is_at_risk) << row.name;
+  }
+}
+
+// A restarted monitor that knows revision 5000 finds a cluster with `now`.
+void resume_with(const DataStep& now, test::TestCluster& cluster,
+                 const std::function<void(JudgeState&)>& change, ClusterId known = {}) {
+  auto state = make_judge_state();
+  if (known.none()) known = *cluster.observation.membership.cluster_id;
+  restore_known_cluster(*state, {.id = known, .revision = 5000, .applied = 6000});
+  switch_data(now, cluster);
+  change(*state);
+  cluster.restore(std::move(state));
+  cluster.run(30);
+}
+
+TEST(DataAtRisk, NeedsProofAndEndsWithALaterAcknowledgement) {
+  using namespace std::chrono_literals;
+  const struct {
+    const char* name;
+    DataStep now;
+    std::int64_t lost_revision;
+    std::optional<Duration> accepted_after;
+    bool is_at_risk;
+  } table[] = {
+      {"it may lack changes", {2, 2008, 6000, false}, 0, {}, false},
+      {"the change log proves it", {6, 7100, 6000, false}, 5200, {}, true},
+      {"acknowledged", {2, 8, 1, false}, 0, 20s, false},
+      {"an earlier loss was acknowledged", {2, 8, 1, false}, 0, -20s, true},
+  };
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    resume_with(row.now, cluster, [&](JudgeState& state) {
+      note_lost_revision(state, row.lost_revision);
+      if (row.accepted_after)
+        note_accepted_loss(state, cluster.assessment.at.wall + *row.accepted_after);
+    });
+    EXPECT_TRUE(cluster.has(model::Check::kDataRolledBack)) << row.name;
+    EXPECT_EQ(cluster.assessment.healthy, !row.is_at_risk) << row.name;
+  }
+}
+
+TEST(DataAtRisk, IsNotTheResultOfOurOwnRestore) {
+  using namespace std::chrono_literals;
+  const struct {
+    const char* name;
+    Duration planned_before;
+    ClusterId known;
+    bool is_at_risk;
+  } table[] = {{"our plan", 10min, ClusterId{88}, false},
+               {"an old plan", 7h, ClusterId{88}, true},
+               {"a rollback some time after our restore", 10min, {}, true}};
+  for (const auto& row : table) {
+    test::TestCluster cluster(3);
+    const auto add_restored_member = [&](JudgeState& /*state*/) {
+      const auto token = model::restore_token(cluster.assessment.at.wall - row.planned_before);
+      model::MemberEntry entry{{}, "d", {"http://d:2380"}, {}, true};
+      entry.id = *model::initial_member_id(entry, token);
+      auto& members = cluster.observation.membership.members;
+      members.insert(members.begin(), entry);
+    };
+    resume_with({2, 8, 4000, false}, cluster, add_restored_member, row.known);
+    const auto verdict = cluster.verdict(model::Check::kDataRolledBack);
+    EXPECT_EQ(verdict.is_data_at_risk, row.is_at_risk) << row.name;
+
+    model::Alert alert;
+    alert.rule = "DataRolledBack";
+    alert.detail = verdict.detail;
+    alert.value = verdict.value;
+    alert.threshold = verdict.threshold;
+    alert.pending_since = cluster.assessment.at.wall;
+    cluster.restore(make_judge_state({alert}, cluster.assessment.at));
+    cluster.run(5);
+    EXPECT_EQ(cluster.assessment.is_data_at_risk(), row.is_at_risk) << row.name << ", restarted";
+  }
+}
+
+TEST(DataAtRisk, IsReportedForAsLongAsAMemberIsStopped) {
+  test::TestCluster cluster(3);
+  switch_data(kOriginalData, cluster);
+  switch_data(kSnapshotData, cluster);
+  cluster.kill("c");
+  cluster.run(200);
+  EXPECT_TRUE(cluster.assessment.is_data_at_risk()) << "although no client watches keys";
+  cluster.stall(std::chrono::hours(25));
+  cluster.run(10);
+  EXPECT_TRUE(cluster.assessment.is_data_at_risk());
+  cluster.start("c");
+  cluster.follow({"a", "b", "c"}, "a", 3);
+  cluster.run(30);
+  EXPECT_EQ(data_verdict(cluster), "none");
 }
 
 }  // namespace

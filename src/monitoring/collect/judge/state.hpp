@@ -177,8 +177,8 @@ struct ReportedChange {
   SteadyTime since;
   std::string summary;
   std::string detail;
-  std::optional<double> revision{};  ///< if it has dropped
-  std::optional<double> revision_before{};
+  std::optional<double> revision{};         ///< if it has dropped
+  std::optional<double> revision_before{};  ///< if it is proven that data is missing
 };
 
 /// The state of the voter with the newest data. Zero: unknown.
@@ -207,6 +207,8 @@ struct ClusterMemory {
   std::optional<DataPosition> replaced;        ///< the data before a restore or a loss
   std::optional<DataPosition> before_restart;  ///< of the monitor, until a majority has answered
   std::int64_t lost_revision = 0;              ///< see note_lost_revision(), until it is reported
+  std::optional<WallTime> loss_accepted_at;    ///< see note_accepted_loss()
+  std::optional<SteadyTime> new_id_at;         ///< when the cluster ID last changed
   bool is_interrupted = false;  ///< a majority has not answered at some time after `seen`
   DataChange unreported = DataChange::kNone;  ///< until events.cpp has read it
 };

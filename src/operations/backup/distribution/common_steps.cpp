@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/digest.hpp"
 #include "model/etcd_release.hpp"
+#include "model/restore_token.hpp"
 #include "net/endpoint.hpp"
 
 namespace etcdmon::backup {
@@ -25,38 +25,20 @@ std::uint64_t applied_bump(const PlanFacts& facts) {
   return can_raise_revision(facts.etcd_version) ? facts.bump : 0;
 }
 
-// etcd's IDs are the first bytes of a hash.
-template <typename Id>
-std::optional<Id> id_from_hash_of(std::string_view bytes) {
-  const auto hash = sha1(bytes);
-  if (!hash) return std::nullopt;
-  Id id;
-  for (const char byte : hash->substr(0, sizeof(id.value)))
-    id.value = id.value << 8U | static_cast<unsigned char>(byte);
-  return id;
-}
-
-// As etcd computes it: from the sorted IDs of the first members, in big-endian order.
 std::optional<ClusterId> cluster_id_of(const PlanFacts& facts) {
-  std::vector<std::uint64_t> member_ids;
+  std::vector<MemberId> member_ids;
   for (const auto& member : facts.voters) {
     const auto id = restored_id(facts, member);
     if (!id) return std::nullopt;
-    member_ids.push_back(id->value);
+    member_ids.push_back(*id);
   }
-  std::ranges::sort(member_ids);
-  std::string bytes;
-  for (const auto id : member_ids)
-    for (int shift = 56; shift >= 0; shift -= 8) bytes += static_cast<char>(id >> shift);
-  return id_from_hash_of<ClusterId>(bytes);
+  return model::initial_cluster_id(member_ids);
 }
 
 }  // namespace
 
 std::optional<MemberId> restored_id(const PlanFacts& facts, const model::MemberEntry& member) {
-  std::vector<std::string> urls(member.peer_urls.begin(), member.peer_urls.end());
-  std::ranges::sort(urls);
-  return id_from_hash_of<MemberId>(fmt::format("{}{}", fmt::join(urls, ""), facts.token));
+  return model::initial_member_id(member, facts.token);
 }
 
 // Peers may have a network of their own, which this machine does not reach.

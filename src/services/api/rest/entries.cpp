@@ -19,8 +19,7 @@ using alert::Problem;
 
 const model::Verdict* verdict_about(const Problem& problem, const model::ClusterView& cluster) {
   for (const auto& verdict : cluster.assessment.verdicts) {
-    if (name_of(verdict.check) == problem.rule && verdict.subject == problem.subject)
-      return &verdict;
+    if (rule_of(verdict) == problem.rule && verdict.subject == problem.subject) return &verdict;
   }
   return nullptr;
 }
@@ -47,7 +46,7 @@ void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems
                         std::vector<Problem>& listed) {
   const auto now = cluster.assessment.at.wall;
   for (const auto& verdict : cluster.assessment.verdicts) {
-    auto other = alert::problem_of(name_of(verdict.check), verdict.subject, verdict.severity, now);
+    auto other = alert::problem_of(rule_of(verdict), verdict.subject, verdict.severity, now);
     const auto is_same = [&other](const Problem& known) {
       return known.rule == other.rule && known.subject == other.subject;
     };
