@@ -19,6 +19,10 @@ namespace {
 // connection at once is not called in a tight loop.
 constexpr std::chrono::seconds kStableAfter{1};
 
+Error connection_closed() {
+  return {ErrorCode::kCancelled, "the connection was closed", Cause::kLocal};
+}
+
 SteadyTime steady_now() {
   return std::chrono::steady_clock::now();
 }
@@ -71,6 +75,7 @@ class Connection::Core final : public Http2ConnectionOwner {
         schedule_(options_.backoff) {}
 
   void start(Listener listener);
+  void dial(DialCallback on_end);
   Task<> close();
   void reconnect();
   Task<Result<std::string>> unary(Call call);
@@ -99,12 +104,14 @@ class Connection::Core final : public Http2ConnectionOwner {
   Task<> run(std::shared_ptr<Http2Connection> connection);
   Task<> stay_connected();
   void notify(ConnectionEvent::Kind kind, Error error = {});
+  void end_dials(const Result<void>& result);
 
   Executor executor_;
   net::Resolver& resolver_;
   ConnectionOptions options_;
   async::TaskScope scope_;
   std::shared_ptr<Listener> listener_;
+  std::vector<DialCallback> dials_;                         ///< they wait for current_
   std::shared_ptr<Http2Connection> current_;                ///< connecting or up
   std::vector<std::shared_ptr<Http2Connection>> draining_;  ///< after GOAWAY, with open calls
   std::vector<net::Certificate> certificates_;
@@ -132,10 +139,22 @@ void Connection::Core::start(Listener listener) {
   scope_.spawn("rpc stay connected", stay_connected());
 }
 
+void Connection::Core::dial(DialCallback on_end) {
+  if (closed_) return on_end(connection_closed());
+  if (up()) return on_end({});
+  dials_.push_back(std::move(on_end));
+  if (!current_) connect();
+}
+
+void Connection::Core::end_dials(const Result<void>& result) {
+  for (const auto& on_end : std::exchange(dials_, {})) on_end(result);
+}
+
 Task<> Connection::Core::close() {
   closed_ = true;
   listener_.reset();
-  const Error closed{ErrorCode::kCancelled, "the connection was closed", Cause::kLocal};
+  const auto closed = connection_closed();
+  end_dials(closed);
   auto connections = std::exchange(draining_, {});
   if (current_) connections.push_back(std::exchange(current_, nullptr));
   for (const auto& connection : connections) connection->abandon(closed);
@@ -199,6 +218,7 @@ void Connection::Core::state_changed(Http2Connection& connection) {
   if (connection.state() != Http2Session::State::kUp) return retire(connection);
   up_since_ = steady_now();
   notify(ConnectionEvent::Kind::kConnected);
+  end_dials({});
 }
 
 void Connection::Core::retire(Http2Connection& connection) {
@@ -208,6 +228,7 @@ void Connection::Core::retire(Http2Connection& connection) {
   }
   notify(up_since_ ? ConnectionEvent::Kind::kDisconnected : ConnectionEvent::Kind::kFailed,
          connection.error());
+  end_dials(connection.error());
   const auto now = steady_now();
   if (up_since_ && now - *up_since_ >= kStableAfter) {
     schedule_.reset(now);
@@ -253,7 +274,7 @@ class ObservedCall {
 }  // namespace
 
 Task<Result<std::string>> Connection::Core::unary(Call call) {
-  if (closed_) co_return Error{ErrorCode::kCancelled, "the connection was closed", Cause::kLocal};
+  if (closed_) co_return connection_closed();
   UnaryCall exchange(current(), call);
   ObservedCall observed(options_.observer, call.path, exchange);
   co_await exchange.wait();
@@ -265,7 +286,7 @@ Task<Result<std::string>> Connection::Core::unary(Call call) {
 
 Task<Result<std::unique_ptr<MessageStream>>> Connection::Core::open(Call call,
                                                                     HalfClose half_close) {
-  if (closed_) co_return Error{ErrorCode::kCancelled, "the connection was closed", Cause::kLocal};
+  if (closed_) co_return connection_closed();
   bool* const sent = call.sent;
   auto stream = std::make_unique<StreamCall>(current(), std::move(call), half_close);
   auto opened = co_await stream->opened();
@@ -282,6 +303,9 @@ Connection::~Connection() = default;
 
 void Connection::start(std::function<void(const ConnectionEvent&)> on_event) {
   core_->start(std::move(on_event));
+}
+void Connection::dial(DialCallback on_end) {
+  core_->dial(std::move(on_end));
 }
 Task<> Connection::close() {
   return core_->close();

@@ -91,10 +91,14 @@ struct ConnectionEvent {
   SteadyTime at;
 };
 
-/// Connects at start() or at the first call. A call without a connection starts an attempt or waits
-/// for the current one, and fails if the attempt fails: there is no gRPC `wait_for_ready`, so that
-/// "connection refused" is reported at once. After start() it also reconnects without calls, first
-/// at once and then with backoff. Calls above the server's limit of concurrent streams wait.
+/// Receives the result of an attempt to connect. It must not use the connection.
+using DialCallback = std::function<void(const Result<void>&)>;
+
+/// Connects at start(), at dial() or at the first call. A call without a connection starts an
+/// attempt or waits for the current one, and fails if the attempt fails: there is no gRPC
+/// `wait_for_ready`, so that "connection refused" is reported at once. After start() it also
+/// reconnects without calls, first at once and then with backoff. Calls above the server's limit of
+/// concurrent streams wait.
 ///
 /// Threads:  the loop only.
 /// Lifetime: close() must have completed before destruction.
@@ -107,6 +111,9 @@ class Connection {
 
   /// Connects and stays connected until close(). Posts all changes of the state to `on_event`.
   void start(std::function<void(const ConnectionEvent&)> on_event = {});
+  /// Begins one attempt to connect, or joins the current one. Calls `on_end` once, when the server
+  /// has sent its HTTP/2 SETTINGS or the attempt has failed; that may be before dial() returns.
+  void dial(DialCallback on_end);
   /// Closes the connection. Open and later calls fail with kCancelled.
   Task<> close();
   /// Closes the current connection, if any, and connects again at once.

@@ -46,10 +46,6 @@ rpc::ConnectionOptions connection_options(const ClusterConnectionOptions& option
   return connection;
 }
 
-void add_failure(std::string& failures, const net::Endpoint& endpoint, const Error& error) {
-  failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", endpoint.url(), error.message);
-}
-
 // A call that was not sent has no outcome, whatever became of its connection or its login.
 Error as_not_sent(Error error) {
   if (is_outcome_unknown(error)) {
@@ -68,6 +64,37 @@ struct ClusterConnection::Endpoint {
 
   net::Endpoint address;
   rpc::Connection connection;
+  bool is_new = false;  ///< a race has opened the connection, and no call has used it yet
+};
+
+// One pass of a call over the endpoints.
+struct ClusterConnection::Round {
+  explicit Round(std::size_t endpoints) : left(endpoints) {}
+
+  bool has_failed(const Endpoint& endpoint) const {
+    return std::ranges::find(failed, &endpoint) != failed.end();
+  }
+  void add_failure(const Endpoint& endpoint, Error error) {
+    failures +=
+        fmt::format("{}{}: {}", failed.empty() ? "" : "; ", endpoint.address.url(), error.message);
+    failed.push_back(&endpoint);
+    last = std::move(error);
+    --left;
+  }
+  /// When no endpoint is left.
+  Error error() const {
+    auto all = last;
+    if (!is_transport(all)) return all;
+    all.message = failed.size() == 1
+                      ? failures
+                      : fmt::format("none of {} endpoints responded: {}", failed.size(), failures);
+    return all;
+  }
+
+  std::size_t left;
+  std::vector<const Endpoint*> failed;
+  std::string failures;  ///< the error of each
+  Error last;
 };
 
 ClusterConnection::ClusterConnection(Executor executor, net::Resolver& resolver,
@@ -75,6 +102,7 @@ ClusterConnection::ClusterConnection(Executor executor, net::Resolver& resolver,
     : executor_(executor),
       logger_(logger),
       max_request_(options.max_request),
+      head_start_(options.head_start),
       tokens_(options.tokens) {
   ETCDMON_ASSERT(!options.endpoints.empty());
   for (const auto& endpoint : options.endpoints) {
@@ -114,15 +142,45 @@ void ClusterConnection::discard_token() {
   logged_in_ = false;
 }
 
-Task<Result<bool>> ClusterConnection::log_in(rpc::Connection& connection, Deadline deadline) {
+bool ClusterConnection::skip_failed(const Round& round) {
+  while (round.has_failed(*endpoints_[current_])) use_next_endpoint();
+  return round.left > 1 && !endpoints_[current_]->connection.up();
+}
+
+Task<> ClusterConnection::race(Round& round, Deadline deadline) {
+  std::vector<std::size_t> candidates;
+  std::vector<Dial> dials;
+  for (std::size_t i = 0; i < endpoints_.size(); ++i) {
+    const auto index = (current_ + i) % endpoints_.size();
+    auto* const endpoint = endpoints_[index].get();
+    if (round.has_failed(*endpoint)) continue;
+    candidates.push_back(index);
+    dials.emplace_back([endpoint](rpc::DialCallback on_end) {
+      if (!endpoint->connection.up()) endpoint->is_new = true;
+      endpoint->connection.dial(std::move(on_end));
+    });
+  }
+  auto raced = co_await race_endpoints(std::move(dials), head_start_, deadline);
+  for (std::size_t i = 0; i < candidates.size(); ++i) {
+    if (auto& error = raced.errors[i])
+      round.add_failure(*endpoints_[candidates[i]], as_not_sent(*std::move(error)));
+  }
+  // Without a winner, an attempt at each silent endpoint fails at once, and tells how far it got.
+  if (raced.winner) current_ = candidates[*raced.winner];
+  if (round.left > 0) skip_failed(round);
+}
+
+Task<Result<bool>> ClusterConnection::log_in(Endpoint& endpoint, Deadline deadline) {
   if (!tokens_) co_return true;
+  auto& connection = endpoint.connection;
+  const bool is_new = std::exchange(endpoint.is_new, false) || !connection.up();
   bool is_usable = true;
   if (!logged_in_ && (tokens_->current().empty() || tokens_->current() == refused_token_)) {
     auto token = co_await tokens_->renew(connection, refused_token_, deadline);
     if (!token) co_return std::move(token).error();
   } else {
     // Before the call: a stream has no deadline, and a change that times out cannot be repeated.
-    if (!connection.up()) tokens_->suspect(connection);
+    if (is_new) tokens_->suspect(connection);
     if (tokens_->needs_check(connection)) is_usable = co_await tokens_->check(connection, deadline);
   }
   logged_in_ = true;
@@ -134,7 +192,7 @@ Task<Result<std::string>> ClusterConnection::attempt(Endpoint& endpoint,
                                                      const UnaryRequest& request, Deadline deadline,
                                                      Deadline login_deadline, bool& sent) {
   sent = false;
-  const auto logged_in = co_await log_in(endpoint.connection, login_deadline);
+  const auto logged_in = co_await log_in(endpoint, login_deadline);
   if (!logged_in) {
     const auto& error = logged_in.error();
     // call() repeats a temporary failure until an election is over.
@@ -159,14 +217,6 @@ void ClusterConnection::log_call(std::string_view path, const net::Endpoint& end
                  {"answer", response ? std::string("ok") : response.error().message}});
 }
 
-Error ClusterConnection::all_endpoints_failed(Error last, std::string failures) const {
-  if (!is_transport(last)) return last;
-  last.message = endpoints_.size() == 1 ? std::move(failures)
-                                        : fmt::format("none of {} endpoints responded: {}",
-                                                      endpoints_.size(), failures);
-  return last;
-}
-
 Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
   if (request.request.size() > max_request_) {
     co_return Error{ErrorCode::kResourceExhausted,
@@ -176,13 +226,14 @@ Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
   }
   const bool idempotent = request.idempotency == Idempotency::kIdempotent;
   async::Random random{std::random_device{}()};
-  for (int round = 1;; ++round) {
-    Error last;
-    std::string failures;
+  for (int rounds = 1;; ++rounds) {
+    Round round(endpoints_.size());
     bool temporary = false;
-    for (std::size_t left = endpoints_.size(); left > 0; --left) {
+    while (round.left > 0) {
+      if (skip_failed(round)) co_await race(round, request.deadline);
+      if (round.left == 0) break;
       // A login can be repeated at the next endpoint even if the call cannot.
-      const auto login_deadline = share_of(request.deadline, left);
+      const auto login_deadline = share_of(request.deadline, round.left);
       const auto deadline = idempotent ? login_deadline : request.deadline;
       bool sent = false;
       auto& endpoint = *endpoints_[current_];
@@ -194,33 +245,33 @@ Task<Result<std::string>> ClusterConnection::call(UnaryRequest request) {
         response = co_await attempt(endpoint, request, deadline, login_deadline, sent);
       }
       if (response) co_return response;
-      last = std::move(response).error();
-      add_failure(failures, endpoint.address, last);
+      round.add_failure(endpoint, std::move(response).error());
+      const auto& last = round.last;
       temporary = temporary || (is_temporary(last) && !is_unsupported_for_learner(last));
       const bool try_next = is_rejected_unprocessed(last) ||
                             ((is_transport(last) || is_temporary(last)) && (idempotent || !sent));
       if (!try_next) {
         if (!idempotent && is_outcome_unknown(last))
-          co_return with_context(std::move(last),
-                                 "the outcome is unknown, the change may have been made");
-        co_return is_transport(last) ? with_context(std::move(last), endpoint.address.url()) : last;
+          co_return with_context(last, "the outcome is unknown, the change may have been made");
+        co_return is_transport(last) ? with_context(last, endpoint.address.url()) : last;
       }
-      if (left > 1) use_next_endpoint();
     }
-    const auto pause = *kElectionBackoff.next(round, random);
-    if (!temporary || steady_now() + pause >= request.deadline)
-      co_return all_endpoints_failed(idempotent ? last : as_not_sent(last), std::move(failures));
+    const auto pause = *kElectionBackoff.next(rounds, random);
+    if (!idempotent) round.last = as_not_sent(std::move(round.last));
+    if (!temporary || steady_now() + pause >= request.deadline) co_return round.error();
     use_next_endpoint();
     co_await async::sleep_for(pause);
   }
 }
 
 Task<Result<std::unique_ptr<rpc::MessageStream>>> ClusterConnection::open(StreamOptions options) {
-  Error last;
-  std::string failures;
-  for (std::size_t left = endpoints_.size(); left > 0; --left) {
-    auto& connection = endpoints_[current_]->connection;
-    auto logged_in = co_await log_in(connection, share_of(options.deadline, left));
+  Round round(endpoints_.size());
+  while (round.left > 0) {
+    if (skip_failed(round)) co_await race(round, options.deadline);
+    if (round.left == 0) break;
+    auto& endpoint = *endpoints_[current_];
+    auto& connection = endpoint.connection;
+    auto logged_in = co_await log_in(endpoint, share_of(options.deadline, round.left));
     if (logged_in && !*logged_in)
       logged_in = Error{ErrorCode::kUnavailable, "the member does not accept the auth token yet"};
     if (logged_in) {
@@ -231,15 +282,13 @@ Task<Result<std::unique_ptr<rpc::MessageStream>>> ClusterConnection::open(Stream
       rpc::Call call{options.path, options.request, options.deadline, &metadata};
       auto stream = co_await connection.open(std::move(call), options.half_close);
       if (stream) co_return std::move(stream);
-      last = std::move(stream).error();
+      round.add_failure(endpoint, std::move(stream).error());
     } else {
-      last = std::move(logged_in).error();
+      round.add_failure(endpoint, std::move(logged_in).error());
     }
-    if (!is_transport(last) && !is_temporary(last)) co_return last;
-    add_failure(failures, endpoint(), last);
-    if (left > 1) use_next_endpoint();
+    if (!is_transport(round.last) && !is_temporary(round.last)) co_return round.last;
   }
-  co_return all_endpoints_failed(std::move(last), std::move(failures));
+  co_return round.error();
 }
 
 }  // namespace etcdmon::etcd

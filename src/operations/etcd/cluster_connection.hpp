@@ -13,12 +13,13 @@
 
 #include "base/log.hpp"
 #include "etcd/client.hpp"
+#include "etcd/endpoint_race.hpp"
 #include "rpc/connection.hpp"
 
 namespace etcdmon::etcd {
 
 struct ClusterConnectionOptions {
-  std::vector<net::Endpoint> endpoints{};  ///< tried in this order; at least one
+  std::vector<net::Endpoint> endpoints{};  ///< preferred in this order; at least one
   std::shared_ptr<net::TlsContext> tls{};  ///< required when an endpoint uses TLS
   std::shared_ptr<TokenSource> tokens{};   ///< nullptr: no authentication
   std::chrono::milliseconds dial_timeout{5'000};
@@ -28,6 +29,8 @@ struct ClusterConnectionOptions {
   std::chrono::milliseconds keepalive{10'000};
   std::chrono::milliseconds keepalive_timeout{5'000};  ///< for the response to a probe
   std::shared_ptr<rpc::CallObserver> observer{};       ///< of the calls to all endpoints
+  /// How long an endpoint may take to connect before the next one is tried as well.
+  std::chrono::milliseconds head_start = kUsualHeadStart;
 };
 
 /// A token source that always returns `token` (a JWT) and cannot renew it.
@@ -55,7 +58,8 @@ struct UnaryRequest {
 };
 
 /// A cluster with several endpoints. Each endpoint has its own connection, opened on first use.
-/// Calls go to the endpoint that responded last.
+/// Calls go to the endpoint that responded last; if that has no connection, to the one that wins
+/// race_endpoints().
 ///
 /// Idempotent calls try each endpoint with a share of the remaining time, and are repeated while
 /// the cluster elects a leader. Other calls go to the next endpoint only if the current one was not
@@ -109,19 +113,24 @@ class ClusterConnection {
 
  private:
   struct Endpoint;
+  struct Round;
 
+  /// Moves on to an endpoint that has not failed in this round. True if it has no connection and
+  /// there are others, so that race() should choose.
+  bool skip_failed(const Round& round);
+  /// Makes the winner the current endpoint, and adds those that fail to the round.
+  Task<> race(Round& round, Deadline deadline);
   /// False: the member blocks calls with the token, which could not be replaced.
-  Task<Result<bool>> log_in(rpc::Connection& connection, Deadline deadline);
+  Task<Result<bool>> log_in(Endpoint& endpoint, Deadline deadline);
   Task<Result<std::string>> attempt(Endpoint& endpoint, const UnaryRequest& request,
                                     Deadline deadline, Deadline login_deadline, bool& sent);
   void log_call(std::string_view path, const net::Endpoint& endpoint,
                 const Result<std::string>& response, Duration took) const;
-  /// `failures`: the error of each endpoint.
-  Error all_endpoints_failed(Error last, std::string failures) const;
 
   Executor executor_;
   Logger logger_;
   std::size_t max_request_;
+  std::chrono::milliseconds head_start_;
   std::vector<std::unique_ptr<Endpoint>> endpoints_;
   std::shared_ptr<TokenSource> tokens_;
   std::size_t current_ = 0;

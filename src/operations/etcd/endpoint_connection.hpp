@@ -41,6 +41,7 @@ class EndpointConnection {
   void start(std::function<void(const ConnectionEvent&)> on_event) {
     connection_.start(std::move(on_event));
   }
+  void dial(rpc::DialCallback on_end) { connection_.dial(std::move(on_end)); }
   Task<> close() { return connection_.close(); }
   void reconnect() { connection_.reconnect(); }
 

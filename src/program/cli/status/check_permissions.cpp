@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <limits>
+#include <memory>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -11,6 +12,7 @@
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/endpoint_race.hpp"
 #include "etcd/errors.hpp"
 #include "etcd/permissions.hpp"
 
@@ -78,44 +80,66 @@ Task<LoginPermissions> ask(etcd::EndpointConnection& link, etcd::LoginToCheck lo
   co_return answers;
 }
 
+Task<std::vector<LoginPermissions>> ask_with_each_login(etcd::EndpointConnection& link,
+                                                        const collect::CollectOptions& options,
+                                                        Duration timeout) {
+  const auto login_of = [](const etcd::Credentials& credentials) {
+    return etcd::LoginToCheck{credentials.user, credentials.user.empty()
+                                                    ? nullptr
+                                                    : etcd::make_token_source(credentials)};
+  };
+  std::vector<LoginPermissions> logins;
+  auto ordinary = login_of(options.credentials);
+  // The hash check is optional, and not worth the root role for the ordinary login.
+  ordinary.needs_hash = false;
+  auto first = co_await ask(link, std::move(ordinary), std::chrono::steady_clock::now() + timeout);
+  logins.push_back(std::move(first));
+  if (!any_member_answered(logins.front().permissions) || options.privileged.user.empty())
+    co_return logins;
+  auto privileged = login_of(options.privileged);
+  privileged.needs_state = false;
+  privileged.needs_hash = options.monitoring.hash_check_interval.count() > 0;
+  auto second =
+      co_await ask(link, std::move(privileged), std::chrono::steady_clock::now() + timeout);
+  second.privileged = true;
+  logins.push_back(std::move(second));
+  co_return logins;
+}
+
 Task<> ask_first_that_answers(net::Resolver& resolver, const collect::CollectOptions& options,
                               std::chrono::nanoseconds timeout, MemberPermissions& out,
                               Loop& loop) {
   const auto executor = co_await async::this_executor();
-  const bool hash_check = options.monitoring.hash_check_interval.count() > 0;
-  const bool two_logins = !options.privileged.user.empty();
+  std::vector<std::string> urls;
+  std::vector<std::unique_ptr<etcd::EndpointConnection>> links;
+  std::vector<etcd::Dial> dials;
   for (const auto& url : options.endpoints) {
     auto endpoint = net::parse_endpoint(url);
     if (!endpoint) continue;
     if (!endpoint->scheme_given) endpoint->tls = !options.plain_by_default;
-    out = {endpoint->url(), {}};
-    etcd::EndpointConnection link(
-        executor, resolver, {std::move(*endpoint), options.tls, options.dial_timeout, nullptr},
-        Logger{});
-    const auto login_of = [&](const etcd::Credentials& credentials) {
-      return etcd::LoginToCheck{credentials.user, credentials.user.empty()
-                                                      ? nullptr
-                                                      : etcd::make_token_source(credentials)};
-    };
-    auto ordinary = login_of(options.credentials);
-    // The hash check is optional, and not worth the root role for the ordinary login.
-    ordinary.needs_hash = false;
-    auto first =
-        co_await ask(link, std::move(ordinary), std::chrono::steady_clock::now() + timeout);
-    const bool answered = any_member_answered(first.permissions);
-    out.logins.push_back(std::move(first));
-    if (answered && two_logins) {
-      auto privileged = login_of(options.privileged);
-      privileged.needs_state = false;
-      privileged.needs_hash = hash_check;
-      auto second =
-          co_await ask(link, std::move(privileged), std::chrono::steady_clock::now() + timeout);
-      second.privileged = true;
-      out.logins.push_back(std::move(second));
-    }
-    co_await link.close();
-    if (answered) break;
+    urls.push_back(endpoint->url());
+    etcd::EndpointConnectionOptions to{std::move(*endpoint), options.tls, options.dial_timeout,
+                                       nullptr};
+    links.push_back(
+        std::make_unique<etcd::EndpointConnection>(executor, resolver, std::move(to), Logger{}));
+    dials.emplace_back(
+        [link = links.back().get()](rpc::DialCallback on_end) { link->dial(std::move(on_end)); });
   }
+  etcd::EndpointRace race;
+  if (links.size() > 1) {
+    race = co_await etcd::race_endpoints(std::move(dials), etcd::kUsualHeadStart,
+                                         std::chrono::steady_clock::now() + timeout);
+  }
+  // If none can be reached, the last one shows the reason.
+  const auto first = race.winner.value_or(links.size() - 1);
+  const auto count = race.winner ? links.size() : std::min<std::size_t>(1, links.size());
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto at = (first + i) % links.size();
+    out.endpoint = urls[at];
+    out.logins = co_await ask_with_each_login(*links[at], options, timeout);
+    if (any_member_answered(out.logins.front().permissions)) break;
+  }
+  for (const auto& link : links) co_await link->close();
   loop.stop();
 }
 

@@ -28,6 +28,8 @@ Error invalid_flag(std::string message) {
 
 etcd::ClusterConnectionOptions limits_of(const FlagValues& flags) {
   etcd::ClusterConnectionOptions options;
+  // As for etcdctl, any endpoint will do. This only spares a nearby cluster needless connections.
+  options.head_start = std::chrono::milliseconds(3);
   options.dial_timeout = to_milliseconds(flags.duration("dial-timeout"));
   if (options.dial_timeout.count() <= 0) options.dial_timeout = kNoDialTimeout;
   const auto max_response = flags.number("max-recv-bytes");
