@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "async/first_value.hpp"
 #include "async/one_shot.hpp"
 #include "async/retry.hpp"
 #include "async/semaphore.hpp"
@@ -44,6 +45,31 @@ TEST(WhenAll, KeepsInputOrder) {
 TEST(WhenAll, EmptyReturnsAtOnce) {
   Loop loop;
   EXPECT_TRUE(run(loop, when_all(std::vector<Task<int>>{})).empty());
+}
+
+Task<std::optional<int>> if_positive(Task<int> task) {
+  const int number = co_await std::move(task);
+  co_return number > 0 ? std::optional(number) : std::nullopt;
+}
+
+TEST(FirstValue, SkipsTasksWithoutAValueAndCancelsTheRest) {
+  Loop loop;
+  bool ended = false;
+  std::vector<Task<std::optional<int>>> tasks;
+  tasks.push_back(if_positive(forever(ended)));
+  tasks.push_back(if_positive(number_after(0ms, 0)));
+  tasks.push_back(if_positive(number_after(1ms, 2)));
+  EXPECT_EQ(run(loop, first_value(std::move(tasks))), 2);
+  EXPECT_TRUE(ended);
+}
+
+TEST(FirstValue, IsNulloptIfNoTaskHasOne) {
+  for (const int count : {0, 2}) {
+    Loop loop;
+    std::vector<Task<std::optional<int>>> tasks;
+    for (int i = 0; i < count; ++i) tasks.push_back(if_positive(number_after(0ms, 0)));
+    EXPECT_EQ(run(loop, first_value(std::move(tasks))), std::nullopt);
+  }
 }
 
 TEST(Timeout, CancelsTheTaskAndAwaitsIt) {

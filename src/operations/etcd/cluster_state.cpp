@@ -1,6 +1,7 @@
 #include "etcd/cluster_state.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -49,13 +50,18 @@ AddressBook addresses_in(const ClusterState& state) {
   return AddressBook(std::move(members));
 }
 
+// The URLs at which no server has responded.
+using SilentUrls = std::set<std::string>;
+
 Task<> read_status(MemberConnections& connections, ClusterState& state, MemberState& member,
-                   std::vector<std::string> urls) {
+                   std::vector<std::string> urls, SilentUrls& silent) {
   for (const auto& url : urls) {
     const auto connection = connections.connect_to_member(url);
     if (!connection) continue;
     Maintenance maintenance(**connection);
     const auto status = co_await maintenance.status(status_deadline());
+    if (!status && status.error().cause != Cause::kNone)
+      silent.insert((*connection)->endpoint().url());
     if (!status || status->header().member_id() != member.id.value) continue;
     set_status(state, member, *status, url);
     co_return;
@@ -64,17 +70,24 @@ Task<> read_status(MemberConnections& connections, ClusterState& state, MemberSt
 
 // Advertised URLs may be unreachable from here, for example behind a forwarded port or in a
 // container. The configured endpoints are tried for those members.
-Task<> read_status_at_endpoints(MemberConnections& connections, ClusterState& state) {
+Task<> read_status_at_endpoints(MemberConnections& connections, ClusterState& state,
+                                const SilentUrls& silent) {
+  if (std::ranges::all_of(state.members, &MemberState::up)) co_return;
+  std::vector<std::string> names;
+  std::vector<Task<Result<wire::StatusResponse>>> requests;
   for (const auto& name : connections.endpoint_names()) {
-    if (std::ranges::all_of(state.members, &MemberState::up)) co_return;
     const auto connection = connections.connect_to_member(name);
-    if (!connection) continue;
-    Maintenance maintenance(**connection);
-    const auto status = co_await maintenance.status(status_deadline());
+    if (!connection || silent.contains((*connection)->endpoint().url())) continue;
+    names.push_back(name);
+    requests.push_back(Maintenance(**connection).status(status_deadline()));
+  }
+  const auto statuses = co_await async::when_all(std::move(requests));
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const auto& status = statuses[i];
     if (!status) continue;
     const auto member =
         std::ranges::find(state.members, MemberId{status->header().member_id()}, &MemberState::id);
-    if (member != state.members.end() && !member->up) set_status(state, *member, *status, name);
+    if (member != state.members.end() && !member->up) set_status(state, *member, *status, names[i]);
   }
 }
 
@@ -167,14 +180,15 @@ Task<Result<ClusterState>> read_cluster_state(MemberConnections& connections) {
          .learner = member.is_learner()});
   }
   co_await request_missing_attributes(connections, state);
+  SilentUrls silent;
   std::vector<Task<>> requests;
   // Not at a shared address, where the next request may reach another member.
   const auto book = addresses_in(state);
   for (std::size_t i = 0; i < state.members.size(); ++i)
-    requests.push_back(
-        read_status(connections, state, state.members[i], book.own_addresses(book.members()[i])));
+    requests.push_back(read_status(connections, state, state.members[i],
+                                   book.own_addresses(book.members()[i]), silent));
   co_await async::when_all(std::move(requests));
-  co_await read_status_at_endpoints(connections, state);
+  co_await read_status_at_endpoints(connections, state, silent);
   co_return state;
 }
 

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "async/first_value.hpp"
 #include "base/go_text.hpp"
 #include "base/trim.hpp"
 #include "ctl/changes/change_plans.hpp"
@@ -99,24 +101,28 @@ struct Leader {
   etcd::ClusterConnection* connection = nullptr;
 };
 
+Task<std::optional<Leader>> ask_if_leader(etcd::ClusterConnection& connection, Deadline deadline,
+                                          std::optional<Error>& failure) {
+  etcd::Maintenance maintenance(connection);
+  const auto status = co_await maintenance.status(deadline);
+  if (!status) failure = status.error();
+  if (!status || status->leader() == 0 || status->leader() != status->header().member_id())
+    co_return std::nullopt;
+  co_return Leader{MemberId{status->leader()}, &connection};
+}
+
 Task<Result<Leader>> find_leader(CommandContext& context) {
   auto endpoints = co_await context.connect_to_each(false);
   if (!endpoints) co_return std::move(endpoints).error();
-  std::optional<Error> last;
-  std::string names;
-  for (const auto& endpoint : *endpoints) {
-    names += (names.empty() ? "" : " ") + endpoint.name;
-    etcd::Maintenance maintenance(*endpoint.connection);
-    const auto status = co_await maintenance.status(context.deadline());
-    if (!status) {
-      last = status.error();
-      continue;
-    }
-    if (status->leader() != 0 && status->leader() == status->header().member_id())
-      co_return Leader{MemberId{status->leader()}, endpoint.connection};
-  }
-  if (last) co_return *std::move(last);
-  co_return Error{ErrorCode::kNotFound, fmt::format("no leader endpoint given at [{}]", names)};
+  std::optional<Error> failure;
+  std::vector<Task<std::optional<Leader>>> requests;
+  for (const auto& endpoint : *endpoints)
+    requests.push_back(ask_if_leader(*endpoint.connection, context.deadline(), failure));
+  const auto leader = co_await async::first_value(std::move(requests));
+  if (leader) co_return *leader;
+  if (failure) co_return *std::move(failure);
+  co_return Error{ErrorCode::kNotFound, fmt::format("no leader endpoint given at [{}]",
+                                                    fmt::join(context.endpoint_names(), " "))};
 }
 
 }  // namespace
