@@ -98,7 +98,7 @@ Task<Result<void>> RangePages::begin_page(Deadline deadline) {
     first = co_await connection_->call(std::move(request));
   }
   if (!first) co_return std::move(first).error();
-  page_ = {};
+  page_ = {.number = page_.number + 1};
   received_ = *std::move(first);
   complete_ = end_of_complete_fields(received_);
   co_return Result<void>{};

@@ -47,9 +47,12 @@ class RangePages {
   Task<Result<void>> next_part(wire::RangeResponse* part, Deadline deadline);
   /// Whether the last key was returned.
   bool done() const { return done_; }
+  /// How many pages were requested, including empty ones.
+  std::int64_t requests() const { return page_.number; }
 
  private:
   struct Page {
+    std::int64_t number = 0;  ///< from 1
     std::int64_t keys = 0;
     std::size_t bytes = 0;
     std::int64_t count = 0;  ///< of the range that was requested

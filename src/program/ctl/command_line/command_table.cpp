@@ -105,6 +105,8 @@ constexpr std::array kDel = {kAllNamespaces,
                              toggle("prev-kv", "print the deleted keys and values"),
                              toggle("range", "delete a range without the two-second delay"),
                              kYes};
+constexpr Flag kRate =
+    number("rate", "", "keys to read per second; 0: no limit; unset: adapts to the load");
 constexpr std::array kDiff = {
     kAllNamespaces,
     kAtFlag,
@@ -120,7 +122,7 @@ constexpr std::array kDiff = {
     kFileFlag,
     kNamespace,
     text("prefix", "", "compare only keys with this prefix"),
-    number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
+    kRate,
     number("rev", "0", "revision to read in --file; 0: the latest")};
 constexpr std::array kDu = {
     kAllNamespaces,
@@ -129,7 +131,7 @@ constexpr std::array kDu = {
     kEscaped,
     kFileFlag,
     kNamespace,
-    number("rate", "20000", "maximum number of keys to read per second; 0: no limit"),
+    kRate,
     number("rev", "0", "revision to read; 0: the latest"),
     number("top", "20", "number of rows to print; 0: all")};
 constexpr std::array kElect = {
@@ -289,7 +291,8 @@ constexpr std::string_view kDuDetails =
     "Reads every key with the prefix once, in pages, without quorum, and from a follower if\n"
     "--endpoints has one. Counts the keys that exist and, with --file, old revisions too.\n"
     "Without --depth, Kubernetes keys are grouped by resource. `etcd-monitor history prefixes`\n"
-    "prints what has grown.\n\n"
+    "prints what has grown. Without --rate, it pauses between pages only while the member has\n"
+    "other clients or slows down.\n\n"
     "  du --file backup.db\n"
     "  du\n  du pods\n  du pods -n default\n  du widgets.example.com\n  du /app/ --depth 1";
 constexpr std::string_view kGetDetails =

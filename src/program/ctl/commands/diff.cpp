@@ -46,12 +46,12 @@ class KeyCursor {
       : name_(std::move(name)),
         prefix_(options.range.is_all() ? 0 : options.range.key.size()),
         revision_(options.revision),
-        pages_(connection, std::move(options), kSmallPageBytes) {}
+        pages_(connection, std::move(options), kSmallPageBytes),
+        source_{&connection} {}
   KeyCursor(const recovery::DatabaseFile& file, etcd::GetOptions options)
       : name_(file.name),
         prefix_(options.range.is_all() ? 0 : options.range.key.size()),
         revision_(options.revision),
-        is_file_(true),
         pages_(file, std::move(options)) {}
 
   const std::string& name() const { return name_; }
@@ -65,13 +65,15 @@ class KeyCursor {
   std::string_view suffix() const { return std::string_view(current()->key()).substr(prefix_); }
   void advance() { ++at_; }
 
-  Task<Result<void>> load_page(Deadline deadline, ReadRateLimit& limit) {
+  Task<Result<void>> load_page(Deadline deadline, ReadThrottle& throttle) {
+    const auto requested = std::chrono::steady_clock::now();
     auto page = co_await pages_.next(deadline);
     if (!page) co_return with_context(std::move(page).error(), name_);
     page_ = *std::move(page);
     at_ = 0;
     if (revision_ == 0) revision_ = page_.header().revision();
-    if (!is_file_) co_await limit.count(page_.kvs_size());
+    if (source_.connection != nullptr)
+      co_await throttle.pause_after(page_, requested, pages_.requests(), source_);
     co_return Result<void>{};
   }
 
@@ -79,8 +81,8 @@ class KeyCursor {
   std::string name_;
   std::size_t prefix_;
   std::int64_t revision_;  ///< 0 until the first page is loaded
-  bool is_file_ = false;
   KeyPages pages_;
+  PacedSource source_{};  ///< without a connection for a file
   wire::RangeResponse page_{};
   int at_ = 0;
 };
@@ -102,12 +104,12 @@ class KeyComparison {
   /// From now on, skips the keys that `filter` rejects. It may be empty.
   void set_filter(std::function<bool(std::string_view)> filter) { filter_ = std::move(filter); }
 
-  Task<Result<DiffCounts>> run(CommandContext& context, ReadRateLimit& limit) {
+  Task<Result<DiffCounts>> run(CommandContext& context, ReadThrottle& throttle) {
     const std::array cursors{&first_, &second_};
     for (;;) {
       for (auto* const cursor : cursors) {
         if (cursor->current() != nullptr || cursor->is_at_end()) continue;
-        const auto loaded = co_await cursor->load_page(context.deadline(), limit);
+        const auto loaded = co_await cursor->load_page(context.deadline(), throttle);
         if (!loaded) co_return loaded.error();
       }
       while (next_key_is_known()) compare_next();
@@ -171,9 +173,9 @@ Task<Exit> diff_clusters(CommandContext& context, const Request& request, Format
   KeyCursor first(source.name, *source.connection, {.range = etcd::KeyRange::prefix(prefix)});
   KeyCursor second(request.arguments[0], **destination,
                    {.range = etcd::KeyRange::prefix(dest_prefix)});
-  ReadRateLimit limit(flags.number("rate"));
+  ReadThrottle throttle(context, flags);
   KeyComparison comparison(first, second, CompareMode::kValue, format, printer);
-  const auto counts = co_await comparison.run(context, limit);
+  const auto counts = co_await comparison.run(context, throttle);
   if (!counts) co_return diff_failed(counts.error());
   note_counts(first, second, *counts);
   co_return Exit{counts->different == 0 ? ExitCode::kOk : kDifferent};
@@ -207,10 +209,10 @@ Task<Exit> diff_file(CommandContext& context, const Request& request, Format for
   KeyCursor file(*request.file,
                  {.range = range, .revision = std::max<std::int64_t>(0, flags.number("rev"))});
   KeyCursor cluster(member.name, *member.connection, {.range = range});
-  ReadRateLimit limit(flags.number("rate"));
+  ReadThrottle throttle(context, flags);
   KeyComparison comparison(file, cluster, CompareMode::kValue, format, printer);
   comparison.set_filter(keys.filter);
-  const auto counts = co_await comparison.run(context, limit);
+  const auto counts = co_await comparison.run(context, throttle);
   if (!counts) co_return diff_failed(counts.error());
   note_counts(file, cluster, *counts);
   if (counts->different == 0) co_return Exit{};
@@ -273,7 +275,7 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
   const auto revision = std::ranges::min_element(members, {}, &HashedMember::revision)->revision;
   const auto range = etcd::KeyRange::prefix(flags.text("prefix"));
   if (range.is_all()) co_await read_hashes(context, members, revision);
-  ReadRateLimit limit(flags.number("rate"));
+  ReadThrottle throttle(context, flags);
   bool different = false;
   for (std::size_t i = 1; i < members.size(); ++i) {
     const bool comparable = range.is_all() && has_comparable_hash(members[0], members[i]);
@@ -287,7 +289,7 @@ Task<Exit> diff_members(CommandContext& context, const FlagValues& flags, Format
     KeyCursor first(members[0].endpoint.name, *members[0].endpoint.connection, options);
     KeyCursor second(members[i].endpoint.name, *members[i].endpoint.connection, options);
     KeyComparison comparison(first, second, CompareMode::kAllFields, format, printer);
-    const auto counts = co_await comparison.run(context, limit);
+    const auto counts = co_await comparison.run(context, throttle);
     if (!counts) co_return diff_failed(counts.error());
     note_counts(first, second, *counts);
     if (counts->different == 0 && comparable)

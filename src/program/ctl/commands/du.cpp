@@ -51,19 +51,21 @@ Task<Exit> run_du(CommandContext& context, const Request& request, Printer& prin
   }
   const auto member = co_await connect_to_follower(context);
   etcd::RangePages pages(*member.connection, keys, kSmallPageBytes);
-  ReadRateLimit limit(request.flags.number("rate"));
+  ReadThrottle throttle(context, request.flags);
+  PacedSource source{member.connection};
   TransferProgress progress;
   const bool is_terminal = os::is_terminal(os::kStderr);
   while (!pages.done()) {
+    const auto requested = std::chrono::steady_clock::now();
     auto page = co_await pages.next(context.deadline());
     if (!page) {
       progress.clear();
       co_return failed(page.error());
     }
     if (!*page) break;
+    co_await throttle.pause_after(**page, requested, pages.requests(), source);
     for (const auto& kv : (*page)->kvs()) report.add(kv);
     if (is_terminal) progress.show_keys(report.total().keys, (*page)->count());
-    co_await limit.count((*page)->kvs_size());
   }
   progress.clear();
   printer.line(to_text(report, options->top, options->format));

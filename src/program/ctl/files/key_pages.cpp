@@ -13,6 +13,11 @@ namespace {
 
 constexpr std::size_t kFilePageBytes = 256U << 10U;
 
+struct FoundKey {
+  std::string_view key{};
+  snapshot::KeyLog::Position position = 0;
+};
+
 bool passes_revision_filters(const snapshot::KeyEntry& entry, const etcd::GetOptions& options) {
   const auto is_between = [](std::int64_t revision, std::int64_t min, std::int64_t max) {
     return revision >= min && (max == 0 || revision <= max);
@@ -70,22 +75,30 @@ Result<void> KeyPages::find_in_file() {
   const auto& log = file_->log;
   ETCDMON_TRY(auto keys, log.keys_at(options_.range, options_.revision));
   count_ = std::ssize(keys);
-  std::erase_if(keys, [&](snapshot::KeyLog::Position key) {
-    return options_.count_only || !passes_revision_filters(log.at(key), options_);
-  });
-  const auto is_before = [&](snapshot::KeyLog::Position first, snapshot::KeyLog::Position second) {
-    const auto a = log.at(first);
-    const auto b = log.at(second);
-    const auto order = compare_entries(a, b, options_.sort_by);
+  // Each entry is parsed once here, and not for each comparison.
+  std::vector<FoundKey> found;
+  if (options_.count_only) keys.clear();
+  found.reserve(keys.size());
+  for (const auto position : keys) {
+    const auto entry = log.at(position);
+    if (passes_revision_filters(entry, options_)) found.push_back({entry.key, position});
+  }
+  const auto is_before = [&](const FoundKey& a, const FoundKey& b) {
+    const auto order =
+        options_.sort_by == etcd::SortBy::kKey
+            ? a.key <=> b.key
+            : compare_entries(log.at(a.position), log.at(b.position), options_.sort_by);
     if (std::is_eq(order)) return a.key < b.key;
     return std::is_lt(order) != (options_.order == etcd::Order::kDescending);
   };
-  more_ = options_.limit > 0 && std::ssize(keys) > options_.limit;
+  more_ = options_.limit > 0 && std::ssize(found) > options_.limit;
   if (more_) {
-    std::nth_element(keys.begin(), keys.begin() + options_.limit, keys.end(), is_before);
-    keys.resize(static_cast<std::size_t>(options_.limit));
+    std::nth_element(found.begin(), found.begin() + options_.limit, found.end(), is_before);
+    found.resize(static_cast<std::size_t>(options_.limit));
   }
-  std::sort(keys.begin(), keys.end(), is_before);
+  std::sort(found.begin(), found.end(), is_before);
+  keys.resize(found.size());
+  std::ranges::transform(found, keys.begin(), &FoundKey::position);
   keys_ = std::move(keys);
   return {};
 }

@@ -32,6 +32,8 @@ class KeyPages {
   /// Call it until done(). There is at least one page.
   Task<Result<wire::RangeResponse>> next(Deadline deadline);
   bool done() const { return cluster_ ? cluster_->done() : keys_ && returned_ == keys_->size(); }
+  /// As RangePages::requests(); 0 for a file.
+  std::int64_t requests() const { return cluster_ ? cluster_->requests() : 0; }
 
  private:
   Result<void> find_in_file();
