@@ -39,6 +39,9 @@ set_tests_properties(SplitBrain PROPERTIES LABELS e2e TIMEOUT 240 COST 60)
 add_test(NAME RunbookMoves COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/runbook_moves_test.py)
 set_tests_properties(RunbookMoves PROPERTIES LABELS e2e TIMEOUT 120)
 
+add_test(NAME FrozenMember COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/frozen_member_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(FrozenMember PROPERTIES LABELS e2e TIMEOUT 120)
+
 add_test(NAME WrongPort COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/wrong_port_test.py $<TARGET_FILE:etcd-monitor>)
 set_tests_properties(WrongPort PROPERTIES LABELS e2e TIMEOUT 120)
 add_test(NAME PeerPort COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/peer_port_test.py $<TARGET_FILE:etcd-monitor>)

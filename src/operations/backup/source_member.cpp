@@ -119,4 +119,15 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view)
   return sources;
 }
 
+bool has_good_source(const model::ClusterView& view) {
+  // The first health check reads the alarms, and only the leader's answer tells who lags.
+  if (!view.observation.last_health_check ||
+      std::ranges::none_of(view.assessment.members, [](const model::MemberAssessment& member) {
+        return member.leader && member.state.has_status();
+      }))
+    return false;
+  const auto sources = choose_sources(view);
+  return sources && sources->front().caveat.empty();
+}
+
 }  // namespace etcdmon::backup

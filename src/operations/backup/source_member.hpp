@@ -29,4 +29,8 @@ struct SourceMember {
 /// Errors: kUnavailable: no member can send a snapshot, with the reason of each.
 Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view);
 
+/// Whether the first of these is known to be a healthy follower that does not lag. No other member
+/// would be a better source then.
+bool has_good_source(const model::ClusterView& view);
+
 }  // namespace etcdmon::backup

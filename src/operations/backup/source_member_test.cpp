@@ -79,6 +79,31 @@ TEST_P(ChooseSource, TakesTheMemberThatSuffersLeast) {
   EXPECT_EQ(chosen, GetParam().chosen);
 }
 
+TEST(HasGoodSource, NeedsAHealthCheckTheLeaderAndAHealthyFollower) {
+  const Member leader{.name = "a", .leader = true};
+  const Member silent{.name = "c", .reach = Reach::kUnknown};
+  const struct {
+    const char* name;
+    std::vector<Member> members;
+    bool was_checked;
+    bool is_good;
+  } table[] = {
+      {"OneIsSilent", {leader, {.name = "b"}, silent}, true, true},
+      {"BeforeTheHealthCheck", {leader, {.name = "b"}, silent}, false, false},
+      {"FollowerLags", {leader, {.name = "b", .lag = 900'000}, silent}, true, false},
+      {"FollowerIsCorrupt", {leader, {.name = "b", .corrupt = true}, silent}, true, false},
+      {"LeaderIsSilent",
+       {{.name = "a", .reach = Reach::kUnknown, .leader = true}, {.name = "b"}},
+       true,
+       false},
+  };
+  for (const auto& row : table) {
+    auto view = view_of(row.members);
+    if (row.was_checked) view.observation.last_health_check = SteadyTime();
+    EXPECT_EQ(has_good_source(view), row.is_good) << row.name;
+  }
+}
+
 constexpr const char* kNoFollower = "no follower is healthy";
 constexpr const char* kNoneHealthy = "no member is healthy";
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <thread>
 
 #include <fmt/format.h>
@@ -14,17 +13,25 @@
 #include "cli/output/status_text.hpp"
 #include "cli/target/monitor_or_cluster.hpp"
 #include "cli/target/target.hpp"
+#include "model/texts.hpp"
 #include "top/local_monitor.hpp"
 
 namespace etcdmon::cli {
 
 namespace {
 
+// Proving that a silent member is down takes several seconds, and is the job of `check`.
+constexpr std::chrono::seconds kSilentMemberPatience{1};
+
 struct DirectListOptions : PrintOptions {
   SettingsFlags connection{*this, {"Connection"}};
   ClusterFlag cluster{*this};
-  Flag<Duration> timeout{
-      *this, {"timeout", "duration", "Maximum time to wait for members.", "6s"}, parse_duration};
+  Flag<Duration> timeout{*this,
+                         {"timeout", "duration",
+                          "Maximum time to wait for members. Unless it is given, a silent member "
+                          "gets only 1s if another one responds.",
+                          "6s"},
+                         parse_duration};
 };
 
 Result<openapi::ClusterStatus> fetch_status(const top::FetchPage& fetch,
@@ -82,12 +89,37 @@ Result<Exit> list_members_of_monitor(const MonitorClient& monitor,
   return print_member_pages(fetch, clusters, options.output);
 }
 
+// The listed members that have not responded, if others have.
+Words silent_members(const top::FetchPage& fetch, const std::string& cluster) {
+  const auto page = openapi::read_result<openapi::Members>(
+      fetch({.page = "cluster/members", .cluster = cluster}));
+  Words silent;
+  if (!page || std::ranges::none_of(page->members, [](const openapi::Member& member) {
+        return !member.id_hex.empty() && member.responds == true;
+      }))
+    return silent;
+  for (const auto& member : page->members) {
+    if (member.state == "unknown" && member.last_pulse.ok != true) silent.push_back(member.name);
+  }
+  return silent;
+}
+
+// From `patience_ends`, it does not wait for silent members.
 void await_first_health_check(const top::FetchPage& fetch, const std::string& cluster,
-                              std::chrono::steady_clock::time_point deadline) {
+                              SteadyTime patience_ends, Deadline deadline) {
   while (std::chrono::steady_clock::now() < deadline) {
     const auto status = fetch_status(fetch, cluster);
     if (!status || (status->state != "unknown" && status->last_check)) return;
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    if (std::chrono::steady_clock::now() >= patience_ends) {
+      if (const auto silent = silent_members(fetch, cluster); !silent.empty()) {
+        print_warning(
+            "no response from {} of {} within {}. To find the cause, run `etcd-monitor check` "
+            "with the same connection flags",
+            model::join_names(silent), cluster, human_duration(kSilentMemberPatience));
+        return;
+      }
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
 }
 
@@ -99,10 +131,12 @@ Result<Exit> list_members_of_settings(DirectListOptions& options) {
   }
   settings.monitoring.latency_probe = false;
   ETCDMON_TRY(const auto fetch, top::monitor_endpoints(settings, Logger()));
-  const auto deadline = std::chrono::steady_clock::now() + *options.timeout;
+  const auto begun = std::chrono::steady_clock::now();
+  const auto deadline = begun + *options.timeout;
+  const auto patience_ends = options.timeout.is_given() ? deadline : begun + kSilentMemberPatience;
   std::vector<std::string> names;
   for (const auto& cluster : settings.clusters) {
-    await_first_health_check(fetch, cluster.name, deadline);
+    await_first_health_check(fetch, cluster.name, patience_ends, deadline);
     names.push_back(cluster.name);
   }
   return print_member_pages(fetch, names, options.output);

@@ -15,6 +15,8 @@ using namespace std::chrono_literals;
 // A request rate needs two scrapes of /metrics.
 constexpr app::Milliseconds kScrapeInterval{400};
 constexpr app::Milliseconds kInspectionTimeout{5'000};
+// Every member that works has responded by then, also one of another cluster.
+constexpr app::Milliseconds kShortestInspection{1'000};
 
 bool is_complete(const model::ClusterView& view) {
   if (!view.assessment.healthy || !view.observation.last_health_check) return false;
@@ -29,11 +31,25 @@ bool is_complete(const model::ClusterView& view) {
   });
 }
 
-Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::atomic<bool>& stop) {
-  const auto deadline = std::chrono::steady_clock::now() + kInspectionTimeout;
+bool has_silent_member(const model::ClusterView& view) {
+  return std::ranges::any_of(view.assessment.members, [](const model::MemberAssessment& member) {
+    return !member.state.responds();
+  });
+}
+
+Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::atomic<bool>& stop,
+                                    IsSufficient is_sufficient) {
+  const auto begun = std::chrono::steady_clock::now();
   cluster.start({});
-  while (!stop && std::chrono::steady_clock::now() < deadline && !is_complete(*cluster.view()))
+  while (!stop && !is_complete(*cluster.view())) {
+    const auto passed = std::chrono::steady_clock::now() - begun;
+    if (passed >= kInspectionTimeout) break;
+    const auto view = cluster.view();
+    if (passed >= kShortestInspection && is_sufficient != nullptr && has_silent_member(*view) &&
+        is_sufficient(*view))
+      break;
     co_await async::sleep_for(50ms);
+  }
   auto view = cluster.view();
   co_await cluster.stop();
   co_return view;
@@ -54,7 +70,8 @@ struct InspectingMonitor {
 Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
                                            const app::ClusterSettings& cluster,
                                            const std::atomic<bool>& stop,
-                                           std::vector<std::string>& warnings) {
+                                           std::vector<std::string>& warnings,
+                                           IsSufficient is_sufficient) {
   ETCDMON_TRY(auto options, cluster_options(settings, cluster, warnings));
   options.collect.monitoring.pulse_interval = kScrapeInterval;
   options.collect.monitoring.metrics_interval = kScrapeInterval;
@@ -66,7 +83,7 @@ Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
   static auto& inspections = *new std::list<InspectingMonitor>();
   auto& inspection = inspections.emplace_back(options);
   inspection.scope.spawn("schedule", inspection.schedule.run());
-  auto view = run_on(inspection.loop, observe(inspection.monitor, stop));
+  auto view = run_on(inspection.loop, observe(inspection.monitor, stop, is_sufficient));
   if (stop) return Error{ErrorCode::kCancelled, "interrupted"};
   return view;
 }
@@ -76,8 +93,9 @@ Result<model::ClusterViewPtr> inspect_once(const app::Settings& settings,
 Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
                                               const app::ClusterSettings& cluster,
                                               const std::atomic<bool>& stop,
-                                              std::vector<std::string>& warnings) {
-  auto view = inspect_once(settings, cluster, stop, warnings);
+                                              std::vector<std::string>& warnings,
+                                              IsSufficient is_sufficient) {
+  auto view = inspect_once(settings, cluster, stop, warnings, is_sufficient);
   if (!view || cluster.known.members.empty() || !(*view)->observation.membership.members.empty())
     return view;
   // A restored cluster has answered, so the remembered members were discarded. The first health
@@ -85,7 +103,7 @@ Result<model::ClusterViewPtr> inspect_cluster(const app::Settings& settings,
   auto restored = cluster;
   restored.known = {};
   std::vector<std::string> repeated;
-  return inspect_once(settings, restored, stop, repeated);
+  return inspect_once(settings, restored, stop, repeated, is_sufficient);
 }
 
 Result<void> set_connection(bench::RunSpec& spec, const app::ClusterSettings& cluster,

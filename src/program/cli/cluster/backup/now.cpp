@@ -28,7 +28,8 @@ std::optional<bool> serves_v2_data(app::ClusterSettings cluster,
 Result<std::vector<backup::SourceMember>> find_snapshot_sources(
     const backup::Job& job, const app::Settings& settings, const app::ClusterSettings& cluster) {
   std::vector<std::string> warnings;
-  ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), job.stop(), warnings));
+  ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), job.stop(), warnings,
+                                               &backup::has_good_source));
   ETCDMON_TRY(auto sources, backup::choose_sources(*view));
   for (const auto& warning : warnings) print_warning("{}", warning);
   if (collect::has_other_cluster(view->observation)) {
