@@ -125,6 +125,13 @@ Error out_of_time(std::int64_t read, std::int64_t count) {
                       read, count)};
 }
 
+Error too_many_keys(std::int64_t count) {
+  return {ErrorCode::kDeadlineExceeded,
+          fmt::format("{} keys are too many to read within the request timeout: choose a longer "
+                      "prefix, or use `etcd-monitor ctl du`, which has no limit",
+                      count)};
+}
+
 /// Reads all keys that begin with `under`, and groups them by the next segments of their path.
 /// Spares the cluster: without the quorum, and a limited number of keys a second.
 /// Errors: those of KeySource::read; kDeadlineExceeded says how many keys there are.
@@ -137,7 +144,9 @@ Task<Result<PrefixSizes>> read_prefix_sizes(KeySource& keys, std::string cluster
                            .consistency = etcd::Consistency::kSerializable};
   const auto end = options.range.end;
   etcd::PageBound bound;
-  const auto begun = steady_clock::now();
+  const auto after_reading = [begun = steady_clock::now()](std::int64_t read) {
+    return begun + std::chrono::milliseconds(read * 1'000 / kKeysPerSecond);
+  };
   std::int64_t count = 0;
   for (;;) {
     const auto page = co_await keys.read(cluster, options, deadline);
@@ -164,7 +173,9 @@ Task<Result<PrefixSizes>> read_prefix_sizes(KeySource& keys, std::string cluster
     const auto key_size = std::max<std::int64_t>(1, sizes.total.bytes / sizes.total.keys);
     options.limit = std::clamp<std::int64_t>(kPageBytes / key_size, 1,
                                              std::min(kMostKeysAtOnce, 8 * options.limit));
-    const auto next = begun + std::chrono::milliseconds(sizes.total.keys * 1'000 / kKeysPerSecond);
+    // The member is spared a read whose last page could not begin in time.
+    if (after_reading(count - kMostKeysAtOnce) >= deadline) co_return too_many_keys(count);
+    const auto next = after_reading(sizes.total.keys);
     if (next >= deadline) co_return out_of_time(sizes.total.keys, count);
     co_await async::sleep_until(next);
   }

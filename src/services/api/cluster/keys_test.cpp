@@ -69,10 +69,10 @@ class KeysTest : public testing::Test {
  protected:
   KeysTest() { keys_.add_to(router_); }
 
-  net::Response ask(const std::string& query) {
+  net::Response ask(const std::string& query, SteadyTime deadline = SteadyTime::max()) {
     const auto* const path = query.starts_with('/') ? "/api/v1/kv" : "/api/v1/kv?";
     auto request = test::request_to("GET", path + query);
-    request.deadline = SteadyTime::max();
+    request.deadline = deadline;
     return answer_of(router_.dispatch(request, Caller::unrestricted()));
   }
   json page(const std::string& query) {
@@ -160,6 +160,15 @@ TEST_F(KeysTest, PrefixesDoNotMakeTheMemberWalkOverAllKeysForEachPage) {
   store_.stored["/b"] = "v";
   EXPECT_EQ(page("/prefixes?under=/a/")["keys"], kKeys);
   EXPECT_LT(store_.walked.at(1), kKeys / 2) << "with a fixed end: all but the first page";
+}
+
+TEST_F(KeysTest, PrefixesThatCannotBeReadInTimeAreRefusedAfterOnePage) {
+  for (int i = 0; i < 25'000; ++i) store_.stored["/a/" + std::to_string(i)] = "v";
+  const auto answer =
+      ask("/prefixes", std::chrono::steady_clock::now() + std::chrono::milliseconds(1'200));
+  EXPECT_EQ(answer.status, 504);
+  EXPECT_THAT(answer.body, testing::HasSubstr("25000 keys are too many"));
+  EXPECT_EQ(store_.limits.size(), 1U);
 }
 
 TEST_F(KeysTest, PrefixesNameTheMemberWithItsIdIfOthersHaveTheSameName) {
