@@ -267,7 +267,7 @@ run_part() {
     fuzz-*) fuzz_half "${1#fuzz-}" ;;
     perf-monitor) measure detection alerting rules scraping parse status_api ;;
     perf-scale) measure fleet largest overload dashboards growth history ;;
-    perf-clients) measure calls ctl files bench bench_tls check_perf honesty ;;
+    perf-clients) measure calls ctl emergency read_pace files bench bench_tls check_perf honesty ;;
     perf-control) CONTROL_MINUTES=${CONTROL_MINUTES:-45} measure control ;;
   esac
 }

@@ -15,4 +15,5 @@ scripts/build.sh release etcd-monitor perf_programs
 case " $* " in
   '  ' | ' --quick ' | *' static '*) make build-static PLATFORMS="$(dpkg --print-architecture)" ;;
 esac
-exec python3 tests/perf/run.py "$@"
+# Debian's own Python has the packages that install-deps.sh installs; PATH may find another one first.
+exec /usr/bin/python3 tests/perf/run.py "$@"

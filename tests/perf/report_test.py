@@ -11,25 +11,27 @@ from driver.report import Row, Section, Table, full_text, updated, with_table
 PAGE = """\
 # Performance
 
-## Detection
+## Figures
+
+| measurement | what | measured | version and machine |
+|---|---|---|---|
+| [Detection](#detection) | hang | 3 s | 0.1.0 |
+| | kill | 1 s | |
+| [Detection (more)](#detection-more) | status | 0.8 | 0.3.0 |
+
+## Methods
+
+### Detection
 
 How.
 
-Version 0.1.0.
+`scripts/test/perf.sh name` takes about 2 minutes.
 
-| what | measured |
-|---|---|
-| hang | 3 s |
-
-## Detection (more)
+### Detection (more)
 
 How.
 
-Version 0.3.0.
-
-| what | measured |
-|---|---|
-| status | 0.8 |
+`scripts/test/perf.sh name` takes about 2 minutes.
 """
 
 
@@ -38,21 +40,30 @@ def section(title: str, row: Row) -> Section:
 
 
 class PageTest(unittest.TestCase):
-    def test_replaces_only_the_section_and_omits_its_goals_and_notes(self) -> None:
-        first = updated(PAGE, section("Detection", Row("hang", "≤ 4 s", "5 s", False)), "Version 0.4.0.")
-        self.assertEqual(first, PAGE.replace("3 s", "5 s").replace("0.1.0", "0.4.0"))
-        last = updated(PAGE, section("Detection (more)", Row("status", "≤ 1", "0.9", True)), "Version 0.4.0.")
-        self.assertEqual(last, PAGE.replace("0.8", "0.9").replace("0.3.0", "0.4.0"))
+    def test_replaces_only_the_rows_of_the_section_and_omits_its_goals_and_notes(self) -> None:
+        first = updated(PAGE, section("Detection", Row("hang", "≤ 4 s", "5 s", False)), "0.4.0")
+        self.assertEqual(first, PAGE.replace("3 s | 0.1.0 |\n| | kill | 1 s | |", "5 s | 0.4.0 |"))
+        longer = section("Detection (more)", Row("status", "≤ 1", "0.9", True))
+        longer.rows.append(Row("memory", "≤ 9 MB", "7 MB", True))
+        self.assertEqual(updated(PAGE, longer, "0.4.0"), PAGE.replace("0.8 | 0.3.0 |", "0.9 | 0.4.0 |\n| | memory | 7 MB | |"))
+
+    def test_replaces_only_the_method_of_the_section(self) -> None:
+        changed = Section("name", "Detection", "Another way.", [Row("hang", "", "3 s", True), Row("kill", "", "1 s", True)])
+        self.assertEqual(updated(PAGE, changed, "0.1.0"), PAGE.replace("How.", "Another way.", 1))
 
     def test_other_results_are_only_in_the_full_text(self) -> None:
         growth = section("Growth", Row("exponent", "≤ 1.1", "1.0", True))
-        self.assertEqual(updated(PAGE, growth, "Version 0.4.0."), PAGE)
-        self.assertIn("| exponent | 1.0 | ≤ 1.1: met |\n\n- The machine was busy.\n", full_text(growth, "Version 0.4.0."))
+        self.assertEqual(updated(PAGE, growth, "0.4.0"), PAGE)
+        self.assertIn("| exponent | 1.0 | ≤ 1.1: met |\n\n- The machine was busy.\n", full_text(growth, "0.4.0"))
 
     def test_each_section_of_the_real_page_has_a_measurement(self) -> None:
         sources = "".join(path.read_text() for path in Path(report.__file__).parent.glob("*.py"))
         titles = re.findall(r'Section\(\s*"\w+", "([^"]+)"', sources)
-        for title in re.findall(r"^## (.*)", report.PAGE.read_text(), re.MULTILINE):
+        page = report.PAGE.read_text()
+        methods = re.findall(r"^### (.*)", page, re.MULTILINE)
+        self.assertEqual(re.findall(r"^\| \[(.*?)\]\(#", page, re.MULTILINE), methods)
+        self.assertTrue(methods)
+        for title in methods:
             self.assertIn(title, titles)
 
     def test_replaces_the_rows_of_the_real_sizing_table(self) -> None:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """run.py [--quick] [NUMBER ...]: measures, prints each number against its goal, and writes build/perf/NUMBER.md.
 
-It also updates the sections that docs/development/performance.md already has, and the sizing table of docs/reference/installation.md.
+It also updates the figures and methods that docs/development/performance.md already has, and the sizing table of docs/reference/installation.md.
 Without a NUMBER all are taken, in about three hours. The programs must be built: scripts/test/perf.sh does that first.
 """
 
@@ -9,8 +9,8 @@ import argparse
 import sys
 import time
 
-from driver import (alerting, bench, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, extraction, files, fleet, growth, history, honesty, key_counts,
-                    largest, overload, parse, past, previous, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
+from driver import (alerting, bench, burst, calls, change_log, check_perf, control, cost_to_etcd, ctl, dashboards, detection, emergency, extraction, files, fleet, growth, history, honesty, key_counts,
+                    largest, overload, parse, past, previous, read_pace, report, rules, sampling, scraping, sizing, static, status_api, worst_hour)
 from harness import Missing
 
 NUMBERS = {
@@ -37,6 +37,8 @@ NUMBERS = {
     "parse": (parse.measure, "reading a page, hot"),
     "calls": (calls.measure, "unary gRPC calls, against h2load"),
     "ctl": (ctl.measure, "`ctl` against etcdctl: one key, a million keys, a snapshot"),
+    "emergency": (emergency.measure, "`undelete`, `du`, `diff`, `member list`, `backup fetch` and `snapshot restore`, against what they should cost"),
+    "read_pace": (read_pace.measure, "the p99 of a loaded cluster while `ctl du` reads at its own pace, against a fixed rate"),
     "files": (files.measure, "`ctl get --file` and `du --file` on 2 GB and a tenth of it, against etcdutl"),
     "change_log": (change_log.measure, "what the capture of changes costs a follower at 1,000 writes a second, and the monitor's host"),
     "worst_hour": (worst_hour.measure, "what the change log costs etcd after a deletion of a million keys, and with a backlog of 600 MB"),

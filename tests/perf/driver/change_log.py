@@ -75,6 +75,8 @@ def measure(quick: bool) -> Section:
                 raise OSError("the leader or the watched member has changed")
     ratio = ratios(costs["watched follower"], costs["other follower"])
     section.row("CPU of the watched follower, against the other one", f"≤ {GOAL}", ratio.text(3), ratio.median <= GOAL)
+    section.row("CPU of the capture's process", "reported", f"{Spread(costs['capture']).median * RATE / 1e4:.1f} % of a core", True)
+    section.row("its peak memory", "reported", f"{memory['VmHWM']:.1f} MB", True)
     section.table("CPU for each write, µs", ["process", ""], [[part, Spread(each).text(3)] for part, each in costs.items()])
     section.table("The capture's process", ["", "CPU, % of a core", *(f"{kind}, MB" for kind in memory)], [
         ["idle", f"{100 * idle:.2f}", *(f"{each:.1f}" for each in idle_memory.values())],

@@ -46,6 +46,7 @@ def measure(quick: bool) -> Section:
     ours = sum(added["this release"])
     ratio = ours / sum(added["the previous release"])
     section.row("added CPU ÷ that of the previous release", "≤ 0.5", f"{ratio:.2f}", ratio <= 0.5)
-    section.table("Added CPU of the three members together", ["watched by", "% of a core"], [[name, Spread(shares).text(2)] for name, shares in added.items()])
+    for name, shares in added.items():
+        section.row(f"added CPU of the three members together, watched by {name}", "reported", f"{Spread(shares).text(2)} % of a core", True)
     section.notes.append(f"The unwatched cluster used {Spread([100 * sum(each.cpu[-3:]) / each.seconds for each in seen]).text(2)} % of a core.")
     return section

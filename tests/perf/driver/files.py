@@ -31,7 +31,8 @@ def own_memory_mb(argv: Sequence[str]) -> float:
 
 def compare(section: Section, etcdutl: Path, file: Path, key: str, rounds: int) -> List[List[str]]:
     ctl = [tool("etcd-monitor"), "ctl", f"--file={file}"]
-    commands = {"ctl get": [*ctl, "get", key], "ctl du": [*ctl, "du"], PEER: [str(etcdutl), "snapshot", "status", str(file)]}
+    commands = {"ctl get": [*ctl, "get", key], "ctl get --prefix": [*ctl, "get", "", "--prefix", "--keys-only"], "ctl du": [*ctl, "du"],
+                PEER: [str(etcdutl), "snapshot", "status", str(file)]}
     # These runs also fill the page cache.
     memory = {name: own_memory_mb(argv) for name, argv in commands.items()}
     seconds: Dict[str, List[float]] = {name: [] for name in commands}
@@ -43,6 +44,8 @@ def compare(section: Section, etcdutl: Path, file: Path, key: str, rounds: int) 
         ratio = ratios(seconds[name], seconds[PEER])
         section.row(f"`{name} --file` of {size}, time ÷ `{PEER}`", "≤ 1", ratio.text(2), ratio.median <= 1)
         section.row("the same, memory besides the mapped file", "≤ 200 MB", f"{memory[name]:.0f} MB", memory[name] <= 200)
+    ratio = ratios(seconds["ctl get --prefix"], seconds["ctl du"])
+    section.row("all of its keys listed in order, time ÷ `ctl du --file`", "≤ 2", ratio.text(2), ratio.median <= 2)
     return [[size, f"`{name}`", Spread(seconds[name]).text(2), f"{memory[name]:.0f}"] for name in commands]
 
 

@@ -71,5 +71,6 @@ def measure_idle(quick: bool) -> Section:
     old, new, prometheus = (100 * sum(each.cpu[index] for each in seen) / sum(each.seconds for each in seen) for index in range(3))
     each_minute = Spread([each.cpu[1] / each.cpu[0] for each in seen])
     section.row("CPU ÷ the previous release", "≤ 0.7", f"{new / old:.2f} (by minute {each_minute.text(2)})", new / old <= 0.7)
-    section.table("Share of a core", ["this release", "the previous release", "Prometheus"], [[f"{share:.2f} %" for share in (new, old, prometheus)]])
+    for name, share in (("this release", new), ("the previous release", old), ("Prometheus", prometheus)):
+        section.row(f"CPU of {name}", "reported", f"{share:.2f} % of a core", True)
     return section

@@ -1,9 +1,8 @@
-"""Writes results: in full to build/perf, and to the manual if docs/development/performance.md has a section for them."""
+"""Writes results: in full to build/perf, and to the manual if docs/development/performance.md has their method."""
 
 import os
 import platform
 import re
-import time
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import List, Optional
@@ -67,44 +66,47 @@ def markdown_table(head: List[str], rows: List[List[str]]) -> List[str]:
 def processor() -> str:
     for line in Path("/proc/cpuinfo").read_text().splitlines():
         if line.startswith("model name"):
-            return line.partition(":")[2].strip()
+            return re.sub(r"\((R|TM)\)| Processor| CPU| @.*", "", line.partition(":")[2].strip())
     return platform.machine()
-
-
-def machine() -> str:
-    return f"{os.cpu_count()} virtual cores of {processor()}"
 
 
 def project_version() -> str:
     return re.findall(r"project\(etcd-monitor VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 
 
-def origin(section: Section) -> str:
-    return (f"Version {project_version()}, measured {time.strftime('%Y-%m-%d', time.gmtime())} on {machine()} "
-            f"with `scripts/test/perf.sh {section.name}`, {section.seconds / 60:.1f} minutes.")
+def origin() -> str:
+    return f"{project_version()}, {os.cpu_count()} cores of {processor()}"
 
 
-def section_text(section: Section, measured: str, goals: bool = False) -> str:
-    """The manual omits the goals, which only tell developers whether a change made something slower."""
-    lines = [f"## {section.title}", "", section.method, "", measured]
-    if section.rows and not goals:
-        lines += [""] + markdown_table(["what", "measured"], [[row.what, row.measured] for row in section.rows])
-    elif section.rows:
-        lines += [""] + markdown_table(["what", "measured", "goal"], [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows])
-    for table in section.tables:
-        lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
-    return "\n".join(lines) + "\n"
+def method_text(section: Section) -> str:
+    return f"{section.method}\n\n`scripts/test/perf.sh {section.name}` takes about {max(2, round(section.seconds / 60))} minutes.\n"
 
 
 def full_text(section: Section, measured: str) -> str:
-    sizing = ["", *markdown_table(section.sizing.head, section.sizing.rows)] if section.sizing else []
-    notes = ["", *(f"- {note}" for note in section.notes)] if section.notes else []
-    return section_text(section, measured, goals=True) + "".join(line + "\n" for line in sizing + notes)
+    """With the goals, which tell developers whether a change made something slower, and with the tables behind the figures."""
+    lines = [f"## {section.title}", "", method_text(section), f"Measured with {measured}."]
+    if section.rows:
+        lines += [""] + markdown_table(["what", "measured", "goal"], [[row.what, row.measured, f"{row.goal}: {verdict(row.met)}"] for row in section.rows])
+    for table in [*section.tables, *([section.sizing] if section.sizing else [])]:
+        lines += ["", f"{table.title}:", ""] + markdown_table(table.head, table.rows)
+    if section.notes:
+        lines += ["", *(f"- {note}" for note in section.notes)]
+    return "\n".join(lines) + "\n"
+
+
+def figures_text(section: Section, measured: str) -> str:
+    """The section's rows of the page's table. Only the first one has the title and the origin."""
+    anchor = re.sub(r"[^\w\- ]", "", section.title.lower()).replace(" ", "-")
+    first, *others = section.rows
+    return (f"| [{section.title}](#{anchor}) | {first.what} | {first.measured} | {measured} |\n"
+            + "".join(f"| | {row.what} | {row.measured} | |\n" for row in others))
 
 
 def updated(page: str, section: Section, measured: str) -> str:
-    """The page with new results under the section's heading. A page without this heading stays as it is."""
-    return re.sub(rf"^## {re.escape(section.title)}\n.*?(?=\n## |\Z)", lambda _: section_text(section, measured), page, flags=re.MULTILINE | re.DOTALL)
+    """The page with the section's new figures and method. A page without its title stays as it is."""
+    title = re.escape(section.title)
+    page = re.sub(rf"^\| \[{title}\]\(.*\n(\| \|.*\n)*", lambda _: figures_text(section, measured), page, flags=re.MULTILINE)
+    return re.sub(rf"^### {title}\n.*?(?=\n#|\Z)", lambda _: f"### {section.title}\n\n{method_text(section)}", page, flags=re.MULTILINE | re.DOTALL)
 
 
 def with_table(page: str, table: Table) -> str:
@@ -123,7 +125,7 @@ def write(path: Path, text: str) -> None:
 
 
 def save(section: Section) -> None:
-    measured = origin(section)
+    measured = origin()
     for note in section.notes:
         print(f"  {note}", flush=True)
     KEPT.mkdir(parents=True, exist_ok=True)

@@ -57,8 +57,8 @@ def measure(quick: bool) -> Section:
     section = Section(
         "sampling", "What sampling the writes costs etcd",
         f"Three members of etcd {version.name}, with a steady load on the leader. A monitor with default settings runs with and without "
-        "`key_usage.writes`, in turn. CPU time of the process of the follower that is sampled. The machine's speed changes by more than the goal "
-        "between two windows, so each figure is divided by that of the other follower in the same window.", quick=quick)
+        "`key_usage.writes`, in turn. CPU time of the process of the follower that is sampled. The machine's speed changes between two windows "
+        "by more than sampling costs, so each figure is divided by that of the other follower in the same window.", quick=quick)
     rows = []
     for rate, size in LOADS:
         with scratch() as top, etcds.Cluster(version, Path(top), flags=FLAGS) as cluster:

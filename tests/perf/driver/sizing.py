@@ -152,7 +152,8 @@ def measure(quick: bool) -> Section:
         "- The last row is measured alone, and the other rows at the same time.\n"
         f"- CPU is the average of {minutes} minutes that begin 30 s after all members were found. Memory is the peak RSS until their end.\n"
         "- Disk is extrapolated from the real members. Their recorded values are repeated to fill a day, which the monitor then compresses and aggregates. "
-        "The bytes in `history.db` are scaled to the default retention and the number of members. An hourly aggregate is assumed to take as much as that of a minute.", quick=quick)
+        "The bytes in `history.db` are scaled to the default retention and the number of members. An hourly aggregate is assumed to take as much as that of a minute.\n"
+        "- If the monitor has slowed down its scrapes by the end, as with 5,000 members, the row is a lower bound.", quick=quick)
     with scratch() as top:
         folder = Path(top)
         tls = certificates.make(folder)
@@ -174,7 +175,6 @@ def measure(quick: bool) -> Section:
     section.sizing = Table("Sizing", COLUMNS, [
         [load.label, f"{megabytes:,.0f} MB", f"{round_to(percent, 2)} %", size(load.members * disk.after(30)), size(load.members * disk.after(HOUR_DAYS))]
         for load, (megabytes, percent) in zip(loads, found)])
-    section.table("Disk for one member", ["data", "bytes"], [
-        ["the current hour, not compressed", round_to(disk.open_hour, 2)], ["an hour of raw values", round_to(disk.raw_hour, 2)],
-        ["the aggregates of a minute", round_to(disk.aggregate, 2)]])
+    for what, count in (("the current hour, not compressed", disk.open_hour), ("an hour of raw values", disk.raw_hour), ("the aggregates of a minute", disk.aggregate)):
+        section.row(f"disk for one member: {what}", "reported", f"{round_to(count, 2)} bytes", True)
     return section
