@@ -92,18 +92,6 @@ void compare_with_file(BackupRecord& record, const StoredFile& file, bool is_loc
     verification = {};
 }
 
-// The lock file is empty.
-bool has_data(const std::filesystem::path& directory, const std::filesystem::path& ignored) {
-  std::error_code failure;
-  for (std::filesystem::recursive_directory_iterator entry(directory, failure), end;
-       !failure && entry != end; entry.increment(failure)) {
-    if (entry->path() == ignored) entry.disable_recursion_pending();
-    std::error_code no_file;
-    if (const auto size = entry->file_size(no_file); !no_file && size > 0) return true;
-  }
-  return false;
-}
-
 // The record is deleted last, so that remove_leftovers() finds what could not be deleted now.
 Task<Result<void>> discard_backup(FileStore& files, BackupRecord record) {
   const auto aborted = co_await files.abort_upload(record.file_name());
@@ -164,8 +152,9 @@ std::string Archive::work_directory() const {
 }
 
 std::optional<DiskSpace> Archive::disk_space() const {
-  // The LocalCopies of a bucket are there all the time.
-  const auto is_in_use = [this] { return has_data(work_directory(), copies_directory(*job_)); };
+  const auto is_in_use = [directory = work_directory()] {
+    return has_snapshot_file(directory) || !launcher::ScratchDir::list(directory).empty();
+  };
   const bool was_in_use = is_in_use();
   const auto disk = read_disk_space(work_directory());
   return was_in_use || is_in_use() ? std::nullopt : disk;

@@ -63,6 +63,25 @@ TEST(Archive, KnowsTheLargestDatabaseOfAllClustersInItsDirectory) {
   fs::remove_all(root);
 }
 
+TEST(Archive, MeasuresItsDiskUnlessABackupOrAVerificationIsRunning) {
+  const auto root = fs::path(testing::TempDir()) / ("measured-" + std::to_string(os::process_id()));
+  Job job({.settings = {.directory = root.string()}, .cluster = "prod"});
+  const auto archive = Archive::open(job).value();
+  const struct {
+    const char* file;
+    bool is_measured;
+  } table[] = {{"etcdmon-abcdef/left-by-an-earlier-release.db", true},
+               {"snapshot.db.part.1", false},
+               {"etcdmon-scratch/abcdef/db", false}};
+  for (const auto& row : table) {
+    const auto file = fs::path(archive.work_directory()) / row.file;
+    fs::create_directories(file.parent_path());
+    std::ofstream(file) << "data";
+    EXPECT_EQ(archive.disk_space().has_value(), row.is_measured) << row.file;
+    fs::remove_all(root);
+  }
+}
+
 TEST(Archive, RemovesOnlyItsOwnCopies) {
   const auto root = fs::path(testing::TempDir()) / ("copies-" + std::to_string(os::process_id()));
   const Job job({.settings = {.scratch_directory = root.string()}, .cluster = "prod"});

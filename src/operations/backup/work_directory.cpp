@@ -35,15 +35,6 @@ void remove_leftovers(const fs::path& directory) {
   }
 }
 
-bool has_snapshot_file(const fs::path& directory) {
-  std::error_code failure;
-  for (fs::directory_iterator entry(directory, failure), end; !failure && entry != end;
-       entry.increment(failure)) {
-    if (entry->path().filename().string().starts_with(kSnapshotPrefix)) return true;
-  }
-  return false;
-}
-
 std::vector<fs::path> missing_directories(fs::path path) {
   std::vector<fs::path> missing;
   std::error_code failure;
@@ -53,6 +44,15 @@ std::vector<fs::path> missing_directories(fs::path path) {
 }
 
 }  // namespace
+
+bool has_snapshot_file(const fs::path& directory) {
+  std::error_code failure;
+  for (fs::directory_iterator entry(directory, failure), end; !failure && entry != end;
+       entry.increment(failure)) {
+    if (entry->path().filename().string().starts_with(kSnapshotPrefix)) return true;
+  }
+  return false;
+}
 
 Result<void> make_private_directory(const fs::path& path) {
   std::error_code failure;

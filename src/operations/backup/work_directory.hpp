@@ -43,6 +43,9 @@ class WorkDirectory {
   os::File lock_;
 };
 
+/// Whether `directory` has a file with the name of an unfinished snapshot.
+bool has_snapshot_file(const std::filesystem::path& directory);
+
 /// Creates a directory, and missing parents, that only this user can read. Errors:
 /// kPermissionDenied, also if another user created it in a directory for all users.
 Result<void> make_private_directory(const std::filesystem::path& path);
