@@ -124,4 +124,19 @@ Task<Result<SavedSnapshot>> save_snapshot(ClusterConnection& connection, async::
   co_return SavedSnapshot{file->size(), std::move(download.version)};
 }
 
+Task<Result<void>> stream_snapshot(ClusterConnection& connection, const SnapshotSink& sink) {
+  auto stream = co_await open(connection, Deadline::max());
+  if (!stream) co_return std::move(stream).error();
+  Download download{.stream = *std::move(stream)};
+  Batch batch;
+  while (download.more) {
+    auto done = co_await receive(download, batch);
+    if (done && batch.size() > 0)
+      done = sink(batch.bytes(), download.received + download.remaining);
+    if (!done) co_return done;
+  }
+  if (download.remaining > 0 || download.received == 0) co_return incomplete_snapshot();
+  co_return Result<void>{};
+}
+
 }  // namespace etcdmon::etcd

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "async/blocking_pool.hpp"
 #include "async/task.hpp"
@@ -37,5 +38,12 @@ struct SavedSnapshot {
 /// Cancel: the temporary file is removed.
 Task<Result<SavedSnapshot>> save_snapshot(ClusterConnection& connection, async::BlockingPool& pool,
                                           SaveSnapshotOptions options);
+
+/// Gets the next few megabytes of a snapshot, and the size of all of it as far as that is known.
+using SnapshotSink = std::function<Result<void>(std::string_view bytes, std::uint64_t total)>;
+
+/// For a caller that stores the snapshot and verifies its checksum itself.
+/// Errors: those of save_snapshot() that are not about the file; those of `sink`.
+Task<Result<void>> stream_snapshot(ClusterConnection& connection, const SnapshotSink& sink);
 
 }  // namespace etcdmon::etcd

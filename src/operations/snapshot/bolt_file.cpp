@@ -222,6 +222,11 @@ Result<MappedFile> MappedFile::open(const std::string& path) {
   return MappedFile(std::move(*data), status->size);
 }
 
+MappedFile MappedFile::of(std::string bytes) {
+  const auto owner = std::make_shared<const std::string>(std::move(bytes));
+  return {std::shared_ptr<const char>(owner, owner->data()), owner->size()};
+}
+
 Result<BoltFile> BoltFile::read(std::string_view bytes) {
   auto best = read_meta(bytes, 0);
   // If the first meta page is damaged, the page size is unknown: try the usual sizes.

@@ -20,6 +20,8 @@ namespace etcdmon::snapshot {
 class MappedFile {
  public:
   static Result<MappedFile> open(const std::string& path);
+  /// For a database that is only in memory.
+  static MappedFile of(std::string bytes);
 
   std::string_view bytes() const { return {data_.get(), size_}; }
 
