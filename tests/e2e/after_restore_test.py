@@ -196,7 +196,7 @@ class Gap(OwnCluster):
         self.put({"/app/config": "broken"})
         done = self.run_ctl("revert", "/app/", f"--to={good}", "--yes", CONFIG)
         self.assertNotIn("Waiting", done.stderr)
-        self.assertRegex(done.stderr, r"is the state before these changes.*\nA snapshot with all values is saved in .* 7 days\.\nError: .*\n$")
+        self.assertRegex(done.stderr, r"is the state before these changes.*\nError: .*\n$")
 
     def test_what_changed_in_a_gap_is_one_burst(self) -> None:
         self.put({f"/app/{number}": "first" for number in range(20)})

@@ -5,6 +5,7 @@ import base64
 import http.server
 import json
 import os
+import random
 import re
 import select
 import shlex
@@ -151,6 +152,17 @@ class CtlCase(unittest.TestCase):
         self.ctl("snapshot", "save", name)
         return f"--file={name}"
 
+    def save_like_earlier_releases(self) -> Path:
+        """Up to 0.9.0, each command that read the history left such a snapshot."""
+        cluster = int(self.call("kv/range", key=encoded("tick"))["header"]["cluster_id"])
+        self.snapshots.mkdir(exist_ok=True)
+        file = self.snapshots / f"undelete-{cluster:x}-{time.time_ns():016x}.db"
+        self.save(str(file))
+        return file
+
+    def saved_files(self) -> List[Path]:
+        return sorted(self.snapshots.glob("*"), key=lambda path: path.stat().st_mtime_ns)
+
     def delete_shop(self, finish: bool = True) -> None:
         """As the namespace controller does it."""
         self.put({NAMESPACE: stored("Namespace", "ns", terminating=True)})
@@ -283,7 +295,7 @@ class Undelete(CtlCase):
                 self.put({"/app/again": "new"})
                 self.ctl("undelete", *words.format(before_last=before_last).split(), "--yes")
                 self.assertEqual(self.contents(), {"/app/again": "new"} | {key: key for key in wanted.split()})
-                self.assertEqual(len(list(self.snapshots.iterdir())), 1)
+                self.assertEqual(len(self.saved_files()), int(words != "/app"), "the old value of /app/again was not restored")
 
     def test_from_a_backup(self) -> None:
         self.put({"/app/1": "1", "/app/2": "2", "/app/unwanted": ""})
@@ -332,7 +344,7 @@ class Undelete(CtlCase):
         self.ctl("undelete", "namespace/shop", code=1, says="bypasses the admission control")
         self.assertEqual(self.contents(), OTHERS)
         self.assertEqual(json.loads(self.ctl("undelete", "namespace/shop", "--dry-run", "-w=json"))["keys"], list(SHOP))
-        self.ctl("undelete", "namespace/shop", "--yes", says="From the snapshot that was saved")
+        self.ctl("undelete", "namespace/shop", "--yes", says="From the file that was saved")
         self.assertEqual(self.contents(), OTHERS | SHOP)
 
     def test_one_object_with_its_definition(self) -> None:
@@ -582,6 +594,7 @@ class Deletions(CtlCase):
             done = subprocess.run(self.command(command, "/k"), env=self.environment, capture_output=True, text=True)
             self.assertEqual(self.type_commands(done.stdout + done.stderr), ["/k\nold\n"], command)
             if command == "deletions":
+                self.save_like_earlier_releases()
                 self.compact()
 
 
@@ -781,13 +794,21 @@ class ClusterChecks(CtlCase):
 
 class SavedHistory(CtlCase):
     def save_deletion(self, *keys: str) -> Path:
-        """Afterwards only the returned snapshot has the keys."""
+        """Afterwards only the returned file has the keys."""
         self.separate_deletions()
         self.put({key: key for key in keys})
         self.delete(*keys)
-        self.ctl("undelete", keys[0], "--dry-run", says=f"saved in {self.snapshots}/")
+        self.ctl("deletions", says=f"saved in {self.snapshots}/")
         self.compact()
-        return max(self.snapshots.iterdir())
+        return self.saved_files()[-1]
+
+    def configure(self, **backup: Any) -> str:
+        (self.folder / "monitor.yaml").write_text(json.dumps({
+            "clusters": [{"name": "prod", "endpoints": [self.cluster.urls]}], "backup": backup | {"directory": str(self.folder / "backups")}}))
+        return "--config=monitor.yaml"
+
+    def files_with(self, text: str) -> List[Path]:
+        return [path for path in self.folder.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
 
     def test_serves_every_later_run(self) -> None:
         file = self.save_deletion("/a/1", "/a/2", "/b")
@@ -796,16 +817,53 @@ class SavedHistory(CtlCase):
         self.ctl("undelete", "/typo", code=1)
         self.ctl("undelete", "/a/1", says="unknown whether these keys had newer values")
         self.ctl("undelete", "/a/", "--yes", says="Restored 2 keys")
+        self.assertEqual(self.saved_files(), [file], "/b is still missing")
+        shutil.copytree(self.snapshots, self.folder / "copied")
         self.ctl("undelete", "/b")
         self.assertEqual(self.contents(), {key: key for key in ("/a/1", "/a/2", "/a/3", "/b")})
-        self.assertEqual(len(list(self.snapshots.iterdir())), 3, "one snapshot for each compaction")
-        self.snapshots.rename(self.folder / "moved")
-        lines = self.ctl("history", "/b", "-w=json", "--snapshot-dir=moved", says=file.name).splitlines()
+        self.assertEqual(self.saved_files(), [])
+        lines = self.ctl("history", "/b", "-w=json", "--snapshot-dir=copied", says=file.name).splitlines()
         self.assertEqual([json.loads(line)["change"] for line in lines], ["created", "deleted", "created"])
+
+    def test_reading_keeps_only_deleted_values(self) -> None:
+        self.put(OTHERS | {SECRET: "a live password", "/app/config": "a live password", "/app/gone": "deleted value", "/app/later": ""})
+        commands = ("history /app/config", "history /app/typo", "history /app/", "history namespace/shop", "deletions", "undelete /app/ --dry-run",
+                    f"get /app/ --prefix --at=r{self.put({'tick': ''})}")
+        for deleted in ([], ["/app/gone"], ["/app/later"]):
+            for key in deleted:
+                self.delete(key)
+            for line in commands:
+                subprocess.run(self.command(*line.split()), env=self.environment, capture_output=True, stdin=subprocess.DEVNULL)
+                self.assertEqual(self.files_with("a live password"), [], line)
+            self.assertEqual(len(self.files_with("deleted value")), len(deleted))
+        self.ctl("undelete", "/app/", says="Restored 2 keys")
+        self.assertEqual(self.saved_files(), [])
+
+    def test_values_are_encrypted_if_backups_are(self) -> None:
+        subprocess.run(["age-keygen", "-o", key := self.folder / "age.key"], check=True, capture_output=True)
+        config = self.configure(encryption={"enabled": True, "recipients": [subprocess.check_output(["age-keygen", "-y", key], text=True).strip()]})
+        self.put({"/k": "a password"})
+        self.delete("/k")
+        self.ctl("deletions", config, says=".values.age until")
+        self.assertEqual(([each.stat().st_mode & 0o777 for each in self.saved_files()], self.files_with("a password")), ([0o600], []))
+        self.compact()
+        self.ctl("undelete", "/k", config, code=1, says="set AGE_KEY_FILE")
+        self.environment["AGE_KEY_FILE"] = str(key)
+        self.ctl("undelete", "/k", config)
+        self.assertEqual((self.contents(), self.saved_files()), ({"/k": "a password"}, []))
+
+    def test_a_revision_outlasts_a_compaction(self) -> None:
+        revision = self.put({"/a/1": "old", "/a/2": "old"})
+        self.put({"/a/1": "new"})
+        self.delete("/a/1", "/a/2")
+        self.ctl("undelete", "/a/", f"--rev={revision}", "--dry-run")
+        self.compact()
+        self.ctl("undelete", "/a/", f"--rev={revision}")
+        self.assertEqual(self.contents(), {"/a/1": "old", "/a/2": "old"})
 
     def test_does_not_guess_a_compacted_value(self) -> None:
         revision = self.put({"/k": "saved"})
-        self.ctl("undelete", "/k", code=1)
+        self.save_like_earlier_releases()
         self.put({"/k": "compacted"})
         self.delete("/k")
         after = self.compact()
@@ -822,7 +880,7 @@ class SavedHistory(CtlCase):
             with self.subTest(terminates=terminates):
                 self.clear()
                 self.put({WIDGET: stored("Widget", "widget", size=1)})
-                self.ctl("undelete", WIDGET, code=1)
+                self.save_like_earlier_releases()
                 self.put({WIDGET: stored("Widget", "widget", size=2)})
                 began = self.put({WIDGET: stored("Widget", "widget", terminating=True)}) if terminates else self.delete(WIDGET)
                 self.call("kv/compaction", revision=began, physical=True)
@@ -856,7 +914,7 @@ class SavedHistory(CtlCase):
             for command in ("history", "undelete"):
                 self.ctl(command, "/k", code=1, says="another cluster with the same ID")
 
-    def test_names_a_damaged_snapshot(self) -> None:
+    def test_names_a_damaged_file(self) -> None:
         file = self.save_deletion("/a")
         self.save_deletion("/b")
         os.truncate(file, 5000)
@@ -872,18 +930,49 @@ class SavedHistory(CtlCase):
             self.assertEqual((file.exists(), users.exists()), (code == 0, True))
 
     def test_size_limit(self) -> None:
-        needed, large = self.save_deletion("/a/1"), self.save_deletion("/b")
-        large.write_bytes(b"sparse")
-        os.truncate(large, 8_000_000_000)
-        self.ctl("undelete", "/typo", code=1, says="deleted the snapshot of this run")
-        self.assertEqual(set(self.snapshots.iterdir()), {needed, large})
-        self.separate_deletions()
-        self.put({"/a/2": ""})
-        self.delete("/a/2")
-        self.ctl("undelete", "/a/", "--dry-run", says=f"deleted {large}")
+        config = self.configure(min_free_space="900000GB")
+        self.put({"/k": "value"})
+        self.delete("/k")
+        self.ctl("deletions", config, code=1, says="temporary snapshot")
+        self.ctl("undelete", "/k", config, says="the old values are not saved")
+        self.assertEqual((self.contents(), self.saved_files()), ({"/k": "value"}, []))
+
+
+class Excerpts(CtlCase):
+    def sent_bytes(self) -> float:
+        with urllib.request.urlopen(f"{self.cluster.urls}/metrics", timeout=20) as page:
+            return float(re.findall(r"(?m)^etcd_network_client_grpc_sent_bytes_total (.*)", page.read().decode())[0])
+
+    def test_an_undo_does_not_read_other_keys(self) -> None:
+        self.put(OTHERS | SHOP | {f"/app/{number}": "" for number in range(40)})
+        self.put({f"/registry/configmaps/other/{number}": "x" * 100_000 for number in range(40)})
         self.compact()
-        self.assertEqual(self.answer(["undelete", "/a/"], b"Which deletion", {"tick": ""}, b"all\ny\n"), 0)
-        self.assertEqual(set(self.contents()), {"/a/1", "/a/2"})
+        before = self.contents()
+        for name, accident in (("/app/", lambda: self.delete_prefix("/app/1")), ("namespace/shop", self.delete_shop),
+                               ("deploy/web -n shop", lambda: self.delete("/registry/deployments/shop/web"))):
+            accident()
+            sent = self.sent_bytes()
+            self.ctl("undelete", *name.split(), "--yes")
+            self.assertLess(self.sent_bytes() - sent, 1_000_000, name)
+            self.assertTrue(self.contents() == before, name)
+
+    def test_the_changes_of_a_prefix_are_those_of_a_snapshot(self) -> None:
+        choose = random.Random(1)
+        keys = [f"/r/{number}" for number in range(5)]
+        for step in range(150):
+            writes = [{"request_put": {"key": encoded(key), "value": encoded(str(step))}} if choose.random() < 0.5 else
+                      {"request_delete_range": {"key": encoded(key)}} for key in choose.sample(keys, choose.randint(1, 3))]
+            self.call("kv/txn", success=writes)
+            if choose.random() < 0.3:
+                self.put({"/other": ""})
+            if step == 20:
+                self.compact()
+        file = self.save()
+        for line in ("deletions /r/", "history /r/"):
+            live, read = (re.findall(r'"(?:\w+_revision|\w*keys|created|overwritten|deleted|existing)":(?:\d+|\[.*?\])', self.ctl(*line.split(), "-w=json", *more))
+                          for more in ([], [file]))
+            self.assertEqual(live, read, line)
+            self.assertGreater(len(live), 1, line)
 
 
 class Room(CtlCase):

@@ -213,8 +213,11 @@ TEST_P(NightlyDowngradeAfterDeletion, TheReleaseListsAndUndoesIt) {
     words.insert(words.begin(), {program, "ctl", "--endpoints=" + cluster_.endpoint(0)});
     kit::run_checked(std::move(words));
   };
-  const auto saved_history = "--snapshot-dir=" + dir_.file("saved");
-  ctl(kit::monitor_binary(), {"deletions", saved_history});
+  ctl(kit::monitor_binary(), {"deletions", "--snapshot-dir=" + dir_.file("saved")});
+  // An earlier release would take saved values for a whole snapshot, so it must not find them
+  // itself.
+  const auto saved_history =
+      "--file=" + std::filesystem::directory_iterator(dir_.file("saved"))->path().string();
   const auto release = start(released_program_);
   EXPECT_THAT(unread_records(listed, release.until(has_backup, 20s, "the deletion", deletions),
                              {"recovery", "command"}),

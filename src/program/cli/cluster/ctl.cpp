@@ -13,6 +13,8 @@
 #include "backup/changes/capture_directory.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
+#include "base/disk_space.hpp"
+#include "base/file_error.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
 #include "base/units.hpp"
@@ -29,7 +31,9 @@
 #include "openapi/answers.hpp"
 #include "os/paths.hpp"
 #include "os/process.hpp"
+#include "os/temporary_file.hpp"
 #include "recovery/history/monitor_data.hpp"
+#include "recovery/history/saved_history.hpp"
 
 namespace etcdmon::cli {
 
@@ -88,7 +92,28 @@ Result<launcher::ScratchDir> scratch_for_ctl(const backup::Archive& archive) {
                                                       : archive.make_fetch_scratch();
 }
 
+Result<snapshot::MappedFile> map_encrypted_values(const std::string& path) {
+  if (backup::age_key_file().empty()) {
+    return Error{ErrorCode::kFailedPrecondition,
+                 path + " is encrypted: set AGE_KEY_FILE to the file with the backups' secret key"};
+  }
+  const auto directory = os::large_temporary_directory();
+  std::error_code unknown;
+  const auto bytes = std::filesystem::file_size(path, unknown);
+  if (const auto granted = grant_space(directory, {.bytes = unknown ? 0 : bytes}); !granted)
+    return granted.error();
+  auto plain = os::TemporaryFile::create(directory + "/.etcd-monitor-");
+  if (!plain) return file_error("writing to", directory, plain.error());
+  plain->hide();
+  backup::Job job({.stop = &Interrupt::stop(), .has_timeout = false});
+  const auto done =
+      job.wait(backup::decrypt_backup({.encryption = backup::Encryption()}, path, plain->path()));
+  if (!done) return with_context(done.error(), path);
+  return snapshot::MappedFile::open(plain->path());
+}
+
 Result<snapshot::MappedFile> map_encrypted_file(const std::string& path) {
+  if (recovery::is_encrypted_values_file(path)) return map_encrypted_values(path);
   const auto record = backup::read_record_beside(path);
   if (!record || !record->encryption) return backup::require_decrypted(path).error();
   backup::Job job({.stop = &Interrupt::stop(), .has_timeout = false});
@@ -243,6 +268,15 @@ class ConfiguredMonitor final : public recovery::MonitorData {
     return std::ranges::count(configured_flags_, name) > 0;
   }
 
+  recovery::StoragePolicy storage_policy() const override {
+    const auto loaded = app::load_settings(lookup_.load);
+    if (!loaded.issues.empty()) return {};
+    const auto& settings = loaded.settings.backup;
+    recovery::StoragePolicy policy{.min_free_space = settings.min_free_space.value};
+    if (settings.encryption.enabled) policy.recipients = settings.encryption.recipients;
+    return policy;
+  }
+
   Result<snapshot::MappedFile> map(const std::string& name) const override {
     return map_for_ctl(lookup_, name);
   }
@@ -336,7 +370,7 @@ Result<Exit> run_ctl(const Options& options) {
   // The user has probably meant the configured cluster, so the error and its fix say everything.
   bool lacks_default = false;
   const auto monitor = monitor_data_for(call, lacks_default);
-  // Saved snapshots and the shell's history are removed with the demo.
+  // Saved values and the shell's history are removed with the demo.
   if (!call.demo_directory.empty()) os::set_variable("XDG_STATE_HOME", call.demo_directory.c_str());
   ctl::Session session(ctl::Session::Use::kOneCommand);
   IgnoredCluster ignored;

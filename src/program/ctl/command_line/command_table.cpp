@@ -162,7 +162,7 @@ constexpr std::array kGet = {
     text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
     toggle("stream", "for etcdctl compatibility: keys are always printed as they arrive")};
 constexpr Flag kSnapshotDir =
-    text("snapshot-dir", "", "snapshot directory; default: ~/.local/state/etcd-monitor");
+    text("snapshot-dir", "", "for saved values; default: ~/.local/state/etcd-monitor");
 constexpr Flag kAlwaysPrefix =
     toggle("prefix", "the argument is a prefix, even if it is also a key");
 constexpr Flag kSearchFrom =
@@ -302,22 +302,22 @@ constexpr std::string_view kGetDetails =
     "  get --at=03:12 foo --config monitor.yaml";
 constexpr std::string_view kHistoryDetails =
     "For a prefix, a namespace or a definition, lists bursts of changes, newest first, each with\n"
-    "the command that undoes it. Saves a snapshot, which needs the root role. Searches back hour\n"
+    "the command that undoes it. This needs the root role. Searches back hour\n"
     "by hour until it finds a burst, or as far as --from says.\n\n"
     "For one key, lists its versions, oldest first. `get` and `decode` print a whole version with\n"
     "--rev or --at, and so does -w json, in base64.\n\n"
-    "Changes that etcd has compacted come from saved snapshots and, with --config, from the\n"
+    "Changes that etcd has compacted come from saved values and, with --config, from the\n"
     "monitor's files, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
     "Exit code 1: nothing was found, or the list may be incomplete.\n\n"
     "  history /app/ --config monitor.yaml\n"
     "  history namespace/shop --from=2d --config monitor.yaml\n"
     "  history /app/config\n  history deployment/web -n shop --file backup.db";
 constexpr std::string_view kDeletionsDetails =
-    "Lists deletions, oldest first, each with the command that undoes it. Without --file, saves\n"
-    "a snapshot and searches it, those of earlier runs and, with --config, the monitor's change "
-    "log\n"
-    "and up to 32 backups or 8 GB, also if the cluster is down. Encrypted ones need "
-    "AGE_KEY_FILE.\n\n"
+    "Lists deletions, oldest first, each with the command that undoes it. Without --file, "
+    "searches\n"
+    "the cluster, the values that earlier runs saved and, with --config, the monitor's change log\n"
+    "and up to 32 backups or 8 GB, also if the cluster is down. Encrypted ones need AGE_KEY_FILE.\n"
+    "Deleted values that only etcd has are saved in a private file until they are restored.\n\n"
     "A namespace, a custom resource definition or a Helm release is one deletion. Other deletes\n"
     "are grouped if they are at most 5 seconds apart, or in the same namespace or folder and at\n"
     "most 10 revisions and a minute apart. Times come from the change log, the running monitor or\n"
@@ -343,7 +343,7 @@ constexpr std::string_view kRevertDetails =
     "changes of the period from --from to --to: keys that were changed again later are listed, "
     "and\n"
     "left alone. `history PREFIX` prints such a command for each burst of changes.\n\n"
-    "Saves a snapshot, prints its plan and asks for confirmation; scripts need --yes to replace a\n"
+    "Prints its plan and asks for confirmation; scripts need --yes to replace a\n"
     "value. A key that changes after the plan is left alone. New keys stay, unless --delete-newer\n"
     "is given. A key that had a lease is written only if it still has that lease. For a "
     "Kubernetes\n"

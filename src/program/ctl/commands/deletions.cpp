@@ -69,7 +69,7 @@ Task<Exit> run_deletions(CommandContext& context, const Request& request, Printe
       Terminal::note(fmt::format(
           "The history before revision {} has been compacted.{}", compacted,
           request.file ? ""
-                       : fmt::format(" Earlier deletions are listed only if a saved snapshot, a "
+                       : fmt::format(" Earlier deletions are listed only if a saved file, a "
                                      "backup or the change log{} has them.",
                                      reader.has_stored_files() || !request.monitor->flags().empty()
                                          ? ""

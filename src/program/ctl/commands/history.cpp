@@ -22,6 +22,7 @@
 #include "etcd/watch.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/burst_text.hpp"
+#include "recovery/undo/kept_values.hpp"
 #include "recovery/undo/undelete_plan.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
@@ -188,7 +189,7 @@ Result<void> print_stored_history(const recovery::KeyHistory& history, const std
         "Changes up to revision {} are from {}", revision,
         part->file->log.has_changes()
             ? fmt::format("the backup {} and the change log.", part->path)
-            : fmt::format("{}: --file={}", part->is_backup ? "a backup" : "a saved snapshot",
+            : fmt::format("{}: --file={}", part->is_backup ? "a backup" : "a saved file",
                           shell_word(part->path))));
   }
   return done;
@@ -315,7 +316,7 @@ Task<Result<std::int64_t>> print_live_history(CommandContext& context,
     options.revision = compacted = watch->compact_revision();
     const auto oldest = co_await kv.get(options, context.deadline());
     if (!oldest) co_return oldest.error();
-    reader.add_saved_snapshots(compacted);
+    reader.add_saved_files(compacted);
     const auto saved = print_compacted_history(reader, target, *oldest, compacted, lines);
     if (!saved) co_return saved.error();
   }
@@ -496,7 +497,7 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
     co_return Exit{ExitCode::kBadFeature, "history supports the output formats simple and json"};
   const auto period = parse_period_flags(request.flags);
   if (!period) co_return period.error();
-  // The versions of one key need no snapshot, and so no root role.
+  // The versions of one key need only the permission to read it.
   recovery::HistoryReader reader(*request.monitor, reader_options(request));
   auto resolved = request;
   const auto chosen = co_await choose_history_source(context, resolved, reader);
@@ -508,27 +509,28 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
   if (wants_object_only(request, *target))
     co_return co_await list_object(context, request, printer);
   // The cluster's own history also has the keys that were just deleted.
-  recovery::HistoryReader with_snapshot(*request.monitor, reader_options(request));
-  Result<void> saved;
+  recovery::HistoryReader with_cluster(*request.monitor, reader_options(request));
+  Result<void> read;
   if (!resolved.file && !is_certain_key(*target)) {
-    saved = co_await with_snapshot.use_cluster(context, context.files());
-    if (saved) {
-      with_snapshot.keep_snapshots({});
-      target = co_await find_target(context, "history", resolved,
-                                    KeyPlaces::of(with_snapshot.history()));
+    read = co_await with_cluster.use_cluster(context);
+    if (read) {
+      with_cluster.add_saved_files({.snapshots = true, .deleted_values = true});
+      target =
+          co_await find_target(context, "history", resolved, KeyPlaces::of(with_cluster.history()));
     }
     if (!target) co_return target.error();
   }
   if (wants_object_only(request, *target))
     co_return co_await list_object(context, request, printer);
   const HistoryQuestion question{*std::move(target), *period};
-  auto& source = resolved.file ? reader : with_snapshot;
+  auto& source = resolved.file ? reader : with_cluster;
   if (may_be_key(request, question.target, source.history())) {
     const auto exit = co_await list_versions(context, resolved, question, reader, printer);
     if (exit) co_return *exit;
   }
-  // Bursts need a snapshot. A user who may not take one still gets the object's own versions.
-  if (!saved && saved.error().code == ErrorCode::kPermissionDenied &&
+  // Bursts need the changes of other keys. A user who may not read them still gets the object's own
+  // versions.
+  if (!read && read.error().code == ErrorCode::kPermissionDenied &&
       question.target.match == recovery::KeyTarget::Match::kParent &&
       !has_object_names(request.flags)) {
     Terminal::note(
@@ -536,8 +538,10 @@ Task<Exit> run_history(CommandContext& context, const Request& request, Printer&
         "role.");
     co_return co_await list_object(context, request, printer);
   }
-  if (!saved) co_return reading_failed(context, saved.error());
-  co_return list_bursts(context, resolved, question, source, printer);
+  if (!read) co_return reading_failed(context, read.error());
+  auto exit = list_bursts(context, resolved, question, source, printer);
+  if (context.signal() == 0) co_await recovery::keep_deleted_values(source, question.target);
+  co_return exit;
 }
 
 }  // namespace etcdmon::ctl

@@ -16,6 +16,8 @@
 #include "ctl/terminal/transfer_progress.hpp"
 #include "os/signals.hpp"
 #include "os/terminal.hpp"
+#include "recovery/history/cluster_history.hpp"
+#include "recovery/undo/kept_values.hpp"
 
 namespace etcdmon::ctl {
 
@@ -98,7 +100,7 @@ Parsed<backup::PointInTime> parse_end_flag(const FlagValues& flags, std::optiona
 Task<Result<void>> begin_history(CommandContext& context, const Request& request,
                                  recovery::HistoryReader& reader) {
   if (reader.timeline() != nullptr) co_return reader.add_end_of_timeline();
-  if (!request.file) co_return co_await reader.use_cluster(context, context.files());
+  if (!request.file) co_return co_await reader.use_cluster(context);
   reader.use_file(request.file);
   co_return Result<void>{};
 }
@@ -128,12 +130,16 @@ Task<Result<etcd::ClusterState>> read_database_sizes(CommandContext& context) {
 recovery::HistoryReader::Options reader_options(const Request& request) {
   const auto& flags = request.flags;
   recovery::HistoryReader::Options options{
-      .snapshot_directory = flags.is_set("snapshot-dir")
-                                ? std::filesystem::path(flags.text("snapshot-dir"))
-                                : state_folder(),
+      .saved_directory = flags.is_set("snapshot-dir")
+                             ? std::filesystem::path(flags.text("snapshot-dir"))
+                             : state_folder(),
+      .scope = scope_of_arguments(request),
       .commands = printed_commands(request),
       .note = &Terminal::note,
       .closing_note = [kept = request.closing_note](std::string_view line) { *kept = line; }};
+  // At a revision, the dependents of a namespace or definition may have owners that still exist.
+  options.scope.needs_all_objects =
+      flags.is_set("rev") && !options.scope.word.empty() && !options.scope.resource.empty();
   if (!os::is_terminal(os::kStderr)) return options;
   const auto progress = std::make_shared<TransferProgress>();
   options.note = [progress](std::string_view line) {
@@ -193,7 +199,7 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
   recovery::KeysInQuestion keys = [&] {
     return find_keys_in_question(context, command, request, reader.history());
   };
-  auto state = co_await reader.state_at(context, context.files(), point, std::move(keys));
+  auto state = co_await reader.state_at(context, point, std::move(keys));
   if (!state) co_return tl::unexpected(reading_failed(context, state.error()));
   auto named = *state->file;
   named.name = point.time ? fmt::format("the state of {}", exact_time(*point.time))
@@ -216,7 +222,13 @@ Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string com
   }
   const auto point = parse_point_flag(request.flags, "at");
   if (!point) co_return point.error();
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
+  auto options = reader_options(request);
+  if (command == "du") {
+    options.scope.is_prefix = true;
+    // It also takes a resource without -n and -A.
+    if (!options.scope.word.starts_with('/')) options.scope = {};
+  }
+  recovery::HistoryReader reader(*request.monitor, std::move(options));
   if (auto wrong = apply_history_flag(context, request.flags, reader)) co_return wrong;
   auto state = co_await read_state(context, std::move(command), request, reader, *point);
   if (!state) co_return state.error();
@@ -247,8 +259,8 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
     if (*is_down) Terminal::note("Warning: the cluster cannot be read: " + begun.error().message);
     if (*is_down) begun = {};
   }
-  if (!begun && recovery::is_snapshot_failure(begun.error()))
-    begun.error().message += "; --file uses a backup or a saved snapshot instead";
+  if (!begun && recovery::is_history_failure(begun.error()))
+    begun.error().message += "; --file uses a backup or a saved file instead";
   if (!begun) co_return tl::unexpected(reading_failed(context, begun.error()));
   recovery::DeletionQuestion question{.since = period->from};
   // Scripts have always got the whole list.
@@ -263,6 +275,11 @@ Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
     return resolve_in_history(context, command, request, reader.history(), wrong);
   };
   auto found = co_await recovery::search_deletions(reader, std::move(question), &Terminal::note);
+  if (found && flags.is_set("rev")) {
+    co_await recovery::keep_deleted_values(reader, found->target);
+  } else if (found) {
+    co_await recovery::keep_deleted_values(reader, found->target, found->deleted);
+  }
   if (found) co_return *std::move(found);
   const bool is_about_arguments = wrong && wrong->message == found.error().message;
   co_return tl::unexpected(is_about_arguments ? *wrong : reading_failed(context, found.error()));

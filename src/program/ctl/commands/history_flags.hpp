@@ -39,7 +39,7 @@ Task<Parsed<recovery::PastState>> read_state(CommandContext& context, std::strin
 Task<std::optional<Exit>> apply_at_flag(CommandContext& context, std::string command,
                                         Request& request);
 
-/// For `undelete` and `deletions`. Without --file and --history, it saves a snapshot first. If the
+/// For `undelete` and `deletions`. It saves the deleted values that only the cluster has. If the
 /// cluster is down, a list is made from the monitor's files alone; `is_down` is then set.
 Task<Parsed<recovery::FoundDeletions>> find_deletions(CommandContext& context,
                                                       const Request& request,

@@ -306,6 +306,25 @@ Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::str
   co_return std::nullopt;
 }
 
+recovery::KeyScope scope_of_arguments(const Request& request) {
+  const auto& flags = request.flags;
+  const auto& words = request.arguments;
+  const auto names = names_in({}, request);
+  const bool is_resource = !resource_prefixes(names.resource).empty();
+  if (words.empty() || flags.is_set("from-key")) return {};
+  if (has_object_names(flags)) {
+    if (!is_resource) return {};
+    return {.resource = names.resource,
+            .name_space = std::string(flags.text("namespace")),
+            .name = names.name};
+  }
+  if (words.size() > 1) return {};
+  const bool is_prefix = (flags.is_set("prefix") && flags.on("prefix")) || words[0].ends_with('/');
+  if (is_prefix || !is_resource || names.name.empty())
+    return {.word = words[0], .is_prefix = is_prefix};
+  return {.word = words[0], .resource = names.resource, .name = names.name};
+}
+
 KeyPlaces KeyPlaces::of(const recovery::KeyHistory& history) {
   KeyPlaces places;
   for (const auto& part : history.parts) places.files.push_back(part.file);

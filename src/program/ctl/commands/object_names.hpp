@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "ctl/commands/arguments.hpp"
+#include "recovery/history/key_scope.hpp"
 #include "recovery/history/key_target.hpp"
 
 namespace etcdmon::ctl {
@@ -23,6 +24,9 @@ bool has_object_names(const FlagValues& flags);
 /// Cost: a request for a single key for each place where API servers may store the resource.
 Task<std::optional<Exit>> replace_object_names(CommandContext& context, std::string command,
                                                Request& request);
+
+/// The keys that find_target() may return for these arguments, and no fewer.
+recovery::KeyScope scope_of_arguments(const Request& request);
 
 /// Where names are looked up. In a file, deleted keys count too.
 struct KeyPlaces {

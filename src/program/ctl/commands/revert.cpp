@@ -16,6 +16,7 @@
 #include "os/temporary_file.hpp"
 #include "recovery/undo/burst_text.hpp"
 #include "recovery/undo/guarded_writes.hpp"
+#include "recovery/undo/kept_values.hpp"
 #include "recovery/undo/revert_plan.hpp"
 
 namespace etcdmon::ctl {
@@ -205,8 +206,7 @@ Result<Reversion> plan_reversion(const FlagValues& flags, recovery::HistoryReade
                                   .source_flags = commands.source_flags};
   // kubectl may be run in another directory.
   std::error_code ignored;
-  options.patch_directory =
-      std::filesystem::absolute(history.parts.back().path, ignored).parent_path();
+  options.patch_directory = std::filesystem::absolute(reader.options().saved_directory, ignored);
   Reversion reversion{.target = std::move(target),
                       .revision = options.revision,
                       .end_revision = logs.end == nullptr ? 0 : logs.end->revision(),
@@ -289,6 +289,8 @@ std::optional<Exit> check_match(const Request& request, const recovery::KeyHisto
 Result<void> save_patches(const recovery::RevertPlan& plan) {
   for (const auto& object : plan.objects) {
     for (const auto& [path, text] : object.files) {
+      if (const auto made = recovery::make_saved_directory(path.parent_path()); !made)
+        return with_context(made.error(), "cannot save a patch without --snapshot-dir");
       if (const auto error = os::write_atomically(path, text)) {
         return Error{ErrorCode::kUnavailable,
                      fmt::format("cannot write {}: {}; --snapshot-dir selects another directory",
@@ -435,8 +437,9 @@ ChangePlan change_of_revert(const Reversion& reversion, const RoomCheck& checked
 }
 
 Task<Exit> apply_reversion(CommandContext& context, const Request& request,
-                           const recovery::KeyHistory& history, Reversion& reversion,
+                           recovery::HistoryReader& reader, Reversion& reversion,
                            Printer& printer) {
+  const auto& history = reader.history();
   const auto& writes = reversion.plan.writes;
   const bool is_dry_run = request.flags.on("dry-run");
   const auto checked = co_await check_room(context, writes);
@@ -444,11 +447,13 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   auto& notes = reversion.notes;
   notes.insert(notes.end(), checked->room.unknown.begin(), checked->room.unknown.end());
   if (const auto& shortage = checked->room.shortage; !shortage.empty()) {
+    co_await recovery::keep_reverted_keys(reader, reversion.target, reversion.plan);
     const auto& saved = history.newest();
+    const bool may_compact =
+        !history.saved.has_failed && saved.revision() > saved.compact_revision();
     notes.push_back(fmt::format("Nothing can be written yet: {}.", shortage));
-    for (auto& line : recovery::steps_to_make_room(
-             checked->state, history.commands.ctl,
-             saved.revision() > saved.compact_revision() ? saved.revision() : 0))
+    for (auto& line : recovery::steps_to_make_room(checked->state, history.commands.ctl,
+                                                   may_compact ? saved.revision() : 0))
       notes.push_back(std::move(line));
     if (!is_dry_run) {
       for (const auto& line : notes) Terminal::note(line);
@@ -467,6 +472,7 @@ Task<Exit> apply_reversion(CommandContext& context, const Request& request,
   }
   auto stop = co_await confirm_change(context, request.flags, std::move(change));
   if (stop) co_return *std::move(stop);
+  co_await recovery::keep_reverted_keys(reader, reversion.target, reversion.plan);
   const auto progress = key_progress();
   const auto done = co_await recovery::write_guarded(context, writes, progress, written);
   reversion.undo = undo_command(history, reversion, written);
@@ -489,11 +495,12 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
         fmt::format("--{} is {}.", name,
                     explain_time(*point->time, SystemClock{}.now().wall, TimeZone::local())));
   }
-  // The snapshot is both the present state for the plan, and a copy of what will be replaced.
-  recovery::HistoryReader reader(*request.monitor, reader_options(request));
-  const auto saved = co_await reader.use_cluster(context, context.files());
-  if (!saved) co_return reading_failed(context, saved.error());
-  reader.keep_snapshots({reader.history().parts.back().path});
+  auto options = reader_options(request);
+  // Autoscalers and the encryption keys in use decide what can be reverted.
+  options.scope.needs_all_objects = true;
+  recovery::HistoryReader reader(*request.monitor, std::move(options));
+  const auto read = co_await reader.use_cluster(context);
+  if (!read) co_return reading_failed(context, read.error());
   const auto states = co_await read_earlier_states(context, request, reader, *period);
   if (!states) co_return states.error();
   auto target = co_await find_reverted_keys(context, request, reader.history(), *states);
@@ -506,7 +513,7 @@ Task<Exit> run_revert(CommandContext& context, const Request& request, Printer& 
     compared = note_cut_burst(request, reader, *states, true, *reversion);
   if (!compared) co_return reading_failed(context, compared.error());
   if (const auto files = save_patches(reversion->plan); !files) co_return failed(files.error());
-  co_return co_await apply_reversion(context, request, reader.history(), *reversion, printer);
+  co_return co_await apply_reversion(context, request, reader, *reversion, printer);
 }
 
 }  // namespace etcdmon::ctl

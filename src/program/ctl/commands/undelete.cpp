@@ -21,6 +21,7 @@
 #include "recovery/history/timeline_text.hpp"
 #include "recovery/undo/cluster_checks.hpp"
 #include "recovery/undo/deletion_text.hpp"
+#include "recovery/undo/kept_values.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::ctl {
@@ -180,7 +181,7 @@ std::int64_t selected_at(const recovery::Candidate& candidate,
   return candidate.deleted_at != 0 ? candidate.deleted_at : selection.revision;
 }
 
-// A saved snapshot may be days old, so the user must know what comes from it.
+// A saved file may be days old, so the user must know what comes from it.
 void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& plan) {
   const auto& history = source.history;
   const auto& keys = source.selection.keys;
@@ -198,22 +199,27 @@ void note_saved_values(const UndeleteSource& source, recovery::UndeletePlan& pla
   for (const auto& [part, count] : counts) {
     std::string kind = part->file->log.has_changes() ? "change log and the backup" : "backup";
     if (!part->is_backup)
-      kind = fmt::format("snapshot that was saved {} ago in", age_of_file(part->path));
+      kind = fmt::format("file that was saved {} ago in", age_of_file(part->path));
     plan.notes.push_back(
         fmt::format("From the {} {}: {}.", kind, part->path, recovery::key_count(count)));
   }
+  if (source.target.match != recovery::KeyTarget::Match::kKey &&
+      std::ranges::any_of(counts, [](const auto& each) { return each.first->is_partial; }))
+    plan.notes.emplace_back(
+        "A saved file has only the keys that an earlier command was asked for.");
   if (!may_be_stale || source.has_unknown_deletion) return;
   plan.notes.emplace_back(
       "Part of the history since then was compacted, so it is unknown whether these keys had newer "
       "values in between, or whether a restore replaced them.");
 }
 
-// Compacts only the history that the new snapshot has, if there is one.
+// Compacts only the history whose deleted values are saved.
 std::vector<std::string> advice_for_room(const Request& request,
                                          const recovery::KeyHistory& history,
                                          const CheckedPlan& checked) {
   const auto& saved = history.newest();
   auto revision = saved.revision() > saved.compact_revision() ? saved.revision() : 0;
+  if (history.saved.has_failed) revision = 0;
   if (request.file || request.flags.is_set("history")) revision = checked.revision;
   return recovery::steps_to_make_room(checked.state, history.commands.ctl, revision);
 }
@@ -358,6 +364,14 @@ Exit report_undelete(const Request& request, const recovery::KeyHistory& history
   return {ExitCode::kError, recovery::key_count(missing) + " could not be restored"};
 }
 
+Task<Exit> finish_undelete(CommandContext& context, const Request& request,
+                           const UndeleteSource& source, recovery::UndeletePlan& plan,
+                           const WrittenKeys& written, Printer& printer) {
+  auto exit = report_undelete(request, source.history, plan, written, printer);
+  co_await recovery::remove_restored_values(context, source.reader, source.selection, plan);
+  co_return exit;
+}
+
 // What the newest part has is right, whatever is wrong with older files.
 bool depends_on_older_files(const UndeleteSource& source) {
   if (source.reader.timeline() != nullptr) return true;
@@ -417,7 +431,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   WrittenKeys written;
   if (plan.writes.empty() && !is_dry_run) {
     for (const auto& line : change.lines) Terminal::note(line);
-    co_return report_undelete(request, history, plan, written, printer);
+    co_return co_await finish_undelete(context, request, source, plan, written, printer);
   }
   auto stop = co_await confirm_change(context, request.flags, std::move(change));
   const bool was_asked = !request.flags.on("yes") && context.terminal().is_interactive();
@@ -426,7 +440,7 @@ Task<Exit> undelete_from(CommandContext& context, const Request& request,
   const auto progress = key_progress();
   const auto done = co_await recovery::write_missing_keys(context, plan, source.selection.roots,
                                                           progress, written);
-  if (done) co_return report_undelete(request, history, plan, written, printer);
+  if (done) co_return co_await finish_undelete(context, request, source, plan, written, printer);
   Terminal::note(fmt::format("At least {} of {} were written. Run the command again to finish.",
                              written.written.size(), recovery::key_count(plan.writes.size())));
   co_return failed(done.error());

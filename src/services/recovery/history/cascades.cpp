@@ -66,7 +66,10 @@ void Cascades::add_parent(const KeyGeneration& generation, const KeyGeneration* 
   if (began == 0 || (terminating == nullptr && !is_target)) return;
   const bool is_encrypted =
       !generation.versions.empty() && !encryption_of(generation.versions.back().value).empty();
-  const bool is_compacted = began <= history_->part_at(began - 1).file->log.compact_revision();
+  const auto& part = history_->part_at(began - 1);
+  const bool has_earlier = !generation.versions.empty() && generation.versions[0].revision < began;
+  const bool is_compacted =
+      began <= part.file->log.compact_revision() || (part.is_partial && !has_earlier);
   // A deletion that was undone days ago must not hide today's accident.
   const bool is_past = next != nullptr && began <= history_->newest().compact_revision();
   if (is_target) obstacle_.reset();
@@ -133,7 +136,8 @@ const Cascade* Cascades::of(const KeyGeneration& generation) const {
   if (path.is_parent()) names.push_back(name_of_parent(path, generation.key));
   std::string release;
   if (!generation.exists()) {
-    const auto object = read_object(generation.versions.back().value);
+    const auto& last = generation.versions.back();
+    const auto& object = history_->objects.of(last.value, last.revision);
     if (object) release = names.emplace_back("Helm release " + object->release);
   }
   const auto rank = [&](const Cascade& each) {

@@ -330,7 +330,10 @@ Result<std::optional<KeyHistory::Part>> ChangeLogReader::join(const backup::Stre
     });
     if (!seeded) return seeded.error();
   }
-  ChangeSpoolWriter spool(scratch_directory_);
+  SpaceRequest floor{.min_free = monitor_.storage_policy().min_free_space};
+  for (const auto& each : stretch.backups)
+    floor.database_bytes = std::max(floor.database_bytes, each.bytes);
+  ChangeSpoolWriter spool(scratch_directory_, floor);
   const auto found =
       spool_changes(stretch, {query.revisions.first, last}, later != nullptr, filter, spool);
   show_progress(0, 0);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <filesystem>
 
 #include <fmt/format.h>
 
@@ -11,8 +10,6 @@ namespace etcdmon::recovery {
 namespace {
 
 constexpr std::size_t kSpoolBufferBytes = std::size_t{8} << 20U;
-// A member on the same disk would stop if the disk were full even for a moment.
-constexpr std::uint64_t kSpoolDiskReserve = 200'000'000;
 
 // The key and the value follow it.
 struct SpooledEntry {
@@ -69,12 +66,11 @@ Result<void> ChangeSpoolWriter::flush() {
     if (!created) return cannot_write(created.error());
     file.emplace(std::move(*created)).hide();
   }
-  std::error_code unknown;
-  const auto disk = std::filesystem::space(directory_, unknown);
-  if (!unknown &&
-      disk.available <
-          spool_->memory_.size() + std::min<std::uint64_t>(kSpoolDiskReserve, disk.capacity / 20))
-    return cannot_write(make_error_code(std::errc::no_space_on_device));
+  space_.bytes = spool_->memory_.size();
+  if (auto granted = grant_space(directory_, space_); !granted) {
+    granted.error().message += ". `backup.scratch_directory` selects another directory";
+    return granted;
+  }
   if (const auto error = file->file().write(spool_->memory_)) return cannot_write(error);
   written_ += spool_->memory_.size();
   spool_->memory_.clear();

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/disk_space.hpp"
 #include "base/result.hpp"
 #include "os/temporary_file.hpp"
 #include "snapshot/key_log.hpp"
@@ -39,7 +40,9 @@ class ChangeSpool {
 /// Errors: kResourceExhausted: the file cannot be written.
 class ChangeSpoolWriter {
  public:
-  explicit ChangeSpoolWriter(std::string directory) : directory_(std::move(directory)) {}
+  /// `floor`: its `bytes` are ignored.
+  explicit ChangeSpoolWriter(std::string directory, SpaceRequest floor = {})
+      : directory_(std::move(directory)), space_(floor) {}
 
   /// Call it for the newest entry first.
   void prepend(const snapshot::KeyEntry& entry);
@@ -54,6 +57,7 @@ class ChangeSpoolWriter {
   Result<void> flush();
 
   std::string directory_;
+  SpaceRequest space_;
   std::shared_ptr<ChangeSpool> spool_ = std::make_shared<ChangeSpool>();
   std::uint64_t written_ = 0;
 };

@@ -8,8 +8,6 @@
 
 namespace etcdmon::recovery {
 
-namespace {
-
 Result<SharedDatabase> read_database(const std::string& name, snapshot::MappedFile mapping) {
   // The SHA-256 takes longer than reading all keys, so both run side by side.
   auto checking = std::async(std::launch::async, &snapshot::check_database, mapping.bytes());
@@ -18,8 +16,6 @@ Result<SharedDatabase> read_database(const std::string& name, snapshot::MappedFi
   return std::make_shared<const DatabaseFile>(DatabaseFile{
       name, std::move(mapping), JoinedLog(log), kind == snapshot::DatabaseKind::kSnapshot});
 }
-
-}  // namespace
 
 Result<SharedDatabase> open_database(const MonitorData& monitor, const std::string& name) {
   if (name.empty())

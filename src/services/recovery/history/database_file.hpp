@@ -22,6 +22,9 @@ struct DatabaseFile {
 };
 using SharedDatabase = std::shared_ptr<const DatabaseFile>;
 
+/// Checks all of `mapping`. Errors: those of open_database() that are about the content.
+Result<SharedDatabase> read_database(const std::string& name, snapshot::MappedFile mapping);
+
 /// `name`: a path, or the name of a backup. Blocks while it reads the file.
 /// Errors: kDataLoss: damaged or truncated; kInvalidArgument: not a database of etcd;
 ///         those of MonitorData::map().

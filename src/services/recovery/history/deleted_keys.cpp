@@ -26,8 +26,9 @@ std::string_view shared_prefix(std::string_view a, std::string_view b) {
 /// change log has the exact times, the printed command then restores fewer keys, not more.
 class DeletionGrouping {
  public:
-  DeletionGrouping(const KubernetesRoots& roots, const RevisionTimes& times, DeletedKeys& found)
-      : roots_(roots), times_(times), found_(found) {}
+  DeletionGrouping(const KubernetesRoots& roots, const RevisionTimes& times, ObjectCache& objects,
+                   DeletedKeys& found)
+      : roots_(roots), times_(times), objects_(objects), found_(found) {}
 
   /// Call it for all entries of the history, so that the groups do not depend on the target.
   void observe(const snapshot::KeyEntry& entry) {
@@ -204,7 +205,7 @@ class DeletionGrouping {
     for (const auto i : batch) {
       auto& key = found_.keys[i];
       if (key.has_lease || key.revision == 0) continue;
-      const auto object = read_object(key.value);
+      const auto& object = objects_.of(key.value, key.revision);
       if (object && (object->is_terminating || object->is_owned_pod())) continue;
       if (!index) index = deletion_for(batch, key, object);
       if (object) by_uid_[object->uid] = *index;
@@ -233,6 +234,7 @@ class DeletionGrouping {
 
   const KubernetesRoots& roots_;
   const RevisionTimes& times_;
+  ObjectCache& objects_;
   DeletedKeys& found_;
   snapshot::KeyEntry last_delete_;
   // These three are by revision.
@@ -250,7 +252,7 @@ Result<DeletedKeys> DeletedKeys::find(const KeyHistory& history, const KeyTarget
                                       const RevisionTimes& times) {
   ETCDMON_TRY(const auto cascades, Cascades::find(history, target));
   DeletedKeys found{.obstacle = cascades.obstacle()};
-  DeletionGrouping grouping(target.roots, times, found);
+  DeletionGrouping grouping(target.roots, times, history.objects, found);
   std::size_t deletes = 0;
   auto done = history.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
     grouping.observe(entry);

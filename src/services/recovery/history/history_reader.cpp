@@ -1,16 +1,15 @@
 #include "recovery/history/history_reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "backup/encryption.hpp"
-#include "base/moment.hpp"
 #include "base/time_text.hpp"
 #include "etcd/kv.hpp"
+#include "recovery/history/cluster_history.hpp"
 #include "recovery/history/timeline_text.hpp"
 #include "wire/rpc.pb.h"
 
@@ -44,6 +43,9 @@ bool has_unchanged_keys(const snapshot::KeyLog& log, const wire::RangeResponse& 
   const auto done = log.visit(etcd::KeyRange::all(), [&](const snapshot::KeyEntry& entry) {
     if (expected.contains(entry.key)) found[entry.key] = entry.revision;
   });
+  // An excerpt has only some of the keys.
+  if (snapshot::excerpt_facts_of(log))
+    std::erase_if(expected, [&found](const auto& each) { return !found.contains(each.first); });
   return done && log.revision() <= live.header().revision() && found == expected;
 }
 
@@ -82,20 +84,6 @@ std::string choice_of_revisions(RevisionRange changes) {
 
 }  // namespace
 
-Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now) {
-  backup::PointInTime point;
-  const auto* const end = text.data() + text.size();
-  if (text.starts_with('r') && std::from_chars(text.data() + 1, end, point.revision).ptr == end &&
-      point.revision > 0)
-    return point;
-  const auto time = parse_moment(text, now);
-  if (time) return backup::PointInTime{.time = *time};
-  if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos)
-    return time.error();
-  return Error{ErrorCode::kInvalidArgument,
-               fmt::format("\"{0}\" is not a time; for a revision, write r{0}", text)};
-}
-
 bool is_cluster_down(const Error& error) {
   return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded;
 }
@@ -116,21 +104,19 @@ void HistoryReader::use_file(const SharedDatabase& file) {
   stored_.is_listed = true;
 }
 
-Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster,
-                                              async::BlockingPool& pool) {
+Task<Result<void>> HistoryReader::use_cluster(etcd::MemberConnections& cluster) {
   const auto now = co_await read_any_key(cluster);
   if (!now && now.error().code != ErrorCode::kPermissionDenied) co_return now.error();
-  if (!now) co_return snapshot_failure(now.error());
-  snapshots_.emplace(monitor_, options_.snapshot_directory, now->header().cluster_id(),
-                     options_.note);
-  auto saved = co_await snapshots_->save(cluster.cluster(), pool, now->header().revision(),
-                                         options_.on_progress);
-  if (!saved) {
-    options_.closing_note(snapshots_->describe_location());
-    co_return saved.error();
-  }
-  history_.parts = std::move(saved->parts);
-  fresh_ = history_.parts.back();
+  if (!now) co_return history_failure(now.error());
+  ClusterHistoryOptions wanted{options_.scope, now->header().revision(), options_.saved_directory,
+                               monitor_.storage_policy().min_free_space, options_.on_progress};
+  auto file = co_await read_cluster_history(cluster, std::move(wanted));
+  if (!file) co_return file.error();
+  fresh_ = *std::move(file);
+  history_.parts = {{.file = fresh_}};
+  saved_.emplace(monitor_, SavedHistory::Options{
+                               options_.saved_directory, now->header().cluster_id(),
+                               fresh_->log.compact_revision(), options_.scope, options_.note});
   cluster_ = Cluster{.id = now->header().cluster_id(),
                      .revision = history_.newest().revision(),
                      .compact_revision = history_.newest().compact_revision()};
@@ -193,16 +179,20 @@ std::vector<backup::Timeline> HistoryReader::earlier_timelines() const {
   return stored_.log->catalogue().earlier_timelines();
 }
 
-void HistoryReader::add_saved_snapshots(std::int64_t compact_revision) {
+void HistoryReader::add_saved_files(std::int64_t compact_revision) {
   cluster_->compact_revision = compact_revision;
   // The monitor's files were listed before it was known that they are needed.
   const auto end = stored_.log ? end_of_stored(*stored_.log) : std::nullopt;
   if (stored_.was_given_up) --problems_;
   if (stored_.was_given_up || (end && end->revision < compact_revision)) stored_ = {};
   if (!history_.parts.empty()) return;
-  const SavedSnapshots snapshots(monitor_, options_.snapshot_directory, cluster_->id.value_or(0),
-                                 options_.note);
-  history_.parts = snapshots.read(cluster_->fits).parts;
+  SavedHistory saved(monitor_, {options_.saved_directory, cluster_->id.value_or(0),
+                                compact_revision, options_.scope, options_.note});
+  saved.add_to(history_, {.snapshots = true, .deleted_values = true}, cluster_->fits);
+}
+
+bool HistoryReader::add_saved_files(SavedFiles wanted) {
+  return saved_ && saved_->add_to(history_, wanted);
 }
 
 Result<void> HistoryReader::list_stored(Need need) {
@@ -258,8 +248,8 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
     return nullptr;
   }
   auto known = cluster_->known;
-  if (fresh_.file && !stored_.log->stretches().empty()) {
-    ETCDMON_TRY(known, KnownChanges::of(fresh_.file->log.base()));
+  if (fresh_ && !stored_.log->stretches().empty()) {
+    ETCDMON_TRY(known, KnownChanges::of(fresh_->log.base()));
   }
   stored_.log->set_present_history(std::move(known));
   return stored_.log.get();
@@ -268,7 +258,7 @@ Result<const ChangeLogReader*> HistoryReader::change_log() {
 // The newest one that has not compacted the changes of `revision`; it may end before them.
 const KeyHistory::Part* HistoryReader::snapshot_before(std::int64_t revision) const {
   const auto part = std::find_if(history_.parts.rbegin(), history_.parts.rend(), [&](auto& each) {
-    return each.file->log.compact_revision() < revision;
+    return !each.is_partial && each.file->log.compact_revision() < revision;
   });
   return part == history_.parts.rend() ? nullptr : &*part;
 }
@@ -293,12 +283,14 @@ Result<std::int64_t> HistoryReader::search_snapshots(const BackwardSearch& searc
 }
 
 Result<SearchEnd> HistoryReader::search_backwards(const BackwardSearch& search) {
+  if (fresh_ && search.revisions.first <= cluster_->compact_revision)
+    add_saved_files(SavedFiles{.snapshots = true});
   ETCDMON_TRY(const auto* const log, change_log());
   const auto stretches = [log] {
     return log == nullptr ? std::vector<const backup::Stretch*>() : log->stretches();
   };
   auto next = history_.parts.empty() ? 0 : history_.newest().revision();
-  if (const auto all = stretches(); !fresh_.file && !all.empty())
+  if (const auto all = stretches(); !fresh_ && !all.empty())
     next = std::max(next, all.back()->last);
   next = std::min(next, search.revisions.last);
   SearchEnd end;
@@ -401,6 +393,7 @@ Result<bool> HistoryReader::add_backup(const backup::BackupRecord& record) {
 }
 
 Result<SharedDatabase> HistoryReader::state_at_revision(std::int64_t revision) {
+  if (!history_.has(revision)) add_saved_files({.snapshots = true, .revision = revision});
   if (!history_.has(revision)) {
     const auto added = add_changes({{revision, revision}, NeededChanges::kLast});
     if (!added) return added.error();
@@ -423,7 +416,10 @@ Result<SharedDatabase> HistoryReader::state_at_revision(std::int64_t revision) {
                           cluster_->revision)
             : fmt::format("revision {} has been compacted: {}", revision, advice_for_older())};
   }
-  auto state = *history_.part_at(revision).file;
+  const auto has_state = [revision](const KeyHistory::Part& each) {
+    return !each.is_partial && each.file->log.revision() >= revision;
+  };
+  auto state = *std::ranges::find_if(history_.parts, has_state)->file;
   if (revision <= state.log.base().revision()) state.log = {state.log.base(), nullptr, revision};
   return std::make_shared<const DatabaseFile>(std::move(state));
 }
@@ -439,12 +435,10 @@ bool HistoryReader::can_expect_segment(std::int64_t after) const {
 // The first and the last of the revisions in which the keys have changed; {0, 0}: there is none.
 // nullopt: unknown.
 Task<std::optional<RevisionRange>> HistoryReader::find_changes_among(
-    etcd::MemberConnections& cluster, async::BlockingPool& pool, RevisionRange revisions,
-    const KeysInQuestion& keys) {
-  if (!fresh_.file) {
-    const auto saved = co_await use_cluster(cluster, pool);
+    etcd::MemberConnections& cluster, RevisionRange revisions, const KeysInQuestion& keys) {
+  if (!fresh_) {
+    const auto saved = co_await use_cluster(cluster);
     if (!saved) co_return std::nullopt;
-    keep_snapshots({fresh_.path});
   }
   if (history_.newest().compact_revision() >= revisions.first) co_return std::nullopt;
   const auto found = co_await keys();
@@ -462,7 +456,7 @@ Task<std::optional<RevisionRange>> HistoryReader::find_changes_among(
 // The revision with the state of `keys` at a time after the newest stored state. 0: that time is
 // stored by now.
 Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnections& cluster,
-                                                             async::BlockingPool& pool,
+
                                                              WallTime time,
                                                              const KeysInQuestion& keys) {
   const auto begun = std::chrono::steady_clock::now();
@@ -483,7 +477,7 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
                            (!end->cluster || end->cluster->value == now->header().cluster_id());
     if (!continues) co_return not_stored(time, *end);
     RevisionRange possible{end->revision, now->header().revision()};
-    if (possible.first < possible.last && !fresh_.file) monitor_.add_observed_times(times_);
+    if (possible.first < possible.last && !fresh_) monitor_.add_observed_times(times_);
     possible = times_.revisions_at(time, possible);
     if (possible.last == end->revision) co_return end->revision;
     const auto patience =
@@ -493,7 +487,7 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
         can_expect_segment(end->revision) && std::chrono::steady_clock::now() < begun + patience;
     std::optional<RevisionRange> changes;
     const RevisionRange undecided{possible.first + 1, possible.last};
-    if (is_first) changes = co_await find_changes_among(cluster, pool, undecided, keys);
+    if (is_first) changes = co_await find_changes_among(cluster, undecided, keys);
     if (changes && changes->first == 0) co_return possible.first;
     if (changes) options_.note(choice_of_revisions(*changes));
     if (!may_wait) co_return not_stored(time, *end);
@@ -508,10 +502,10 @@ Task<Result<std::int64_t>> HistoryReader::revision_after_log(etcd::MemberConnect
 }
 
 Task<Result<PastState>> HistoryReader::state_at(etcd::MemberConnections& cluster,
-                                                async::BlockingPool& pool,
+
                                                 backup::PointInTime point, KeysInQuestion keys) {
   if (point.time) {
-    const auto revision = co_await revision_after_log(cluster, pool, *point.time, keys);
+    const auto revision = co_await revision_after_log(cluster, *point.time, keys);
     if (!revision) co_return revision.error();
     if (*revision == 0) co_return stored_.log->state_at(*point.time);
     point.revision = *revision;
@@ -524,10 +518,10 @@ Task<Result<PastState>> HistoryReader::state_at(etcd::MemberConnections& cluster
     co_return Error{ErrorCode::kOutOfRange, fmt::format("revision {} is not stored in {}",
                                                         point.revision, title_of(*timeline()))};
   }
-  if (!state && state.error().code == ErrorCode::kOutOfRange && !fresh_.file) {
+  if (!state && state.error().code == ErrorCode::kOutOfRange && !fresh_) {
     const auto usable = describe_coverage();
     const bool is_configured = stored_.is_configured;
-    const auto saved = co_await use_cluster(cluster, pool);
+    const auto saved = co_await use_cluster(cluster);
     if (!saved) {
       for (const auto& line : usable) options_.note(line);
       co_return with_context(saved.error(),
@@ -535,7 +529,6 @@ Task<Result<PastState>> HistoryReader::state_at(etcd::MemberConnections& cluster
                                          "the cluster cannot be read",
                                          point.revision));
     }
-    keep_snapshots({history_.part_at(point.revision).path});
     // The monitor's files were searched above.
     stored_ = {.is_listed = true, .is_configured = is_configured};
     state = state_at_revision(point.revision);
@@ -548,10 +541,12 @@ void HistoryReader::clear_progress() const {
   if (options_.on_progress) options_.on_progress(0, 0);
 }
 
-void HistoryReader::keep_snapshots(const std::set<std::string>& needed) const {
-  if (!snapshots_) return;
-  snapshots_->limit_size(fresh_, needed);
-  options_.closing_note(snapshots_->describe_location());
+bool HistoryReader::is_logged(std::int64_t revision) const {
+  if (!stored_.log || !stored_.is_accessible || !is_complete() || !doubts_.empty()) return false;
+  return std::ranges::any_of(stored_.log->stretches(), [revision](const backup::Stretch* each) {
+    return each->is_restorable() && each->backups.front().revision < revision &&
+           revision <= each->last;
+  });
 }
 
 std::vector<std::string> HistoryReader::describe_coverage() const {

@@ -1,5 +1,5 @@
 // recovery/history/history_reader.hpp: joins the history of a cluster from the cluster itself, the
-// saved snapshots, and the monitor's backups and change log. All commands that look into the past
+// saved files, and the monitor's backups and change log. All commands that look into the past
 // use it, so they cannot contradict each other.
 #pragma once
 
@@ -11,13 +11,13 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "async/blocking_pool.hpp"
 #include "etcd/member_connections.hpp"
 #include "recovery/history/change_log_reader.hpp"
 #include "recovery/history/key_target.hpp"
-#include "recovery/history/saved_snapshots.hpp"
+#include "recovery/history/saved_history.hpp"
 
 namespace etcdmon::recovery {
 
@@ -39,7 +39,8 @@ struct SearchEnd {
 class HistoryReader {
  public:
   struct Options {
-    std::filesystem::path snapshot_directory{};  ///< empty: the user has no home
+    std::filesystem::path saved_directory{};  ///< empty: the user has no home
+    KeyScope scope{};                         ///< about other keys, history() may be incomplete
     PrintedCommands commands{};
     Notes note{};
     Notes closing_note{};  ///< for the end of the output; it replaces an earlier one
@@ -52,6 +53,7 @@ class HistoryReader {
   HistoryReader& operator=(const HistoryReader&) = delete;
 
   const KeyHistory& history() const { return history_; }
+  const Options& options() const { return options_; }
   const RevisionTimes& times() const { return times_; }
   /// False: a file that the question needs could not be read.
   bool is_complete() const { return problems_ == 0; }
@@ -67,9 +69,8 @@ class HistoryReader {
 
   /// Nothing else is read then.
   void use_file(const SharedDatabase& file);
-  /// Saves a snapshot of the cluster, and adds the earlier ones. Errors: also those of Kv and
-  /// SavedSnapshots::save().
-  Task<Result<void>> use_cluster(etcd::MemberConnections& cluster, async::BlockingPool& pool);
+  /// Errors: also those of Kv and read_cluster_history().
+  Task<Result<void>> use_cluster(etcd::MemberConnections& cluster);
   /// For a user who may not take a snapshot: `keys` are some of the cluster's, without values.
   void use_sample(const wire::RangeResponse& keys);
   /// For a cluster that is down. Null: there is no backup.
@@ -93,7 +94,9 @@ class HistoryReader {
   void need_times_until(WallTime time) { times_needed_until_ = time; }
 
   /// After use_sample(), once the cluster has revealed its compaction.
-  void add_saved_snapshots(std::int64_t compact_revision);
+  void add_saved_files(std::int64_t compact_revision);
+  /// After use_cluster(). False: none was added.
+  bool add_saved_files(SavedFiles wanted);
   /// Lists the monitor's backups and segments, once. nullptr: there are none.
   Result<const ChangeLogReader*> change_log();
   /// Reads the change log where it has the revisions, and the snapshots in history() elsewhere.
@@ -113,14 +116,16 @@ class HistoryReader {
   /// For a time that the log has not reached, it waits for the next segment only if `keys` changed
   /// within seconds of that time; other keys may then be some seconds older.
   /// Errors: also kOutOfRange, with the usable times; those of use_cluster().
-  Task<Result<PastState>> state_at(etcd::MemberConnections& cluster, async::BlockingPool& pool,
-                                   backup::PointInTime point, KeysInQuestion keys);
+  Task<Result<PastState>> state_at(etcd::MemberConnections& cluster, backup::PointInTime point,
+                                   KeysInQuestion keys);
 
   /// Removes the line with the progress, before other output.
   void clear_progress() const;
-  /// After use_cluster(): applies the size limit to the saved snapshots. The closing note says
-  /// where they are.
-  void keep_snapshots(const std::set<std::string>& needed) const;
+  /// Null: the history has not begun with use_cluster().
+  const SavedHistory* saved() const { return saved_ ? &*saved_ : nullptr; }
+  void set_saved(KeyHistory::Saved saved) { history_.saved = std::move(saved); }
+  /// Whether the change log is known to have `revision`, and the values that it has replaced.
+  bool is_logged(std::int64_t revision) const;
   /// Sentences about the times that the change log covers, and its gaps. Empty: there is no log.
   std::vector<std::string> describe_coverage() const;
   /// A clause: why the monitor's files do not have what history() lacks, or how to read them.
@@ -152,11 +157,10 @@ class HistoryReader {
   void report_problem(std::string_view clause);
   const KeyHistory::Part* snapshot_before(std::int64_t revision) const;
   Result<std::int64_t> search_snapshots(const BackwardSearch& search) const;
-  Task<Result<std::int64_t>> revision_after_log(etcd::MemberConnections& cluster,
-                                                async::BlockingPool& pool, WallTime time,
+  Task<Result<std::int64_t>> revision_after_log(etcd::MemberConnections& cluster, WallTime time,
                                                 const KeysInQuestion& keys);
   Task<std::optional<RevisionRange>> find_changes_among(etcd::MemberConnections& cluster,
-                                                        async::BlockingPool& pool,
+
                                                         RevisionRange revisions,
                                                         const KeysInQuestion& keys);
   bool can_expect_segment(std::int64_t after) const;
@@ -165,8 +169,8 @@ class HistoryReader {
   Options options_;
   KeyHistory history_;
   RevisionTimes times_;
-  std::optional<SavedSnapshots> snapshots_;
-  KeyHistory::Part fresh_;  ///< the snapshot of use_cluster()
+  std::optional<SavedHistory> saved_;
+  SharedDatabase fresh_;  ///< what use_cluster() has read
   std::optional<Cluster> cluster_;
   Stored stored_;
   bool is_answered_ = false;
@@ -174,9 +178,6 @@ class HistoryReader {
   std::size_t problems_ = 0;
   std::vector<std::string> doubts_;
 };
-
-/// "r48211", as in the names of backups, or what parse_moment() accepts. Errors: kInvalidArgument.
-Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now);
 
 /// Whether the error of a request means that the cluster does not work.
 bool is_cluster_down(const Error& error);

@@ -8,6 +8,7 @@
 #include "recovery/history/change_spool.hpp"
 #include "recovery/history/history_reader.hpp"
 #include "recovery/history/stored_object.hpp"
+#include "recovery/undo/burst_search.hpp"
 
 namespace etcdmon::recovery {
 namespace {

@@ -103,10 +103,19 @@ Result<void> trace_keys(const KeyHistory& history, const KeySet& keys, std::int6
     std::int64_t visited = 0;
     for (std::uint32_t part = 0; part < parts.size(); ++part) {
       const auto& log = parts[part].file->log;
+      const auto has_next = [&] {
+        return next != index.end() && next->part == part && next->key() == key;
+      };
+      const bool is_partial = parts[part].is_partial && part + 1 < parts.size();
+      if (is_partial && !has_next()) continue;
       if (!all.empty() && all.back().exists()) all.back().last_seen = visited;
-      for (; next != index.end() && next->part == part && next->key() == key; ++next)
-        add_to_generations(all, log.at(next->position), visited);
-      visited = log.revision();
+      snapshot::KeyEntry entry;
+      for (; has_next(); ++next) {
+        entry = log.at(next->position);
+        add_to_generations(all, entry, visited);
+      }
+      visited =
+          is_partial && entry.is_deletion ? std::max(visited, entry.revision) : log.revision();
     }
     visit(all);
   }

@@ -1,7 +1,10 @@
 #include "recovery/history/key_history.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
+
+#include "snapshot/excerpt.hpp"
 
 namespace etcdmon::recovery {
 
@@ -18,19 +21,22 @@ std::size_t fingerprint_of(const snapshot::KeyEntry& entry) {
          (2 * static_cast<std::size_t>(entry.revision) + 1);
 }
 
+using EntryFilter = std::function<bool(const snapshot::KeyEntry&)>;
+
 // Of the changes after `first` up to `last`, and of the values from up to `last` that were current
 // then or at the log's compaction. Sorted.
 Result<std::vector<std::size_t>> fingerprints_in(const snapshot::KeyLog& log, std::int64_t first,
-                                                 std::int64_t last) {
+                                                 std::int64_t last, const EntryFilter& keeps) {
   std::vector<std::size_t> found;
   const auto add_change = [&](const snapshot::KeyEntry& entry) {
-    if (entry.revision > first && entry.revision <= last) found.push_back(fingerprint_of(entry));
+    if (entry.revision > first && entry.revision <= last && keeps(entry))
+      found.push_back(fingerprint_of(entry));
   };
   const auto revision = std::max(last, log.compact_revision());
   ETCDMON_TRY(const auto current, log.keys_at(etcd::KeyRange::all(), revision, add_change));
   for (const auto position : current) {
     const auto entry = log.at(position);
-    if (entry.revision <= last) found.push_back(fingerprint_of(entry));
+    if (entry.revision <= last && keeps(entry)) found.push_back(fingerprint_of(entry));
   }
   std::ranges::sort(found);
   return found;
@@ -41,28 +47,37 @@ Result<std::vector<std::size_t>> fingerprints_in(const snapshot::KeyLog& log, st
 Result<void> KeyHistory::visit(const etcd::KeyRange& range,
                                const snapshot::KeyLog::Visitor& visit) const {
   std::int64_t visited = 0;
+  std::unordered_map<std::string_view, std::int64_t> visited_of_key;
   for (const auto& part : parts) {
     auto done = part.file->log.visit(range, [&](const snapshot::KeyEntry& entry) {
-      if (entry.revision > visited) visit(entry);
+      if (entry.revision <= visited) return;
+      const auto own = visited_of_key.find(entry.key);
+      if (own != visited_of_key.end() && entry.revision <= own->second) return;
+      if (part.is_partial) visited_of_key[entry.key] = entry.revision;
+      visit(entry);
     });
     if (!done) return done;
-    visited = part.file->log.revision();
+    if (!part.is_partial) visited = part.file->log.revision();
   }
   return {};
 }
 
 std::int64_t KeyHistory::end_of_gaps() const {
   std::int64_t end = 0;
-  for (std::size_t i = 1; i < parts.size(); ++i) {
-    const auto compacted = parts[i].file->log.compact_revision();
-    if (compacted > parts[i - 1].file->log.revision() && !parts[i - 1].is_excerpt) end = compacted;
+  const Part* previous = nullptr;  // a partial one only if there is no other
+  for (const auto& part : parts) {
+    const auto compacted = part.file->log.compact_revision();
+    if (previous != nullptr && compacted > previous->file->log.revision() && !previous->is_excerpt)
+      end = compacted;
+    if (previous == nullptr || previous->is_partial || !part.is_partial) previous = &part;
   }
   return end;
 }
 
 bool KeyHistory::contains(std::int64_t first, std::int64_t last) const {
   return std::ranges::any_of(parts, [&](const Part& part) {
-    return part.file->log.compact_revision() <= first && last <= part.file->log.revision();
+    return !part.is_partial && part.file->log.compact_revision() <= first &&
+           last <= part.file->log.revision();
   });
 }
 
@@ -84,7 +99,9 @@ const KeyHistory::Part& KeyHistory::part_of(std::string_view key) const {
 ValueSource KeyHistory::source_of(std::string_view key) const {
   const auto& part = part_of(key);
   if (is_view_of(part.file->log.change_bytes(), key)) return {.is_change_log = true};
-  return {.file = part.path, .compact_revision = part.file->log.compact_revision()};
+  const bool is_saved = part.path.empty() && std::ranges::binary_search(saved.keys, key);
+  return {.file = is_saved ? saved.path : part.path,
+          .compact_revision = part.file->log.compact_revision()};
 }
 
 bool KeyHistory::insert(Part part) {
@@ -117,8 +134,19 @@ bool KeyHistory::insert(Part part) {
 bool is_continuation(const snapshot::KeyLog& older, const snapshot::KeyLog& newer) {
   if (older.revision() > newer.revision() || older.compact_revision() > newer.compact_revision())
     return false;
-  const auto before = fingerprints_in(older, newer.compact_revision(), older.revision());
-  const auto after = fingerprints_in(newer, newer.compact_revision(), older.revision());
+  // An excerpt knows nothing about other keys, or about a key after its last deletion.
+  const bool is_excerpt = snapshot::excerpt_facts_of(older).has_value();
+  std::unordered_map<std::string_view, std::int64_t> known_until;
+  const auto add = [&](const snapshot::KeyEntry& entry) {
+    known_until[entry.key] = entry.is_deletion ? entry.revision : older.revision();
+  };
+  if (is_excerpt && !older.visit(etcd::KeyRange::all(), add)) return false;
+  const EntryFilter is_known = [&](const snapshot::KeyEntry& entry) {
+    const auto found = known_until.find(entry.key);
+    return !is_excerpt || (found != known_until.end() && entry.revision <= found->second);
+  };
+  const auto before = fingerprints_in(older, newer.compact_revision(), older.revision(), is_known);
+  const auto after = fingerprints_in(newer, newer.compact_revision(), older.revision(), is_known);
   return before && after && std::ranges::includes(*before, *after);
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "recovery/history/database_file.hpp"
+#include "recovery/history/stored_object.hpp"
 
 namespace etcdmon::recovery {
 
@@ -34,21 +35,31 @@ struct ValueSource {
 struct KeyHistory {
   struct Part {
     SharedDatabase file{};
-    std::string path{};  ///< for --file
+    std::string path{};  ///< for --file; empty: the cluster
     bool is_backup = false;
     bool is_excerpt = false;  ///< the change log continues it, but the question does not need more
+    /// Saved values. They say nothing about other keys, or about a key after its last deletion.
+    bool is_partial = false;
+  };
+  /// What this command has saved of the last part.
+  struct Saved {
+    std::string path{};
+    std::vector<std::string_view> keys{};  ///< sorted
+    bool has_failed = false;
   };
 
   std::vector<Part> parts{};  ///< oldest first
   PrintedCommands commands{};
+  Saved saved{};
+  mutable ObjectCache objects{};
 
   static KeyHistory of(const SharedDatabase& file) { return {{Part{file, file->name}}}; }
 
-  /// Calls `visit` once for each entry of the keys in `range`, oldest first.
+  /// Calls `visit` once for each entry of the keys in `range`, each key's oldest first.
   Result<void> visit(const etcd::KeyRange& range, const snapshot::KeyLog::Visitor& visit) const;
   /// The last revision of the last gap; 0: there is no gap.
   std::int64_t end_of_gaps() const;
-  /// Whether one part has all revisions from `first` to `last`.
+  /// Whether one part that is not partial has all revisions from `first` to `last`.
   bool contains(std::int64_t first, std::int64_t last) const;
   bool has(std::int64_t revision) const { return contains(revision, revision); }
   /// Drops the parts that it contains. Returns false if the file is from another history.

@@ -49,12 +49,14 @@ Result<KubernetesRoots> KubernetesRoots::in(const KeyHistory& history) {
   return roots;
 }
 
-void KubernetesRoots::learn(std::string_view key, std::string_view value) {
+bool KubernetesRoots::learn(std::string_view key, std::string_view value) {
   constexpr std::string_view kMark = "/namespaces/default";
-  if (!key.ends_with(kMark)) return;
+  if (!key.ends_with(kMark)) return false;
   const auto object = read_object(value);
-  if (object ? object->kind == "Namespace" : has_kubernetes_mark(value) || is_cbor(value))
-    roots_.emplace(key.substr(0, key.size() - kMark.size() + 1));
+  const bool is_root =
+      object ? object->kind == "Namespace" : has_kubernetes_mark(value) || is_cbor(value);
+  if (is_root) roots_.emplace(key.substr(0, key.size() - kMark.size() + 1));
+  return is_root;
 }
 
 ObjectPath KubernetesRoots::path_of(std::string_view key) const {

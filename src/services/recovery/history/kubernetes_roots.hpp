@@ -31,7 +31,8 @@ class KubernetesRoots {
   static Result<KubernetesRoots> in(const KeyHistory& history);
 
   /// Finds a root by the namespace "default", which every API server has and none can delete.
-  void learn(std::string_view key, std::string_view value);
+  /// Returns whether `key` is that one.
+  bool learn(std::string_view key, std::string_view value);
 
   ObjectPath path_of(std::string_view key) const;
   /// Whether a key that begins with `prefix` may be that of an object.

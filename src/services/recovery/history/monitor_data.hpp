@@ -26,6 +26,12 @@ struct StoredFiles {
   backup::ClusterIdentity cluster{};  ///< as configured, for a backup::Catalogue
 };
 
+/// The settings of the backups that apply to every file with values.
+struct StoragePolicy {
+  std::vector<std::string> recipients{};  ///< empty: backups are not encrypted
+  std::uint64_t min_free_space = 0;       ///< see SpaceRequest
+};
+
 /// Whether a command can answer without the monitor's files. If so, it waits only seconds for them.
 enum class Need : std::uint8_t { kRequired, kOptional };
 
@@ -40,6 +46,8 @@ class MonitorData {
   virtual std::string flags() const = 0;
   /// Whether the configuration has set this connection flag of `ctl`.
   virtual bool sets_flag(std::string_view name) const = 0;
+
+  virtual StoragePolicy storage_policy() const { return {}; }
 
   /// Maps the snapshot that a path or the name of a backup stands for.
   /// Errors: also those of snapshot::map_database().

@@ -9,6 +9,7 @@
 
 #include "base/printable_text.hpp"
 #include "base/rfc3339.hpp"
+#include "recovery/detail/json_fields.hpp"
 #include "snapshot/kubernetes.hpp"
 
 namespace etcdmon::recovery {
@@ -19,6 +20,34 @@ constexpr std::string_view kEncryptionMark = "k8s:enc:";
 constexpr auto kServerMetadata = std::to_array<std::string_view>(
     {"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
      "deletionGracePeriodSeconds", "managedFields", "selfLink"});
+
+// The names on the paths that read_object() follows. Sorted.
+constexpr auto kReadFields = std::to_array<std::string_view>({"annotations",
+                                                              "claimRef",
+                                                              "clusterIP",
+                                                              "clusterIPs",
+                                                              "deletionGracePeriodSeconds",
+                                                              "deletionTimestamp",
+                                                              "healthCheckNodePort",
+                                                              "jobTemplate",
+                                                              "kind",
+                                                              "labels",
+                                                              "meta.helm.sh/release-name",
+                                                              "meta.helm.sh/release-namespace",
+                                                              "metadata",
+                                                              "name",
+                                                              "nodePort",
+                                                              "ownerReferences",
+                                                              "ports",
+                                                              "scaleTargetRef",
+                                                              "spec",
+                                                              "status",
+                                                              "template",
+                                                              "uid",
+                                                              "volumeName"});
+static_assert(std::ranges::is_sorted(kReadFields));
+
+constexpr std::string_view kProtobufMark("k8s\0", 4);
 
 // Null if the object lacks the path.
 const nlohmann::json& object_field(const nlohmann::json& object, const char* path) {
@@ -65,15 +94,56 @@ std::string kms_key_id(std::string_view message) {
   return is_read ? id : std::string();
 }
 
+// The first field with that number in a protobuf message, if it is a message too.
+std::optional<std::string_view> message_in(std::string_view message, std::uint32_t number) {
+  google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(message.data()),
+                                            static_cast<int>(message.size()));
+  for (std::uint64_t value = 0;;) {
+    const auto tag = in.ReadTag();
+    const bool has_bytes = (tag & 7U) == 2;
+    if (tag == 0 || ((tag & 7U) != 0 && !has_bytes) || !in.ReadVarint64(&value)) break;
+    if (!has_bytes) continue;
+    const auto begin = static_cast<std::size_t>(in.CurrentPosition());
+    if (value > message.size() - begin) break;
+    if (tag >> 3U == number) return message.substr(begin, value);
+    in.Skip(static_cast<int>(value));
+  }
+  return std::nullopt;
+}
+
+// Few objects have one, and this is much faster than read_object().
+bool may_have_deletion_timestamp(std::string_view value) {
+  if (!value.starts_with(kProtobufMark))
+    return value.starts_with('{') && value.find("\"deletionTimestamp\"") != std::string_view::npos;
+  // The fields raw of Unknown, metadata of the object, and deletionTimestamp of ObjectMeta.
+  std::optional message = value.substr(kProtobufMark.size());
+  for (const std::uint32_t number : {2U, 1U, 9U})
+    if (message) message = message_in(*message, number);
+  return message.has_value();
+}
+
+bool may_be_object(std::string_view value) {
+  return value.starts_with(kProtobufMark) ||
+         (value.starts_with('{') && value.find("\"kind\"") != std::string_view::npos);
+}
+
 }  // namespace
 
+const std::optional<StoredObject>& ObjectCache::of(std::string_view value, std::int64_t revision) {
+  static const std::optional<StoredObject> kNone;
+  if (!may_be_object(value)) return kNone;
+  auto& parsed = by_address_[value.data()];
+  if (const std::pair identity(revision, value.size()); parsed.revision_and_size != identity)
+    parsed = {identity, read_object(value)};
+  return parsed.object;
+}
+
 std::optional<StoredObject> read_object(std::string_view value) {
-  if (!has_kubernetes_mark(value) && value.find("\"kind\"") == std::string_view::npos)
-    return std::nullopt;
-  const auto text =
-      value.starts_with('{') ? std::string(value) : snapshot::kubernetes_json(value).value_or("");
-  if (text.empty()) return std::nullopt;
-  const auto json = nlohmann::json::parse(text, nullptr, false);
+  if (!may_be_object(value)) return std::nullopt;
+  const auto json =
+      value.starts_with('{')
+          ? parse_json_fields(value, kReadFields)
+          : parse_json_fields(snapshot::brief_kubernetes_json(value).value_or(""), kReadFields);
   StoredObject object{.kind = object_text(json, "/kind"),
                       .uid = object_text(json, "/metadata/uid")};
   // The API server stores its allocators without a uid.
@@ -171,17 +241,19 @@ ObjectOutline outline_of(std::string_view value) {
 }
 
 bool is_terminating_object(std::string_view value) {
+  if (!may_have_deletion_timestamp(value)) return false;
   const auto object = read_object(value);
   return object && object->is_terminating;
 }
 
 std::optional<WallTime> deletion_time_of(std::string_view value) {
+  if (!may_have_deletion_timestamp(value)) return std::nullopt;
   const auto object = read_object(value);
   return object ? object->deleted : std::nullopt;
 }
 
 bool has_kubernetes_mark(std::string_view value) {
-  return value.starts_with(std::string_view("k8s\0", 4)) || value.starts_with(kEncryptionMark);
+  return value.starts_with(kProtobufMark) || value.starts_with(kEncryptionMark);
 }
 
 bool is_cbor(std::string_view value) {

@@ -2,9 +2,12 @@
 // about a Kubernetes object.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -31,6 +34,22 @@ struct StoredObject {
 
 /// nullopt: not a Kubernetes object, or encrypted.
 std::optional<StoredObject> read_object(std::string_view value);
+
+/// Parses each value of one history once.
+class ObjectCache {
+ public:
+  /// As read_object(). `value`: a view of a file. The result is valid until the next call.
+  const std::optional<StoredObject>& of(std::string_view value, std::int64_t revision);
+
+ private:
+  struct Parsed {
+    /// Another file may be mapped to the same address later.
+    std::pair<std::int64_t, std::size_t> revision_and_size{};
+    std::optional<StoredObject> object{};
+  };
+
+  std::unordered_map<const char*, Parsed> by_address_;
+};
 
 /// Where a client-side `kubectl apply` records its file.
 inline constexpr std::string_view kLastAppliedAnnotation =

@@ -1,7 +1,12 @@
 #include "recovery/undo/burst_search.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <deque>
+
+#include <fmt/format.h>
+
+#include "base/moment.hpp"
 
 namespace etcdmon::recovery {
 
@@ -159,6 +164,20 @@ class BurstSearcher {
 };
 
 }  // namespace
+
+Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now) {
+  backup::PointInTime point;
+  const auto* const end = text.data() + text.size();
+  if (text.starts_with('r') && std::from_chars(text.data() + 1, end, point.revision).ptr == end &&
+      point.revision > 0)
+    return point;
+  const auto time = parse_moment(text, now);
+  if (time) return backup::PointInTime{.time = *time};
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos)
+    return time.error();
+  return Error{ErrorCode::kInvalidArgument,
+               fmt::format("\"{0}\" is not a time; for a revision, write r{0}", text)};
+}
 
 backup::PointInTime Period::before() const {
   // The change log has microseconds.

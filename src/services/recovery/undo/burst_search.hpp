@@ -56,4 +56,7 @@ Result<BurstSearchEnd> search_bursts(
 Result<std::optional<Burst>> find_burst_across(HistoryReader& reader, const KeyTarget& target,
                                                std::int64_t revision);
 
+/// "r48211", as in the names of backups, or what parse_moment() accepts. Errors: kInvalidArgument.
+Result<backup::PointInTime> parse_point_in_time(std::string_view text, WallTime now);
+
 }  // namespace etcdmon::recovery

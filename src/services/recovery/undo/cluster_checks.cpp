@@ -86,7 +86,7 @@ Task<Result<void>> compare_candidates(etcd::MemberConnections& context, const Ke
   if (!listed) co_return listed.error();
   for (const auto& each : keys) {
     if (!each.was_recreated && !std::ranges::binary_search(existing, each.key, {}, &Candidate::key))
-      plan.add(each, roots);
+      plan.add(each, roots, &history.objects);
   }
   plan.existing += existing.size();
   const CandidateVisitor compare = [&](const Candidate& each, const wire::KeyValue& live) {
@@ -123,7 +123,7 @@ Task<Result<void>> add_dependents(etcd::MemberConnections& context, const KeyHis
   const auto offer = [&](const std::vector<Candidate>& missing, const char* reason) {
     constexpr auto kKind = LeftOutKey::Kind::kOptional;
     UndeletePlan offered;
-    for (const auto& each : missing) offered.add(each, roots);
+    for (const auto& each : missing) offered.add(each, roots, &history.objects);
     offered.leave_out_orphans(history);
     order_writes(offered, false);
     for (const auto& write : offered.writes) {
@@ -152,16 +152,21 @@ Task<Result<void>> add_dependents(etcd::MemberConnections& context, const KeyHis
 Task<Result<bool>> remove_used_encryptions(etcd::MemberConnections& context, std::string resource,
                                            std::set<std::string>& encryptions) {
   etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(resource))};
+  // Usually all values are encrypted alike, so the first one decides.
+  etcd::Kv kv(context.cluster());
+  etcd::GetOptions one{.range = options.range, .limit = 1};
+  const auto first = co_await kv.get(std::move(one), context.deadline());
+  if (!first) co_return first.error();
+  if (first->kvs().empty()) co_return false;
+  encryptions.erase(encryption_of(first->kvs(0).value()));
   etcd::RangePages pages(context.cluster(), std::move(options), kCheckedPageBytes);
-  bool has_values = false;
   while (!pages.done() && !encryptions.empty()) {
     const auto page = co_await pages.next(context.deadline());
     if (!page) co_return page.error();
     if (!*page) break;
-    has_values = has_values || !(*page)->kvs().empty();
     for (const auto& live : (*page)->kvs()) encryptions.erase(encryption_of(live.value()));
   }
-  co_return has_values;
+  co_return true;
 }
 
 // One value that the API server cannot decrypt makes every list of its resource fail. Keys are

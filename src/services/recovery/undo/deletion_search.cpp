@@ -50,13 +50,19 @@ class DeletionSearcher {
         note_(std::move(note)) {}
 
   Task<Result<FoundDeletions>> run() {
+    if (question_.revision == 0) reader_.add_saved_files({.deleted_values = true});
     co_await find_target();
-    reader_.keep_snapshots(needed_snapshots());
+    SavedFiles saved{.snapshots = true, .revision = question_.revision};
+    if (needs_snapshots() && reader_.add_saved_files(saved)) co_await find_target();
     if (!is_list() && !wrong_ && has_match()) reader_.set_answered();
     Result<void> done;
     if (!has_wrong_arguments()) done = co_await search_change_log();
     if (done && needs_backups()) done = co_await search_backups();
     if (!done) co_return done.error();
+    // These have only some of the keys that existed at a revision, so they are the last resort.
+    saved = {.deleted_values = true, .revision = question_.revision};
+    if (question_.revision != 0 && !has_match() && reader_.add_saved_files(saved))
+      co_await find_target();
     if (wrong_) co_return *std::move(wrong_);
     co_return std::move(found_);
   }
@@ -101,7 +107,23 @@ class DeletionSearcher {
   // A single key or a cascade is known from its beginning.
   bool is_self_contained() const {
     return found_.target.match == KeyTarget::Match::kKey ||
-           newest_match().is_of(found_.target.parent);
+           (newest_match().is_of(found_.target.parent) && !may_lack_keys(newest_match()));
+  }
+
+  // An earlier command may have saved only a part of it.
+  bool may_lack_keys(const Deletion& deletion) const {
+    return found_.target.match != KeyTarget::Match::kKey && is_compacted(deletion) &&
+           history_.part_at(deletion.first).is_partial;
+  }
+
+  bool is_compacted(const Deletion& deletion) const {
+    return deletion.first <= history_.newest().compact_revision();
+  }
+
+  bool needs_snapshots() const {
+    if (is_list() || !has_match()) return true;
+    if (wrong_ || question_.revision != 0) return false;
+    return is_compacted(newest_match()) || may_begin_earlier(newest_match());
   }
 
   bool may_begin_earlier(const Deletion& deletion) const {
@@ -118,6 +140,7 @@ class DeletionSearcher {
     if (history_.newest().compact_revision() == 0 || found_.searched_since) return false;
     if (!has_match()) return true;
     if (wrong_ || question_.revision != 0) return false;
+    if (may_lack_keys(newest_match())) return true;
     if (question_.deletion != 0) {
       const auto& log = history_.part_at(newest_match().first).file->log;
       return newest_match().first <= log.base().revision() && may_begin_earlier(newest_match());
@@ -263,16 +286,6 @@ class DeletionSearcher {
           next, backups->size()));
     }
     co_return Result<void>{};
-  }
-
-  std::set<std::string> needed_snapshots() const {
-    std::set<std::string> paths;
-    if (question_.revision != 0) paths.insert(history_.part_at(question_.revision).path);
-    for (const auto& each : found_.deleted.keys) {
-      paths.insert(history_.part_at(each.deleted_at).path);
-      paths.insert(history_.part_of(each.key).path);
-    }
-    return paths;
   }
 
   HistoryReader& reader_;

@@ -49,13 +49,14 @@ std::optional<Candidate> version_at(const KeyGeneration& generation, std::int64_
 
 class DependentSearch {
  public:
-  explicit DependentSearch(const Selection& selection) : selection_(selection) {}
+  DependentSearch(const Selection& selection, ObjectCache& objects)
+      : selection_(selection), objects_(objects) {}
 
   /// The next run() looks for its dependents.
   void add_owner(const Candidate& owner, std::int64_t revision) {
     const auto path = selection_.roots.path_of(owner.key);
     if (path.prefix.empty()) return;
-    const auto object = read_object(owner.value);
+    const auto& object = objects_.of(owner.value, owner.revision);
     const auto resource = path.resource();
     const auto dot = resource.find('.');
     const bool is_custom = dot != std::string::npos;
@@ -109,9 +110,9 @@ class DependentSearch {
   bool add_owned(std::span<const KeyGeneration> all, const OwnersInScope& scope) {
     const auto& uids = scope.by_uid;
     for (const auto& generation : all) {
-      const auto value = generation.before(scope.last_revision + 1).value;
-      if (uids.size() <= kMaxSearchedUids && !mentions_owner(value, uids)) continue;
-      const auto object = read_object(value);
+      const auto last = generation.before(scope.last_revision + 1);
+      if (uids.size() <= kMaxSearchedUids && !mentions_owner(last.value, uids)) continue;
+      const auto& object = objects_.of(last.value, last.revision);
       if (!object) continue;
       for (const auto& uid : object->owners) {
         const auto owner = uids.find(uid);
@@ -141,6 +142,7 @@ class DependentSearch {
   }
 
   const Selection& selection_;
+  ObjectCache& objects_;
   std::map<OwnerScope, OwnersInScope> current_;
   std::map<OwnerScope, OwnersInScope> next_;
   std::map<std::string_view, Candidate> owned_;
@@ -151,7 +153,7 @@ class DependentSearch {
 
 Result<Dependents> find_dependents(const KeyHistory& history, const Selection& selection,
                                    std::span<const Candidate> owners) {
-  DependentSearch search(selection);
+  DependentSearch search(selection, history.objects);
   for (const auto& each : owners) {
     if (each.revision != 0 && !each.was_recreated)
       search.add_owner(each, each.began != 0 ? each.began - 1 : selection.revision);

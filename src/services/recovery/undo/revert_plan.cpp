@@ -14,7 +14,7 @@
 #include "base/stable_hash.hpp"
 #include "base/units.hpp"
 #include "etcd/redact.hpp"
-#include "recovery/history/saved_snapshots.hpp"
+#include "recovery/history/saved_history.hpp"
 #include "recovery/undo/value_difference.hpp"
 #include "wire/rpc.pb.h"
 

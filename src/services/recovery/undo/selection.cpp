@@ -100,7 +100,7 @@ std::vector<std::string> notes_on_gaps(const DeletedKeys& deleted, std::int64_t 
     if (last_seen < revision) continue;
     notes.push_back(
         fmt::format("Not included: deleted keys whose last values were compacted ({}). undelete "
-                    "--rev={} selects the values that they have in a saved snapshot or backup.",
+                    "--rev={} selects the values that they have in a saved file or backup.",
                     count, last_seen));
   }
   return notes;

@@ -76,9 +76,11 @@ DifferentKey DifferentKey::of(const KeyVersion& old, const KeyHistory& history) 
           command_to_read(history.commands, source, old)};
 }
 
-void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots) {
+void UndeletePlan::add(const Candidate& candidate, const KubernetesRoots& roots,
+                       ObjectCache* objects) {
   using Kind = LeftOutKey::Kind;
-  auto object = read_object(candidate.value);
+  auto object = objects != nullptr ? objects->of(candidate.value, candidate.revision)
+                                   : read_object(candidate.value);
   const auto leave_out = [&, uid = object ? object->uid : std::string()](Kind kind,
                                                                          const char* reason) {
     left_out.push_back({candidate.key, kind, reason});

@@ -77,7 +77,8 @@ struct UndeletePlan {
   std::map<std::string, LeftOutKey::Kind> absent_uids{};
 
   /// Plans a key that the cluster does not have.
-  void add(const Candidate& candidate, const KubernetesRoots& roots);
+  void add(const Candidate& candidate, const KubernetesRoots& roots,
+           ObjectCache* objects = nullptr);
   /// Compares a key that is counted in `existing` with its value in the cluster.
   void compare(const Candidate& candidate, std::string_view live, const KeyHistory& history);
   /// Leaves out the writes for which `obstacle` returns a reason.

@@ -216,5 +216,36 @@ TEST(DatabaseRoom, AnAlarmMustBeDisarmedLast) {
   EXPECT_EQ(steps_to_make_room(state, "ctl", 7).at(3), "  ctl alarm disarm");
 }
 
+TEST(StoredObject, SkippedFieldsAreValidatedAndDoNotHideOthers) {
+  const struct {
+    std::string_view value;
+    std::string_view uid;  // empty: not an object
+    bool is_terminating = false;
+  } cases[] = {
+      {R"({"x":{"kind":"A","metadata":[{"uid":"no"}]},"kind":"B","metadata":{"y":[[]],"uid":"1"}})",
+       "1"},
+      {R"({"kind":"B","metadata":{"uid":"1"},"x":{"deletionTimestamp":"2026-01-01T00:00:00Z"}})",
+       "1"},
+      {R"({"kind":"B","x":1.5,"metadata":{"uid":"1","deletionTimestamp":"2026-01-01T00:00:00Z"}})",
+       "1", true},
+      {R"({"kind":"B","metadata":{"uid":"1"},"x":[1,]})", ""},
+      {R"({"kind":"B","metadata":{"uid":"1"}} x)", ""},
+      {R"({"x":{"kind":"B","metadata":{"uid":"1"}}})", ""},
+  };
+  for (const auto& each : cases) {
+    EXPECT_EQ(read_object(each.value).value_or(StoredObject()).uid, each.uid) << each.value;
+    EXPECT_EQ(is_terminating_object(each.value), each.is_terminating) << each.value;
+  }
+}
+
+TEST(StoredObject, TheCacheParsesAValueOnce) {
+  std::string value = R"({"kind":"B","metadata":{"uid":"1"}})";
+  ObjectCache cache;
+  EXPECT_EQ(cache.of(value, 2).value().uid, "1");
+  value[value.find('1')] = '2';
+  EXPECT_EQ(cache.of(value, 2).value().uid, "1");
+  EXPECT_EQ(cache.of(value, 3).value().uid, "2") << "another version at the same address";
+}
+
 }  // namespace
 }  // namespace etcdmon::recovery
