@@ -106,6 +106,30 @@ class Teams(MonitorCase):
         self.assertEqual([each.body["routing_key"] for each in self.receiver.requests if "new disks" in each.text], ["key-of-search-pager"])
         self.assertEqual([each.path for each in self.receiver.requests if "can send to" in each.text], ["/shop-chat"])
 
+    def test_an_open_page_moves_to_a_new_key(self):
+        def events(key):
+            return [each.body for each in self.receiver.requests if each.body.get("routing_key") == key and "event_action" in each.body]
+
+        def wait_for(key, *actions):
+            self.wait(f"{actions} with {key}", lambda: tuple(each["event_action"] for each in events(key)) == actions)
+
+        pager = next(channel for channel in self.alerts["channels"] if channel["name"] == "shop-pager")
+        self.start_monitor()
+        self.clusters["shop"].ctl("put", "a", "1")
+        wait_for("key-of-shop-pager", "trigger")
+        Path(pager["routing_key_file"]).write_text("second\n")
+        self.monitor.signal(signal.SIGHUP)
+        wait_for("second", "trigger")
+        wait_for("key-of-shop-pager", "trigger", "resolve")
+        # After a restart, the monitor no longer has the previous key.
+        self.monitor.stop()
+        Path(pager["routing_key_file"]).write_text("third\n")
+        self.config.write_text(self.config.read_text().replace('"shop-pager"', '"new-pager"'))
+        self.start_monitor()
+        wait_for("third", "trigger", "trigger")
+        notice = f"Close the page {events('second')[0]['dedup_key']} "
+        self.assertEqual(sum(each["payload"]["summary"].startswith(notice) for each in events("third")), 1)
+
     def test_the_log_counts_the_messages_of_a_renamed_channel(self):
         self.down = {"shop-chat"}
         self.start_monitor()

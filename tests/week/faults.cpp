@@ -18,11 +18,13 @@ constexpr auto kRepairedAfter = 10min;
 // LeaderChanges counts an hour.
 constexpr auto kUntilAllIsSent = 75min;
 
-constexpr std::array<std::string_view, 23> kActionNames{
-    "kStop",    "kHang",        "kStart",     "kReplace",      "kSlowDisk",    "kRepairDisk",
-    "kElect",   "kFill",        "kFreeSpace", "kFailRequests", "kExpire",      "kRenew",
-    "kRestart", "kAcknowledge", "kSilence",   "kRefusePages",  "kAcceptPages", "kIsolate",
-    "kCutLink", "kHealNetwork", "kCorrupt",   "kRaiseCorrupt", "kRepairData"};
+constexpr std::array<std::string_view, 27> kActionNames{
+    "kStop",        "kHang",         "kStart",      "kReplace",        "kSlowDisk",
+    "kRepairDisk",  "kElect",        "kFill",       "kFreeSpace",      "kFailRequests",
+    "kExpire",      "kRenew",        "kRestart",    "kAcknowledge",    "kSilence",
+    "kRefusePages", "kAcceptPages",  "kIsolate",    "kCutLink",        "kHealNetwork",
+    "kCorrupt",     "kRaiseCorrupt", "kRepairData", "kChangePagerKey", "kReplacePager",
+    "kRenamePager", "kLoseState"};
 
 void free_space(Simulation& week) {
   auto& shop = week.shop;
@@ -148,6 +150,16 @@ void apply(const Step& step, Simulation& week) {
       return shop.use_certificate(week.now() + std::chrono::days(365));
     case Action::kRestart:
       week.restart();
+      return week.run(2s);
+    case Action::kChangePagerKey:
+    case Action::kReplacePager:
+    case Action::kRenamePager:
+      week.change_pager(step.action != Action::kChangePagerKey,
+                        step.action != Action::kRenamePager);
+      step.number == 0 ? week.reload() : week.restart();
+      return week.run(2s);
+    case Action::kLoseState:
+      week.lose_state();
       return week.run(2s);
     case Action::kAcknowledge:
       return week.acknowledge("shop", "ann");

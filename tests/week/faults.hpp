@@ -34,6 +34,11 @@ enum class Action : std::uint8_t {
   kCorrupt,       ///< the data of a member, if no other one has wrong data
   kRaiseCorrupt,  ///< etcd finds the member with wrong data, and raises its alarm
   kRepairData,    ///< replace the member with wrong data, then disarm
+  // 0: with a reload; 1: with a restart.
+  kChangePagerKey,
+  kReplacePager,  ///< by a channel with another name and key
+  kRenamePager,
+  kLoseState,  ///< the monitor restarts without its state.db
 };
 
 struct Step {

@@ -19,6 +19,24 @@ class Generator {
     return std::move(steps_);
   }
 
+  Steps make_disturbed() {
+    steps_ = make();
+    const std::chrono::seconds from(between(0, 4'000));
+    const auto repaired = add_outage(from);
+    add_outage(repaired + std::chrono::seconds(between(1, 90)));
+    // Mostly just after something has happened.
+    constexpr std::array kDisturbances{
+        Action::kRestart,        Action::kRestart,      Action::kAcknowledge, Action::kAcknowledge,
+        Action::kChangePagerKey, Action::kReplacePager, Action::kRenamePager, Action::kLoseState};
+    for (int left = between(1, 6); left > 0; --left) {
+      const auto after = steps_.at(random_() % steps_.size()).at + duration() - 5s;
+      const auto action = kDisturbances.at(random_() % kDisturbances.size());
+      add(after, action, between(0, 1));
+    }
+    std::ranges::stable_sort(steps_, {}, &Step::at);
+    return std::move(steps_);
+  }
+
  private:
   // std::uniform_int_distribution differs between libraries.
   int between(int low, int high) {
@@ -33,6 +51,8 @@ class Generator {
     steps_.push_back({at, action, number});
   }
   void add_fault();
+  /// Returns when it is repaired.
+  std::chrono::seconds add_outage(std::chrono::seconds from);
   void change_leaders(std::chrono::seconds from);
   void corrupt(std::chrono::seconds from, int member);
 
@@ -54,6 +74,21 @@ void Generator::corrupt(std::chrono::seconds from, int member) {
   from += std::chrono::seconds(between(5, 1'500));
   if (between(0, 1) == 0) add(from, Action::kRaiseCorrupt);
   add(from + duration(), Action::kRepairData);
+}
+
+std::chrono::seconds Generator::add_outage(std::chrono::seconds from) {
+  const auto until = from + duration();
+  if (between(0, 1) == 0) {
+    add(from, Action::kFill, 100);
+    add(until, Action::kFreeSpace);
+    return until + 15s;
+  }
+  const int first = between(1, 3);
+  for (const int member : {first, first % 3 + 1}) {
+    add(from, Action::kStop, member);
+    add(until, Action::kStart, member);
+  }
+  return until;
 }
 
 void Generator::add_fault() {
@@ -107,6 +142,10 @@ void Generator::add_fault() {
 
 Steps random_steps(unsigned seed) {
   return Generator(seed).make();
+}
+
+Steps disturbed_steps(unsigned seed) {
+  return Generator(seed).make_disturbed();
 }
 
 Steps shrink(Steps steps, const std::function<bool(const Steps&)>& fails) {

@@ -9,6 +9,9 @@ namespace etcdmon::week {
 
 /// The same for the same seed on each machine.
 Steps random_steps(unsigned seed);
+/// The same faults, and an outage soon after the repair of another one. Meanwhile the monitor
+/// restarts, loses its state, and gets other destinations.
+Steps disturbed_steps(unsigned seed);
 
 /// Leaves out steps, and makes pauses shorter, while `fails` is true.
 Steps shrink(Steps steps, const std::function<bool(const Steps&)>& fails);

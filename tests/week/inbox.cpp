@@ -51,8 +51,8 @@ std::string text_of(const Notification& notification, const std::string& externa
 
 }  // namespace
 
-void Inbox::receive(const app::AlertSettings& settings, Notification notification) {
-  services_.receive(settings, notification);
+void Inbox::receive(const app::AlertSettings& settings, Notification notification, WallTime at) {
+  services_.receive(settings, notification, at);
   auto title = notify::title(notification);
   auto text = text_of(notification, settings.external_url);
   messages_.push_back({event_, std::move(notification), std::move(title), std::move(text)});

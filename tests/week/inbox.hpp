@@ -16,7 +16,7 @@ class Inbox {
  public:
   /// Messages from now on belong to this event.
   void begin(std::string_view event) { event_ = event; }
-  void receive(const app::AlertSettings& settings, model::Notification notification);
+  void receive(const app::AlertSettings& settings, model::Notification notification, WallTime at);
 
   /// One line for each message to this channel, as a phone shows it. Without digests.
   std::vector<std::string> shown_on(std::string_view channel) const;

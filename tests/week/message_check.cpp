@@ -113,6 +113,23 @@ void MessageCheck::check_truth(const model::Notification& message, const Paragra
   }
 }
 
+// A pager must ring again if the outage was over since the incident began.
+bool MessageCheck::rings_for_returned_outage(const model::Notification& message,
+                                             const Paragraph& paragraph,
+                                             const OpenIncident& known) const {
+  if (paragraph.level() < Level::kWritesFail || message.alerts.front().page == known.page)
+    return false;
+  const auto& history = truth_.history(paragraph.cluster);
+  const auto has_ended = [&](const Truth::Moment& before, const Truth::Moment& after) {
+    const auto& was = before.state;
+    const auto& is = after.state;
+    return after.since >= known.first_message &&
+           ((!was.has_quorum && is.has_quorum) || (was.is_full && !is.is_full) ||
+            (was.has_corrupt_alarm && !is.has_corrupt_alarm));
+  };
+  return std::ranges::adjacent_find(history, has_ended) != history.end();
+}
+
 // Whether something is new to the users of the channel.
 bool MessageCheck::has_reason(const model::Notification& message, const Paragraph& paragraph,
                               const Reader& reader) const {
@@ -142,6 +159,7 @@ bool MessageCheck::has_reason(const model::Notification& message, const Paragrap
   const bool is_emergency = first.claim != nullptr && first.claim->level >= Level::kWritesFail;
   if (is_emergency && !known->second.named.contains(subject_of(first))) return true;
   if (paragraph.level() > known->second.level) return true;
+  if (is_pager && rings_for_returned_outage(message, paragraph, known->second)) return true;
   if (reports_own_problem(first) && !known->second.known.contains(subject_of(first))) return true;
   // check_truth() compares this with the simulated faults.
   if (std::ranges::any_of(paragraph.statements, [](const Statement& statement) {
@@ -245,6 +263,7 @@ void MessageCheck::receive(const model::Notification& message, WallTime at) {
       reader.end(paragraph);
     } else {
       reader.note(paragraph, message.created_at);
+      reader.open.at(paragraph.incident).page = message.alerts.front().page;
     }
     reader.clusters[paragraph.cluster].push_back(
         {.since = at,

@@ -44,6 +44,7 @@ class MessageCheck {
   void acknowledge(const std::string& cluster, WallTime at) { acknowledged_at_[cluster] = at; }
   /// Nothing can be sent until then. Empty names: every channel, every cluster.
   void mute(const std::string& channel, const std::string& cluster, WallTime from, WallTime until);
+  bool is_muted(const std::string& channel, const std::string& cluster, WallTime at) const;
 
   /// All mistakes until `now`.
   std::vector<Mistake> mistakes(WallTime now) const;
@@ -60,6 +61,7 @@ class MessageCheck {
     std::set<std::string> named;    ///< what their titles said
     std::set<std::string> alerts;   ///< ids
     std::set<std::string> members;  ///< with a problem that a title named
+    std::string page;               ///< of the last message
   };
   /// What the users of a channel believe about a cluster, from `since` on.
   struct Belief {
@@ -93,7 +95,8 @@ class MessageCheck {
   void check_reason(const model::Notification& message, const std::vector<Paragraph>& paragraphs,
                     const Reader& reader);
   void add(std::string kind, const model::Notification& message, std::string_view text);
-  bool is_muted(const std::string& channel, const std::string& cluster, WallTime at) const;
+  bool rings_for_returned_outage(const model::Notification& message, const Paragraph& paragraph,
+                                 const OpenIncident& known) const;
 
   const Truth& truth_;
   std::vector<Team> teams_;

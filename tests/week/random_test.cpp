@@ -14,6 +14,7 @@
 
 #include "week/generator.hpp"
 #include "week/known_failures.hpp"
+#include "week/page_check.hpp"
 
 namespace etcdmon::week {
 namespace {
@@ -34,8 +35,7 @@ struct Played {
     week.reload();
     play(steps, week);
     mistakes = week.mistakes();
-    for (const auto& open : week.inbox().services().still_open())
-      mistakes.push_back({"an incident that stays open", open});
+    for (auto& mistake : page_mistakes(week)) mistakes.push_back(std::move(mistake));
     unknown = shows_known() ? mistakes : without_known_failures(mistakes, steps);
   }
   bool has(const std::string& kind) const {
@@ -226,6 +226,37 @@ TEST(RandomFaults, CauseTrueMessages) {
     ADD_FAILURE() << fmt::format("{}, with the seeds {}. The smallest, from seed {}:\n", kind,
                                  fmt::join(example.seeds, ", "), example.seed)
                   << describe(steps, Played(steps), kind);
+  }
+}
+
+// What is wrong with the pages. Every second pager takes only critical alerts, as the guide
+// advises.
+std::string describe_pages(const Steps& steps, unsigned seed) {
+  Simulation week{"shop", 1};
+  auto& settings = week.settings;
+  settings.email.enabled = settings.webhook.enabled = settings.slack.enabled = false;
+  if (seed % 2 == 0) settings.pagerduty.min_severity = model::Severity::kCritical;
+  week.reload();
+  week.check().set_teams({});
+  play(steps, week);
+  std::string text;
+  for (const auto& mistake : page_mistakes(week)) text += "! " + mistake.text + "\n";
+  return text.empty() ? text : text + week.inbox().summary();
+}
+
+TEST(RandomDisturbances, LoseNoPage) {
+  constexpr int kMostShown = 5;
+  const auto count = from_environment("ETCDMON_SEQUENCES", 1'500) / 2;
+  const auto first = from_environment("ETCDMON_FIRST_SEED", 1);
+  int failures = 0;
+  for (unsigned seed = first; seed - first < count; ++seed) {
+    auto steps = disturbed_steps(seed);
+    const auto fails = [seed](const Steps& some) { return !describe_pages(some, seed).empty(); };
+    if (!fails(steps)) continue;
+    if (++failures <= kMostShown && from_environment("ETCDMON_SHRINK", 1) != 0)
+      steps = shrink(std::move(steps), fails);
+    ADD_FAILURE() << fmt::format("seed {}: {}\n", seed, to_code(steps))
+                  << describe_pages(steps, seed);
   }
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "async/run_on.hpp"
+#include "notify/former_pagers.hpp"
 #include "notify/sending/daily_digest.hpp"
 #include "notify/sending/digest_time.hpp"
 
@@ -16,6 +18,10 @@ template <class T>
 T value_of(Result<T> result) {
   if (!result) throw std::runtime_error(result.error().message);
   if constexpr (!std::is_void_v<T>) return *std::move(result);
+}
+
+Task<bool> ready(bool value) {
+  co_return value;
 }
 
 }  // namespace
@@ -86,7 +92,7 @@ void Simulation::save_and_send(store::Change change) {
   for (const auto& render : change.render) change.put.push_back(render());
   for (auto& record : change.put) records_[{record.kind, record.key}] = std::move(record.body);
   for (auto& notification : change.notifications) {
-    if (pager_refuses_since_ && notification.channel == "pagerduty")
+    if (pager_refuses_since_ && notification.channel.starts_with("pagerduty"))
       wait_for_pager(std::move(notification));
     else
       deliver(std::move(notification));
@@ -94,14 +100,31 @@ void Simulation::save_and_send(store::Change change) {
 }
 
 void Simulation::deliver(model::Notification notification) {
-  check_.receive(notification, now());
-  inbox_.receive(settings, std::move(notification));
+  if (notify::is_for_former_pager(notification, notifier_->router().options()))
+    return redirect(std::move(notification));
+  if (notification.alerts.front().rule != notify::kPageLeftOpen)
+    check_.receive(notification, now());
+  inbox_.receive(settings, std::move(notification), now());
+}
+
+void Simulation::redirect(model::Notification notification) {
+  const notify::ResolvePages resolve = [this](const model::Notification& resolved) {
+    const auto pager = former_pagers_.find(resolved.destination);
+    if (pager != former_pagers_.end()) inbox_.services().page(pager->second, resolved, now());
+    return ready(pager != former_pagers_.end());
+  };
+  Loop loop{1};
+  auto redirecting =
+      notify::redirect(std::move(notification), notifier_->router().options(), resolve, now());
+  for (auto& each : run_on(loop, std::move(redirecting))) deliver(std::move(each));
 }
 
 // As store::Outbox::push().
 void Simulation::wait_for_pager(model::Notification notification) {
-  const auto newest = std::ranges::find(waiting_.rbegin(), waiting_.rend(), notification.dedup_key,
-                                        &model::Notification::dedup_key);
+  const auto newest =
+      std::ranges::find_if(waiting_.rbegin(), waiting_.rend(), [&](const auto& each) {
+        return each.channel == notification.channel && each.dedup_key == notification.dedup_key;
+      });
   const bool is_replaced = newest != waiting_.rend() && newest->status == notification.status &&
                            std::ranges::none_of(newest->alerts, &model::NotifiedAlert::resolved);
   if (!is_replaced) return waiting_.push_back(std::move(notification));
@@ -143,7 +166,37 @@ std::vector<store::Record> Simulation::saved(store::Kind kind) const {
   return records;
 }
 
+void Simulation::change_pager(bool name, bool key) {
+  const auto number = std::to_string(++pager_changes_);
+  if (settings.channels.empty()) {
+    auto& channel = settings.channels.emplace_back();
+    channel.name = channel.type = "pagerduty";
+    channel.pagerduty = settings.pagerduty;
+    settings.pagerduty.enabled = false;
+  }
+  auto& channel = settings.channels.front();
+  former_pagers_.emplace(channel.pagerduty.pager().destination, channel.pagerduty);
+  if (name) channel.name = "pagerduty-" + number;
+  if (!key) return;
+  channel.pagerduty.routing_key = Secret("key-" + number);
+  new_beginnings_.push_back(now());
+}
+
+void Simulation::lose_state() {
+  records_.clear();
+  waiting_.clear();
+  inbox_.services().name_all();
+  new_beginnings_.push_back(now());
+  start_again(true);
+}
+
 void Simulation::restart() {
+  start_again(false);
+}
+
+void Simulation::start_again(bool is_state_lost) {
+  former_pagers_.clear();
+  restarts_.push_back(now());
   // Rules wait for their data.
   check_.mute({}, {}, now(), now() + 2min);
   start_notifier();
@@ -153,7 +206,9 @@ void Simulation::restart() {
       .silences = saved(store::Kind::kSilence),
       .acknowledgements = saved(store::Kind::kAcknowledgement),
       .incidents = saved(store::Kind::kIncident),
-      .running_until = now()};
+      .running_until = now(),
+      .is_state_lost = is_state_lost,
+      .state_lost_at = notify::AlertNotifier::Saved::find_state_loss(saved(store::Kind::kMonitor))};
   for (auto* cluster : clusters())
     cluster->restore(notifier_->load_alerts(before, cluster->name()), clock_.time);
   value_of(notifier_->restore(before, now()));

@@ -19,6 +19,7 @@ namespace etcdmon::week {
 
 /// Everything between an observation and the text on a channel is the monitor's own code, with its
 /// default rules and routes. PagerDuty, Slack, mail and a webhook are enabled.
+// lint: allow(members): the monitor, the services around it, and the records of both
 class Simulation {
  public:
   /// `first` is the name of the first cluster. Only `count` clusters exist.
@@ -41,12 +42,21 @@ class Simulation {
   void reload();
   /// Starts a new process with the saved state.
   void restart();
+  /// The same after state.db was lost, with the notifications that waited in it.
+  void lose_state();
+  /// Gives the channel of PagerDuty a new name, a new key, or both. reload() or restart() applies
+  /// it.
+  void change_pager(bool name, bool key);
 
   /// PagerDuty answers with errors: its messages wait until it accepts them again.
   void refuse_pages(bool refuses);
 
   const Truth& truth() const { return truth_; }
   MessageCheck& check() { return check_; }
+  const MessageCheck& check() const { return check_; }
+  const std::vector<WallTime>& restarts() const { return restarts_; }
+  /// When PagerDuty got a new key, or the state was lost.
+  const std::vector<WallTime>& new_beginnings() const { return new_beginnings_; }
   /// What is wrong with the messages so far; by default, with those to Slack and PagerDuty.
   std::vector<Mistake> mistakes() const { return check_.mistakes(now()); }
 
@@ -66,6 +76,8 @@ class Simulation {
   };
 
   void start_notifier();
+  void start_again(bool is_state_lost);
+  void redirect(model::Notification notification);
   std::vector<store::Record> saved(store::Kind kind) const;
   void save_and_send(store::Change change);
   void send_digest();
@@ -84,6 +96,11 @@ class Simulation {
   MessageCheck check_{truth_, {{{"slack"}}, {{"pagerduty"}}}};
   std::optional<WallTime> pager_refuses_since_;
   std::vector<model::Notification> waiting_;  ///< for PagerDuty
+  /// The credentials that this process has had, by destination.
+  std::map<std::string, notify::PagerDutyOptions> former_pagers_;
+  int pager_changes_ = 0;
+  std::vector<WallTime> restarts_;
+  std::vector<WallTime> new_beginnings_;
 };
 
 }  // namespace etcdmon::week

@@ -103,8 +103,12 @@ INSTANTIATE_TEST_SUITE_P(
         SavedIncidents{"0.8.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}},
         SavedIncidents{"0.9.0", {{"30984ce9de4745e8", "P3"}, {"62690d741d142d8e", "P1"}}}));
 
-// Release 0.7.0 saved no cause with its alerts or incidents.
-TEST(Upgrade, AnOpenIncidentOfRelease070DoesNotPageAgain) {
+// Release 0.7.0 saved no cause with its alerts or incidents, and 0.9.0 no pages.
+class OpenPageOf : public testing::TestWithParam<const char*> {};
+
+INSTANTIATE_TEST_SUITE_P(Releases, OpenPageOf, testing::Values("0.7.0", "0.9.0"));
+
+TEST_P(OpenPageOf, DoesNotRingAgain) {
   Simulation week("prod");
   // The member that was down is p2 here.
   const auto id = alert::fingerprint("prod", "MemberUnreachable", "p2");
@@ -113,17 +117,21 @@ TEST(Upgrade, AnOpenIncidentOfRelease070DoesNotPageAgain) {
     RE2::GlobalReplace(&text, R"(\bm2\b)", "p2");
     return text;
   };
-  for (const auto& [key, body] : released_records("0.7.0")) {
+  for (const auto& [key, body] : released_records(GetParam())) {
     if (body.find("MemberUnreachable") != std::string::npos)
       week.records()[{key.first, renamed(key.second)}] = renamed(body);
   }
   week.inbox().services().open("pagerduty", id, "p2 is down", false);
+  week.inbox().services().open("opsgenie", id + "-P3", "p2 is down", false);
+  week.settings.opsgenie.enabled = true;
+  week.settings.cluster_labels["prod"] = {{"team", "shop"}};
   week.shop.stop("p2");
   week.restart();
   week.run(30min);
-  EXPECT_THAT(week.inbox().shown_on("pagerduty"), IsEmpty()) << week.inbox().report();
-  EXPECT_THAT(week.inbox().shown_on("webhook"), IsEmpty()) << week.inbox().report();
-  EXPECT_THAT(week.inbox().services().still_open(), ElementsAre("pagerduty: p2 is down"));
+  for (const auto* service : kServices)
+    EXPECT_THAT(week.inbox().shown_on(service), IsEmpty()) << week.inbox().report();
+  EXPECT_THAT(week.inbox().services().still_open(),
+              ElementsAre("pagerduty: p2 is down", "opsgenie: p2 is down"));
   week.shop.start("p2");
   week.run(10min);
   EXPECT_THAT(week.inbox().services().still_open(), IsEmpty()) << week.inbox().report();

@@ -15,7 +15,7 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::StartsWith;
 
-TEST(Week, HasFewMessagesAndOneIncidentForEachProblem) {
+TEST(Week, HasFewMessagesAndOnePageForEachNewOrWorseProblem) {
   Simulation week;
   for (const auto& event : kWeek) {
     week.run_until(event.time_of_day);
@@ -33,7 +33,7 @@ TEST(Week, HasFewMessagesAndOneIncidentForEachProblem) {
     EXPECT_LE(inbox.shown_on(channel).size(), 23U) << channel << "\n" << inbox.summary();
   EXPECT_THAT(week.mistakes(), IsEmpty());
   EXPECT_THAT(inbox.duplicates(), IsEmpty());
-  EXPECT_EQ(inbox.pages().size(), 8U) << inbox.summary();
+  EXPECT_EQ(inbox.pages().size(), 12U) << inbox.summary();
   const auto& incidents = inbox.services().incidents();
   const auto critical = std::ranges::count_if(incidents, [](const ServiceIncident& incident) {
     return incident.service == "pagerduty" && incident.is_critical;

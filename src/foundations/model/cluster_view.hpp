@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -197,6 +198,7 @@ struct ClusterView {
   std::optional<ChangeLogFacts> changes{};  ///< nullopt: the change log is off
   /// The records of problems that are not in the event log yet; null: none.
   std::shared_ptr<const std::vector<alert::Problem>> problems{};
+  SharedValue<std::map<std::string, std::string>> labels{};  ///< from its configuration
 };
 
 using ClusterViewPtr = std::shared_ptr<const ClusterView>;

@@ -61,6 +61,11 @@ std::optional<NotificationStatus> parse_notification_status(std::string_view nam
   return find_in(kStatuses, name);
 }
 
+const std::string& page_key(const NotifiedAlert& alert) {
+  if (!alert.page.empty()) return alert.page;
+  return alert.incident.empty() ? alert.id : alert.incident;
+}
+
 std::string message_id(const Notification& notification) {
   return fmt::format("{}-{}-{:x}", notification.dedup_key, name_of(notification.kind),
                      notification.created_at.time_since_epoch().count());

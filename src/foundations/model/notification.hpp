@@ -41,8 +41,8 @@ struct NotifiedAlert {
   /// that keep incidents. Empty in notifications of release 0.1.0, where each alert had an incident
   /// of its own, under its id.
   std::string incident;
-  /// As `incident`, for pagers, which notify only of new incidents: an incident that becomes an
-  /// emergency has another one there. Empty: as `incident`.
+  /// As `incident`, for pagers, which ring only for a key that is not open: each new or worse
+  /// problem has a page of its own there. Empty: as `incident`.
   std::string page{};
   std::string incident_id{};  ///< Incident::id, for links; empty as `incident`
   std::string cluster;
@@ -62,8 +62,8 @@ struct NotifiedAlert {
   WallTime starts_at;
   std::optional<WallTime> ends_at;  ///< once resolved
   std::string acknowledged_by{};    ///< the user who acknowledged it; empty: no user has
-  /// Resolved in the group of this message only. Another group still reports it to the same
-  /// channel, which keeps its incident.
+  /// Resolved in the group of this message only: another group still reports it to the same
+  /// channel. For pagers: other alerts keep its page open.
   bool fires_elsewhere = false;
 
   bool operator==(const NotifiedAlert&) const = default;
@@ -93,9 +93,14 @@ struct Notification {
   /// Of a mail that some recipients have received: the others, each with the reason if the server
   /// refused it for good. Empty: no recipient has received it.
   std::map<std::string, std::string> undelivered{};
+  /// For pagers: a digest of the credential that its pages belong to. Empty: any.
+  std::string destination{};
 
   bool operator==(const Notification&) const = default;
 };
+
+/// The key of the alert's page at a pager.
+const std::string& page_key(const NotifiedAlert& alert);
 
 /// Identifies the message: the same for each attempt to send it, another one for the next message
 /// of the group. Receivers may use it as an idempotency key.

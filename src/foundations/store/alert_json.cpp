@@ -127,6 +127,7 @@ struct AlertFormat {
     field.optional("created_at", message.created_at, kUnixNanos);
     field.sparse("got_worse", message.got_worse);
     field.sparse("remains", message.remains);
+    field.sparse("destination", message.destination);
     field.sparse("undelivered", message.undelivered);
     field.only_if(message.repeat_interval > Duration(0), "repeat_interval", message.repeat_interval,
                   kNanos);

@@ -61,8 +61,13 @@ Result<Notification> parse_entry(const std::string& body, const std::string& why
 // Two notifications of one key with the same content say the same.
 std::string content_of(const Notification& notification) {
   std::string content;
-  for (const auto& alert : notification.alerts)
-    content += fmt::format("{} {} {};", alert.id, model::name_of(alert.severity), alert.resolved);
+  for (const auto& alert : notification.alerts) {
+    // A known alert is news on another page.
+    const auto id = notification.destination.empty()
+                        ? alert.id
+                        : fmt::format("{}/{}/{}", alert.id, alert.page, notification.destination);
+    content += fmt::format("{} {} {};", id, model::name_of(alert.severity), alert.resolved);
+  }
   return content;
 }
 

@@ -32,6 +32,11 @@ void AlertsSource::newest(const promql::Selector& selector, promql::Millis at,
     const auto since = millis_of(alert.pending_since);
     if (at < now_ && since > at) continue;
     auto labels = *alert.labels;
+    // In PromQL, `instance` is the address of a member, and series are joined by it.
+    const auto instance = labels.find("instance");
+    if (instance != labels.end() &&
+        instance->second == instance_label(alert.cluster, alert.subject))
+      labels.erase(instance);
     const bool firing = alert.firing_since && (at >= now_ || millis_of(*alert.firing_since) <= at);
     if (selector.metric == kAlerts) labels["alertstate"] = firing ? "firing" : "pending";
     if (!promql::all_match(selector.matchers, labels)) continue;

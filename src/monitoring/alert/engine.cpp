@@ -141,8 +141,9 @@ bool note_member_state(AlertRecord& record, model::State found, Now now) {
 
 }  // namespace
 
-Engine::Engine(std::string cluster, const std::vector<ActiveRule>& rules, EtcdAccess access)
-    : cluster_(std::move(cluster)), advice_(std::move(access)) {
+Engine::Engine(std::string cluster, const std::vector<ActiveRule>& rules, EtcdAccess access,
+               promql::Labels labels)
+    : cluster_(std::move(cluster)), labels_(std::move(labels)), advice_(std::move(access)) {
   set_rules(rules);
 }
 
@@ -169,6 +170,8 @@ void Engine::restore(EngineState state, SteadyTime grace_until) {
   for (auto& [id, record] : state_) {
     record.remembered = true;
     record.last_true = record.last_found;
+    add_cluster_labels(record.alert, labels_);
+    touch(record);
     const auto& alert = record.alert;
     const auto* const rule = find_rule(alert.rule);
     const auto restore = rule == nullptr ? nullptr : rule->values.restore;

@@ -50,9 +50,9 @@ class Engine {
   /// soon. Routing and saving them takes a few milliseconds.
   static constexpr std::size_t kEventsPerStep = 64;
 
-  /// `access`: for the commands in next steps.
+  /// `access`: for the commands in next steps. `labels`: those of the cluster.
   explicit Engine(std::string cluster, const std::vector<ActiveRule>& rules = default_rules(),
-                  EtcdAccess access = {});
+                  EtcdAccess access = {}, promql::Labels labels = {});
 
   /// Evaluates all rules. Events are in the order of the rules, the built-in ones first.
   std::vector<model::AlertEvent> step(Now now, const RuleInput& seen);
@@ -156,6 +156,7 @@ class Engine {
   void reorder();
 
   std::string cluster_;
+  promql::Labels labels_;
   std::vector<Slot> slots_;  ///< built-in rules first, then user rules
   std::size_t built_in_ = 0;
   EngineState state_;

@@ -196,6 +196,8 @@ promql::Labels Engine::labels_of(const Alert& alert, const Finding& finding) con
   labels.emplace("severity", model::name_of(alert.severity));
   if (!finding.member.none()) labels.emplace("member_id", to_hex(finding.member));
   if (!finding.subject.empty()) labels.emplace("subject", finding.subject);
+  labels.emplace("instance", instance_label(cluster_, alert.subject));
+  labels.insert(labels_.begin(), labels_.end());
   return labels;
 }
 

@@ -46,4 +46,10 @@ using IncidentIds = std::map<std::string, std::string>;  ///< by alert id
 /// Id of an alert: 16 hex digits of a stable hash over cluster, rule and subject.
 std::string fingerprint(std::string_view cluster, std::string_view rule, std::string_view subject);
 
+/// The label `instance` of an alert whose rule sets none: "prod/m1", or "prod". Names and addresses
+/// of members repeat between clusters.
+std::string instance_label(std::string_view cluster, std::string_view subject);
+/// Adds the configured labels of its cluster. Those that a user rule sets take precedence.
+void add_cluster_labels(model::Alert& alert, const std::map<std::string, std::string>& labels);
+
 }  // namespace etcdmon::alert

@@ -31,6 +31,18 @@ ActiveRule fsync_rule() {
   return active;
 }
 
+TEST(Engine, AlertsHaveAnInstanceAndTheLabelsOfTheirCluster) {
+  auto scene = Scene::of(3);
+  Engine engine("prod", default_rules(), {}, {{"team", "shop"}});
+  scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning);
+  const auto labels = *engine.step(scene.now, scene.input()).at(0).alert.labels;
+  EXPECT_EQ(labels.at("instance"), "prod/infra1");
+  EXPECT_EQ(labels.at("team"), "shop");
+  Engine reloaded("prod", default_rules(), {}, {{"team", "search"}});
+  reloaded.restore(engine.state());
+  EXPECT_EQ(reloaded.active()->at(0)->labels->at("team"), "search");
+}
+
 TEST(Engine, PendingThenFiringThenResolved) {
   auto scene = Scene::of(3);
   Engine engine("prod");

@@ -1,6 +1,13 @@
 #include "notify/common_options.hpp"
 
+#include "base/digest.hpp"
+
 namespace etcdmon::notify {
+
+std::string destination_of(std::string_view service, const Secret& credential) {
+  constexpr std::size_t kDigits = 12;
+  return sha256_hex(std::string(service) + ":" + credential.reveal()).substr(0, kDigits);
+}
 
 std::vector<config::Field> common_fields(std::string description) {
   using config::field;

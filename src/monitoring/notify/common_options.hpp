@@ -17,6 +17,15 @@
 
 namespace etcdmon::notify {
 
+/// Where a pager sends its pages.
+struct PagerIdentity {
+  std::string destination{};  ///< as Notification::destination; empty: it is no pager
+  bool shares_keys = false;   ///< as alert::ChannelFilter::shares_keys
+};
+/// A short digest, from which the credential cannot be recovered. The URL is no part of it: another
+/// URL may lead to the same pages.
+std::string destination_of(std::string_view service, const Secret& credential);
+
 /// Base of each channel's options.
 struct CommonOptions {
   bool enabled = false;
@@ -30,6 +39,8 @@ struct CommonOptions {
   /// The channel shows a kUpdated notification without notifying any user, for example by editing a
   /// message. A channel may hide this function by its own.
   bool takes_updates() const { return false; }
+  /// A pager hides this function by its own.
+  PagerIdentity pager() const { return {}; }
 };
 
 /// Base of the options of a channel that sends HTTP requests, unless it has a section `tls`.

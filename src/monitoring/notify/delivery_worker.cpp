@@ -11,6 +11,7 @@
 #include "async/when_all.hpp"
 #include "base/printable_text.hpp"
 #include "notify/channel_pace.hpp"
+#include "notify/former_pagers.hpp"
 #include "notify/text.hpp"
 
 namespace etcdmon::notify {
@@ -226,6 +227,11 @@ Task<> DeliveryWorker::deliver(LaneState& lane, store::Lease lease) {
   Settlement settlement;
   if (auto sent = unsettled_.extract({lane.health.channel, id}); !sent.empty()) {
     settlement = std::move(sent.mapped());
+  } else if (auto* const former = options_.former_pagers;
+             former != nullptr && former->takes(lease.notification)) {
+    const auto handled = co_await former->handle(lease.notification);
+    if (!handled) settlement = {.kind = Settlement::Kind::kRetry, .backoff = kPollEvery};
+    wake();
   } else {
     if (options_.confirm) co_await options_.confirm();
     if (stopping_) co_return;

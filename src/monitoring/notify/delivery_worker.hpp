@@ -23,6 +23,8 @@
 
 namespace etcdmon::notify {
 
+class FormerPagers;
+
 struct ChannelHealth {
   std::string channel;
   bool broken = false;  ///< failed for `broken_after`, or rejected a message
@@ -68,6 +70,7 @@ class DeliveryWorker {
     Present present{};
     Confirm confirm{};  ///< null: it always may
     store::AlertHistory history{};
+    FormerPagers* former_pagers = nullptr;  ///< outlives the worker; null: there are none
   };
   DeliveryWorker(Executor executor, store::Outbox& outbox, const Clock& clock, Options options,
                  const Logger& logger);

@@ -12,10 +12,6 @@ const std::string& incident_key(const NotifiedAlert& alert) {
   return alert.incident.empty() ? alert.id : alert.incident;
 }
 
-const std::string& page_key(const NotifiedAlert& alert) {
-  return alert.page.empty() ? incident_key(alert) : alert.page;
-}
-
 std::vector<NotifiedIncident> incidents_by(const std::string& (*key_of)(const NotifiedAlert&),
                                            const model::Notification& notification) {
   std::vector<NotifiedIncident> incidents;
@@ -77,7 +73,7 @@ std::vector<NotifiedIncident> incidents_of(const model::Notification& notificati
 }
 
 std::vector<NotifiedIncident> pages_of(const model::Notification& notification) {
-  return incidents_by(&page_key, notification);
+  return incidents_by(&model::page_key, notification);
 }
 
 }  // namespace etcdmon::notify

@@ -36,6 +36,7 @@ constexpr ChannelType row() {
           },
           [](const ChannelOptions& options) { return (options.*Member).warnings(); },
           [](const ChannelOptions& options) { return (options.*Member).takes_updates(); },
+          [](const ChannelOptions& options) { return (options.*Member).pager(); },
           [](const ChannelOptions& options, const ChannelDependencies& dependencies) {
             return Make(options.*Member, with_ca_file(dependencies, options.*Member));
           }};

@@ -58,6 +58,7 @@ struct ChannelType {
   std::vector<config::ValidationError> (*warnings)(const ChannelOptions&);
   /// Shows kUpdated notifications without notifying any user. Other channels do not receive them.
   bool (*takes_updates)(const ChannelOptions&);
+  PagerIdentity (*pager)(const ChannelOptions&);
   std::unique_ptr<Channel> (*make)(const ChannelOptions&, const ChannelDependencies&);
 };
 

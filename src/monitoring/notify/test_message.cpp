@@ -26,7 +26,10 @@ model::Notification make_test_message(std::string_view channel, std::string_view
   alert.rule = kTestRule;
   alert.severity = model::Severity::kWarning;
   alert.summary = fmt::format("etcd-monitor can send to {}. Nothing is wrong.", channel);
-  alert.labels = {{"alertname", alert.rule}, {"cluster", alert.cluster}, {"severity", "warning"}};
+  alert.labels = {{"alertname", alert.rule},
+                  {"cluster", alert.cluster},
+                  {"instance", alert.cluster},
+                  {"severity", "warning"}};
   alert.starts_at = now;
   notification.group_key = alert.id;
   notification.dedup_key = alert.id;

@@ -47,6 +47,23 @@ TEST(NamedChannels, WithoutRoutesEachGetsEverythingLikeASection) {
   EXPECT_THAT(unused_channel_warnings(loaded.settings), IsEmpty());
 }
 
+TEST(ClusterLabels, AreKnownToRoutesAndChecked) {
+  const std::pair<const char*, const char*> table[] = {{"team: shop", ""},
+                                                       {"team: shop, severity: x", "monitor sets"},
+                                                       {"team: shop, a-b: x", "not a valid label"},
+                                                       {"team: ''", "needs a value"}};
+  for (const auto& [labels, error] : table) {
+    const auto loaded =
+        load_channels(fmt::format("clusters: [{{name: a, endpoints: [a:1], labels: {{{}}}}}]\n"
+                                  "alerts: {{routing: {{routes: [{{match: [team=shop]}}]}}}}",
+                                  labels));
+    EXPECT_THAT(to_string(loaded.issues), HasSubstr(error));
+    EXPECT_EQ(loaded.issues.empty(), *error == '\0') << labels;
+    EXPECT_THAT(unmet_routes(loaded.settings), IsEmpty());
+    EXPECT_TRUE(loaded.settings.alerts.routes().value().labels_of("a").contains("team"));
+  }
+}
+
 TEST(NamedChannels, SecretsComeFromFilesAndAreRedacted) {
   const auto loaded =
       load_channels(kTwoTeams, {{"ETCD_MONITOR_SLACK_WEBHOOK_URL", "https://chat.example.com/e"}});

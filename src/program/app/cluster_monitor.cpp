@@ -33,6 +33,13 @@ collect::WantedPtr wanted_of(const std::vector<alert::ActiveRule>& rules) {
   return collect::Wanted::of({needs.metrics.begin(), needs.metrics.end()}, needs.reach);
 }
 
+void add_reports(const ClusterMonitor::Reports& reports, model::ClusterView& view) {
+  view.backup = reports.backup;
+  view.changes = reports.changes;
+  view.forecasts = reports.forecasts;
+  if (view.assessment.has_verdict(model::Check::kAlarmNospace)) view.forecasts.db_full.reset();
+}
+
 ClusterOptions with_wanted(ClusterOptions options) {
   options.collect.wanted = wanted_of(options.rules);
   return options;
@@ -110,7 +117,7 @@ ClusterMonitor::ClusterMonitor(Executor executor, net::Resolver& resolver,
       scope_(executor, logger),
       collector_(executor, resolver, schedule, options_.collect, logger),
       judged_(collect::make_judge_state()),
-      engine_(options_.collect.cluster, options_.rules, access_of(options_)),
+      engine_(options_.collect.cluster, options_.rules, access_of(options_), *options_.labels),
       view_(empty_view(options_.collect.cluster)) {
   options_.rules = std::vector<alert::ActiveRule>();  // the engine has its own
 }
@@ -354,12 +361,10 @@ void ClusterMonitor::step() {
     engine_.set_incidents(notifier->handle_step(name(), alerts, engine_.state()));
   }
   view->alerts = engine_.active();
-  view->backup = reports_.backup;
-  view->changes = reports_.changes;
-  view->forecasts = reports_.forecasts;
-  if (view->assessment.has_verdict(model::Check::kAlarmNospace)) view->forecasts.db_full.reset();
+  add_reports(reports_, *view);
   view->version = std::max(view_->version, versions_above_) + 1;
   view->cluster = name();
+  view->labels = options_.labels;
   recorders_.causes.note(*view, cause, judgement.events);
   view->causes = recorders_.causes.current();
   if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);

@@ -31,6 +31,7 @@ struct ClusterOptions {
   alert::Thresholds thresholds;
   std::vector<alert::ActiveRule> rules = alert::default_rules();
   std::shared_ptr<const alert::Invocations> invocations{};  ///< null: not part of the daemon
+  SharedValue<promql::Labels> labels{};
 };
 
 /// Owns everything that belongs to one cluster. Nothing of it is global, so clusters could run on

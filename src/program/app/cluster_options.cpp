@@ -33,6 +33,7 @@ Result<ClusterOptions> cluster_options(const Settings& settings, const ClusterSe
   collect.data_dir = cluster.data_dir;
   collect.distribution = cluster.distribution;
   collect.known = cluster.known;
+  out.labels = cluster.labels;
   out.thresholds = to_thresholds(thresholds_of(settings, cluster));
   out.rules = alert::tuned_rules(out.thresholds, settings.alerts.rules, cluster.rules,
                                  settings.alerts.file_rules);

@@ -215,7 +215,12 @@ alert::KnownAlerts known_alerts(const Settings& settings,
   alert::KnownAlerts known{
       .clusters = {}, .rules = {}, .severities = {"info", "warning", "critical"}};
   for (const auto& page : alert::runbooks()) known.rules.emplace_back(page.name);
-  for (const auto& cluster : settings.clusters) known.clusters.push_back(cluster.name);
+  for (const auto& cluster : settings.clusters) {
+    known.clusters.push_back(cluster.name);
+    for (const auto& [name, value] : cluster.labels) {
+      if (std::ranges::count(known.labels, name) == 0) known.labels.push_back(name);
+    }
+  }
   bool computed = false;
   for (const auto& rule : rules) {
     known.rules.push_back(rule->text().alert);
@@ -225,7 +230,7 @@ alert::KnownAlerts known_alerts(const Settings& settings,
     computed = computed || severity->second.find("{{") != std::string::npos;
     known.severities.push_back(severity->second);
   }
-  if (!rules.empty()) known.labels.insert(known.labels.end(), {"instance", "job", "member"});
+  if (!rules.empty()) known.labels.insert(known.labels.end(), {"job", "member"});
   if (computed) known.severities.clear();
   return known;
 }
@@ -282,6 +287,10 @@ Loaded load_from(const LoadRequest& request) {
   loader.apply_flags(flags);
   complete_clusters(request, loaded, loader);
   use_presets(loader, loaded.settings);
+  for (const auto& cluster : loaded.settings.clusters) {
+    if (!cluster.labels.empty())
+      loaded.settings.alerts.cluster_labels[cluster.name] = cluster.labels;
+  }
   loader.check();
 
   append(loaded.issues, loader.issues());

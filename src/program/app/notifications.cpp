@@ -70,6 +70,8 @@ Result<std::unique_ptr<Notifications>> Notifications::open(const Settings& setti
                 notify::SharedQueue::make(settings.queue.redis, state.store(), state.writer(),
                                           dependencies.executor, dependencies.logger));
   }
+  // Monitors that share a queue must agree on the keys of pages, and the others still know them.
+  saved.is_state_lost = !queue && state.unusable() && state.unusable()->is_lost;
   return std::unique_ptr<Notifications>(new Notifications(
       settings, std::move(dependencies), std::move(saved), std::move(queue), std::move(routing)));
 }
@@ -105,6 +107,8 @@ notify::ChannelDelivery::Dependencies Notifications::delivery_dependencies() {
           .confirm = parts_.state.fleet() == nullptr
                          ? notify::DeliveryWorker::Confirm()
                          : [fleet = parts_.state.fleet()] { return fleet->confirm_for_message(); },
+          .routing = notifier_.router().options(),
+          .is_outbox_shared = shared_queue_ != nullptr,
           .registry = parts_.registry,
           .logger = parts_.logger};
 }
@@ -189,6 +193,7 @@ Task<> Notifications::reload(AlertSettings alerts) {
                                 std::ranges::any_of(notify::registry(), [&](const auto& row) {
                                   return sections.contains(row.name);
                                 });
+  if (alerts_.cluster_labels != alerts.cluster_labels) sections.insert("routing");
   alerts_ = std::move(alerts);
   digest_.set_options(digest_options(alerts_.delivery));
   if (!channels_changed && !sections.contains("routing")) co_return;
@@ -218,7 +223,13 @@ void Notifications::start_heartbeat(std::function<std::vector<notify::ClusterSta
 
 void Notifications::send(const notify::ClusterChange& change, store::Change with) {
   std::set<std::string> routed;
-  alert::add_channels_of_cluster(notifier_.router().options().root, change.cluster, routed);
+  const auto& routing = notifier_.router().options();
+  auto labels = routing.labels_of(change.cluster);
+  // A route for the label of another cluster does not get the changes of this one.
+  for (const auto& [cluster, others] : routing.cluster_labels) {
+    for (const auto& [name, value] : others) labels.try_emplace(name);
+  }
+  alert::add_channels_of_cluster(routing.root, change.cluster, routed, std::move(labels));
   for (const auto& channel : alerts_.enabled_channels()) {
     if (channel.type->name != "pagerduty" || !channel.options->pagerduty.changes) continue;
     // The section has always received the changes of all clusters.

@@ -1,6 +1,7 @@
 #include "app/settings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -96,6 +97,30 @@ void check_login(std::vector<ValidationError>& complaints, const std::string& us
   }
 }
 
+void check_labels(std::vector<ValidationError>& complaints, const config::StringMap& labels) {
+  // Those of built-in alerts and of the series of a cluster, and those that Prometheus adds.
+  constexpr auto kReserved = std::to_array<std::string_view>(
+      {"alertname", "alertstate", "check",       "cluster",   "code",  "endpoint", "from",
+       "from_id",   "grpc_code",  "grpc_method", "instance",  "job",   "kind",     "le",
+       "member",    "member_id",  "method",      "objective", "reach", "rule",     "severity",
+       "state",     "subject",    "to",          "to_id",     "type",  "version",  "where"});
+  constexpr std::string_view kAllowed =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+  for (const auto& [name, value] : labels) {
+    if (name.empty() || name.find_first_not_of(kAllowed) != std::string::npos ||
+        (name.front() >= '0' && name.front() <= '9') || name.starts_with("__")) {
+      complaints.push_back({"labels", fmt::format("\"{}\" is not a valid label name; use letters, "
+                                                  "digits and underscores, beginning with a letter",
+                                                  name)});
+    } else if (std::ranges::count(kReserved, name) > 0) {
+      complaints.push_back(
+          {"labels", fmt::format("the monitor sets the label \"{}\"; choose another name", name)});
+    } else if (value.empty()) {
+      complaints.push_back({"labels", fmt::format("the label \"{}\" needs a value", name)});
+    }
+  }
+}
+
 void check_rules(std::vector<ValidationError>& complaints,
                  const std::vector<alert::RuleSettings>& rules) {
   for (std::size_t i = 0; i < rules.size(); ++i) {
@@ -187,6 +212,9 @@ const Schema& ClusterSettings::schema() {
              "dashes and underscores.")
            .rule(config::name_error)
            .flag_named("cluster-name"),
+       field("labels", &T::labels,
+             "Labels for the alerts and metrics of this cluster, for example {team: shop, env: "
+             "prod}. Routes and silences can match them."),
        field("endpoints", &T::endpoints,
              "Initial members to connect to, as host:port or URL; the others are discovered "
              "automatically. "
@@ -261,6 +289,7 @@ std::vector<ValidationError> ClusterSettings::check() const {
     complaints.push_back({tls.cert_file.empty() ? "tls.key_file" : "tls.cert_file",
                           "`cert_file` and `key_file` must be set together"});
   }
+  check_labels(complaints, labels);
   check_login(complaints, user, password);
   check_rules(complaints, rules);
   return complaints;
@@ -344,18 +373,22 @@ Result<alert::RoutingOptions> AlertSettings::routes() const {
   for (const auto& each : all_channels()) {
     const auto& channel = each.common();
     const auto audience = each.type->audience;
+    auto pager = each.type->pager(*each.options);
     filters.emplace(
-        each.name,
-        alert::ChannelFilter{
-            .min_severity = channel.min_severity.value_or(model::Severity::kWarning),
-            .send_resolved = channel.send_resolved,
-            .enabled = channel.enabled,
-            .takes_updates = each.type->takes_updates(*each.options),
-            .keeps_groups = audience == notify::Audience::kProgram,
-            .keeps_incidents = audience == notify::Audience::kPager,
-            .has_digest = !channel.min_severity && audience == notify::Audience::kPeople});
+        each.name, alert::ChannelFilter{
+                       .min_severity = channel.min_severity.value_or(model::Severity::kWarning),
+                       .send_resolved = channel.send_resolved,
+                       .enabled = channel.enabled,
+                       .takes_updates = each.type->takes_updates(*each.options),
+                       .keeps_groups = audience == notify::Audience::kProgram,
+                       .keeps_incidents = audience == notify::Audience::kPager,
+                       .has_digest = !channel.min_severity && audience == notify::Audience::kPeople,
+                       .destination = std::move(pager.destination),
+                       .shares_keys = pager.shares_keys});
   }
-  return routing_options(routing, std::move(filters));
+  ETCDMON_TRY(auto options, routing_options(routing, std::move(filters)));
+  options.cluster_labels = cluster_labels;
+  return options;
 }
 
 std::vector<ValidationError> AlertSettings::check() const {

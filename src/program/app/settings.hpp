@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -66,6 +67,7 @@ struct PrivilegedSettings {
 /// One monitored etcd cluster.
 struct ClusterSettings {
   std::string name = "default";
+  config::StringMap labels;
   std::vector<std::string> endpoints;
   std::string discovery_srv;
   std::string discovery_srv_name;
@@ -116,6 +118,8 @@ struct AlertSettings : notify::ChannelList {
   std::vector<alert::RuleSettings> rules;
   std::vector<std::string> rule_files;
   std::vector<alert::UserRuleText> file_rules;  ///< the contents of the rule files; not an option
+  /// A copy of the labels in `clusters`, by name; not an option.
+  std::map<std::string, config::StringMap> cluster_labels;
   ConsoleSettings console;
   DeliverySettings delivery;
   alert::RoutingSettings routing;

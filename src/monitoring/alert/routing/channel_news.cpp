@@ -25,6 +25,8 @@ constexpr std::chrono::seconds kEndTogether{30};
 constexpr std::chrono::seconds kRecheckEnd{10};
 // How long a new answer must last to be news. A diagnosis wavers while its problem begins or ends.
 constexpr std::chrono::seconds kAnswerHolds{30};
+// How long an outage must have returned to ring again. Members that come back hold elections.
+constexpr std::chrono::seconds kReturnHolds{10};
 
 struct Thread {
   bool is_open = false;  ///< the channel was notified of it, and not of its end
@@ -145,8 +147,11 @@ class NewsFinder {
     if (!basis.text.empty() && !delay(context.basis_since + kAnswerHolds - view_.now.steady))
       problem.basis = &basis;
     const auto reason = reason_for(entry, problem);
-    if (!reason || waits_for_dedup_window(entry, problem)) return;
-    const bool is_revision = reason == Reason::kAnswerChanged;
+    const bool is_return = has_returned(entry, problem);
+    if (!is_return && (!reason || waits_for_dedup_window(entry, problem))) return;
+    if (is_return || needs_new_page(reason))
+      news_.ringing[entry.alert.id] = is_return ? Ringing::kOutageReturned : Ringing::kBadNews;
+    const bool is_revision = !is_return && reason == Reason::kAnswerChanged;
     news_.is_revision = is_revision && (news_.worse.empty() || news_.is_revision);
     news_.worse.push_back(&entry);
     problem.sent_at = view_.now.wall;
@@ -159,6 +164,23 @@ class NewsFinder {
         problem.impact > worst_known_.impact || problem.severity > worst_known_.severity;
     const bool has_worsened = continues && reason != Reason::kNewProblem && !is_revision;
     news_.is_urgent = news_.is_urgent || has_worsened || (is_worst && knows_any_);
+  }
+
+  // Whoever repaired an outage has left its page. An outage that keeps returning rings once in each
+  // `dedup_window`.
+  bool has_returned(const GroupEntry& entry, const NotifiedProblem& problem) {
+    if (!view_.filter.keeps_incidents || !kinds::kOutages.has(problem.kind)) return false;
+    const auto ended = std::ranges::find_if(group_.entries, [&](const auto& item) {
+      const GroupEntry& other = item.second;
+      return is_known(other) && sent_about(other)->page.outage_ended &&
+             other.alert.cluster == entry.alert.cluster &&
+             is_same_problem(problem, notified_problem_of(other.alert));
+    });
+    if (ended == group_.entries.end()) return false;
+    const auto& page = sent_about(ended->second)->page;
+    WallTime due = context_of(entry).found_since + kReturnHolds;
+    if (page.is_return) due = std::max<WallTime>(due, page.opened_at + view_.dedup_window);
+    return !delay(due - view_.now.wall);
   }
 
   // The same problem again, soon after its end, is news only if it lasts, makes requests fail, or

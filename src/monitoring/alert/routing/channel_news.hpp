@@ -22,6 +22,7 @@ struct ChannelNews {
   bool got_worse = false;    ///< `worse` concerns an incident that the channel knows
   bool is_urgent = false;    ///< it does not wait for `group_interval`
   bool is_revision = false;  ///< `worse` has only new answers to known problems
+  RingingAlerts ringing{};   ///< those of `worse` that need a new page
 
   Entries firing;  ///< what a notification shows as firing, including `worse`
   /// Have changed without a new problem. Only channels that take updates show that.

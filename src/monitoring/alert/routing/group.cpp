@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/routing/channel_news.hpp"
 #include "alert/routing/cluster_alerts.hpp"
+#include "alert/routing/ended_outages.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -84,6 +84,8 @@ class GroupStepper {
     elsewhere_ = &elsewhere;
     const auto escalation = escalation_due();
     escalates_ = escalation && *escalation <= now_.steady;
+    if (const auto due = mark_ended_outages(group_, contexts_, now_.wall, step_.changed))
+      make_earlier(step_.next_due, now_.steady + (*due - now_.wall));
     for (const auto& channel : channels()) notify(channel);
     if (std::exchange(escalates_, false)) group_.escalated = step_.changed = true;
     update_entries();
@@ -330,27 +332,32 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   message.got_worse = news.got_worse;
   message.created_at = now_.wall;
   message.repeat_interval = route_.repeat_interval;
+  const auto filter = options_.filter_of(news.channel);
   const std::set<const GroupEntry*> worse(news.worse.begin(), news.worse.end());
   bool all_acknowledged = true;
   for (const auto* entry : news.firing) {
     const auto& context = context_of(*entry);
     auto& alert = message.alerts.emplace_back(with_present_text(entry->alert, context.evidence));
-    // Services notify no user of what is acknowledged, and no user has acknowledged a new problem.
-    if (!worse.contains(entry) || !(news.got_worse || context.is_worse_than_acknowledged))
-      alert.acknowledged_by = context.acknowledged_by.value_or("");
+    entry->address(alert, news.channel, filter);
+    // Services do not ring for what is acknowledged, and nobody has acknowledged a later problem.
+    const bool is_later =
+        (worse.contains(entry) && (news.got_worse || context.is_worse_than_acknowledged)) ||
+        (entry->is_known_to(news.channel) &&
+         entry->sent_to(news.channel)->page.opened_at > context.acknowledged_at);
+    if (!is_later) alert.acknowledged_by = context.acknowledged_by.value_or("");
     all_acknowledged = all_acknowledged && !alert.acknowledged_by.empty();
   }
   message.status = news.firing.empty() ? NotificationStatus::kResolved
                    : all_acknowledged  ? NotificationStatus::kAcknowledged
                                        : NotificationStatus::kFiring;
   const bool is_update = message.kind == NotificationKind::kUpdated;
-  const auto filter = options_.filter_of(news.channel);
   const auto& ends = !filter.accepts_resolved() ? Entries() : is_update ? news.updated : ended;
   for (const auto* entry : ends) {
     const auto* const sent = entry->sent_to(news.channel);
     if (!has_ended(*entry) || !(is_update || sent->needs_resolved_message())) continue;
     auto& alert = message.alerts.emplace_back(entry->alert);
     alert.severity = std::max(alert.severity, sent->highest);
+    entry->address(alert, news.channel, filter);
   }
   sort(message.alerts, news);
   if (!filter.keeps_incidents || is_update) return message;
@@ -358,6 +365,7 @@ model::Notification GroupStepper::make_message(const ChannelNews& news, Due due,
   for (const auto* entry : ends) {
     if (has_ended(*entry) || !entry->sent_to(news.channel)->is_known()) continue;
     auto alert = entry->alert;
+    entry->address(alert, news.channel, filter);
     alert.resolved = true;
     alert.ends_at = now_.wall;
     alert.summary = message.alerts.front().summary;
@@ -382,6 +390,7 @@ void GroupStepper::notify(const std::string& channel) {
     if (!news.better.empty()) record_ends(news, ended);
     record_firing(news);
   }
+  if (!news.ringing.empty()) step_.ringing[channel] = news.ringing;
   if (!message.alerts.empty()) step_.messages.push_back(std::move(message));
 }
 
@@ -402,7 +411,8 @@ void GroupStepper::mark_firing(GroupEntry& entry, const std::string& channel,
           .is_implied = is_implied,
           .returned = continues ? sent.returned : ended_recently,
           .acknowledgement_shown = context_of(entry).acknowledged_by.has_value(),
-          .bases = with_basis(std::move(sent.bases), context_of(entry).basis)};
+          .bases = with_basis(std::move(sent.bases), context_of(entry).basis),
+          .page = continues ? std::move(sent.page) : SentPage()};
 }
 
 // People need no end of a consequence that was only listed beside its cause.
@@ -463,8 +473,12 @@ void GroupStepper::update_entries() {
   auto& due = group_.acknowledgements_due;
   if (due && *due <= now_.steady) due.reset();
   for (auto& [id, entry] : group_.entries) {
-    const bool muted = context_of(entry).muted;
-    if (!due) entry.newly_acknowledged = false;
+    const auto& context = context_of(entry);
+    const bool muted = context.muted;
+    // After a restart, the message waits until the rule has found the problem again.
+    const bool is_unconfirmed = context.evidence != Evidence::kFound && !context.cleared_at;
+    if (!due && !is_unconfirmed && std::exchange(entry.newly_acknowledged, false))
+      step_.changed = true;
     const bool notified = entry.is_firing_somewhere();
     const bool critical = !entry.alert.resolved && entry.alert.severity == Severity::kCritical;
     if (!critical || (muted && !notified)) {
@@ -512,62 +526,6 @@ void GroupStepper::find_next_due() {
 }
 
 }  // namespace
-
-model::NotifiedAlert to_notified(const model::Alert& alert) {
-  model::NotifiedAlert out;
-  out.id = alert.id;
-  out.cluster = alert.cluster;
-  out.rule = alert.rule;
-  out.subject = alert.subject;
-  out.severity = alert.severity;
-  // Info alerts also fire on healthy clusters.
-  if (alert.severity > Severity::kInfo) out.impact = impact_of(alert.rule, alert.subject);
-  out.resolved = alert.state == model::AlertState::kResolved;
-  out.summary = alert.summary;
-  out.detail = alert.detail;
-  // The steps for other causes begin with them.
-  if (const auto& cause = alert.cause;
-      cause && cause->kind == CauseKind::kDatabase && !out.resolved)
-    out.detail += fmt::format(" {}: {}", label_of(cause->certainty), cause->text);
-  out.value = alert.value;
-  out.threshold = alert.threshold;
-  out.labels = *alert.labels;
-  out.annotations = *alert.annotations;
-  out.next = *alert.next;
-  out.runbook = alert.runbook;
-  out.starts_at = alert.pending_since;
-  out.ends_at = alert.resolved_at;
-  return out;
-}
-
-bool GroupEntry::is_firing_somewhere() const {
-  return std::ranges::any_of(sent, [](const auto& item) { return item.second.is_firing(); });
-}
-
-const SentAlert* GroupEntry::sent_to(const std::string& channel) const {
-  const auto found = sent.find(channel);
-  return found == sent.end() ? nullptr : &found->second;
-}
-
-bool GroupEntry::is_known_to(const std::string& channel) const {
-  return sent_to(channel) != nullptr && sent_to(channel)->is_known();
-}
-
-NotifiedProblem known_problem(const GroupEntry& entry, const SentAlert& sent) {
-  auto problem = notified_problem_of(entry.alert);
-  // Earlier releases saved the impact of the alert, and not that of its problem.
-  problem.impact = sent.severity == entry.alert.severity ? problem.impact : sent.impact;
-  problem.severity = sent.severity;
-  problem.slowness = sent.slowness;
-  problem.sent_at = sent.at.wall;
-  problem.sent_bases = sent.bases;
-  return problem;
-}
-
-std::string dedup_key_of(const NotificationGroup& group) {
-  if (group.single_alert && !group.entries.empty()) return group.entries.begin()->first;
-  return fingerprint("group", group.key, "");
-}
 
 GroupStep step_group(NotificationGroup& group, const Route& route, const RoutingOptions& options,
                      Now now, const Contexts& contexts, const KnownElsewhere& elsewhere) {

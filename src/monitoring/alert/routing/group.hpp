@@ -21,6 +21,21 @@ namespace etcdmon::alert {
 /// The alert as messages show it.
 model::NotifiedAlert to_notified(const model::Alert& alert);
 
+/// The page under which a pager shows an alert.
+struct SentPage {
+  std::string key{};          ///< empty: it has none
+  std::string destination{};  ///< as Notification::destination
+  WallTime opened_at{};
+  bool outage_ended = false;  ///< if the outage returns, it needs another page
+  bool is_return = false;     ///< it was opened for an outage that returned
+
+  bool operator==(const SentPage&) const = default;
+};
+
+/// Why an alert needs a new page.
+enum class Ringing : std::uint8_t { kBadNews, kOutageReturned };
+using RingingAlerts = std::map<std::string, Ringing>;  ///< by alert id
+
 /// What a channel was sent about one alert.
 struct SentAlert {
   enum class State : std::uint8_t {
@@ -42,9 +57,10 @@ struct SentAlert {
   /// It had ended a short time before: the next end is sent when it lasts.
   bool returned = false;
   bool end_shown = false;  ///< resolved, which an update has shown; the incident is still open
-  bool acknowledgement_shown = false;  ///< not saved
+  bool acknowledgement_shown = false;
   /// Basis::text of each next step that was sent since the alert fired, the oldest first.
   std::vector<std::string> bases{};
+  SentPage page{};  ///< only at pagers
 
   bool is_firing() const { return state == State::kFiring; }
   /// The readers of the channel believe that it fires.
@@ -63,6 +79,8 @@ struct GroupEntry {
   std::optional<Now> critical_since;
   /// The last judgement of its cluster, if that contradicts its resolved text. Not saved.
   std::optional<SteadyTime> end_refuted_at{};
+  /// Its labels before further ones were added while it fired. Empty: none were added.
+  promql::Labels first_labels{};
 
   /// For at least one channel.
   bool is_firing_somewhere() const;
@@ -70,6 +88,9 @@ struct GroupEntry {
   const SentAlert* sent_to(const std::string& channel) const;
   /// Whether the readers of the channel believe that it fires.
   bool is_known_to(const std::string& channel) const;
+  /// Gives a copy of the alert the page and the labels by which the channel knows it.
+  void address(model::NotifiedAlert& copy, const std::string& channel,
+               const ChannelFilter& filter) const;
   /// Its key. Release 0.1.0 saved none, and each alert was an incident.
   const std::string& incident() const { return alert.incident.empty() ? alert.id : alert.incident; }
 };
@@ -102,9 +123,12 @@ struct AlertContext {
   std::optional<std::string> acknowledged_by;
   bool is_worse_than_acknowledged = false;         ///< it is more severe, or fired later
   std::optional<WallTime> acknowledgement_ends{};  ///< the first of several
+  WallTime acknowledged_at{};                      ///< the last of several
   bool is_cause = false;                           ///< of its incident
   Basis basis{};                                   ///< of its next step
   SteadyTime basis_since{};
+  WallTime found_since{};                ///< when its problem began, or last returned
+  std::optional<WallTime> cleared_at{};  ///< when its problem was seen to end
 };
 using Contexts = std::map<std::string, AlertContext>;  ///< by alert id
 /// What a channel knows about a cluster from other groups.
@@ -115,9 +139,10 @@ using KnownElsewhere =
 std::string dedup_key_of(const NotificationGroup& group);
 
 struct GroupStep {
-  std::vector<model::Notification> messages;  ///< at most one for each channel
-  std::optional<SteadyTime> next_due;         ///< without new events; nullopt: never
-  bool changed = false;                       ///< the group has to be saved
+  std::vector<model::Notification> messages;     ///< at most one for each channel
+  std::map<std::string, RingingAlerts> ringing;  ///< by channel, for OpenPages::assign()
+  std::optional<SteadyTime> next_due;            ///< without new events; nullopt: never
+  bool changed = false;                          ///< the group has to be saved
 };
 
 /// Makes the messages that are due, and records them as sent. Entries that need no more messages

@@ -556,7 +556,9 @@ TEST(IncidentMessages, WhatBeginsAfterTheEndOfACauseDoesNotFade) {
 }
 
 TEST(FullDatabase, IsOneIncidentThatPagesAgainWhenItGetsWorse) {
-  RouterScene scene;
+  auto options = chat_beside_pager();
+  options.root.channels = {"pagerduty"};
+  RouterScene scene(options);
   std::set<std::string> incidents;
   std::set<std::string> pages;
   for (const auto* const rule : {"CompactionStalled", "QuotaSteps", "AlarmNospace"}) {

@@ -14,7 +14,8 @@ struct KnownAlerts {
   std::vector<std::string> clusters;
   std::vector<std::string> rules;
   std::vector<std::string> severities;  ///< empty: any value, since a rule computes it
-  std::vector<std::string> labels{"alertname", "cluster", "member_id", "severity", "subject"};
+  std::vector<std::string> labels{"alertname", "cluster",  "instance",
+                                  "member_id", "severity", "subject"};
   /// Of the expressions of user rules, whose alerts also have the labels of their series. Not
   /// empty: only labels that look misspelt are reported, and none of these words.
   std::vector<std::string> words;

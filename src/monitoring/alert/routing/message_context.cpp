@@ -1,4 +1,4 @@
-// What a message says about the rest of its cluster, and about the time since the previous one.
+// How a message relates to the other alerts and pages of its cluster, and to the previous message.
 #include <algorithm>
 #include <utility>
 
@@ -65,6 +65,29 @@ void NotificationRouter::name_remaining_problems(model::Notification& message) c
   }
   message.remains =
       describe_remaining(std::move(remaining), previous_message(end.cluster, message.channel));
+}
+
+// The alerts of an incident may reach one pager through several groups.
+void NotificationRouter::address(model::Notification& message, const RingingAlerts& ringing) {
+  const auto filter = options_.filter_of(message.channel);
+  if (!filter.keeps_incidents) return;
+  std::set<std::string> keys{message.group_key};
+  std::set<std::string> clusters;
+  for (const auto& alert : message.alerts) {
+    if (find_rule(alert.rule) != nullptr) clusters.insert(alert.cluster);
+    if (const auto firing = firing_.find(alert.id); firing != firing_.end())
+      keys.insert(firing->second.groups.begin(), firing->second.groups.end());
+  }
+  for (const auto& cluster : clusters) {
+    if (const auto found = groups_by_cluster_.find(cluster); found != groups_by_cluster_.end())
+      keys.insert(found->second.begin(), found->second.end());
+  }
+  std::vector<NotificationGroup*> related;
+  for (const auto& key : keys) {
+    if (const auto group = groups_.find(key); group != groups_.end())
+      related.push_back(&group->second);
+  }
+  changed_groups_.merge(pages_.assign(message, ringing, related, filter));
 }
 
 // Whether the group would send the alert to the channel of the message.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "alert/engine_state.hpp"
 #include "alert/rules/about_monitor.hpp"
 
 namespace etcdmon::alert {
@@ -66,6 +67,7 @@ Route route_around(const std::string& channel, const RoutingOptions& options,
   const promql::Labels labels{{"alertname", std::string(kChannelBroken)},
                               {"channel", channel},
                               {"cluster", std::string(kThisMonitor)},
+                              {"instance", instance_label(kThisMonitor, channel)},
                               {"severity", std::string(name_of(severity))},
                               {"subject", channel}};
   const auto fails = [&](const std::string& name) {

@@ -42,8 +42,8 @@ std::string group_key(const Route& route, const std::map<std::string, std::strin
   return key + (alert_id.empty() ? "}" : "}#" + alert_id);
 }
 
-// Pagers notify no user of an incident that gets worse. An alert that turns a problem into an
-// emergency is therefore an incident of its own there, and so is what remains of an emergency.
+// The first key of the alert's page. An emergency does not share a page with lesser problems, so
+// that its page is resolved when it ends.
 std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& incident) {
   // Users who acknowledged that a certificate would expire must learn that it has.
   const auto is_emergency = [](std::string_view rule, std::string_view subject) {
@@ -56,15 +56,7 @@ std::string page_of(const model::NotifiedAlert& alert, const IncidentRecord& inc
   };
   const bool is_same =
       is_emergency(alert.rule, alert.subject) == is_emergency(label("alertname"), label("subject"));
-  if (!is_same) return incident.incident.key + "-2";
-  // A database that was not compacted for weeks must not hide that it is nearly full.
-  const auto opener = ref_of(label("alertname"), {}).kind;
-  const bool is_of_database =
-      opener == ProblemKind::kUnreclaimedSpace ||
-      (opener == ProblemKind::kGrowth && scope_of(label("alertname")) == Scope::kCluster);
-  const bool is_filling_now =
-      ref_of(alert.rule, {}).kind == ProblemKind::kLittleSpace && is_of_database;
-  return is_filling_now ? incident.incident.key + "-3" : std::string();
+  return is_same ? std::string() : incident.incident.key + "-2";
 }
 
 // An alert knows only its own outage. Empty unless the incident had others.
@@ -97,6 +89,12 @@ bool extend_earlier_ends(const model::Alert& last, NotificationGroup& group) {
   return changed;
 }
 
+// Empty unless `labels` only adds some to those with which the alert was first sent.
+promql::Labels first_labels_of(const GroupEntry& entry, const promql::Labels& labels) {
+  const auto& first = entry.first_labels.empty() ? entry.alert.labels : entry.first_labels;
+  return first != labels && std::ranges::includes(labels, first) ? first : promql::Labels();
+}
+
 void index(const Route& route, std::map<std::string, const Route*>& routes) {
   routes.emplace(route.name, &route);
   for (const auto& child : route.routes) index(child, routes);
@@ -120,15 +118,18 @@ void NotificationRouter::handle(const AlertEvent& event, Now now) {
     const auto found = firing_.find(alert.id);
     if (found == firing_.end()) return;
     found->second.alert = alert;
+    add_cluster_labels(found->second.alert, options_.labels_of(alert.cluster));
     resolve(alert.id, now);
     return;
   }
   auto [entry, is_new] = firing_.try_emplace(alert.id);
   auto& firing = entry->second;
-  if (!is_new && firing.alert.labels != alert.labels)
-    inhibitor_.remove(alert.id, *firing.alert.labels);
+  const auto labels_before = firing.alert.labels;
   firing.alert = alert;
-  inhibitor_.add(alert.id, *alert.labels);
+  // New routes apply before the engine has the new labels of its cluster.
+  add_cluster_labels(firing.alert, options_.labels_of(alert.cluster));
+  if (!is_new && firing.alert.labels != labels_before) inhibitor_.remove(alert.id, *labels_before);
+  inhibitor_.add(alert.id, *firing.alert.labels);
   // Routes match labels, and the severity is one of them.
   rejoin_groups(firing, now);
 }
@@ -140,7 +141,7 @@ void NotificationRouter::leave_group(FiringAlert& firing, const std::set<std::st
   const auto& id = firing.alert.id;
   auto& left = groups_.at(key).entries.at(id);
   if (const auto* const incident = incidents_.of(id))
-    replaced_.note(groups_.at(key), left, incident->incident.key, options_);
+    pages_.note_incident(groups_.at(key), left, incident->incident.key, options_);
   left.handed_to.clear();
   for (const auto& new_key : joined) {
     const auto& route = route_named(groups_.at(new_key).route);
@@ -177,7 +178,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   const bool has_same_end =
       std::exchange(firing.alert.cleared_at, alert.cleared_at) == alert.cleared_at;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
-  if (turned) schedule_cluster(alert.cluster, now);
+  if (turned || (!has_same_end && stops_writes(alert.rule))) schedule_cluster(alert.cluster, now);
   const auto shows_same = [&alert](const auto& shown) {
     return alert.value == shown.value && alert.summary == shown.summary &&
            alert.detail == shown.detail;
@@ -218,6 +219,11 @@ void NotificationRouter::set_basis(const model::Alert& alert, const Basis& basis
 
 void NotificationRouter::rejoin_groups(FiringAlert& firing, Now now) {
   const auto groups_before = std::exchange(firing.groups, {});
+  const auto first_labels =
+      groups_before.empty()
+          ? promql::Labels()
+          : first_labels_of(groups_.at(*groups_before.begin()).entries.at(firing.alert.id),
+                            *firing.alert.labels);
   const auto& incident = incidents_.put(firing.alert, now);
   for (const auto* route : routes_for(options_.root, *firing.alert.labels))
     join_group(*route, incident, firing, now);
@@ -230,6 +236,8 @@ void NotificationRouter::rejoin_groups(FiringAlert& firing, Now now) {
   for (const auto& key : groups_before) {
     if (!joined.contains(key)) leave_group(firing, joined, key, now);
   }
+  for (const auto& key : firing.groups)
+    groups_.at(key).entries.at(firing.alert.id).first_labels = first_labels;
 }
 
 // All alerts of an incident are in the group of the one that opened it.
@@ -254,7 +262,7 @@ void NotificationRouter::join_group(const Route& route, const IncidentRecord& in
     group.created_at = now;
   }
   auto& entry = group.entries[alert.id];
-  if (!is_new) replaced_.note(group, entry, incident.incident.key, options_);
+  if (!is_new) pages_.note_incident(group, entry, incident.incident.key, options_);
   if (find_rule(alert.rule) != nullptr) groups_by_cluster_[alert.cluster].insert(key);
   for (auto& [channel, sent] : entry.sent) sent.end_shown = false;
   auto shown = to_notified(alert);
@@ -352,6 +360,7 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
   Step step;
   while (const auto key = due_.take(now.steady)) step_group(*key, now, step);
   for (auto& message : step.notifications) {
+    if (options_.filter_of(message.channel).keeps_incidents) continue;
     // A resolved message would close the incident that another group keeps open under this key.
     std::erase_if(message.alerts, [&](const model::NotifiedAlert& alert) {
       return alert.resolved && is_open_under(message, alert.id);
@@ -359,7 +368,16 @@ NotificationRouter::Step NotificationRouter::step(Now now) {
     for (auto& alert : message.alerts)
       alert.fires_elsewhere = alert.resolved && fires_elsewhere(alert, message.channel);
   }
-  std::ranges::move(replaced_.take(groups_, now), std::back_inserter(step.notifications));
+  for (auto& message : pages_.take_left(groups_, now)) {
+    address(message, {});
+    step.notifications.push_back(std::move(message));
+  }
+  std::ranges::move(pages_.take_retired(), std::back_inserter(step.notifications));
+  // A message of one group may have changed the pages of others.
+  for (const auto& key : std::exchange(changed_groups_, {})) {
+    if (const auto group = groups_.find(key); group != groups_.end())
+      step.changed[key] = group->second;
+  }
   step.incidents = incidents_.take_changes();
   step.acknowledgements = acknowledgements_.take_changes();
   std::erase_if(step.notifications, [](const auto& message) { return message.alerts.empty(); });
@@ -378,18 +396,14 @@ bool NotificationRouter::is_open_under(const model::Notification& message,
          });
 }
 
-// Whether another group keeps the alert open. For pagers, the incident counts: the alert may belong
-// to another one by now.
+// Whether another group keeps the alert open.
 bool NotificationRouter::fires_elsewhere(const model::NotifiedAlert& alert,
                                          const std::string& channel) const {
   const auto firing = firing_.find(alert.id);
-  if (firing == firing_.end()) return false;
-  const bool is_pager = options_.filter_of(channel).keeps_incidents;
-  return std::ranges::any_of(firing->second.groups, [&](const std::string& key) {
-    const auto& entry = groups_.at(key).entries.at(alert.id);
-    if (!entry.is_known_to(channel)) return false;
-    return !is_pager || (entry.alert.incident == alert.incident && entry.alert.page == alert.page);
-  });
+  return firing != firing_.end() &&
+         std::ranges::any_of(firing->second.groups, [&](const std::string& key) {
+           return groups_.at(key).entries.at(alert.id).is_known_to(channel);
+         });
 }
 
 ClusterAlerts NotificationRouter::alerts_of(const std::string& cluster) const {
@@ -425,6 +439,9 @@ Contexts NotificationRouter::contexts_of(const NotificationGroup& group, Now now
       context.is_end_in_doubt = pending_.contains(id);
     } else {
       context.evidence = firing->second.alert.evidence;
+      const auto& current = firing->second.alert;
+      context.found_since = current.returned_at.value_or(current.pending_since);
+      context.cleared_at = current.cleared_at;
       context.basis = firing->second.basis;
       context.basis_since = firing->second.basis_since;
       if (ref_of(alert.rule, {}).kind == ProblemKind::kOther) continue;
@@ -454,7 +471,10 @@ void NotificationRouter::step_group(const std::string& key, Now now, Step& step)
                                     return known_outside(alerts_of(cluster), group, channel);
                                   });
   if (result.next_due) schedule(key, *result.next_due);
-  for (auto& message : result.messages) relate_to_previous(message);
+  for (auto& message : result.messages) {
+    relate_to_previous(message);
+    address(message, result.ringing[message.channel]);
+  }
   const bool changed = changed_groups_.erase(key) > 0 || result.changed;
   std::ranges::move(result.messages, std::back_inserter(step.notifications));
   for (const auto& [id, entry] : group.entries) clusters.erase(entry.alert.cluster);
@@ -488,6 +508,7 @@ const Route& NotificationRouter::route_named(const std::string& name) const {
 }
 
 void NotificationRouter::restore(Saved saved, Now now) {
+  if (saved.state_lost_at) pages_.set_state_lost(*saved.state_lost_at);
   incidents_.restore(std::move(saved.incidents));
   for (auto& group : saved.groups) {
     const auto key = group.key;
@@ -506,8 +527,13 @@ void NotificationRouter::restore(Saved saved, Now now) {
     groups_.insert_or_assign(key, std::move(group));
     schedule(key, now.steady);
   }
+  follow_destinations(now);
   for (auto& silence : saved.silences) silences_.put(std::move(silence));
   for (const auto& ack : saved.acknowledgements) acknowledgements_.restore(ack);
+}
+
+void NotificationRouter::follow_destinations(Now now) {
+  changed_groups_.merge(pages_.follow_destinations(groups_, options_, now));
 }
 
 std::vector<std::string> NotificationRouter::firing_ids() const {
@@ -530,6 +556,7 @@ void NotificationRouter::reload(RoutingOptions options, Now now) {
   routes_.clear();
   index(options_.root, routes_);
   inhibitor_ = Inhibitor(options_.inhibit);
+  follow_destinations(now);
   for (const auto& id : firing_ids())
     handle({AlertEvent::What::kFiring, firing_.at(id).alert, now.wall}, now);
   schedule_all(now);

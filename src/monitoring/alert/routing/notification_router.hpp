@@ -19,7 +19,7 @@
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/due_groups.hpp"
 #include "alert/routing/group.hpp"
-#include "alert/routing/replaced_incidents.hpp"
+#include "alert/routing/open_pages.hpp"
 #include "alert/routing/route.hpp"
 #include "alert/routing/silence_set.hpp"
 #include "model/alert.hpp"
@@ -126,6 +126,7 @@ class NotificationRouter {
     std::vector<Silence> silences;
     std::vector<Acknowledgement> acknowledgements;
     std::vector<IncidentRecord> incidents;
+    std::optional<WallTime> state_lost_at{};  ///< when an earlier state was last lost
   };
   void restore(Saved saved, Now now);
   /// Assigns alerts that fire to the new routes. Groups keep what was sent as long as their key
@@ -168,6 +169,8 @@ class NotificationRouter {
   /// The groups with an alert that the silence matches.
   void schedule_matching(const Silence& silence, Now now);
   void step_group(const std::string& key, Now now, Step& step);
+  void address(model::Notification& message, const RingingAlerts& ringing);
+  void follow_destinations(Now now);
   /// Whether the channel of the message shows the alert as firing, under the same deduplication
   /// key.
   bool is_open_under(const model::Notification& message, const std::string& alert_id) const;
@@ -190,7 +193,7 @@ class NotificationRouter {
   /// By cluster and channel. Not saved.
   std::map<std::pair<std::string, std::string>, PreviousMessage> previous_messages_;
   IncidentBook incidents_;
-  ReplacedIncidents replaced_;
+  OpenPages pages_;
   SilenceSet silences_;
   AcknowledgementSet acknowledgements_;
   std::uint64_t silences_made_ = 0;

@@ -48,6 +48,11 @@ enum class Reason : std::uint8_t {
   kAnswerChanged,  ///< another cause, culprit or remedy
 };
 
+/// Whether a pager must ring: the problem is new or worse, and not only measured or explained anew.
+inline bool needs_new_page(std::optional<Reason> reason) {
+  return reason && reason != Reason::kMuchSlower && reason != Reason::kAnswerChanged;
+}
+
 /// nullopt: somebody who knows `known` would learn nothing from the problem.
 std::optional<Reason> reason_to_send(const NotifiedProblem& problem, const NotifiedProblems& known);
 /// Whether the problem has another cause, culprit or remedy than the reader was sent for it.

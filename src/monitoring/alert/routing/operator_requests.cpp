@@ -22,6 +22,15 @@ bool exceeds(const model::Alert* alert, const Acknowledgement& acknowledgement) 
           alert->firing_since.value_or(alert->pending_since) > acknowledgement.at);
 }
 
+// Whoever has acknowledged a full database does not know that the quorum was lost afterwards.
+bool is_later_outage(const model::Alert* alert, const model::Alert& acknowledged,
+                     const Acknowledgement& acknowledgement) {
+  if (!exceeds(alert, acknowledgement)) return false;
+  const auto problem = ref_of(alert->rule, alert->subject);
+  return kinds::kOutages.has(problem.kind) &&
+         !is_same_problem(problem, ref_of(acknowledged.rule, acknowledged.subject));
+}
+
 }  // namespace
 
 void NotificationRouter::schedule_matching(const Silence& silence, Now now) {
@@ -131,7 +140,9 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
           (alert.evidence != model::Evidence::kHidden ||
            is_same_problem(ref_of(alert.rule, alert.subject), notified_problem_of(entry.alert)));
       if ((other != id && !is_covered) || entry.alert.resolved) continue;
+      if (is_later_outage(find_firing(other), alert, acknowledgement)) continue;
       auto& context = contexts.at(other);
+      context.acknowledged_at = std::max(context.acknowledged_at, acknowledgement.at);
       if (!context.acknowledged_by || other == id) {
         context.acknowledged_by = acknowledgement.by;
         context.is_worse_than_acknowledged = exceeds(find_firing(other), acknowledgement);

@@ -83,6 +83,25 @@ ChannelFilter RoutingOptions::filter_of(const std::string& channel) const {
   return found == channels.end() ? ChannelFilter{} : found->second;
 }
 
+const promql::Labels& RoutingOptions::labels_of(const std::string& cluster) const {
+  static const promql::Labels kNone;
+  const auto found = cluster_labels.find(cluster);
+  return found == cluster_labels.end() ? kNone : found->second;
+}
+
+bool RoutingOptions::leads_to(const std::string& channel, const std::string& destination) const {
+  const auto found = channels.find(channel);
+  return found != channels.end() && found->second.enabled &&
+         found->second.destination == destination;
+}
+
+std::optional<std::string> RoutingOptions::channel_to(const std::string& destination) const {
+  for (const auto& [name, filter] : channels) {
+    if (filter.enabled && filter.destination == destination) return name;
+  }
+  return std::nullopt;
+}
+
 std::vector<const Route*> routes_for(const Route& root, const promql::Labels& labels) {
   std::vector<const Route*> found;
   collect_matches(root, labels, found);
@@ -90,16 +109,16 @@ std::vector<const Route*> routes_for(const Route& root, const promql::Labels& la
 }
 
 void add_channels_of_cluster(const Route& root, const std::string& cluster,
-                             std::set<std::string>& channels) {
-  const promql::Labels labels{{"cluster", cluster}};
-  const auto is_on_cluster = [](const auto& matcher) { return matcher.name() == "cluster"; };
+                             std::set<std::string>& channels, promql::Labels labels) {
+  labels["cluster"] = cluster;
+  const auto is_on_cluster = [&](const auto& matcher) { return labels.contains(matcher.name()); };
   const auto excludes = [&](const auto& each) {
     return is_on_cluster(each) && !each.matches(labels);
   };
   bool is_any_left = true;
   for (const auto& child : root.routes) {
     if (child.built_in || std::ranges::any_of(child.matchers, excludes)) continue;
-    add_channels_of_cluster(child, cluster, channels);
+    add_channels_of_cluster(child, cluster, channels, labels);
     if (!std::ranges::all_of(child.matchers, is_on_cluster)) continue;
     is_any_left = false;
     if (!child.continue_matching) break;

@@ -84,6 +84,8 @@ struct ChannelFilter {
   bool keeps_groups = false;     ///< needs the end of each Notification::dedup_key
   bool keeps_incidents = false;  ///< by NotifiedAlert::incident
   bool has_digest = false;       ///< once a day, the less severe alerts
+  std::string destination{};     ///< of a pager: as Notification::destination
+  bool shares_keys = false;      ///< other destinations deduplicate against its pages
 
   bool accepts_firing(model::Severity severity) const {
     return enabled && severity >= min_severity;
@@ -99,16 +101,24 @@ struct RoutingOptions {
   std::vector<MuteTime> mute_times;
   /// An alert that fires again within this time after the last message about it waits until then.
   Duration dedup_window{std::chrono::minutes(5)};
+  /// Of the clusters that have some, by name.
+  std::map<std::string, promql::Labels> cluster_labels{};
 
   ChannelFilter filter_of(const std::string& channel) const;
+  const promql::Labels& labels_of(const std::string& cluster) const;
+  /// Whether the channel is enabled, and has this destination.
+  bool leads_to(const std::string& channel, const std::string& destination) const;
+  /// The first channel that does. nullopt: none.
+  std::optional<std::string> channel_to(const std::string& destination) const;
 };
 
 /// The nodes that an alert with these labels belongs to, in the order of the tree. Never empty.
 std::vector<const Route*> routes_for(const Route& root, const promql::Labels& labels);
 
 /// Adds the channels to which the configured routes can send or escalate an alert of this cluster.
+/// `labels`: further ones whose values are known for its alerts.
 void add_channels_of_cluster(const Route& root, const std::string& cluster,
-                             std::set<std::string>& channels);
+                             std::set<std::string>& channels, promql::Labels labels = {});
 
 /// Names of the mute times of the route that apply at this time, or of all its active times if none
 /// of these applies. Empty: the route sends messages.

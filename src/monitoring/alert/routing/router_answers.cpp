@@ -14,11 +14,12 @@ const model::Alert* NotificationRouter::find_firing(std::string_view alert_id) c
 
 std::vector<model::NotifiedAlert> NotificationRouter::firing_on(const std::string& channel) const {
   std::vector<model::NotifiedAlert> all;
+  const auto filter = options_.filter_of(channel);
   for (const auto& [key, group] : groups_) {
     for (const auto& [id, entry] : group.entries) {
       const auto sent = entry.sent.find(channel);
       if (!entry.alert.resolved && sent != entry.sent.end() && sent->second.is_firing())
-        all.push_back(entry.alert);
+        entry.address(all.emplace_back(entry.alert), channel, filter);
     }
   }
   return all;

@@ -30,8 +30,8 @@ std::vector<config::Field> route_fields() {
             "position in the list."),
       field("match", &RouteFields::match,
             "Conditions on the labels of an alert, for example severity=critical or "
-            "rule=~\"Member.*\". All must be met. Labels are rule, cluster, severity, subject, and "
-            "those of user rules.")
+            "rule=~\"Member.*\". All must be met. Labels are rule, cluster, severity, subject, "
+            "instance, and those of clusters and user rules.")
           .rule(matcher_error),
       field(
           "channels", &RouteFields::channels,

@@ -21,6 +21,10 @@ struct OpsgenieOptions : HttpServiceOptions {
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;
   std::vector<config::ValidationError> warnings() const;
+  /// An alias is unique in the whole account, and not only in one integration.
+  PagerIdentity pager() const {
+    return {.destination = destination_of("opsgenie", api_key), .shares_keys = true};
+  }
 };
 
 /// Opens one alert in Opsgenie for each incident. Its alias contains the key of the incident, so

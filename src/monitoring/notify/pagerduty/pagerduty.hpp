@@ -19,6 +19,7 @@ struct PagerDutyOptions : HttpServiceOptions {
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;
+  PagerIdentity pager() const { return {.destination = destination_of("pagerduty", routing_key)}; }
 };
 
 /// Sends one event for each incident. Its key is the deduplication key, so that a repeated attempt,

@@ -8,6 +8,7 @@
 #include "alert/routing/monitor_routes.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/about_monitor.hpp"
+#include "base/rfc3339.hpp"
 #include "notify/sending/alert_records.hpp"
 #include "store/alert_json.hpp"
 #include "store/run_marks.hpp"
@@ -18,6 +19,8 @@ namespace {
 
 // The router needs events at once, and new values this often.
 constexpr std::chrono::seconds kUpdateValuesEvery{10};
+// The key of a record of the kind kMonitor.
+constexpr std::string_view kStateLostAt = "pages_forgotten_at";
 // In one step; about two milliseconds.
 constexpr std::size_t kMostValuesAtOnce = 250;
 
@@ -72,6 +75,7 @@ Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store
   ETCDMON_TRY(const auto marks, store::load_run_marks(store));
   saved.running_until = marks.running_until;
   ETCDMON_TRY(const auto others, store.load(store::Kind::kMonitor));
+  saved.state_lost_at = Saved::find_state_loss(others);
   for (const auto& record : others) {
     auto released = parse_released_alert(record);
     if (!released) continue;
@@ -79,6 +83,14 @@ Result<AlertNotifier::Saved> AlertNotifier::Saved::read(store::StateStore& store
     saved.released.push_back(*std::move(released));
   }
   return saved;
+}
+
+std::optional<WallTime> AlertNotifier::Saved::find_state_loss(
+    const std::vector<store::Record>& records) {
+  const auto found = std::ranges::find(records, kStateLostAt, &store::Record::key);
+  if (found == records.end()) return std::nullopt;
+  const auto at = parse_rfc3339(found->body);
+  return at ? std::optional<WallTime>(*at) : std::nullopt;
 }
 
 Result<AlertNotifier::Saved::Alerts> AlertNotifier::Saved::parse_alerts(
@@ -160,6 +172,10 @@ Result<void> AlertNotifier::restore(const Saved& saved, WallTime retention_time)
     if (alert.state == model::AlertState::kFiring) active.insert(alert.id);
   }
   alert::NotificationRouter::Saved restored;
+  restored.state_lost_at = saved.is_state_lost ? now.wall : saved.state_lost_at;
+  if (saved.is_state_lost)
+    outdated.put.push_back(
+        {store::Kind::kMonitor, std::string(kStateLostAt), to_rfc3339(now.wall)});
   for (const auto& record : saved.groups) {
     ETCDMON_TRY(auto group, parse_group(record, now, router_.options()));
     restored.groups.push_back(std::move(group));

@@ -47,6 +47,8 @@ class AlertNotifier {
     using Alerts = std::map<std::string, std::vector<model::Alert>>;  ///< by cluster
     /// Errors: kDataLoss.
     static Result<Alerts> parse_alerts(const std::vector<store::Record>& records);
+    /// `state_lost_at`, from the records of the kind kMonitor.
+    static std::optional<WallTime> find_state_loss(const std::vector<store::Record>& records);
 
     Alerts alerts;
     std::vector<store::Record> groups;
@@ -55,6 +57,8 @@ class AlertNotifier {
     std::vector<store::Record> incidents;
     std::optional<WallTime> running_until;  ///< as RunMarks::running_until
     std::vector<ReleasedAlert> released{};  ///< they are also in `alerts`
+    bool is_state_lost = false;  ///< this start could not read what the last run had saved
+    std::optional<WallTime> state_lost_at{};  ///< of an earlier such start
   };
   /// The saved alerts of a cluster, for its engine.
   alert::EngineState load_alerts(const Saved& saved, const std::string& cluster);

@@ -92,25 +92,22 @@ model::NotifiedAlert decode_alert(const Json& text) {
   return std::move(notification->alerts.front());
 }
 
-// What release 0.1.0 reads, after a downgrade: one state for all channels.
-Json encode_for_0_1_0(const GroupEntry& entry) {
-  auto severity = model::Severity::kInfo;
-  auto highest = model::Severity::kInfo;
-  WallTime at{};
-  Names channels;
-  for (const auto& [channel, sent] : entry.sent) {
-    severity = std::max(severity, sent.severity);
-    highest = std::max(highest, sent.highest);
-    at = std::max(at, sent.at.wall);
-    if (sent.needs_resolved_message()) channels.push_back(channel);
-  }
-  const auto firing = entry.critical_since ? entry.critical_since->wall : at;
-  return {{"severity", model::name_of(severity)},
-          {"worst", model::name_of(highest)},
-          {"resolved", !entry.is_firing_somewhere()},
-          {"at", count_of(at)},
-          {"firing", channels.empty() ? Json(nullptr) : Json(count_of(firing))},
-          {"awaited_by", std::move(channels)}};
+Json encode(const alert::SentPage& page) {
+  return {{"key", page.key},
+          {"destination", page.destination},
+          {"opened_at", count_of(page.opened_at)},
+          {"outage_ended", page.outage_ended},
+          {"is_return", page.is_return}};
+}
+
+alert::SentPage page_in(const Json& state) {
+  const auto page = state.find("page");
+  if (page == state.end()) return {};
+  return {.key = page->at("key").get<std::string>(),
+          .destination = page->at("destination").get<std::string>(),
+          .opened_at = time_of(page->at("opened_at")),
+          .outage_ended = page->value("outage_ended", false),
+          .is_return = page->value("is_return", false)};
 }
 
 Json encode(const GroupEntry& entry) {
@@ -122,8 +119,9 @@ Json encode(const GroupEntry& entry) {
                      {"impact", model::name_of(state.impact)},
                      {"at", count_of(state.at.wall)}};
     if (state.end_shown) sent[channel]["end_shown"] = true;
-    // Release 0.3.0 reads "joined". It also marked alerts so that a message had shown.
-    if (state.is_implied) sent[channel]["joined"] = sent[channel]["implied"] = true;
+    if (state.is_implied) sent[channel]["implied"] = true;
+    if (state.acknowledgement_shown) sent[channel]["acknowledgement_shown"] = true;
+    if (state.page != alert::SentPage{}) sent[channel]["page"] = encode(state.page);
     sent[channel]["slowness"] = state.slowness;
     if (state.returned) sent[channel]["returned"] = true;
     if (!state.bases.empty()) sent[channel]["bases"] = state.bases;
@@ -133,7 +131,7 @@ Json encode(const GroupEntry& entry) {
             {"critical_since", count_or_null(entry.critical_since)},
             {"sent", std::move(sent)}};
   if (!entry.handed_to.empty()) json["handed_to"] = entry.handed_to;
-  if (!entry.sent.empty()) json[kSharedState] = encode_for_0_1_0(entry);
+  if (!entry.first_labels.empty()) json["first_labels"] = entry.first_labels;
   return json;
 }
 
@@ -168,22 +166,26 @@ GroupEntry decode_entry(const Json& json, const Names& channels, Now now,
   entry.alert = decode_alert(json.at("alert"));
   entry.newly_acknowledged = json.value("acknowledged_news", false);
   entry.critical_since = moment_in(json, "critical_since", now);
+  entry.first_labels = json.value("first_labels", promql::Labels());
   entry.handed_to = json.value("handed_to", Names());
   if (const auto sent = json.find("sent"); sent != json.end()) {
     for (const auto& [channel, state] : sent->items()) {
       // Up to 0.4.0, this was not saved. An upgrade repeats nothing.
       const double slowness =
           state.value("slowness", alert::notified_problem_of(entry.alert).slowness);
-      entry.sent.emplace(channel, SentAlert{.state = state_named(state.at("state")),
-                                            .severity = severity_in(state, "severity"),
-                                            .highest = severity_in(state, "highest"),
-                                            .impact = impact_in(state, entry.alert),
-                                            .slowness = slowness,
-                                            .at = moment_of(state.at("at"), now),
-                                            .is_implied = state.value("implied", false),
-                                            .returned = state.value("returned", false),
-                                            .end_shown = state.value("end_shown", false),
-                                            .bases = bases_in(state)});
+      entry.sent.emplace(
+          channel, SentAlert{.state = state_named(state.at("state")),
+                             .severity = severity_in(state, "severity"),
+                             .highest = severity_in(state, "highest"),
+                             .impact = impact_in(state, entry.alert),
+                             .slowness = slowness,
+                             .at = moment_of(state.at("at"), now),
+                             .is_implied = state.value("implied", false),
+                             .returned = state.value("returned", false),
+                             .end_shown = state.value("end_shown", false),
+                             .acknowledgement_shown = state.value("acknowledgement_shown", false),
+                             .bases = bases_in(state),
+                             .page = page_in(state)});
     }
   } else if (const auto shared = json.find(kSharedState); shared != json.end()) {
     decode_0_1_0(*shared, channels, now, options, entry);
@@ -347,17 +349,12 @@ store::Record record_of(const alert::NotificationGroup& group) {
   Json entries = Json::array();
   for (const auto& [id, entry] : group.entries) entries.push_back(encode(entry));
   Json last_sent = Json::object();
-  std::optional<Now> last;
-  for (const auto& [channel, at] : group.last_sent) {
-    last_sent[channel] = count_of(at.wall);
-    if (!last || at.wall > last->wall) last = at;
-  }
+  for (const auto& [channel, at] : group.last_sent) last_sent[channel] = count_of(at.wall);
   const Json json{{"route", group.route},
                   {"labels", group.labels},
                   {"each_alone", group.single_alert},
                   {"entries", std::move(entries)},
                   {"first_seen", count_of(group.created_at.wall)},
-                  {"last_sent", count_or_null(last)},  // for release 0.1.0
                   {"last_sent_to", std::move(last_sent)},
                   {"escalated", group.escalated}};
   return {store::Kind::kGroup, group.key, detail::text_of(json)};

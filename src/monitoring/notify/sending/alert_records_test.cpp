@@ -42,6 +42,9 @@ alert::NotificationGroup group() {
                          .bases = {"keys /jobs/"}};
   entry.sent["pagerduty"] = {
       .state = SentState::kClosed, .highest = Severity::kCritical, .at = kThen};
+  entry.sent["pagerduty"].page = {"0b-3", "c0ffee", kThen.wall, true, true};
+  entry.sent["pagerduty"].acknowledgement_shown = true;
+  entry.first_labels = {{"cluster", "prod"}};
   return group;
 }
 
@@ -54,6 +57,9 @@ TEST(GroupRecord, IsReadAsItWasWritten) {
   const auto& entry = read->entries.at("0a");
   EXPECT_EQ(entry.alert, group().entries.at("0a").alert);
   EXPECT_EQ(entry.sent.at("pagerduty").state, SentState::kClosed);
+  EXPECT_EQ(entry.sent.at("pagerduty").page, group().entries.at("0a").sent.at("pagerduty").page);
+  EXPECT_TRUE(entry.sent.at("pagerduty").acknowledgement_shown);
+  EXPECT_EQ(entry.first_labels.size(), 1U);
   EXPECT_EQ(entry.sent.at("pagerduty").highest, Severity::kCritical);
   EXPECT_EQ(entry.sent.at("slack").at.steady, kLater.steady - 1h);
   EXPECT_EQ(entry.sent.at("slack").impact, model::Impact::kSlow);
@@ -66,7 +72,7 @@ TEST(GroupRecord, WhatJoinedAnIncidentInRelease030IsKnown) {
   auto record = record_of(group());
   auto json = nlohmann::json::parse(record.body);
   auto& sent = json["entries"][0]["sent"]["slack"];
-  ASSERT_EQ(sent["joined"], true);
+  sent["joined"] = true;
   sent.erase("implied");
   record.body = json.dump();
   const auto read = parse_group(record, kLater, {});

@@ -1,5 +1,6 @@
 #include "notify/sending/channel_delivery.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -25,6 +26,11 @@ ChannelDelivery::ChannelDelivery(Dependencies dependencies, DeliveryOptions opti
       options_(std::move(options)),
       http_(parts_.outbound),
       mail_(parts_.outbound),
+      former_pagers_({.outbox = parts_.outbox,
+                      .routing = parts_.routing,
+                      .is_outbox_shared = parts_.is_outbox_shared,
+                      .clock = clock_,
+                      .logger = parts_.logger}),
       worker_(make_worker()),
       scope_(parts_.executor, parts_.logger) {}
 
@@ -36,14 +42,18 @@ std::unique_ptr<DeliveryWorker> ChannelDelivery::make_worker() {
                               .firing = parts_.firing,
                               .present = parts_.present,
                               .confirm = parts_.confirm,
-                              .history = parts_.history},
+                              .history = parts_.history,
+                              .former_pagers = &former_pagers_},
       parts_.logger);
+}
+
+ChannelDependencies ChannelDelivery::channel_dependencies() {
+  return {http_, mail_, parts_.executor, clock_, options_.external_url};
 }
 
 void ChannelDelivery::start_worker(const std::vector<ChannelHealth>& known) {
   std::vector<DeliveryWorker::Lane> lanes;
-  const ChannelDependencies dependencies{http_, mail_, parts_.executor, clock_,
-                                         options_.external_url};
+  const auto dependencies = channel_dependencies();
   std::map<std::string, ChannelHealth> health;
   for (const auto& each : known) health.emplace(each.channel, each);
   for (const auto& channel : options_.channels.enabled_channels()) {
@@ -66,6 +76,12 @@ Task<> ChannelDelivery::stop(Deadline deadline) {
 }
 
 Task<> ChannelDelivery::reload(DeliveryOptions options) {
+  for (const auto& channel : options_.channels.enabled_channels()) {
+    auto destination = channel.type->pager(*channel.options).destination;
+    if (destination.empty() || parts_.routing.leads_to(channel.name, destination)) continue;
+    former_pagers_.remember(std::move(destination),
+                            channel.type->make(*channel.options, channel_dependencies()));
+  }
   co_await worker_->stop(clock_.now().steady + kReloadTimeout);
   const auto known = worker_->health();
   const auto before = enabled_names(options_.channels);
@@ -80,9 +96,25 @@ Task<> ChannelDelivery::reload(DeliveryOptions options) {
 
 Task<> ChannelDelivery::count_waiting() {
   while (true) {
-    const auto counts = co_await parts_.outbox.counts();
-    if (counts) report(*counts);
+    auto counts = co_await parts_.outbox.counts();
+    if (counts) {
+      co_await drain_former_pagers(*counts);
+      report(*counts);
+    }
     co_await async::sleep_for(kCountEvery);
+  }
+}
+
+// A channel that is gone has no lane. Subtracts what has left its queue.
+Task<> ChannelDelivery::drain_former_pagers(std::vector<store::QueueCount>& counts) {
+  const auto enabled = enabled_names(options_.channels);
+  for (auto& count : counts) {
+    while (count.waiting > 0 && !enabled.contains(count.channel)) {
+      const std::uint64_t drained = co_await former_pagers_.drain(count.channel);
+      if (drained == 0) break;
+      count.waiting -= std::min(count.waiting, drained);
+      wake();
+    }
   }
 }
 

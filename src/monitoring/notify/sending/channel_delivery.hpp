@@ -15,6 +15,7 @@
 #include "net/mailer.hpp"
 #include "notify/channel_list.hpp"
 #include "notify/delivery_worker.hpp"
+#include "notify/former_pagers.hpp"
 #include "notify/test_message.hpp"
 
 namespace etcdmon::notify {
@@ -37,7 +38,9 @@ class ChannelDelivery {
     store::AlertHistory history;
     DeliveryWorker::Firing firing;
     DeliveryWorker::Present present;
-    DeliveryWorker::Confirm confirm;  ///< null: no other monitor may send the same messages
+    DeliveryWorker::Confirm confirm;       ///< null: no other monitor may send the same messages
+    const alert::RoutingOptions& routing;  ///< the current ones, also after a reload
+    bool is_outbox_shared = false;
     metrics::Registry& registry;
     Logger logger;
   };
@@ -60,7 +63,9 @@ class ChannelDelivery {
  private:
   std::unique_ptr<DeliveryWorker> make_worker();
   void start_worker(const std::vector<ChannelHealth>& known);
+  ChannelDependencies channel_dependencies();
   Task<> count_waiting();
+  Task<> drain_former_pagers(std::vector<store::QueueCount>& counts);
   void report(const std::vector<store::QueueCount>& counts);
 
   Dependencies parts_;
@@ -68,6 +73,7 @@ class ChannelDelivery {
   SystemClock clock_;
   net::HttpClient http_;
   net::Mailer mail_;
+  FormerPagers former_pagers_;
   std::unique_ptr<DeliveryWorker> worker_;
   std::set<std::string> stranded_;  ///< channels that are gone, and whose queue has been logged
   bool testing_ = false;

@@ -295,8 +295,8 @@ TEST_F(MonitorAlertsTest, AnUpgradeRepeatsNothingAndResolvesWhatWasSent) {
     for (const auto& message : all_) {
       const auto& alert = message.alerts.front();
       EXPECT_EQ(message.status, model::NotificationStatus::kResolved);
-      const auto& key = message.channel == "webhook" ? message.dedup_key : alert.incident;
-      if (key == disk_id_ && alert.page.empty()) closed.insert(message.channel);
+      const auto& key = message.channel == "webhook" ? message.dedup_key : model::page_key(alert);
+      if (key == disk_id_) closed.insert(message.channel);
     }
     EXPECT_THAT(closed, testing::ElementsAreArray(channels));
   }

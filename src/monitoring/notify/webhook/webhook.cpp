@@ -101,6 +101,10 @@ void keep_common(Labels& common, const Labels& labels) {
   });
 }
 
+std::pair<bool, model::Severity> urgency_of(const NotifiedAlert& alert) {
+  return {!alert.resolved, alert.severity};
+}
+
 std::string signing_key(const Secret& secret) {
   std::string_view text = secret.reveal();
   if (text.starts_with(kSecretPrefix)) text.remove_prefix(kSecretPrefix.size());
@@ -228,12 +232,18 @@ std::string alertmanager_body(const Notification& notification, std::string_view
   Json alerts = Json::array();
   std::optional<Labels> common_labels;
   std::optional<Labels> common_annotations;
+  auto group_labels = notification.group_labels;
+  // Receivers take the title and the priority from the common labels, and expect one rule in a
+  // group. Here a group is an incident, so these describe only its worst problem.
+  const auto worst = std::ranges::max_element(notification.alerts, {}, &urgency_of);
   for (const auto& alert : notification.alerts) {
     const auto annotations = annotations_of(alert, external_url);
-    if (!common_labels) common_labels = alert.labels;
-    if (!common_annotations) common_annotations = annotations;
-    keep_common(*common_labels, alert.labels);
-    keep_common(*common_annotations, annotations);
+    if (alert.rule == worst->rule && urgency_of(alert) == urgency_of(*worst)) {
+      if (!common_labels) common_labels = alert.labels;
+      if (!common_annotations) common_annotations = annotations;
+      keep_common(*common_labels, alert.labels);
+      keep_common(*common_annotations, annotations);
+    }
     alerts.push_back(
         Json{{"status", alert.resolved ? "resolved" : "firing"},
              {"labels", alert.labels},
@@ -243,13 +253,16 @@ std::string alertmanager_body(const Notification& notification, std::string_view
              {"generatorURL", dashboard_link(alert, external_url)},
              {"fingerprint", alert.id}});
   }
+  for (auto& [name, value] : group_labels) {
+    if (common_labels && common_labels->contains(name)) value = common_labels->at(name);
+  }
   const bool resolved = notification.status == model::NotificationStatus::kResolved;
   return text_of(Json{{"version", "4"},
                       {"groupKey", notification.group_key},
                       {"truncatedAlerts", 0},
                       {"status", resolved ? "resolved" : "firing"},
                       {"receiver", notification.channel},
-                      {"groupLabels", notification.group_labels},
+                      {"groupLabels", group_labels},
                       {"commonLabels", common_labels.value_or(Labels{})},
                       {"commonAnnotations", common_annotations.value_or(Labels{})},
                       {"externalURL", external_url},

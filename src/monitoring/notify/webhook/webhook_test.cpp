@@ -42,6 +42,19 @@ TEST(Webhook, AlertsHaveTheirIncidentAndTheNextStep) {
     "where": "Run on 10.20.3.14", "then": "", "then_command": ""})"));
 }
 
+TEST(Webhook, AlertmanagerBodyIsNamedAfterTheWorstProblem) {
+  auto notification = test::firing("MemberUnreachable");
+  notification.group_labels["alertname"] = "MemberUnreachable";
+  notification.alerts[0].severity = model::Severity::kWarning;
+  notification.alerts[0].labels["severity"] = "warning";
+  notification.alerts.push_back(test::alert("QuorumLost"));
+  const auto body = json::parse(alertmanager_body(notification, ""));
+  EXPECT_EQ(body.at("commonLabels").at("severity"), "critical");
+  EXPECT_EQ(body.at("commonLabels").at("alertname"), "QuorumLost");
+  EXPECT_EQ(body.at("groupLabels").at("alertname"), "QuorumLost");
+  EXPECT_EQ(body.at("alerts").size(), 2U);
+}
+
 TEST(Webhook, AlertmanagerBodyHasAllFields) {
   auto notification = test::resolved();
   notification.alerts.push_back(test::alert("NoLeader"));
@@ -52,9 +65,11 @@ TEST(Webhook, AlertmanagerBodyHasAllFields) {
   EXPECT_EQ(body.at("status"), "resolved");
   EXPECT_EQ(body.at("receiver"), "test");
   EXPECT_EQ(body.at("groupLabels").at("cluster"), "prod-a");
-  EXPECT_EQ(body.at("commonLabels"), (json{{"cluster", "prod-a"}, {"severity", "critical"}}));
+  EXPECT_EQ(body.at("commonLabels"),
+            (json{{"alertname", "NoLeader"}, {"cluster", "prod-a"}, {"severity", "critical"}}));
   EXPECT_EQ(body.at("commonAnnotations").at("summary"), "reads take 250 ms");
-  EXPECT_FALSE(body.at("commonAnnotations").contains("runbook_url"));
+  EXPECT_THAT(body.at("commonAnnotations").value("runbook_url", ""),
+              testing::EndsWith("NoLeader.md?cluster=prod-a"));
   EXPECT_EQ(body.at("externalURL"), "https://mon.example.com");
   const auto& first = body.at("alerts").at(0);
   EXPECT_EQ(first.at("status"), "resolved");

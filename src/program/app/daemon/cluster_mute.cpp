@@ -4,16 +4,28 @@
 
 #include <fmt/format.h>
 
+#include "alert/engine_state.hpp"
+
 namespace etcdmon::app {
 
 namespace {
 
+// Those that all alerts about this subject have.
+promql::Labels labels_of_alerts(const std::string& cluster, const std::string& subject,
+                                const alert::RoutingOptions& routing) {
+  auto labels = routing.labels_of(cluster);
+  labels["cluster"] = cluster;
+  labels["instance"] = alert::instance_label(cluster, subject);
+  if (!subject.empty()) labels["subject"] = subject;
+  return labels;
+}
+
 // Empty: at least one of these routes sends notifications.
 std::string find_mute_time(const std::string& cluster, const alert::RoutingOptions& routing,
                            WallTime now) {
-  const promql::Labels labels{{"cluster", cluster},
-                              {"alertname", std::string(name_of(model::Check::kAlarmNospace))},
-                              {"severity", "critical"}};
+  auto labels = labels_of_alerts(cluster, {}, routing);
+  labels["alertname"] = name_of(model::Check::kAlarmNospace);
+  labels["severity"] = "critical";
   std::string name;
   for (const auto* const route : alert::routes_for(routing.root, labels)) {
     const auto time = std::ranges::find_if(routing.mute_times, [&](const alert::MuteTime& each) {
@@ -35,13 +47,13 @@ repair::Obstacles find_mutes(const model::ClusterView& view,
   repair::Obstacles found;
   for (const auto& silence : silences) {
     if (!silence.active(now)) continue;
-    if (promql::all_match(silence.matchers, {{"cluster", view.cluster}})) {
+    if (promql::all_match(silence.matchers, labels_of_alerts(view.cluster, {}, routing))) {
       found.push_back({Wait::kSilenced, fmt::format("silence {} mutes the cluster", silence.id)});
       continue;
     }
     for (const auto& member : view.assessment.members) {
-      const promql::Labels labels{
-          {"cluster", view.cluster}, {"subject", member.name}, {"member_id", to_hex(member.id)}};
+      auto labels = labels_of_alerts(view.cluster, member.name, routing);
+      labels["member_id"] = to_hex(member.id);
       // A repair does not touch a dead member or the address of a former one.
       const bool is_touched = !member.id.none() && member.state != model::State::kDown;
       if (is_touched && promql::all_match(silence.matchers, labels))

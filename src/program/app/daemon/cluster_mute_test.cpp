@@ -31,16 +31,16 @@ TEST(ClusterMute, CountsSilencesOfTheClusterAndOfLiveMembersUntilTheyEnd) {
     const char* label;
     const char* value;
     std::optional<Wait> expected;
-  } table[] = {{"cluster", "prod", Wait::kSilenced},
-               {"cluster", "test", std::nullopt},
-               {"subject", "m1", Wait::kMemberSilenced},
-               {"subject", "m2", std::nullopt},
+  } table[] = {{"cluster", "prod", Wait::kSilenced},           {"cluster", "test", std::nullopt},
+               {"subject", "m1", Wait::kMemberSilenced},       {"subject", "m2", std::nullopt},
+               {"instance", "prod/m1", Wait::kMemberSilenced}, {"team", "shop", Wait::kSilenced},
                {"alertname", "HighLatency", std::nullopt}};
   for (const auto& [label, value, expected] : table) {
     const alert::Silence silence{.matchers = {label_equals(label, value)},
                                  .starts_at = kMutedAt,
                                  .ends_at = kMutedAt + std::chrono::hours(1)};
-    EXPECT_EQ(first_mute({silence}, {}), expected) << value;
+    EXPECT_EQ(first_mute({silence}, {.cluster_labels = {{"prod", {{"team", "shop"}}}}}), expected)
+        << value;
     EXPECT_EQ(first_mute({silence}, {}, silence.ends_at), std::nullopt) << value;
   }
 }

@@ -103,13 +103,18 @@ std::vector<AlertGroup> groups_of(std::span<const ListedAlert> alerts, const Ale
   return sorted;
 }
 
-/// Writes an alert. `url` is that of the monitor, without a slash at the end; `muted_by` are names
-/// of mute times.
+/// Writes an alert. `url` is that of the monitor, without a slash at the end; `group` is the group
+/// in which it is listed, or nullptr.
 void write_alert(JsonWriter& out, const ListedAlert& listed, std::string_view url,
-                 const std::vector<std::string>& muted_by = {}) {
+                 const AlertGroup* group = nullptr) {
   const auto notified = alert::to_notified(*listed.alert);
   std::set<std::string_view> receivers;
-  for (const auto& target : listed.routing.targets) receivers.insert(target.channel);
+  // Each channel has its own group, so listing all channels in each would grow with their square.
+  if (group != nullptr) {
+    receivers.insert(group->target.channel);
+  } else {
+    for (const auto& target : listed.routing.targets) receivers.insert(target.channel);
+  }
   out.begin_object();
   write_labels(out, "labels", notified.labels);
   write_labels(out, "annotations", notify::annotations_of(notified, url));
@@ -121,7 +126,8 @@ void write_alert(JsonWriter& out, const ListedAlert& listed, std::string_view ur
   out.key("receivers").begin_array();
   for (const auto name : receivers) write_receiver(out, name);
   out.end_array();
-  write_status(out, listed.routing, muted_by);
+  write_status(out, listed.routing,
+               group == nullptr ? std::vector<std::string>() : group->target.muted_by);
   out.end_object();
 }
 
@@ -132,7 +138,7 @@ void write_group(JsonWriter& out, const AlertGroup& group, std::string_view url)
   out.key("receiver");
   write_receiver(out, group.target.channel);
   out.key("alerts").begin_array();
-  for (const auto* listed : group.alerts) write_alert(out, *listed, url, group.target.muted_by);
+  for (const auto* listed : group.alerts) write_alert(out, *listed, url, &group);
   out.end_array().end_object();
 }
 

@@ -140,6 +140,7 @@ TEST_F(AlertmanagerApiTest, GroupsAlertsByChannel) {
   const auto groups = get("/api/v2/alerts/groups");
   ASSERT_EQ(groups.size(), 2U);
   EXPECT_EQ(groups[0]["receiver"]["name"], "email");
+  EXPECT_EQ(groups[0]["alerts"][0]["receivers"], json::parse(R"([{"name": "email"}])"));
   EXPECT_EQ(groups[0]["labels"], json::parse(R"({"cluster": "prod"})"));
   EXPECT_EQ(groups[0]["alerts"][0]["status"]["state"], "active");
   EXPECT_EQ(groups[1]["alerts"][0]["status"]["state"], "suppressed");

@@ -56,8 +56,12 @@ net::Response show_routes(const net::Request& request, const alert::Notification
   if (text->empty()) {
     write_routes(out, alert::preview_routes(alerts.options(), now));
   } else {
-    const auto labels = labels_in(*text);
+    auto labels = labels_in(*text);
     if (!labels) return refusal(request, labels.error());
+    if (const auto cluster = labels->find("cluster"); cluster != labels->end()) {
+      const auto& configured = alerts.options().labels_of(cluster->second);
+      labels->insert(configured.begin(), configured.end());
+    }
     write_routes(out, alert::preview_routes(alerts.options(), *labels, now));
     for (const auto& silence : alerts.silences()) {
       if (silence.active(now) && promql::all_match(silence.matchers, *labels))

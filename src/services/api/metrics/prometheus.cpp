@@ -484,6 +484,7 @@ ClusterExposition::ClusterExposition(std::vector<model::ClusterViewPtr> views) {
     if (!view) continue;
     Labelled cluster;
     append_label(cluster.labels, "cluster", view->cluster);
+    for (const auto& [name, value] : *view->labels) append_label(cluster.labels, name, value);
     for (const auto& facts : view->observation.members) {
       auto labels = member_labels(cluster.labels, facts);
       // Two endpoints that were never reached can have the same labels, but a series must be

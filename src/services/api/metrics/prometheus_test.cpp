@@ -163,6 +163,14 @@ std::string member_sample(const std::string& name, const std::string& labels, co
          "} " + value + "\n";
 }
 
+TEST(ClusterExposition, AddsTheLabelsOfTheCluster) {
+  auto view = example_view();
+  view.labels = std::map<std::string, std::string>{{"team", "a\"b"}};
+  const auto text = page({shared(view)});
+  EXPECT_THAT(text, HasSubstr(R"(etcdmon_cluster_healthy{cluster="prod",team="a\"b"})"));
+  EXPECT_THAT(text, HasSubstr(R"(etcdmon_member_state{cluster="prod",team="a\"b",member_id=)"));
+}
+
 TEST(ClusterExposition, WritesStatesCountersAndHistograms) {
   const auto text = page({shared(view_with_counters())});
   for (const auto& line : {

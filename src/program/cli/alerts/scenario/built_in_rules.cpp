@@ -24,7 +24,7 @@ using promql::text_of;
 
 promql::Labels labels_of(const model::Alert& alert) {
   auto labels = *alert.labels;
-  for (const auto* given : {"alertname", "cluster", "member_id"}) labels.erase(given);
+  for (const auto* given : {"alertname", "cluster", "instance", "member_id"}) labels.erase(given);
   return labels;
 }
 
