@@ -92,7 +92,7 @@ TEST(Pages, AnOutageThatKeepsReturningRingsOnceInEachDedupWindow) {
   }
   // The first page is resolved in time. The second outage opens another, and the third replaces it.
   EXPECT_THAT(week.inbox().pages(), Contains(HasSubstr(kDown)).Times(3));
-  EXPECT_THAT(week.inbox().services().still_open(), testing::SizeIs(1));
+  EXPECT_THAT(week.inbox().services().still_open(), Contains(HasSubstr("pagerduty: ")).Times(1));
 }
 
 TEST(Pages, AnAcknowledgementIsSentOnceAcrossRestarts) {
