@@ -1,6 +1,7 @@
 #include "recovery/detail/past_keys.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "async/timeout.hpp"
@@ -58,13 +59,17 @@ Task<Result<void>> PastKeys::find_revisions() {
   auto any = count_of(etcd::KeyRange::one("/"), 0);
   const auto now = co_await get(std::move(any));
   if (!now) co_return now.error();
-  revision_ = oldest_ = now->header().revision();
-  for (std::int64_t compacted = 0; compacted + 1 < oldest_;) {
-    const auto middle = compacted == 0 ? 1 : compacted + (oldest_ - compacted) / 2;
-    const auto is_gone = co_await is_compacted(middle);
+  revision_ = now->header().revision();
+  std::int64_t last_gone = 0;
+  for (auto step = static_cast<std::int64_t>(std::bit_floor(static_cast<std::uint64_t>(revision_)));
+       step > 0; step /= 2) {
+    const auto next = std::min(last_gone + step, revision_);
+    const auto is_gone = co_await is_compacted(next);
     if (!is_gone) co_return is_gone.error();
-    (*is_gone ? compacted : oldest_) = middle;
+    if (*is_gone) last_gone = next;
   }
+  if (last_gone == revision_) co_return Error{ErrorCode::kOutOfRange, "etcd has just compacted"};
+  oldest_ = last_gone + 1;
   co_return Result<void>{};
 }
 
