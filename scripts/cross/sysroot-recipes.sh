@@ -202,7 +202,7 @@ recipe_xz_utils() {
 }
 
 recipe_libzstd() {
-  make -C lib libzstd.a CC="$cc" CFLAGS="$optimize" AR=llvm-ar-19 ZSTD_NO_ASM=1 ZSTD_LIB_{COMPRESSION,DICTBUILDER,DEPRECATED}=0 ZSTD_LEGACY_SUPPORT=0
+  make -C lib libzstd.a CC="$cc" CFLAGS="$optimize" AR=llvm-ar-19 ZSTD_NO_ASM=1 ZSTD_LIB_{DICTBUILDER,DEPRECATED}=0 ZSTD_LEGACY_SUPPORT=0
   cp lib/libzstd.a "$root/lib"
   cp lib/zstd{,_errors}.h "$root/include"
 }

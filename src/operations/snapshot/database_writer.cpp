@@ -10,8 +10,8 @@
 #include "base/digest.hpp"
 #include "base/printable_text.hpp"
 #include "model/etcd_release.hpp"
-#include "snapshot/detail/running_sha256.hpp"
 #include "snapshot/detail/stored_entry.hpp"
+#include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::snapshot {
 

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/printable_text.hpp"
-#include "snapshot/detail/running_sha256.hpp"
 #include "snapshot/detail/stored_entry.hpp"
+#include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::snapshot {
 

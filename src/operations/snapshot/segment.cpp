@@ -15,8 +15,8 @@
 #include "base/assert.hpp"
 #include "base/digest.hpp"
 #include "base/units.hpp"
-#include "snapshot/detail/running_sha256.hpp"
 #include "snapshot/detail/varint.hpp"
+#include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::snapshot {
 

@@ -59,12 +59,13 @@ class Castagnoli {
   std::uint32_t sum_ = 0;
 };
 
+constexpr std::string_view kEncryptedValue = "k8s:enc:";
+
 // API servers may store their objects below any prefix (--etcd-prefix), but they mark each value.
 bool is_of_kubernetes(const KeyEntry& entry) {
   constexpr std::string_view kBinary{"k8s\0", 4};
-  constexpr std::string_view kEncrypted = "k8s:enc:";
   return !kubernetes_prefix(entry.key).empty() || entry.value.starts_with(kBinary) ||
-         entry.value.starts_with(kEncrypted);
+         entry.value.starts_with(kEncryptedValue);
 }
 
 // The newest entry of each existing key.
@@ -74,22 +75,27 @@ class NewestEntries {
     if (entry.is_deletion) {
       entries_.erase(entry.key);
     } else {
-      entries_[entry.key] = revision;
+      entries_[entry.key] = {revision.data(), entry.lease != 0};
     }
   }
   bool contains(const KeyEntry& entry, std::string_view revision) const {
     const auto found = entries_.find(entry.key);
-    return found != entries_.end() && found->second == revision;
+    return found != entries_.end() && found->second.revision == revision.data();
   }
   std::size_t size() const { return entries_.size(); }
   bool has_bump_marker() const { return entries_.contains({}); }
-  void visit_keys(const KeyVisitor& visit) const {
-    for (const auto& [key, revision] : entries_)
-      if (!key.empty()) visit(key);
+  void visit_keys(const LeaseVisitor& visit) const {
+    for (const auto& [key, newest] : entries_)
+      if (!key.empty()) visit(key, newest.has_lease);
   }
 
  private:
-  std::unordered_map<std::string_view, std::string_view> entries_;
+  struct Newest {
+    const char* revision = nullptr;  // its place in the file identifies the entry
+    bool has_lease = false;
+  };
+
+  std::unordered_map<std::string_view, Newest> entries_;
 };
 
 std::vector<std::string> texts_of(const nlohmann::json& object, const char* field) {
@@ -117,17 +123,20 @@ Result<model::MemberEntry> parse_member(std::string_view text) {
 
 class ContentsReader {
  public:
-  void bucket(std::string_view name) { crc_.add(name); }
+  explicit ContentsReader(bool computes_hash) : computes_hash_(computes_hash) {}
+
+  void bucket(std::string_view name) { add_to_hash(name); }
 
   Result<void> entry(std::string_view bucket, std::string_view key, std::string_view value) {
-    crc_.add(key);
-    crc_.add(value);
+    add_to_hash(key);
+    add_to_hash(value);
     ++contents_.entries;
     if (bucket == kKeyBucket) {
       ETCDMON_TRY(const auto parsed, parse_key_entry(key, value));
       newest_.add(parsed, key);
       contents_.newest_entry = parsed.revision;
       contents_.has_kubernetes_keys = contents_.has_kubernetes_keys || is_of_kubernetes(parsed);
+      if (parsed.value.starts_with(kEncryptedValue)) contents_.has_encrypted_values = true;
     } else if (bucket == "meta") {
       if (key == "storageVersion") contents_.storage_version = value;
       contents_.compact_revision = std::max(contents_.compact_revision, compaction_in(key, value));
@@ -142,7 +151,7 @@ class ContentsReader {
     return {};
   }
 
-  void visit_keys(const KeyVisitor& visit) const { newest_.visit_keys(visit); }
+  void visit_keys(const LeaseVisitor& visit) const { newest_.visit_keys(visit); }
 
   SnapshotContents take(std::uint64_t size) {
     contents_.hash = crc_.sum();
@@ -154,6 +163,11 @@ class ContentsReader {
   }
 
  private:
+  void add_to_hash(std::string_view bytes) {
+    if (computes_hash_) crc_.add(bytes);
+  }
+
+  bool computes_hash_;
   SnapshotContents contents_;
   Castagnoli crc_;
   NewestEntries newest_;
@@ -172,11 +186,9 @@ Result<void> visit_entries(const BoltFile& file, std::int64_t revision, const Vi
        }});
 }
 
-}  // namespace
-
-Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor& visit_key) {
+Result<SnapshotContents> read_contents(std::string_view bytes, ContentsReader reader,
+                                       const LeaseVisitor& visit_key) {
   ETCDMON_TRY(const auto file, BoltFile::read(bytes));
-  ContentsReader reader;
   const auto done =
       file.visit({[&reader](std::string_view name) -> Result<void> {
                     reader.bucket(name);
@@ -188,6 +200,18 @@ Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor&
   if (!done) return done.error();
   if (visit_key) reader.visit_keys(visit_key);
   return reader.take(file.size());
+}
+
+}  // namespace
+
+Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor& visit_key) {
+  LeaseVisitor visit;
+  if (visit_key) visit = [&visit_key](std::string_view key, bool) { visit_key(key); };
+  return read_contents(bytes, ContentsReader(true), visit);
+}
+
+Result<SnapshotContents> read_snapshot_keys(std::string_view bytes, const LeaseVisitor& visit_key) {
+  return read_contents(bytes, ContentsReader(false), visit_key);
 }
 
 // As in etcd: superseded entries up to the compacted revision do not count, since a compaction may

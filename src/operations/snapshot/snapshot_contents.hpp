@@ -25,7 +25,8 @@ struct SnapshotContents {
   /// Up to 3.5 they may lack client URLs, and members that were added later their name.
   std::vector<model::MemberEntry> members{};
   bool has_kubernetes_keys = false;
-  bool has_authentication = false;  ///< enabled
+  bool has_encrypted_values = false;  ///< Kubernetes has encrypted them at rest
+  bool has_authentication = false;    ///< enabled
   /// An entry without a key, which a restore with --bump-revision leaves. No client can read it.
   bool has_bump_marker = false;
 
@@ -41,6 +42,11 @@ using KeyVisitor = std::function<void(std::string_view key)>;
 /// Reads the whole file, and calls `visit_key` for each key that exists, in any order.
 /// Errors: kDataLoss: damaged; kInvalidArgument: not a database.
 Result<SnapshotContents> read_snapshot(std::string_view bytes, const KeyVisitor& visit_key = {});
+
+using LeaseVisitor = std::function<void(std::string_view key, bool has_lease)>;
+
+/// read_snapshot() without `hash`, the only field that needs every byte of the values.
+Result<SnapshotContents> read_snapshot_keys(std::string_view bytes, const LeaseVisitor& visit_key);
 
 /// What a member with these data answers to HashKV for `revision`, if it was compacted at
 /// `compact_revision`. Errors: the same.

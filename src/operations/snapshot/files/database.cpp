@@ -8,11 +8,14 @@
 
 #include <fmt/format.h>
 
+#include "base/digest.hpp"
 #include "etcd/checksummed_file.hpp"
 #include "os/file.hpp"
 #include "os/paths.hpp"
 #include "os/temporary_file.hpp"
 #include "snapshot/key_log.hpp"
+#include "snapshot/revision_scanner.hpp"
+#include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::snapshot {
 
@@ -72,8 +75,8 @@ bool has_only_pages(std::uint64_t size) {
   return size % kSector == 0;
 }
 
-Result<DatabaseKind> require_match(etcd::TrailingChecksum& sum) {
-  if (sum.matches()) return DatabaseKind::kSnapshot;
+Result<DatabaseKind> require_match(bool matches) {
+  if (matches) return DatabaseKind::kSnapshot;
   return Error{ErrorCode::kDataLoss,
                "damaged or truncated: the SHA-256 at its end is missing or does not match"};
 }
@@ -85,19 +88,21 @@ Result<MappedDatabase> map_unnamed(const std::string& path, const UnpackOptions&
   return map_copy(file, path, options);
 }
 
-Result<DatabaseKind> check_unnamed(const std::string& path, const UnpackOptions& options) {
+Result<DatabaseKind> check_unnamed(const std::string& path, const UnpackOptions& options,
+                                   RevisionScanner& scanner) {
   ETCDMON_TRY(const auto file, open_unused(path));
   etcd::TrailingChecksum sum;
   std::uint64_t size = 0;
   const auto done = extract_database(file, path, options, [&](std::string_view piece) {
     sum.add(piece);
+    scanner.add(piece);
     size += piece.size();
     return Result<void>{};
   });
   // The file is not read again soon, and would evict other files from the page cache.
   os::drop_from_cache(file);
   if (!done) return done.error();
-  if (!has_only_pages(size)) return require_match(sum);
+  if (!has_only_pages(size)) return require_match(sum.matches());
   ETCDMON_TRY(const auto copy, map_copy(file, path, options));
   auto kind = check_database(copy.mapping.bytes());
   // It begins like a database, so a search must not ignore it.
@@ -122,7 +127,7 @@ Result<DatabaseKind> check_database(std::string_view bytes) {
   if (!has_only_pages(bytes.size())) {
     etcd::TrailingChecksum sum;
     sum.add(bytes);
-    return require_match(sum);
+    return require_match(sum.matches());
   }
   ETCDMON_TRY(const auto log, KeyLog::read(bytes));
   if (log.missing_revision() == 0) return DatabaseKind::kMember;
@@ -130,8 +135,28 @@ Result<DatabaseKind> check_database(std::string_view bytes) {
                fmt::format("damaged: revision {} is missing", log.missing_revision())};
 }
 
+Result<HashedDatabase> hash_database(std::string_view bytes) {
+  const auto content =
+      bytes.substr(0, bytes.size() - std::min(bytes.size(), etcd::TrailingChecksum::kSize));
+  const auto trailer = bytes.substr(content.size());
+  RunningSha256 sum;
+  sum.add(content);
+  ETCDMON_TRY(const auto kind, has_only_pages(bytes.size())
+                                   ? check_database(bytes)
+                                   : require_match(bytes_of(sum.peek()) == trailer));
+  sum.add(trailer);
+  return HashedDatabase{kind, hex_digits(bytes_of(sum.take()))};
+}
+
+Result<ScannedDatabase> scan_database_file(const std::string& path, const UnpackOptions& options) {
+  RevisionScanner scanner;
+  ETCDMON_TRY(const auto kind, naming(path, check_unnamed(path, options, scanner)));
+  return ScannedDatabase{kind, scanner.revision()};
+}
+
 Result<DatabaseKind> check_database_file(const std::string& path, const UnpackOptions& options) {
-  return naming(path, check_unnamed(path, options));
+  ETCDMON_TRY(const auto scanned, scan_database_file(path, options));
+  return scanned.kind;
 }
 
 bool is_nearly_full(const std::string& directory) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,10 +37,25 @@ Result<MappedDatabase> map_database(const std::string& path, const UnpackOptions
 /// Errors: kDataLoss: damaged or truncated; kInvalidArgument: not a database of etcd.
 Result<DatabaseKind> check_database(std::string_view bytes);
 
-/// Both of the above for the daemon, which must not map a file that another program may truncate:
-/// that raises SIGBUS. Only a member's database needs a temporary copy.
+struct HashedDatabase {
+  DatabaseKind kind = DatabaseKind::kSnapshot;
+  std::string sha256{};  ///< of all bytes, as sha256sum prints it
+};
+/// check_database() that also hashes the file in the same pass.
+Result<HashedDatabase> hash_database(std::string_view bytes);
+
+/// map_database() and check_database() for the daemon, which must not map a file that another
+/// program may truncate: that raises SIGBUS. Only a member's database needs a temporary copy.
 Result<DatabaseKind> check_database_file(const std::string& path,
                                          const UnpackOptions& options = {});
+
+struct ScannedDatabase {
+  DatabaseKind kind = DatabaseKind::kSnapshot;
+  std::optional<std::int64_t> revision{};  ///< nullopt: unknown
+};
+/// check_database_file() that also finds the revision in the same pass.
+Result<ScannedDatabase> scan_database_file(const std::string& path,
+                                           const UnpackOptions& options = {});
 
 /// Whether a large temporary file must stop growing in `directory`: a member on the same disk would
 /// stop if the disk were full even for a moment.

@@ -29,6 +29,19 @@ Result<Libarchive> load_libarchive() {
     ETCDMON_BIND(library, api.error, archive_error_string);
     ETCDMON_BIND(library, api.entry_name, archive_entry_pathname);
     ETCDMON_BIND(library, api.is_encrypted, archive_entry_is_encrypted);
+    ETCDMON_BIND(library, api.create_writer, archive_write_new);
+    ETCDMON_BIND(library, api.destroy_writer, archive_write_free);
+    ETCDMON_BIND(library, api.write_zstd, archive_write_add_filter_zstd);
+    ETCDMON_BIND(library, api.set_filter_option, archive_write_set_filter_option);
+    ETCDMON_BIND(library, api.write_raw, archive_write_set_format_raw);
+    ETCDMON_BIND(library, api.set_block_size, archive_write_set_bytes_per_block);
+    ETCDMON_BIND(library, api.open_writer, archive_write_open);
+    ETCDMON_BIND(library, api.write_header, archive_write_header);
+    ETCDMON_BIND(library, api.write, archive_write_data);
+    ETCDMON_BIND(library, api.close_writer, archive_write_close);
+    ETCDMON_BIND(library, api.create_entry, archive_entry_new);
+    ETCDMON_BIND(library, api.destroy_entry, archive_entry_free);
+    ETCDMON_BIND(library, api.set_file_type, archive_entry_set_filetype);
     return api;
   } catch (const std::runtime_error& missing) {
     return Error{ErrorCode::kUnavailable, missing.what(), Cause::kLocal};

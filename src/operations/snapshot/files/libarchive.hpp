@@ -27,6 +27,20 @@ struct Libarchive {
   decltype(&archive_error_string) error = nullptr;
   decltype(&archive_entry_pathname) entry_name = nullptr;
   decltype(&archive_entry_is_encrypted) is_encrypted = nullptr;
+
+  decltype(&archive_write_new) create_writer = nullptr;
+  decltype(&archive_write_free) destroy_writer = nullptr;
+  decltype(&archive_write_add_filter_zstd) write_zstd = nullptr;
+  decltype(&archive_write_set_filter_option) set_filter_option = nullptr;
+  decltype(&archive_write_set_format_raw) write_raw = nullptr;
+  decltype(&archive_write_set_bytes_per_block) set_block_size = nullptr;
+  decltype(&archive_write_open) open_writer = nullptr;
+  decltype(&archive_write_header) write_header = nullptr;
+  decltype(&archive_write_data) write = nullptr;
+  decltype(&archive_write_close) close_writer = nullptr;
+  decltype(&archive_entry_new) create_entry = nullptr;
+  decltype(&archive_entry_free) destroy_entry = nullptr;
+  decltype(&archive_entry_set_filetype) set_file_type = nullptr;
 };
 
 /// Errors: kUnavailable, with the package to install.

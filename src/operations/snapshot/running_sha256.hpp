@@ -1,4 +1,4 @@
-// snapshot/detail/running_sha256.hpp: the SHA-256 of bytes that arrive in pieces.
+// snapshot/running_sha256.hpp: the SHA-256 of bytes that arrive in pieces.
 #pragma once
 
 #include <array>
