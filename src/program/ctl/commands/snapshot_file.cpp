@@ -16,6 +16,7 @@
 #include "os/paths.hpp"
 #include "snapshot/files/database.hpp"
 #include "snapshot/files/snapshot_header.hpp"
+#include "snapshot/key_log.hpp"
 #include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::ctl {
@@ -48,9 +49,10 @@ std::string find_restore_program() {
 
 std::vector<std::string> restore_command(const std::string& program, const std::string& file,
                                          const Request& request) {
-  std::vector<std::string> words{program, "snapshot", "restore", file};
+  // The checksum has been compared, or the user has asked not to compare it.
+  std::vector<std::string> words{program, "snapshot", "restore", file, "--skip-hash-check"};
   for (const auto& flag : find_command_spec("snapshot restore")->flags) {
-    if (!request.flags.is_set(flag.name)) continue;
+    if (!request.flags.is_set(flag.name) || flag.name == "skip-hash-check") continue;
     words.push_back(fmt::format("--{}={}", flag.name, request.flags.text(flag.name)));
   }
   return words;
@@ -91,6 +93,14 @@ Result<snapshot::MappedDatabase> map_snapshot_argument(const std::string& path) 
              path);
   ETCDMON_TRY(auto mapping, snapshot::MappedFile::open(path));
   return snapshot::MappedDatabase{std::move(mapping)};
+}
+
+// Follows every page and parses every entry, but does not read the values.
+Result<void> check_pages(std::string_view bytes) {
+  ETCDMON_TRY(const auto log, snapshot::KeyLog::read(bytes));
+  return log.file().visit(
+      {[](std::string_view) { return Result<void>(); },
+       [](std::string_view, std::string_view, std::string_view) { return Result<void>(); }});
 }
 
 // For a file without a checksum.
@@ -135,8 +145,8 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   }
   const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
-  const auto contents = snapshot::read_snapshot(file->mapping.bytes());
-  if (!contents) return failed(with_context(contents.error(), request.arguments[0]));
+  if (const auto intact = check_pages(file->mapping.bytes()); !intact)
+    return failed(with_context(intact.error(), request.arguments[0]));
   if (!flags.on("skip-hash-check")) {
     const auto kind = snapshot::check_database(file->mapping.bytes());
     if (!kind) return failed(with_context(kind.error(), request.arguments[0]));
