@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Compression [TEST...]: backups of real clusters, restored as an operator would."""
+"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Compression|Proof [TEST...]: backups of real clusters, restored as an operator would."""
 
 import base64
 import hashlib
@@ -427,6 +427,20 @@ class Encryption(BackupCase):
         self.assertIn("has changed since it was written", self.backup("restore-plan").stderr)
         self.assertEqual(self.backup_json("verify", code=1)["verification"]["state"], "failed")
 
+    def test_verify_restores_only_with_the_right_key(self) -> None:
+        self.write_config(compression="zstd", scratch_directory=str(self.folder / "scratch"), encryption={"enabled": True, "recipients": [self.recipient]})
+        stored = self.backups / f"{self.backup_json('now')['name']}.zst.age"
+        wrong = self.folder / "wrong.txt"
+        subprocess.run(["age-keygen", "-o", wrong], check=True, capture_output=True)
+        for key, arguments, code, says in ((wrong, [], 1, "cannot decrypt"), ("", [], 0, "Only the checksum was compared"),
+                                           (self.key, [], 0, "their hash are as expected"), (self.key, [str(stored)], 0, "their hash are as expected")):
+            with self.subTest(key=key, arguments=arguments):
+                done = self.backup("verify", *arguments, before=["env", f"AGE_KEY_FILE={key}"])
+                self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+                self.assertIn(says, done.stdout + done.stderr)
+                self.assertEqual(self.backup_json("list")["backups"][0]["verification"]["state"], "restored")
+        self.assert_no_clear_text()
+
     def test_memory_does_not_depend_on_the_size(self) -> None:
         self.put_megabytes(150)
         self.replace_age(f'exec /usr/bin/time --append --output={self.folder}/memory --format=%M /usr/bin/age "$@"')
@@ -479,7 +493,7 @@ class Compression(BackupCase):
 
     def assert_the_plan_unpacks(self, made: Dict[str, Any], **variables: str) -> None:
         plan = self.backup_json("restore-plan")
-        line = next(line for step in plan["steps"] for part in step["run"] for line in part["commands"] if "gzip" in line)
+        line = next(line for step in plan["steps"] for part in step["run"] for line in part["commands"] if made["compression"]["format"] in line)
         copies = self.folder / "copies"
         copies.mkdir()
         subprocess.run(["sh", "-c", line.replace(f"/var/tmp/{made['name']}", str(copies / "copy.db"))], check=True, timeout=60,
@@ -506,6 +520,16 @@ class Compression(BackupCase):
             file.write(b"damage")
         self.assertEqual(self.backup_json("verify", code=1)["verification"]["state"], "failed")
         self.assertEqual(self.backup_json("restore-plan")["backup"]["name"], plain["name"])
+
+    def test_zstd_unpacks_it(self) -> None:
+        self.write_config(compression="zstd")
+        self.put_megabytes(1)
+        made = self.backup_json("now")
+        self.assertEqual(made["verification"]["state"], "restored")
+        self.assertLess((self.backups / f"{made['name']}.zst").stat().st_size, made["bytes"] / 10)
+        self.assert_the_plan_unpacks(made)
+        self.assertEqual(self.backup("fetch", f"--output={self.folder}/fetched").returncode, 0)
+        self.assertEqual(hashlib.sha256((self.folder / "fetched").read_bytes()).hexdigest(), made["sha256"])
 
     def ctl(self, *arguments: str) -> str:
         done = subprocess.run([MONITOR, "ctl", f"--endpoints={self.cluster.urls}", *arguments], capture_output=True, text=True, timeout=60,
@@ -619,10 +643,79 @@ class Compression(BackupCase):
         self.assert_the_plan_unpacks(made, AGE_KEY_FILE=str(key))
 
 
+class Proof(BackupCase):
+    def check(self, *flags: str) -> int:
+        return self.backup("check", *flags).returncode
+
+    def test_a_corrupt_member_is_not_the_source(self) -> None:
+        self.start_cluster(3)
+        self.cluster.ctl("put", "a", "value-as-written")
+        damaged = self.backup_json("now", "--no-verify")["member"]
+        self.cluster.ctl("put", "b", "1")
+        self.cluster.kill(damaged)
+        database = self.folder / damaged / "member/snap/db"
+        self.assertIn(b"value-as-written", database.read_bytes())
+        database.write_bytes(database.read_bytes().replace(b"value-as-written", b"value-is-damaged"))
+        self.cluster.start(damaged)
+        self.cluster.await_healthy(damaged)
+        # As etcd 3.5 raises it: without a member.
+        alarm = json.dumps({"action": "ACTIVATE", "memberID": "0", "alarm": "CORRUPT"}).encode()
+        urllib.request.urlopen(f"{self.cluster.url(damaged)}/v3/maintenance/alarm", alarm, timeout=20).close()
+        good = self.backup_json("now")
+        self.assertEqual((good["majority"], good["verification"]["state"]), (True, "restored"))
+        self.assertNotIn(b"value-is-damaged", (self.backups / good["name"]).read_bytes())
+
+        self.cluster.kill(good["member"])
+        doubtful = self.backup_json("now", code=1)
+        self.assertEqual(doubtful["verification"]["state"], "doubtful")
+        self.assertEqual(self.backup_json("verify", code=1)["verification"]["state"], "doubtful")
+        self.cluster.kill(*(name for name in self.cluster.names if name != good["member"]))
+        self.assertEqual(self.backup_json("restore-plan")["backup"]["name"], good["name"])
+        self.assertIn("is doubtful", " ".join(self.backup_json("restore-plan", doubtful["name"])["notes"]))
+
+    def test_check_needs_a_test_restore_and_the_monitor_says_what_is_missing(self) -> None:
+        self.start_cluster(1)
+        self.write_config(interval="0", verify={}, changes={"enabled": False})
+        self.monitor_environment = {"PATH": str(self.folder)}
+        self.assertEqual(self.check(), 1)
+        self.backup("now", before=["env", f"PATH={self.folder}"])
+        server = f"--server=http://127.0.0.1:{self.port}"
+        self.assertEqual((self.check(), self.check(server)), (1, 2))
+        self.start_monitor()
+        self.wait("the alert", lambda: "is not installed" in json.dumps(self.page("/api/v1/alerts")))
+        self.assertEqual(self.check(server), 1)
+        self.monitor.stop()
+        self.write_config(interval="0", changes={"enabled": False})
+        made = self.backup_json("now")
+        self.start_monitor()
+        self.wait("the list", lambda: self.page("/api/v1/backups").get("backups"))
+        self.assertEqual((self.check(), self.check(server), self.check(server, "--max-age=1ms")), (0, 0, 1))
+        self.assertIn(made["name"], self.backup("list", server).stdout)
+
+    def test_a_new_copy_of_an_old_snapshot_is_old(self) -> None:
+        self.start_cluster(1)
+        others = self.folder / "others"
+        others.mkdir()
+        self.configure({"backup_directory": str(others)}, backup={"verify": {"etcd_dir": [os.path.dirname(self.version.etcd)]}})
+        self.cluster.ctl("put", "a", "1")
+        self.cluster.ctl("snapshot", "save", str(others / "old.db"))
+        shutil.copy(others / "old.db", others / "copy.db")
+        for name, age in (("old.db", 5 * 86_400), ("copy.db", 60)):
+            os.utime(others / name, (time.time() - age,) * 2)
+        self.assertEqual(self.check(), 0, "the cluster has not changed since")
+        self.cluster.ctl("put", "a", "2")
+        self.assertEqual(self.check(), 1)
+        self.start_monitor()
+        self.wait("the alert", lambda: "BackupAge" in json.dumps(self.page("/api/v1/alerts")))
+        watched = self.page("/api/v1/backups")["watched"]
+        self.assertEqual(watched["file"], str(others / "old.db"))
+        self.assertIn("copy.db is a recent file with old data", watched["trouble"])
+
+
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
-    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Compression": Compression}[SUITE]
+    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Compression": Compression, "Proof": Proof}[SUITE]
     for version in etcds.versions():
         suite.addTests(loader.loadTestsFromTestCase(
             type(f"Etcd{version.minor.replace('.', '_')}", (chosen,), {"version": version})))

@@ -107,9 +107,12 @@ std::string unpack_command(const BackupRecord& record, const std::string& file,
                            const std::string& path) {
   if (!record.compression)
     return record.encryption ? decrypt_command(*record.encryption, file, path) : std::string();
-  if (!record.encryption) return fmt::format("gzip -dc {} >{}", shell_word(file), shell_word(path));
-  const auto compressed = path + ".gz";
-  return fmt::format("{} && gzip -df {}", decrypt_command(*record.encryption, file, compressed),
+  const auto format = record.compression->format;
+  if (!record.encryption)
+    return fmt::format("{} -dc {} >{}", name_of(format), shell_word(file), shell_word(path));
+  const auto compressed = path + record.compression->suffix();
+  return fmt::format("{} && {} {}", decrypt_command(*record.encryption, file, compressed),
+                     format == CompressionFormat::kZstd ? "zstd -dfq --rm" : "gzip -df",
                      shell_word(compressed));
 }
 

@@ -1,5 +1,6 @@
 #include "backup/backup_tracker.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <sstream>
@@ -18,7 +19,9 @@ namespace {
 constexpr std::string_view kInDirectory = "directory/";
 constexpr std::string_view kMade = "made/";
 constexpr std::string_view kFailures = "failures/";
-constexpr std::array<std::string_view, 2> kNotes{"backlog/", "inventory/"};
+constexpr std::array<std::string_view, 3> kNotes{"backlog/", "inventory/", "revisions/"};
+constexpr std::chrono::minutes kSaveRevisionsEvery{10};
+constexpr std::chrono::seconds kWaitForRevisions{3};
 
 store::Record record_of(std::string key, WallTime at) {
   return {store::Kind::kBackup, std::move(key), fmt::format("{}", at.time_since_epoch().count())};
@@ -38,13 +41,18 @@ ScheduleState parse_failures(const std::string& body) {
 }  // namespace
 
 BackupTracker::BackupTracker(Executor executor, store::StateStore& store, OnBackup on_backup,
-                             const Logger& logger)
-    : store_(store), on_backup_(std::move(on_backup)), logger_(logger), scope_(executor, logger) {}
+                             RevisionOf revision_of, const Logger& logger)
+    : store_(store),
+      on_backup_(std::move(on_backup)),
+      revision_of_(std::move(revision_of)),
+      logger_(logger),
+      scope_(executor, logger) {}
 
 Result<void> BackupTracker::add(const Directories& directories) {
   ETCDMON_TRY(const auto records, store_.load(store::Kind::kBackup));
   for (const auto& [name, directory] : directories) {
     auto& cluster = clusters_[name] = {};
+    cluster.watched.directory = directory;
     if (!directory.empty()) cluster.directory = std::make_shared<SnapshotDirectory>(directory);
   }
   for (const auto& record : records) {
@@ -65,6 +73,8 @@ void BackupTracker::restore(const store::Record& record, const std::string& name
   for (std::size_t i = 0; i < kNotes.size(); ++i) {
     if (!record.key.starts_with(kNotes.at(i))) continue;
     cluster.notes[static_cast<Note>(i)] = record.body;
+    if (static_cast<Note>(i) == Note::kRevisions)
+      cluster.revisions = RevisionHistory::parse(record.body);
     return;
   }
   std::int64_t time = 0;
@@ -82,9 +92,38 @@ void BackupTracker::restore(const store::Record& record, const std::string& name
   }
 }
 
+// Right after the start, no member has answered yet, and a copy of old data would count as new.
+Task<> BackupTracker::wait_for_revisions() {
+  const auto lacks_revision = [this](const auto& each) {
+    const auto& [name, cluster] = each;
+    return cluster.directory && !cluster.watched.is_scanned && revision_of_(name) == 0;
+  };
+  const auto end = std::chrono::steady_clock::now() + kWaitForRevisions;
+  while (std::ranges::any_of(clusters_, lacks_revision) && std::chrono::steady_clock::now() < end)
+    co_await async::sleep_for(std::chrono::milliseconds(50));
+}
+
+void BackupTracker::note_revision(const std::string& name, Cluster& cluster) {
+  const auto revision = revision_of_(name);
+  if (revision == 0) return;
+  const auto now = SystemClock{}.now();
+  cluster.revisions.add(now.wall, revision);
+  if (cluster.revisions_saved_at && now.steady - *cluster.revisions_saved_at < kSaveRevisionsEvery)
+    return;
+  cluster.revisions_saved_at = now.steady;
+  set_note(name, Note::kRevisions, cluster.revisions.to_text());
+}
+
+std::optional<WatchedBackups> BackupTracker::watched(const std::string& name) const {
+  const auto found = clusters_.find(name);
+  if (found == clusters_.end() || !found->second.directory) return std::nullopt;
+  return found->second.watched;
+}
+
 Task<> BackupTracker::scan_directories() {
   while (true) {
     added_.reset();
+    co_await wait_for_revisions();
     std::vector<std::string> names;
     for (const auto& [name, cluster] : clusters_) names.push_back(name);
     for (const auto& name : names) {
@@ -100,13 +139,18 @@ Task<> BackupTracker::scan_directory(std::string name) {
   auto cluster = clusters_.find(name);
   if (cluster == clusters_.end() || !cluster->second.directory) co_return;
   const auto directory = cluster->second.directory;
-  auto job = [directory] { return directory->scan(SystemClock{}.now().wall); };
+  note_revision(name, cluster->second);
+  auto job = [directory, revisions = cluster->second.revisions] {
+    return directory->scan(SystemClock{}.now().wall, revisions);
+  };
   auto found = co_await pool_.run(std::move(job));
   cluster = clusters_.find(name);
   if (!found || cluster == clusters_.end() || cluster->second.directory != directory) co_return;
-  if (found->trouble != cluster->second.found.trouble && !found->trouble.empty())
+  auto& watched = cluster->second.watched;
+  if (found->trouble != watched.newest.trouble && !found->trouble.empty())
     logger_.warn("invalid backup ignored", {{"cluster", name}, {"why", found->trouble}});
-  cluster->second.found = *std::move(found);
+  watched.is_scanned = found->last || found->none_since;
+  watched.newest = *std::move(found);
   publish(name, cluster->second);
   co_await save_last_valid(std::move(name));
 }
@@ -192,7 +236,7 @@ void BackupTracker::forget_made(const std::string& name) {
 }
 
 void BackupTracker::publish(const std::string& name, const Cluster& cluster) const {
-  auto facts = cluster.found;
+  auto facts = cluster.watched.newest;
   if (const auto& made = cluster.made) {
     const bool is_newer =
         made->last ? !facts.last || *made->last > *facts.last : !facts.last && !facts.none_since;

@@ -12,6 +12,7 @@
 #include "async/blocking_pool.hpp"
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
+#include "backup/page.hpp"
 #include "backup/schedule.hpp"
 #include "backup/snapshot_directory.hpp"
 #include "base/log.hpp"
@@ -31,11 +32,13 @@ class BackupTracker {
 
   using OnBackup =
       std::function<void(const std::string& cluster, const model::BackupFacts& backup)>;
+  /// The present revision of a cluster; 0: unknown.
+  using RevisionOf = std::function<std::int64_t(const std::string& cluster)>;
   /// Backup directory by cluster name; empty: the cluster has none.
   using Directories = std::map<std::string, std::string>;
 
   BackupTracker(Executor executor, store::StateStore& store, OnBackup on_backup,
-                const Logger& logger);
+                RevisionOf revision_of, const Logger& logger);
 
   /// Begins to track these clusters. Blocks while it loads their reported backups.
   /// Errors: kDataLoss.
@@ -47,6 +50,9 @@ class BackupTracker {
   /// Errors: those of the store.
   Task<Result<void>> report(std::string cluster, WallTime at);
 
+  /// nullopt: the cluster has no `backup_directory`.
+  std::optional<WatchedBackups> watched(const std::string& cluster) const;
+
   /// The backups that this monitor makes.
   void set_made(const std::string& cluster, model::BackupFacts facts);
   /// The failed attempts of the schedule, which survive a restart. `newest` is not saved.
@@ -56,6 +62,7 @@ class BackupTracker {
   enum class Note : std::uint8_t {
     kBacklogBasis,
     kInventory,
+    kRevisions,
   };
   /// Empty: there is none.
   std::string note(const std::string& cluster, Note kind) const;
@@ -66,7 +73,9 @@ class BackupTracker {
  private:
   struct Cluster {
     std::shared_ptr<SnapshotDirectory> directory;  ///< null: none is configured
-    model::BackupFacts found;                      ///< in the directory
+    WatchedBackups watched;
+    RevisionHistory revisions;  ///< only if there is a directory
+    std::optional<SteadyTime> revisions_saved_at;
     std::optional<WallTime> reported;
     std::optional<WallTime> saved;  ///< SnapshotDirectory::last_valid() in state.db
     std::optional<model::BackupFacts> made;
@@ -78,6 +87,8 @@ class BackupTracker {
 
   void restore(const store::Record& record, const std::string& name, Cluster& cluster) const;
   Task<> scan_directories();
+  Task<> wait_for_revisions();
+  void note_revision(const std::string& name, Cluster& cluster);
   Task<> scan_directory(std::string name);
   Task<> correct_reported(std::string name);
   Task<> save_last_valid(std::string name);
@@ -86,6 +97,7 @@ class BackupTracker {
 
   store::StateStore& store_;
   OnBackup on_backup_;
+  RevisionOf revision_of_;
   Logger logger_;
   std::map<std::string, Cluster> clusters_;
   async::BlockingPool pool_{{.name = "backups", .threads = 1}};

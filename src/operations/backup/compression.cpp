@@ -1,5 +1,7 @@
 #include "backup/compression.hpp"
 
+#include <functional>
+#include <memory>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -9,9 +11,13 @@
 #define ZLIB_CONST
 #include <zlib.h>
 
+#include "base/digest.hpp"
 #include "base/file_error.hpp"
 #include "os/file.hpp"
 #include "snapshot/bolt_file.hpp"
+#include "snapshot/files/decompress.hpp"
+#include "snapshot/files/zstd_writer.hpp"
+#include "snapshot/running_sha256.hpp"
 
 namespace etcdmon::backup {
 
@@ -19,7 +25,7 @@ namespace {
 
 constexpr int kGzipWindow = 15 + 16;  // 15: the largest window; 16: a gzip header
 constexpr int kGzipMemoryLevel = 8;   // zlib's default
-constexpr std::size_t kGzipChunk = 256U << 10U;
+constexpr std::size_t kChunkSize = 256U << 10U;
 
 // Deletes its file unless finish() has succeeded.
 class UnfinishedFile {
@@ -58,7 +64,7 @@ class GzipStream {
   enum class Direction : std::uint8_t { kCompress, kDecompress };
 
   GzipStream(Direction direction, std::string_view input)
-      : compresses_(direction == Direction::kCompress), input_(input), output_(kGzipChunk, '\0') {
+      : compresses_(direction == Direction::kCompress), input_(input), output_(kChunkSize, '\0') {
     // Higher levels take several times as long, and save little more.
     status_ = compresses_ ? deflateInit2(&stream_, Z_BEST_SPEED, Z_DEFLATED, kGzipWindow,
                                          kGzipMemoryLevel, Z_DEFAULT_STRATEGY)
@@ -69,7 +75,7 @@ class GzipStream {
   ~GzipStream() { compresses_ ? deflateEnd(&stream_) : inflateEnd(&stream_); }
 
   std::string_view next() {
-    const auto piece = input_.substr(0, kGzipChunk);
+    const auto piece = input_.substr(0, kChunkSize);
     stream_.next_in = reinterpret_cast<const Bytef*>(piece.data());
     stream_.avail_in = static_cast<uInt>(piece.size());
     stream_.next_out = reinterpret_cast<Bytef*>(output_.data());
@@ -97,34 +103,82 @@ class GzipStream {
   int status_ = Z_OK;
 };
 
+// Returns the next chunk of output, which is valid until the next call. nullopt: the end.
+using NextChunk = std::function<Result<std::optional<std::string_view>>()>;
+using ChunkResult = NextChunk::result_type;
+
+NextChunk gzip_chunks(GzipStream::Direction direction, std::string_view input) {
+  return [stream = std::make_shared<GzipStream>(direction, input)]() -> ChunkResult {
+    if (stream->has_more()) return std::optional(stream->next());
+    if (stream->is_complete()) return std::optional<std::string_view>();
+    if (stream->lacks_memory())
+      return Error{ErrorCode::kResourceExhausted, "gzip: out of memory", Cause::kLocal};
+    return Error{ErrorCode::kDataLoss, stream->fault(), Cause::kLocal};
+  };
+}
+
+Result<NextChunk> compressed_chunks(CompressionFormat format, std::string_view input) {
+  if (format == CompressionFormat::kGzip)
+    return gzip_chunks(GzipStream::Direction::kCompress, input);
+  ETCDMON_TRY(auto writer, snapshot::ZstdWriter::create());
+  return NextChunk(
+      [writer, input, output = std::string(), has_ended = false]() mutable -> ChunkResult {
+        if (has_ended) return std::optional<std::string_view>();
+        const auto piece = input.substr(0, kChunkSize);
+        input.remove_prefix(piece.size());
+        has_ended = piece.empty();
+        ETCDMON_TRY(output, has_ended ? writer.finish() : writer.add(piece));
+        return std::optional<std::string_view>(output);
+      });
+}
+
+Result<NextChunk> decompressed_chunks(CompressionFormat format, std::string_view input) {
+  if (format == CompressionFormat::kGzip)
+    return gzip_chunks(GzipStream::Direction::kDecompress, input);
+  const auto read_input = [input](char* into, std::size_t size) mutable -> Result<std::size_t> {
+    const auto copied = input.copy(into, size);
+    input.remove_prefix(copied);
+    return copied;
+  };
+  ETCDMON_TRY(auto read, snapshot::zstd_or_xz_reader(read_input));
+  return NextChunk([read, output = std::string(kChunkSize, '\0')]() mutable -> ChunkResult {
+    ETCDMON_TRY(const auto size, read(output.data(), output.size()));
+    return size == 0 ? std::nullopt : std::optional(std::string_view(output.data(), size));
+  });
+}
+
 Error damaged_archive(const BackupRecord& record, std::string_view fault) {
   return {ErrorCode::kDataLoss, fmt::format("{} is damaged: {}", record.file_name(), fault),
           Cause::kLocal};
 }
 
+Error decompression_error(const BackupRecord& record, const Error& error) {
+  return error.code == ErrorCode::kDataLoss ? damaged_archive(record, error.message) : error;
+}
+
 }  // namespace
 
-Task<Result<Compression>> compress_file(std::string from, std::string to) {
+Task<Result<Compression>> compress_file(CompressionFormat format, std::string from,
+                                        std::string to) {
   const auto input = snapshot::MappedFile::open(from);
   if (!input) co_return input.error();
-  UnfinishedFile output(to);
+  const auto next = compressed_chunks(format, input->bytes());
+  if (!next) co_return next.error();
+  UnfinishedFile output(std::move(to));
   if (const auto created = output.create(); !created) co_return created.error();
-  GzipStream stream(GzipStream::Direction::kCompress, input->bytes());
-  Compression compression;
-  while (stream.has_more()) {
-    const auto chunk = stream.next();
-    if (const auto written = output.append(chunk); !written) co_return written.error();
-    compression.bytes += chunk.size();
+  Compression compression{.format = format};
+  snapshot::RunningSha256 sum;
+  while (true) {
+    const auto chunk = (*next)();
+    if (!chunk) co_return with_context(chunk.error(), "compressing " + from);
+    if (!*chunk) break;
+    if (const auto written = output.append(**chunk); !written) co_return written.error();
+    sum.add(**chunk);
+    compression.bytes += (*chunk)->size();
     co_await async::yield();
   }
-  if (!stream.is_complete()) {
-    co_return Error{ErrorCode::kInternal, fmt::format("compressing {}: {}", from, stream.fault()),
-                    Cause::kLocal};
-  }
   if (const auto synced = output.sync(); !synced) co_return synced.error();
-  auto sum = sha256_of_file(to);
-  if (!sum) co_return sum.error();
-  compression.sha256 = *std::move(sum);
+  compression.sha256 = hex_digits(snapshot::bytes_of(sum.take()));
   output.finish();
   co_return compression;
 }
@@ -132,22 +186,22 @@ Task<Result<Compression>> compress_file(std::string from, std::string to) {
 Task<Result<void>> decompress_file(BackupRecord record, std::string from, std::string to) {
   const auto input = snapshot::MappedFile::open(from);
   if (!input) co_return input.error();
+  const auto next = decompressed_chunks(record.compression->format, input->bytes());
+  if (!next) co_return decompression_error(record, next.error());
   UnfinishedFile output(std::move(to));
   if (const auto created = output.create(); !created) co_return created.error();
-  GzipStream stream(GzipStream::Direction::kDecompress, input->bytes());
   std::uint64_t bytes = 0;
-  while (stream.has_more()) {
-    const auto chunk = stream.next();
-    bytes += chunk.size();
+  while (true) {
+    const auto chunk = (*next)();
+    if (!chunk) co_return decompression_error(record, chunk.error());
+    if (!*chunk) break;
+    bytes += (*chunk)->size();
     // A small file can expand until the disk is full.
     if (bytes > record.bytes)
       co_return damaged_archive(record, fmt::format("it has more than {} bytes", record.bytes));
-    if (const auto written = output.append(chunk); !written) co_return written.error();
+    if (const auto written = output.append(**chunk); !written) co_return written.error();
     co_await async::yield();
   }
-  if (stream.lacks_memory())
-    co_return Error{ErrorCode::kResourceExhausted, "decompressing: out of memory", Cause::kLocal};
-  if (!stream.is_complete()) co_return damaged_archive(record, stream.fault());
   if (bytes != record.bytes) {
     co_return damaged_archive(record,
                               fmt::format("it has {} bytes instead of {}", bytes, record.bytes));

@@ -1,4 +1,4 @@
-// backup/compression.hpp: compresses backups in the gzip format.
+// backup/compression.hpp: compresses backups with gzip or zstd.
 #pragma once
 
 #include <string>
@@ -11,9 +11,10 @@ namespace etcdmon::backup {
 /// Writes `to`, which only this user can read, and syncs it to the disk. Memory use does not depend
 /// on the size of the file.
 ///
-/// Errors: kResourceExhausted: the disk is full; kNotFound, kPermissionDenied.
+/// Errors: kResourceExhausted: the disk is full; kUnavailable: zstd needs libarchive; kNotFound,
+///         kPermissionDenied.
 /// Cancel: as after an error, `to` is deleted.
-Task<Result<Compression>> compress_file(std::string from, std::string to);
+Task<Result<Compression>> compress_file(CompressionFormat format, std::string from, std::string to);
 
 /// Writes the snapshot of a compressed backup to `to`. `from` is not encrypted.
 ///

@@ -25,9 +25,10 @@ class CompressedFile : public testing::Test {
     std::ifstream file(path(name), std::ios::binary);
     return {std::istreambuf_iterator<char>(file), {}};
   }
-  std::string compress(const std::string& snapshot) {
+  std::string compress(const std::string& snapshot,
+                       CompressionFormat format = CompressionFormat::kGzip) {
     std::ofstream(path("in"), std::ios::binary) << snapshot;
-    const auto made = run_on(loop_, compress_file(path("in"), path("gz")));
+    const auto made = run_on(loop_, compress_file(format, path("in"), path("gz")));
     EXPECT_TRUE(made);
     record_ = {
         .name = "a.db", .bytes = snapshot.size(), .compression = made.value_or(Compression{})};
@@ -49,11 +50,15 @@ TEST_F(CompressedFile, ComesBackUnchanged) {
   std::string noise(600'000, '\0');
   for (auto& byte : noise) byte = static_cast<char>(random());
   for (const auto& snapshot : {std::string("x"), std::string(1U << 20U, '\0'), noise}) {
-    const auto stored = compress(snapshot);
-    EXPECT_EQ(record_.file_bytes(), stored.size());
-    EXPECT_EQ(record_.file_sha256(), sha256_of_file(path("gz")).value_or(""));
-    ASSERT_TRUE(decompress(stored));
-    EXPECT_TRUE(read("out") == snapshot) << snapshot.size();
+    for (const auto format : {CompressionFormat::kGzip, CompressionFormat::kZstd}) {
+      const auto stored = compress(snapshot, format);
+      EXPECT_TRUE(
+          stored.starts_with(format == CompressionFormat::kGzip ? "\x1f\x8b" : "\x28\xb5\x2f\xfd"));
+      EXPECT_EQ(record_.file_bytes(), stored.size());
+      EXPECT_EQ(record_.file_sha256(), sha256_of_file(path("gz")).value_or(""));
+      ASSERT_TRUE(decompress(stored));
+      EXPECT_TRUE(read("out") == snapshot) << snapshot.size();
+    }
   }
 }
 
@@ -78,6 +83,19 @@ TEST_F(CompressedFile, ThatIsDamagedLeavesNoSnapshot) {
     EXPECT_EQ(result.error().code, ErrorCode::kDataLoss);
     EXPECT_EQ(result.error().message, std::string("a.db.gz is damaged: ") + fault);
     EXPECT_FALSE(std::filesystem::exists(path("out"))) << fault;
+  }
+}
+
+TEST_F(CompressedFile, WithZstdThatIsDamagedLeavesNoSnapshot) {
+  const auto longer = compress(std::string(5'001, 'x'), CompressionFormat::kZstd);
+  const auto good = compress(std::string(5'000, 'x'), CompressionFormat::kZstd);
+  for (const auto& stored :
+       {good.substr(0, good.size() - 1), longer, std::string("no zstd file")}) {
+    const auto result = decompress(stored);
+    ASSERT_FALSE(result) << stored.size();
+    EXPECT_EQ(result.error().code, ErrorCode::kDataLoss);
+    EXPECT_THAT(result.error().message, testing::StartsWith("a.db.zst is damaged: "));
+    EXPECT_FALSE(std::filesystem::exists(path("out")));
   }
 }
 

@@ -5,12 +5,11 @@
 #include <iterator>
 #include <utility>
 
-#include "backup/changes/key_balance.hpp"
 #include "backup/distribution/distribution.hpp"
+#include "backup/mass_deletion.hpp"
 #include "base/digest.hpp"
 #include "base/key_prefix.hpp"
 #include "snapshot/bolt_file.hpp"
-#include "snapshot/key_log.hpp"
 #include "snapshot/snapshot_contents.hpp"
 
 namespace etcdmon::backup {
@@ -21,18 +20,6 @@ std::int64_t big_endian(std::string_view bytes) {
   std::uint64_t number = 0;
   for (const char byte : bytes) number = number << 8U | static_cast<std::uint8_t>(byte);
   return static_cast<std::int64_t>(number);
-}
-
-void read_facts_of_keys(std::string_view bytes, BackupRecord& record) {
-  const auto log = snapshot::KeyLog::read(bytes);
-  if (!log) return;
-  record.transient_keys = record.keys - count_lasting_keys(*log).value_or(record.keys);
-  bool found = false;
-  const auto look = [&found](const snapshot::KeyEntry& entry) {
-    found = found || entry.value.starts_with("k8s:enc:");
-  };
-  record.has_encrypted_values =
-      record.has_kubernetes_keys && log->visit(etcd::KeyRange::all(), look) && found;
 }
 
 // A key of the alarms' bucket is an AlarmMember, whose last field is the type.
@@ -65,20 +52,23 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
   const auto& file = database.mapping;
   DistributionFinder distribution;
   std::map<std::string_view, std::int64_t> by_prefix;
-  auto contents = snapshot::read_snapshot(file.bytes(), [&](std::string_view key) {
+  std::int64_t transient_keys = 0;
+  const auto add_key = [&](std::string_view key, bool has_lease) {
     distribution.add(key);
     if (const auto prefix = kubernetes_prefix(key); !prefix.empty()) ++by_prefix[prefix];
-  });
+    if (has_lease || is_transient_object(key)) ++transient_keys;
+  };
+  auto contents = snapshot::read_snapshot_keys(file.bytes(), add_key);
   if (!contents) return with_context(std::move(contents).error(), path);
-  const auto kind = snapshot::check_database(file.bytes());
-  if (!kind) return with_context(kind.error(), path);
-  const bool has_checksum = *kind == snapshot::DatabaseKind::kSnapshot;
+  auto hashed = snapshot::hash_database(file.bytes());
+  if (!hashed) return with_context(hashed.error(), path);
+  const bool has_checksum = hashed->kind == snapshot::DatabaseKind::kSnapshot;
   if (!has_checksum && accept == Accept::kSnapshot)
     return Error{ErrorCode::kDataLoss, path + ": the SHA-256 at its end is missing", Cause::kLocal};
   DatabaseFile found{.record = {.name = std::filesystem::path(path).filename().string(),
                                 .cluster_version = std::move(contents->cluster_version),
                                 .bytes = file.bytes().size(),
-                                .sha256 = sha256_hex(file.bytes()),
+                                .sha256 = std::move(hashed->sha256),
                                 .revision = contents->revision(),
                                 .newest_entry = contents->newest_entry == contents->revision()
                                                     ? std::nullopt
@@ -89,7 +79,9 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
                                 .distribution = std::string(distribution.name()),
                                 .has_namespaces = distribution.has_namespaces(),
                                 .has_authentication = contents->has_authentication,
-                                .compact_revision = contents->compact_revision},
+                                .compact_revision = contents->compact_revision,
+                                .transient_keys = transient_keys,
+                                .has_encrypted_values = contents->has_encrypted_values},
                      .has_checksum = has_checksum,
                      .unpacked = database.unpacked};
   for (const auto& [prefix, count] : by_prefix) {
@@ -97,7 +89,17 @@ Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
     if (!resource.empty()) found.objects[resource] += count;
   }
   read_alarms_and_auth(file.bytes(), found);
-  read_facts_of_keys(file.bytes(), found.record);
+  return found;
+}
+
+Result<DatabaseFile> read_known_file(const std::string& path, const BackupRecord& record) {
+  ETCDMON_TRY(const auto file, snapshot::MappedFile::open(path));
+  if (sha256_hex(file.bytes()) != record.sha256) {
+    return Error{ErrorCode::kDataLoss,
+                 path + " has changed since it was written: its SHA-256 differs"};
+  }
+  DatabaseFile found{.record = record};
+  read_alarms_and_auth(file.bytes(), found);
   return found;
 }
 
@@ -106,8 +108,8 @@ bool continues_history(const std::string& later, const std::string& earlier,
   const auto new_file = snapshot::map_database(later, options);
   const auto old_file = snapshot::map_database(earlier, options);
   if (!new_file || !old_file) return false;
-  const auto now = snapshot::read_snapshot(new_file->mapping.bytes());
-  const auto then = snapshot::read_snapshot(old_file->mapping.bytes());
+  const auto now = snapshot::read_snapshot_keys(new_file->mapping.bytes(), {});
+  const auto then = snapshot::read_snapshot_keys(old_file->mapping.bytes(), {});
   if (!now || !then || now->compact_revision > then->revision()) return false;
   const auto hash = [&](const snapshot::MappedDatabase& file) {
     return snapshot::kv_hash(file.mapping.bytes(), then->revision(), now->compact_revision);
@@ -118,7 +120,7 @@ bool continues_history(const std::string& later, const std::string& earlier,
 }
 
 Result<BackupRecord> read_record_beside(std::string_view path) {
-  for (const std::string_view ending : {".age", ".gz"})
+  for (const std::string_view ending : {".age", ".gz", ".zst"})
     if (path.ends_with(ending)) path.remove_suffix(ending.size());
   const auto name = std::string(path) + ".json";
   std::ifstream file(std::filesystem::path(name), std::ios::binary);

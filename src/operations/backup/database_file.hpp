@@ -18,6 +18,11 @@ struct DatabaseFile {
   bool has_corrupt_alarm = false;
   std::map<std::string, std::int64_t> objects{};  ///< of Kubernetes, by resource: "pods"
   snapshot::UnpackedPath unpacked{};              ///< null: the file is not packed
+
+  /// Also for files of other programs, and for records from before 0.10, which do not say so.
+  bool is_doubtful() const {
+    return record.is_doubtful() || (has_corrupt_alarm && !record.has_majority);
+  }
 };
 
 inline constexpr std::string_view kAboutMemberDatabase =
@@ -31,12 +36,16 @@ enum class Accept : std::uint8_t { kSnapshot, kAnyDatabase };
 Result<DatabaseFile> read_database_file(const std::string& path, Accept accept,
                                         const snapshot::UnpackOptions& options = {});
 
+/// For the unpacked snapshot of a stored backup. Its SHA-256 proves that the record describes it,
+/// so the keys are not read, and `objects` is empty. Errors: kDataLoss: it has changed; kNotFound.
+Result<DatabaseFile> read_known_file(const std::string& path, const BackupRecord& record);
+
 /// Whether the database `later` has the same history as `earlier` up to the revision of `earlier`.
 /// False also if that cannot be proven, as after a compaction of that revision.
 bool continues_history(const std::string& later, const std::string& earlier,
                        const snapshot::UnpackOptions& options = {});
 
-/// The record of a stored backup, whose file may end with .gz and .age.
+/// The record of a stored backup, whose file may end with .gz or .zst, and .age.
 /// Errors: kNotFound: the file is from another program; kPermissionDenied, kInvalidArgument.
 Result<BackupRecord> read_record_beside(std::string_view path);
 

@@ -77,13 +77,13 @@ Task<Result<std::string>> run_age_decrypt(std::string key_file, std::vector<std:
                   "age: " + (reason.empty() ? to_string(done->status) : reason), Cause::kLocal};
 }
 
+}  // namespace
+
 std::string names_of_keys(const Encryption& encryption) {
   std::vector<std::string> keys;
   for (const auto& recipient : encryption.recipients) keys.push_back(short_name_of(recipient));
   return fmt::format("{}", fmt::join(keys, " or "));
 }
-
-}  // namespace
 
 Task<Result<Encryption>> encrypt_file(std::vector<std::string> recipients, std::string from,
                                       std::string to) {

@@ -45,5 +45,7 @@ std::string decrypt_command(const Encryption& encryption, const std::string& fro
 
 /// Enough of a public key to recognise it: "age1ql3z7hjy…", or the comment of an SSH key.
 std::string short_name_of(std::string_view recipient);
+/// The short names of all recipients, joined with "or".
+std::string names_of_keys(const Encryption& encryption);
 
 }  // namespace etcdmon::backup

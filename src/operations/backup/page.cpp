@@ -33,6 +33,16 @@ nlohmann::json volume_or_null(const std::optional<Volume>& volume) {
           {"receives_snapshots", volume->receives_snapshots}};
 }
 
+nlohmann::json watched_or_null(const std::optional<WatchedBackups>& watched) {
+  if (!watched) return nullptr;
+  const auto& newest = watched->newest;
+  return {{"directory", watched->directory},
+          {"scanned", watched->is_scanned},
+          {"file", text_or_null(newest.source)},
+          {"taken_at", newest.last ? nlohmann::json(to_rfc3339(*newest.last)) : nlohmann::json()},
+          {"trouble", text_or_null(newest.trouble)}};
+}
+
 }  // namespace
 
 std::optional<Duration> recovery_point(const std::vector<BackupRecord>& backups, WallTime now) {
@@ -70,6 +80,7 @@ std::string to_json_text(const BackupsPage& page, WallTime now) {
       {"last_error", text_or_null(page.last_error)},
       {"restore_command", text_or_null(page.restore_command)},
       {"point_in_time_commands", commands_or_null(page.point_in_time_commands)},
+      {"watched", watched_or_null(page.watched)},
       {"changes", nlohmann::json::parse(to_json_text(page.changes))},
       {"disk", volume_or_null(page.volume)},
       {"backups", backups}};

@@ -8,6 +8,7 @@
 #include "backup/changes/status.hpp"
 #include "backup/record.hpp"
 #include "backup/volume.hpp"
+#include "model/cluster_view.hpp"
 
 namespace etcdmon::backup {
 
@@ -16,6 +17,13 @@ struct PointInTimeCommands {
   std::string get{};
   std::string revert{};
   std::string restore{};
+};
+
+/// The snapshots of another program, in `clusters[].backup_directory`.
+struct WatchedBackups {
+  std::string directory{};
+  bool is_scanned = false;
+  model::BackupFacts newest{};
 };
 
 struct BackupsPage {
@@ -31,6 +39,7 @@ struct BackupsPage {
   std::string last_error{};        ///< of the last backup; empty: it succeeded
   std::string restore_command{};   ///< with the monitor's settings; empty: there is no backup
   std::optional<PointInTimeCommands> point_in_time_commands{};
+  std::optional<WatchedBackups> watched{};
 };
 
 /// Data that was written since the newest backup that can be relied on would be lost: the recovery

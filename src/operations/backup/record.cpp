@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "backup/database_file.hpp"
 #include "base/digest.hpp"
 #include "base/stored_codecs.hpp"
 #include "model/stored_member.hpp"
@@ -27,7 +26,6 @@ constexpr int kFormat = 1;
 // Releases before 0.4 ignore such a record. With format 1 they would not find its file, and would
 // delete the record from a bucket as the rest of an interrupted upload.
 constexpr int kCompressedFormat = 2;
-constexpr std::string_view kGzip = "gzip";
 constexpr std::array<std::string_view, 4> kProofStates{"", "proven", "not_proven", "failed"};
 
 struct BackupRecordFormat {
@@ -73,7 +71,7 @@ struct BackupRecordFormat {
 
   static void fields(Verification& verification, auto& field) {
     field("state", verification.state,
-          stored::kParsedBy<stored::find_by_name<State::kFailed, State::kPending>>);
+          stored::kParsedBy<stored::find_by_name<State::kDoubtful, State::kPending>>);
     field("why", verification.why, kWhy);
     field("at", verification.at, kVerifiedAt);
     field("restore_seconds", verification.restore_time, kRestoreTime);
@@ -86,9 +84,11 @@ struct BackupRecordFormat {
   }
 
   static void fields(Compression& compression, auto& field) {
-    field.derived("format", std::string(kGzip));
-    field.when_read([](const Json& saved) {
-      if (saved.at("format").get<std::string>() != kGzip)
+    field.derived("format", std::string(name_of(compression.format)));
+    field.when_read([&](const Json& saved) {
+      compression.format = stored::find_by_name<CompressionFormat::kZstd, CompressionFormat::kNone>(
+          saved.at("format").get<std::string>());
+      if (compression.format == CompressionFormat::kNone)
         throw std::invalid_argument("unknown compression");
     });
     field("bytes", compression.bytes);
@@ -146,6 +146,7 @@ struct BackupRecordFormat {
     field.only_if(record.transient_keys > 0, "transient_keys", record.transient_keys);
     field.sparse("encrypted_at_rest", record.has_encrypted_values);
     field.only_if(record.chain.has_value(), "chain", record.chain, kChain);
+    field.sparse("majority", record.has_majority);
     field.sparse("loss_after", record.loss_after);
     field.sparse("corrected_time", record.corrected_time, stored::kRfc3339);
     field.only_if(!record.uptime.boot.empty(), "uptime", record.uptime);
@@ -171,13 +172,25 @@ std::string Verification::failure() const {
 
 bool Verification::has_failed() const {
   if (changes.has_failed()) return true;
-  if (state != State::kNotVerified) return state == State::kFailed;
+  if (state != State::kNotVerified) return state == State::kFailed || state == State::kDoubtful;
   return why != kVerificationIsOff && !why.starts_with(kNeedsEtcd) &&
          !why.starts_with(os::kRestoreTest.name);
 }
 
+Verification doubtful() {
+  return {
+      .state = State::kDoubtful,
+      .why =
+          "it was taken under a CORRUPT alarm, and no majority of the members confirmed its data"};
+}
+
+std::string_view name_of(CompressionFormat format) {
+  if (format == CompressionFormat::kNone) return "none";
+  return format == CompressionFormat::kZstd ? "zstd" : "gzip";
+}
+
 std::string BackupRecord::file_suffix() const {
-  return std::string(compression ? ".gz" : "") + (encryption ? ".age" : "");
+  return (compression ? compression->suffix() : "") + (encryption ? ".age" : "");
 }
 
 std::uint64_t BackupRecord::file_bytes() const {
@@ -200,6 +213,8 @@ std::string_view name_of(State state) {
       return "not_verified";
     case State::kFailed:
       return "failed";
+    case State::kDoubtful:
+      return "doubtful";
   }
   return "pending";
 }
@@ -226,6 +241,8 @@ std::string to_string(const Verification& verification) {
       return "not verified: " + verification.why;
     case State::kFailed:
       return "failed: " + verification.why;
+    case State::kDoubtful:
+      return "doubtful: " + verification.why;
   }
   return {};
 }
@@ -277,11 +294,6 @@ Result<BackupRecord> parse_record(std::string_view text) {
 Result<std::string> sha256_of_file(const std::string& path) {
   ETCDMON_TRY(const auto file, snapshot::MappedFile::open(path));
   return sha256_hex(file.bytes());
-}
-
-Result<BackupRecord> inspect_snapshot(const std::string& path) {
-  ETCDMON_TRY(auto file, read_database_file(path, Accept::kSnapshot));
-  return std::move(file.record);
 }
 
 }  // namespace etcdmon::backup

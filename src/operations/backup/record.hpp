@@ -45,10 +45,11 @@ struct Verification {
     kRestored,     ///< an etcd that was started with it had the expected data
     kNotVerified,  ///< could not be tried, for example without the programs of etcd
     kFailed,       ///< the backup is damaged or has other data
+    kDoubtful,     ///< it may have the data of a corrupt member, which no test restore can show
   };
 
   State state = State::kPending;
-  std::string why{};  ///< of kNotVerified and kFailed
+  std::string why{};  ///< of kNotVerified, kFailed and kDoubtful
   std::optional<WallTime> at{};
   /// From the start of the restore until etcd answered the first read.
   std::optional<Duration> restore_time{};
@@ -61,6 +62,8 @@ struct Verification {
   std::string failure() const;
   bool operator==(const Verification&) const = default;
 };
+/// For data from a cluster with a CORRUPT alarm, unless it had the hash of a majority.
+Verification doubtful();
 /// The reasons of kNotVerified that are no failure. The version follows the second one.
 inline constexpr std::string_view kVerificationIsOff = "`backup.verify.enabled` is false";
 inline constexpr std::string_view kNeedsEtcd = "needs etcd ";
@@ -68,11 +71,16 @@ std::string_view name_of(Verification::State state);  ///< "pending", "restored"
 /// "restored", "not verified: needs etcd 3.5", "failed: …".
 std::string to_string(const Verification& verification);
 
-/// Of the gzip file with the snapshot, before any encryption.
+enum class CompressionFormat : std::uint8_t { kNone, kGzip, kZstd };
+std::string_view name_of(CompressionFormat format);  ///< "gzip", which is also its program
+
+/// Of the compressed file with the snapshot, before any encryption.
 struct Compression {
   std::uint64_t bytes = 0;
   std::string sha256{};
+  CompressionFormat format = CompressionFormat::kGzip;
 
+  std::string suffix() const { return format == CompressionFormat::kZstd ? ".zst" : ".gz"; }
   bool operator==(const Compression&) const = default;
 };
 
@@ -133,8 +141,10 @@ struct BackupRecord {
   bool has_encrypted_values = false;  ///< Kubernetes has encrypted them at rest
   /// The last one that the monitor which took the backup had written for this ID; nullopt: unknown.
   std::optional<Chain> chain{};
+  /// It was taken under a CORRUPT alarm, from a member that had the hash of a majority.
+  bool has_majority = false;
 
-  /// What the name of the stored file has after `name`: "", ".gz", ".age" or ".gz.age".
+  /// What the name of the stored file has after `name`: "", ".gz", ".zst", ".age", ".gz.age", ….
   std::string file_suffix() const;
   /// Name, size and hash of the file that is stored.
   std::string file_name() const { return name + file_suffix(); }
@@ -145,7 +155,10 @@ struct BackupRecord {
   bool follows_deletion() const { return reason != Reason::kNone && !is_extra(); }
   bool is_extra() const { return reason == Reason::kChangeLog; }
   bool is_good() const { return verification.state == Verification::State::kRestored; }
-  bool is_bad() const { return verification.state == Verification::State::kFailed; }
+  bool is_damaged() const { return verification.state == Verification::State::kFailed; }
+  bool is_doubtful() const { return verification.state == Verification::State::kDoubtful; }
+  /// No command chooses such a backup. A doubtful one is used if the user names it.
+  bool is_bad() const { return is_damaged() || is_doubtful(); }
   /// It was restored, or could not be verified.
   bool is_usable() const {
     return is_good() || verification.state == Verification::State::kNotVerified;
@@ -181,9 +194,5 @@ Result<BackupRecord> parse_record(std::string_view text);
 
 /// In hexadecimal digits. Errors: kNotFound, kPermissionDenied.
 Result<std::string> sha256_of_file(const std::string& path);
-
-/// Reads the whole file: its hash, keys and members.
-/// Errors: kDataLoss: damaged or truncated; kNotFound, kPermissionDenied, kInvalidArgument.
-Result<BackupRecord> inspect_snapshot(const std::string& path);
 
 }  // namespace etcdmon::backup

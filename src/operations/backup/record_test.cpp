@@ -49,6 +49,16 @@ TEST(BackupRecordText, HasANewFormatOnlyIfTheBackupIsCompressed) {
   record.encryption = Encryption{.recipients = {"age1"}, .bytes = 1'100};
   EXPECT_EQ(record.file_name(), "1h.db.gz.age");
   EXPECT_EQ(record.file_bytes(), 1'100U);
+  record.compression->format = CompressionFormat::kZstd;
+  EXPECT_EQ(record.file_name(), "1h.db.zst.age");
+  EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);
+}
+
+TEST(BackupRecordText, KeepsWhatIsKnownAboutACorruptAlarm) {
+  auto record = test::record(1, Verification::State::kPending);
+  record.has_majority = true;
+  record.verification = doubtful();
+  EXPECT_EQ(parse_record(to_json_text(record)).value_or(BackupRecord()), record);
 }
 
 TEST(BackupRecordText, HasTheCorrectedTimeAfterTheClockWasSetBack) {

@@ -23,6 +23,11 @@ Error damaged_backup(const Records& backups, const BackupRecord& backup) {
   const auto hint = better == backups.end()
                         ? std::string("There is no other good backup")
                         : fmt::format("The newest good backup is {}", better->name);
+  if (backup.is_doubtful()) {
+    return {ErrorCode::kDataLoss,
+            fmt::format("{} is doubtful: {}. {}. To use it anyway, specify its name", backup.name,
+                        backup.verification.why, hint)};
+  }
   return {ErrorCode::kDataLoss,
           fmt::format("{} is damaged: {}. {}", backup.name, backup.verification.why, hint)};
 }
@@ -86,8 +91,11 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
     const auto named = std::ranges::find(backups, name, &BackupRecord::name);
     if (named == backups.end())
       return Error{ErrorCode::kNotFound, fmt::format("there is no backup {}", name)};
-    if (named->is_bad()) return damaged_backup(backups, *named);
-    return RestoreChoice{.backup = *named};
+    if (named->is_damaged()) return damaged_backup(backups, *named);
+    RestoreChoice choice{.backup = *named};
+    if (named->is_doubtful())
+      choice.notes.push_back(fmt::format("{} is {}.", name, to_string(named->verification)));
+    return choice;
   }
   const auto candidates = restore_candidates(backups);
   const auto found = newest_for_restore(candidates);
@@ -107,7 +115,8 @@ Result<RestoreChoice> choose_for_restore(const Records& backups, const std::stri
   for (auto newer = candidates.begin(); newer != found; ++newer) {
     choice.notes.push_back(
         newer->is_bad()
-            ? fmt::format("{} is newer, but damaged: {}.", newer->name, newer->verification.why)
+            ? fmt::format("{} is newer, but {}: {}.", newer->name,
+                          newer->is_doubtful() ? "doubtful" : "damaged", newer->verification.why)
             : fmt::format("{} is newer, but not verified yet. To use it, run `etcd-monitor backup "
                           "verify {}` first.",
                           newer->name, newer->name));

@@ -22,7 +22,7 @@ struct RestoreChoice {
 using CommandForBackup = std::function<std::string(const std::string& name)>;
 
 /// The newest backup that was restored in a test or could not be tested, else the newest one that
-/// is not damaged, of the restore_candidates().
+/// is neither damaged nor doubtful, of the restore_candidates().
 /// `backups`: the newest first; `name`: of a certain one, or empty.
 /// Errors: kNotFound; kDataLoss: it is damaged, with the name of the newest good one;
 ///         kFailedPrecondition: it lacks data of an earlier one, and no restore explains that. The

@@ -26,6 +26,9 @@ TEST(RestoreChoice, IsTheNewestThatCanBeRestored) {
       {{State::kFailed, State::kRestored}, "1h.db", "", "The newest good backup is 2h.db"},
       {{State::kFailed, State::kFailed}, "", "", "1h.db is damaged"},
       {{State::kFailed, State::kFailed}, "2h.db", "", "There is no other good backup"},
+      {{State::kDoubtful, State::kRestored}, "", "2h.db", "1h.db is newer, but doubtful"},
+      {{State::kDoubtful}, "", "", "To use it anyway, specify its name"},
+      {{State::kDoubtful, State::kRestored}, "1h.db", "1h.db", "1h.db is doubtful"},
       {{State::kRestored}, "9h.db", "", "there is no backup 9h.db"},
       {{}, "", "", "there is no backup"},
   };

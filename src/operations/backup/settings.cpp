@@ -213,7 +213,8 @@ const Schema& BackupSettings::schema() {
            "4 if `keep_count` leaves room for 10 more recent backups, otherwise 0.")
            .max(520),
        field("compression", &T::compression,
-             "gzip: store backups as NAME.db.gz. Releases before 0.4 ignore such backups."),
+             "zstd or gzip: store backups as NAME.db.zst or NAME.db.gz. zstd is several times "
+             "faster, and needs libarchive."),
        field("timeout", &T::timeout,
              "A backup or verification that takes longer than this is stopped and retried later.")
            .min(10s)

@@ -73,8 +73,6 @@ struct ChangeLogSettings {
   static const config::Schema& schema();
 };
 
-enum class CompressionFormat : std::uint8_t { kNone, kGzip };
-
 struct BackupSettings {
   std::string directory;
   BucketSettings s3;
@@ -119,5 +117,6 @@ template <>
 struct etcdmon::config::EnumNames<etcdmon::backup::CompressionFormat> {
   using Format = etcdmon::backup::CompressionFormat;
   static constexpr std::array kNames{std::pair<std::string_view, Format>{"none", Format::kNone},
-                                     std::pair<std::string_view, Format>{"gzip", Format::kGzip}};
+                                     std::pair<std::string_view, Format>{"gzip", Format::kGzip},
+                                     std::pair<std::string_view, Format>{"zstd", Format::kZstd}};
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -51,7 +52,9 @@ std::string restore_fault(const std::string& snapshot, snapshot::DatabaseKind ki
   // A backup of this program may have been restored since it was written.
   const auto record = read_record_beside(snapshot);
   if (!record || !record->is_bad()) return {};
-  return fmt::format("{} cannot be restored: {}", snapshot, record->verification.why);
+  return fmt::format("{} {}: {}", snapshot,
+                     record->is_doubtful() ? "is doubtful" : "cannot be restored",
+                     record->verification.why);
 }
 
 // The earliest time from which the directory is known to have had no valid snapshot: that of the
@@ -102,7 +105,20 @@ DirectoryListing list_backup_directory(const fs::path& root) {
   return out;
 }
 
-model::BackupFacts SnapshotDirectory::scan(WallTime now) {
+const SnapshotDirectory::Verified* SnapshotDirectory::verify(const DirectoryFile& file,
+                                                             int& reads) {
+  const auto known = verified_.find(file.path);
+  if (known != verified_.end() && known->second.size == file.size &&
+      known->second.changed == file.changed)
+    return &known->second;
+  if (reads == kMaxVerifiedSnapshots) return nullptr;
+  auto& verified = verified_[file.path];
+  verified = {file.size, file.changed, snapshot::scan_database_file(file.path)};
+  if (verified.database || verified.database.error().code != ErrorCode::kInvalidArgument) ++reads;
+  return &verified;
+}
+
+model::BackupFacts SnapshotDirectory::scan(WallTime now, const RevisionHistory& revisions) {
   if (last_valid_) last_valid_ = time_for_age(*last_valid_, std::nullopt, now);
   const auto listing = list_backup_directory(path_);
   model::BackupFacts facts;
@@ -112,42 +128,42 @@ model::BackupFacts SnapshotDirectory::scan(WallTime now) {
     facts.none_since = last_valid_;
     return last_result_ = facts;
   }
-  std::map<std::string, Verified> verified;
+  std::set<std::string_view> listed;
+  for (const auto& file : listing.files) listed.insert(file.path);
+  std::erase_if(verified_, [&listed](const auto& each) { return !listed.contains(each.first); });
+  NewestSnapshot newest(revisions);
   MissingSince missing;
   int reads = 0;
   for (const auto& file : listing.files) {
     if (now - file.changed < kUnchangedFor) continue;
-    const auto known = verified_.find(file.path);
-    const bool is_known = known != verified_.end() && known->second.size == file.size &&
-                          known->second.changed == file.changed;
-    if (!is_known && reads == kMaxVerifiedSnapshots) {
-      // The next scan continues; until then the last result is the best one.
-      verified_ = std::move(verified);
-      return last_result_;
-    }
-    const auto kind = is_known ? known->second.kind : snapshot::check_database_file(file.path);
-    verified.emplace(file.path, Verified{file.size, file.changed, kind});
-    if (!kind && kind.error().code == ErrorCode::kInvalidArgument) continue;
-    if (!is_known) ++reads;
-    const auto fault = kind ? restore_fault(file.path, *kind) : kind.error().message;
-    if (fault.empty()) {
-      facts.last = file.changed;
-      facts.source = file.path;
-      break;
-    }
-    if (kind || kind.error().code == ErrorCode::kDataLoss) {
+    if (!newest.needs(file.changed)) break;
+    const auto* const verified = verify(file, reads);
+    if (verified == nullptr && newest.found()) break;
+    // The next scan continues; until then the last result is the best one.
+    if (verified == nullptr) return last_result_;
+    const auto& database = verified->database;
+    if (!database && database.error().code == ErrorCode::kInvalidArgument) continue;
+    const auto fault =
+        database ? restore_fault(file.path, database->kind) : database.error().message;
+    if (fault.empty()) newest.add({file.path, file.changed, database->revision});
+    if (fault.empty() || newest.found()) continue;
+    if (database || database.error().code == ErrorCode::kDataLoss) {
       missing.oldest_damaged = file.changed;
     } else if (!missing.newest_unchecked) {
       missing.newest_unchecked = file.changed;
     }
     if (facts.trouble.empty()) facts.trouble = fault;
   }
-  verified_ = std::move(verified);
+  if (const auto& found = newest.found()) {
+    facts.last = found->time;
+    facts.source = found->snapshot.path;
+  }
+  if (facts.trouble.empty()) facts.trouble = newest.trouble();
   if (facts.trouble.empty()) facts.trouble = listing.trouble;
   if (!facts.last && facts.trouble.empty())
     facts.trouble = path_.string() + " contains no snapshot";
   if (facts.last) last_valid_ = facts.last;
-  if (!last_valid_) last_valid_ = missing.time(path_, now);
+  if (!last_valid_) last_valid_ = newest.outdated_since().value_or(missing.time(path_, now));
   if (!facts.last) facts.none_since = last_valid_;
   return last_result_ = facts;
 }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/data_age.hpp"
 #include "model/cluster_view.hpp"
 #include "snapshot/files/database.hpp"
 
@@ -37,8 +38,9 @@ class SnapshotDirectory {
  public:
   explicit SnapshotDirectory(std::filesystem::path path) : path_(std::move(path)) {}
 
-  /// Skips files that changed within the last seconds, since they may still be written.
-  model::BackupFacts scan(WallTime now);
+  /// Skips files that changed within the last seconds, since they may still be written. The time
+  /// of the result is that of its data: see NewestSnapshot.
+  model::BackupFacts scan(WallTime now, const RevisionHistory& revisions = {});
 
   /// Time of the last valid snapshot, even if it was deleted since, or since when there is known to
   /// be none; nullopt before the first scan. A new process continues with the value of the last
@@ -50,8 +52,11 @@ class SnapshotDirectory {
   struct Verified {
     std::uintmax_t size = 0;
     WallTime changed{};
-    Result<snapshot::DatabaseKind> kind{};
+    Result<snapshot::ScannedDatabase> database{};
   };
+
+  /// Null: it is not known, and the scan has read too many files already.
+  const Verified* verify(const DirectoryFile& file, int& reads);
 
   std::filesystem::path path_;
   std::map<std::string, Verified> verified_;  ///< by path

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "etcd/errors.hpp"
+
 namespace etcdmon::backup {
 
 namespace {
@@ -43,13 +45,18 @@ bool is_corrupt(const model::Observation& seen, MemberId member) {
 }
 
 // Why the member cannot send a snapshot; empty: it can.
-std::string obstacle(const model::Observation& seen, const Candidate& candidate) {
-  if (is_corrupt(seen, candidate.assessment->id)) return "has a CORRUPT alarm";
+std::string obstacle(const model::Observation& seen, const Candidate& candidate,
+                     std::span<const MemberId> majority) {
+  const auto id = candidate.assessment->id;
+  if (majority.empty() && is_corrupt(seen, id)) return "has a CORRUPT alarm";
   if (!candidate.assessment->state.responds() || !candidate.facts->status) {
     return candidate.assessment->reason.empty() ? "is not responding"
                                                 : candidate.assessment->reason;
   }
-  if (candidate.assessment->voter) return {};
+  if (candidate.assessment->voter) {
+    const bool is_outvoted = !majority.empty() && std::ranges::count(majority, id) == 0;
+    return is_outvoted ? "does not have the hash of the majority" : "";
+  }
   return candidate.facts->entry.learner || candidate.facts->status->learner
              ? "is a learner"
              : "is not in the known member list, so its role is unknown";
@@ -84,7 +91,19 @@ SourceMember source_of(const Candidate& candidate, const model::Observation& see
 
 }  // namespace
 
-Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view) {
+// Without a quorum, the list of alarms cannot be read, but each member's status has them.
+bool has_corrupt_alarm(const model::Observation& seen) {
+  const auto has_it = [](const std::vector<model::AlarmEntry>& alarms) {
+    return std::ranges::count(alarms, model::AlarmType::kCorrupt, &model::AlarmEntry::type) > 0;
+  };
+  return (seen.alarms && has_it(*seen.alarms)) ||
+         std::ranges::any_of(seen.members, [&has_it](const model::MemberFacts& member) {
+           return member.status && has_it(etcd::alarms_from_status(member.status->errors));
+         });
+}
+
+Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
+                                                 std::span<const MemberId> majority) {
   const auto& seen = view.observation;
   std::vector<Candidate> candidates;
   std::vector<std::string> obstacles;
@@ -93,7 +112,7 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view)
                                          [](const auto& member) { return member.entry.id; });
     if (facts == seen.members.end()) continue;
     const Candidate candidate{&*facts, &assessment};
-    const auto why = obstacle(seen, candidate);
+    const auto why = obstacle(seen, candidate, majority);
     if (why.empty()) {
       candidates.push_back(candidate);
     } else {
@@ -115,6 +134,7 @@ Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view)
     if (!candidate.can_replace(best)) continue;
     sources.push_back(source_of(candidate, seen));
     sources.back().caveat = caveat_of(candidate, best, view.assessment);
+    if (has_corrupt_alarm(seen)) sources.back().has_majority = !majority.empty();
   }
   return sources;
 }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,13 +23,20 @@ struct SourceMember {
   std::vector<model::MemberEntry> members{};  ///< of the cluster; empty: unknown
   /// Why it is not a healthy follower within a quorum; empty: one was available.
   std::string caveat{};
+  /// Under a CORRUPT alarm: whether it has the hash of a majority. nullopt: there is no such alarm.
+  std::optional<bool> has_majority{};
 };
+
+bool has_corrupt_alarm(const model::Observation& seen);
 
 /// At least one member, in the order to try: the healthy followers, since a snapshot loads the
 /// member's disk, and then the leader. If none is healthy, those with the newest data: a backup
-/// matters most when a cluster fails. Never a learner, nor a member with a CORRUPT alarm.
+/// matters most when a cluster fails. Never a learner.
+/// Under a CORRUPT alarm, only members of `majority` (see find_majority()). If that is empty, only
+/// those that the alarm does not name.
 /// Errors: kUnavailable: no member can send a snapshot, with the reason of each.
-Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view);
+Result<std::vector<SourceMember>> choose_sources(const model::ClusterView& view,
+                                                 std::span<const MemberId> majority = {});
 
 /// Whether the first of these is known to be a healthy follower that does not lag. No other member
 /// would be a better source then.

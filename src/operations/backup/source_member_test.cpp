@@ -178,5 +178,38 @@ TEST(ChooseSource, SaysWhyNoMemberCan) {
             "has a CORRUPT alarm; d: is not in the known member list, so its role is unknown");
 }
 
+TEST(ChooseSource, UnderACorruptAlarmTakesOnlyTheMajority) {
+  const struct {
+    const char* name;
+    std::uint64_t blamed;
+    std::vector<MemberId> majority;
+    std::string chosen;
+  } table[] = {{"the alarm has no member", 0, {MemberId{1}, MemberId{3}}, "ca"},
+               {"a corrupt leader blames a follower", 2, {MemberId{2}, MemberId{3}}, "bc"},
+               {"no majority", 0, {}, "bca"}};
+  for (const auto& row : table) {
+    SCOPED_TRACE(row.name);
+    auto view = view_of({{.name = "a", .leader = true}, {.name = "b"}, {.name = "c"}});
+    EXPECT_EQ(choose_sources(view).value().front().has_majority, std::nullopt);
+    view.observation.alarms->push_back({MemberId{row.blamed}, model::AlarmType::kCorrupt});
+    const auto sources = choose_sources(view, row.majority);
+    ASSERT_TRUE(sources);
+    std::string chosen;
+    for (const auto& source : *sources) {
+      chosen += source.name;
+      EXPECT_EQ(source.has_majority, !row.majority.empty());
+    }
+    EXPECT_EQ(chosen, row.chosen);
+  }
+}
+
+TEST(ChooseSource, SeesACorruptAlarmInTheStatusOfAMember) {
+  auto seen = view_of({{.name = "a"}}).observation;
+  seen.alarms.reset();
+  EXPECT_FALSE(has_corrupt_alarm(seen));
+  seen.members[0].status->errors = {"alarm:CORRUPT "};
+  EXPECT_TRUE(has_corrupt_alarm(seen));
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

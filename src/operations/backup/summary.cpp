@@ -9,8 +9,11 @@ model::BackupFacts summarize(const std::vector<BackupRecord>& backups,
   model::BackupFacts facts;
   for (const auto& backup : restore_candidates(backups)) {
     const auto& verification = backup.verification;
-    if (!facts.last && backup.is_bad() && facts.trouble.empty())
-      facts.trouble = fmt::format("{} cannot be restored: {}", backup.name, verification.why);
+    if (!facts.last && backup.is_bad() && facts.trouble.empty()) {
+      facts.trouble = fmt::format("{} {}: {}", backup.name,
+                                  backup.is_doubtful() ? "is doubtful" : "cannot be restored",
+                                  verification.why);
+    }
     if (!facts.last && verification.changes.has_failed() && facts.trouble.empty())
       facts.trouble = verification.failure();
     if (!facts.last && backup.is_usable()) {

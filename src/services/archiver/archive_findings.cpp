@@ -1,5 +1,6 @@
 #include "archiver/archive_findings.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 #include <fmt/format.h>
@@ -43,6 +44,33 @@ std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
         human_bytes(space_to_take(volume, settings)), human_bytes(budget.floor), backups.size());
   }
   finding.summary = printable_line(finding.summary);
+  return {finding};
+}
+
+std::vector<alert::Finding> find_unverified(const backup::BackupsPage& page,
+                                            const backup::VerifySettings& settings) {
+  using State = backup::Verification::State;
+  const auto was_tried = [](const backup::BackupRecord& each) {
+    return each.verification.state != State::kPending && !each.is_doubtful();
+  };
+  const auto newest = std::ranges::find_if(page.backups, was_tried);
+  if (!settings.enabled || newest == page.backups.end()) return {};
+  const auto& why = newest->verification.why;
+  if (newest->verification.state != State::kNotVerified || newest->verification.has_failed() ||
+      why == backup::kVerificationIsOff)
+    return {};
+  const bool lacks_programs = why.starts_with(backup::kNeedsEtcd);
+  alert::Finding finding;
+  finding.summary = printable_line(
+      fmt::format("The backups of {} cannot be verified: {}.", page.cluster,
+                  lacks_programs ? fmt::format("etcd {} is not installed on the monitor's machine",
+                                               why.substr(backup::kNeedsEtcd.size()))
+                                 : why));
+  const auto good = std::ranges::find_if(page.backups, &backup::BackupRecord::is_good);
+  finding.detail = good == page.backups.end()
+                       ? "No stored backup has passed a test restore."
+                       : fmt::format("The last backup that passed a test restore is from {}.",
+                                     to_rfc3339(good->taken_at));
   return {finding};
 }
 

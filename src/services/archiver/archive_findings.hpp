@@ -14,6 +14,10 @@ namespace etcdmon::archiver {
 std::vector<alert::Finding> find_low_disk(const backup::BackupsPage& page,
                                           std::optional<std::uint64_t> database_bytes,
                                           const backup::BackupSettings& settings);
+/// For the rule BackupsUnverified: this machine lacks what a test restore of the newest backup
+/// needs. A test that fails for another reason counts for BackupFailing.
+std::vector<alert::Finding> find_unverified(const backup::BackupsPage& page,
+                                            const backup::VerifySettings& settings);
 /// For the rule ChangeLogShort.
 std::vector<alert::Finding> find_short_log(const backup::BackupsPage& page);
 /// For the rule BackupsShared. A cluster that has not written there for a day no longer counts.

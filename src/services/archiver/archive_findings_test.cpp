@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "backup/testing/records.hpp"
+
 namespace etcdmon::archiver {
 namespace {
 
@@ -82,6 +84,30 @@ TEST(ArchiveFindings, AnotherClusterCountsForADayAfterItsLastFile) {
             "Two clusters named prod store their backups in /backups/prod. One of them, with the "
             "ID b2, last wrote there at 2024-10-04T00:00:00Z.");
   EXPECT_EQ(text_of_findings(find_other_cluster(page, written + 25h)), "");
+}
+
+TEST(ArchiveFindings, BackupsThatCannotBeTestedNameWhatIsMissing) {
+  using enum backup::Verification::State;
+  using backup::test::record;
+  const auto untested = record(2, kNotVerified, "needs etcd 3.6");
+  const struct {
+    std::vector<backup::BackupRecord> backups;
+    std::string says;  // empty: no finding
+    bool is_enabled = true;
+  } table[] = {
+      {{untested}, "etcd 3.6 is not installed on the monitor's machine. No stored backup"},
+      {{record(1, kPending), untested, record(9, kRestored)}, "The last backup that passed"},
+      {{record(1, kRestored), untested}, ""},
+      {{untested}, "", false},
+      {{record(1, kNotVerified, "took longer than `backup.timeout`")}, ""},
+      {{}, ""},
+  };
+  for (const auto& row : table) {
+    const auto text = text_of_findings(find_unverified(
+        {.cluster = "prod", .backups = row.backups}, {.enabled = row.is_enabled, .etcd_dir = {}}));
+    EXPECT_EQ(text.empty(), row.says.empty()) << &row - table;
+    EXPECT_THAT(text, testing::HasSubstr(row.says));
+  }
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/subprocess.hpp"
@@ -13,6 +14,9 @@
 #include "base/result.hpp"
 
 namespace etcdmon::archiver {
+
+/// How BackupsPage::last_error begins if `backup list` has failed.
+inline constexpr std::string_view kListingFailed = "reading the backups: ";
 
 /// The child waits for its configuration. `arguments`: "verify" and the name of a backup.
 /// Errors: see async::Subprocess::start().

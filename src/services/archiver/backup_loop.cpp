@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/advice/facts.hpp"
 #include "alert/rules/reported.hpp"
 #include "archiver/archive_findings.hpp"
 #include "archiver/backup_command.hpp"
@@ -66,6 +67,10 @@ BackupLoop::BackupLoop(Executor executor, Host& host, store::StateStore& store,
           executor, store,
           [this](const std::string& cluster, const model::BackupFacts& backup) {
             host_.set_backup(cluster, backup);
+          },
+          [this](const std::string& cluster) -> std::int64_t {
+            const auto view = host_.view(cluster);
+            return view ? alert::common_revision(view->observation) : 0;
           },
           logger) {}
 
@@ -166,6 +171,7 @@ std::string BackupLoop::page(const std::string& cluster, WallTime now) const {
   const auto found = clusters_.find(cluster);
   if (found == clusters_.end()) return {};
   auto shown = live_page(found->second, now);
+  shown.watched = tracker_.watched(cluster);
   const auto* const access = host_.access(cluster);
   if (access != nullptr && !shown.backups.empty()) {
     const auto loss = host_.loss(cluster);
@@ -377,7 +383,7 @@ Task<Result<void>> BackupLoop::read_backups(std::string name) {
   const auto output = co_await run(name, "list");
   auto records = output ? records_in(*output) : output.error();
   if (!records) {
-    cluster.page.last_error = "reading the backups: " + records.error().message;
+    cluster.page.last_error = std::string(kListingFailed) + records.error().message;
     publish(name, cluster);
     co_return Error{records.error().code, cluster.page.last_error};
   }
@@ -430,6 +436,8 @@ void BackupLoop::take_inventory(const std::string& name, Cluster& cluster) {
   host_.set_findings(
       name, alert::kBackupDiskLow,
       find_low_disk(cluster.page, view ? view->metrics.db_size : std::nullopt, settings));
+  host_.set_findings(name, alert::kBackupsUnverified,
+                     find_unverified(cluster.page, settings.verify));
   host_.set_findings(name, alert::kChangeLogShort, find_short_log(cluster.page));
   host_.set_findings(name, alert::kBackupsShared,
                      find_other_cluster(cluster.page, SystemClock{}.now().wall));

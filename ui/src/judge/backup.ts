@@ -8,6 +8,7 @@ type Verification = BackupRecord["verification"];
 export const TONES: Record<Verification["state"], Tone> = {
   restored: "ok",
   failed: "crit",
+  doubtful: "crit",
   not_verified: "unknown",
   pending: "unknown",
 };
@@ -15,6 +16,7 @@ export const TONES: Record<Verification["state"], Tone> = {
 const WORDS: Record<Verification["state"], string> = {
   restored: "verified by a test restore",
   failed: "corrupt",
+  doubtful: "doubtful",
   not_verified: "not verified",
   pending: "not verified yet",
 };
@@ -47,7 +49,7 @@ export function restoreText({ restore_seconds: seconds, verification }: ClusterS
 /** The title of the screen: what is lost, then the time of a test, which lacks the copying and restarts of a real restore. */
 export function restoreTitle({ rpo_seconds: lost, rto_seconds: takes, backups }: Backups): [string, string] {
   if (lost === null) return ["No usable backup is known.", ""];
-  const intact = backups.filter((each) => each.verification.state !== "failed");
+  const intact = backups.filter((each) => TONES[each.verification.state] !== "crit");
   const newest = intact.find((each) => !each.reason) ?? intact[0];
   const isVerified = newest?.verification.state === "restored";
   const rest =

@@ -60,7 +60,7 @@ const FIRST_BACKUPS = 5;
 function BackupTable({ backups, now }: { backups: readonly BackupRecord[]; now: number }) {
   const [showsAll, setShowsAll] = useState(false);
   const hasFailed = ({ verification }: BackupRecord) =>
-    [verification.state, verification.changes?.state].includes("failed");
+    TONES[verification.state] === "crit" || verification.changes?.state === "failed";
   const shown = backups.filter((backup, index) => showsAll || index < FIRST_BACKUPS || hasFailed(backup));
   return (
     <section className="section">
@@ -97,6 +97,10 @@ function Schedule({ page, now }: { page: Backups; now: number }) {
       {page.location ? (
         <>
           Stored in <code>{page.location}</code>.{" "}
+        </>
+      ) : page.watched ? (
+        <>
+          The monitor watches the snapshots of another program in <code>{page.watched.directory}</code>.{" "}
         </>
       ) : (
         <Prose text="Backups are off. To turn them on, set `backup.directory` or `backup.s3` in the configuration. " />

@@ -406,6 +406,10 @@ const std::vector<StepCase> kSteps = {
      "Free space on that disk, or move the backups to a larger disk or a bucket.\n$ \n()"},
     {"BackupsShared", "", as_it_is,
      "Give one of the clusters another name, directory or prefix.\n$ \n()"},
+    {"BackupsUnverified", "", as_it_is,
+     "Install etcd, etcdctl and etcdutl of the cluster's minor version in the monitor's PATH or in "
+     "`backup.verify.etcd_dir`. Then take a backup.\n"
+     "mon$ etcd-monitor backup now --config=/c\n(nothing)"},
     {"ChangeLogShort", "", as_it_is,
      "Raise `backup.changes.max_size` to the value in the alert, or lower "
      "`backup.changes.keep_for`.\n$ \n()"},

@@ -85,6 +85,17 @@ std::vector<Rule> backup_rules() {
                  "No other cluster writes to the backups of {cluster} any more. The folder was "
                  "shared for {duration}."},
        .next = without_command("Give one of the clusters another name, directory or prefix.")},
+      {.name = kBackupsUnverified,
+       .help = "The monitor cannot test its backups with a restore.",
+       .tuning = after(10min, 10s),
+       .meaning = {.headline = "Backups cannot be verified.",
+                   .past = {"Backups could not be verified."}},
+       .ended = {Condition::kNone,
+                 "Verification of the backups of {cluster} is no longer blocked. It was blocked "
+                 "for {duration}."},
+       .next = on_cluster("Install etcd, etcdctl and etcdutl of the cluster's minor version in the "
+                          "monitor's PATH or in `backup.verify.etcd_dir`. Then take a backup.",
+                          "backup now")},
       {.name = kChangeLogShort,
        .help = "The change log lacks the room to reach back as far as configured.",
        .tuning = after(0s, 10s),

@@ -270,6 +270,12 @@ const std::vector<Case> kHealth = {
     {"TwoClustersShareIt", "BackupsShared",
      [](Scene& s) { s.reported["BackupsShared"] = {{.summary = "Two clusters are named prod."}}; },
      kWarn, 1s},
+    {"BackupsAreTested", "BackupsUnverified", [](Scene&) {}, kSilent},
+    {"BackupsCannotBeTested", "BackupsUnverified",
+     [](Scene& s) {
+       s.reported["BackupsUnverified"] = {{.summary = "etcd 3.6 is not installed."}};
+     },
+     kWarn, 10min},
     {"BackupsAreThere", "BackupsMissing", [](Scene&) {}, kSilent},
     {"BackupsVanish", "BackupsMissing",
      [](Scene& s) { s.reported["BackupsMissing"] = {{.summary = "3 backups of prod are gone."}}; },

@@ -127,6 +127,12 @@ const std::vector<TextCase> kTextCases = {
      [](Scene& s) { s.reported["BackupsShared"] = {{.summary = "Two clusters are named prod."}}; },
      [](Scene& s) { s.reported.clear(); }, "Two clusters are named prod.",
      "No other cluster writes to the backups of prod any more. The folder was shared for 30 min."},
+    {"BackupsUnverified",
+     [](Scene& s) {
+       s.reported["BackupsUnverified"] = {{.summary = "The backups of prod cannot be verified."}};
+     },
+     [](Scene& s) { s.reported.clear(); }, "The backups of prod cannot be verified.",
+     "Verification of the backups of prod is no longer blocked. It was blocked for 30 min."},
     {"ChangeLogShort",
      [](Scene& s) { s.reported["ChangeLogShort"] = {{.summary = "The log of prod lacks room."}}; },
      [](Scene& s) { s.reported.clear(); }, "The log of prod lacks room.",

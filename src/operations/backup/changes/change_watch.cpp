@@ -8,6 +8,7 @@
 
 #include "async/task_scope.hpp"
 #include "backup/changes/coverage.hpp"
+#include "backup/majority.hpp"
 #include "etcd/address_book.hpp"
 #include "etcd/errors.hpp"
 #include "etcd/lease.hpp"
@@ -31,6 +32,8 @@ constexpr Duration kFirstRetry = 50ms;
 constexpr Duration kLongestRetry = 5s;
 // etcd hashes the password for each login.
 constexpr Duration kRetryLoginAfter = 1min;
+// A comparison scans the whole database of each member.
+constexpr Duration kCompareAgainAfter = 10min;
 // Raft entries: less than a second of a busy cluster.
 constexpr std::uint64_t kUpToDate = 5'000;
 
@@ -117,7 +120,8 @@ struct ChangeWatch::Session {
   Error why;
 };
 
-const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed) {
+const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed,
+                                         std::span<const MemberId> majority) {
   const auto newest = cluster.newest_applied_index();
   const auto rank = [&](const etcd::MemberState& member) {
     return std::tuple(member.applied_index + kUpToDate < newest, member.id == failed,
@@ -125,10 +129,9 @@ const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, Memb
   };
   const etcd::MemberState* best = nullptr;
   for (const auto& member : cluster.members) {
-    const bool is_corrupt = std::ranges::any_of(cluster.alarms, [&member](const auto& alarm) {
-      return alarm.type == model::AlarmType::kCorrupt && alarm.member == member.id;
-    });
-    if (!member.up || member.learner || member.follows.none() || is_corrupt) continue;
+    const bool may_be_corrupt = cluster.has_alarm(model::AlarmType::kCorrupt) &&
+                                std::ranges::count(majority, member.id) == 0;
+    if (!member.up || member.learner || member.follows.none() || may_be_corrupt) continue;
     if (best == nullptr || rank(member) < rank(*best)) best = &member;
   }
   return best;
@@ -186,10 +189,39 @@ Task<Result<etcd::ClusterState>> ChangeWatch::read_cluster() {
   co_return cluster;
 }
 
+Task<> ChangeWatch::compare_members(const etcd::ClusterState& cluster) {
+  Comparison next{.at = std::chrono::steady_clock::now()};
+  for (const auto& member : cluster.members)
+    if (member.up && !member.learner) next.asked.push_back(member.id);
+  if (next.asked == compared_.asked && next.at - compared_.at < kCompareAgainAfter) co_return;
+  etcd::ClusterConnections::Options options{.connection = options_};
+  etcd::ClusterConnections connections(parts_.executor, resolver_, std::move(options), Logger{});
+  std::vector<DataHash> hashes;
+  for (const auto id : next.asked) {
+    const auto connection = connections.connect_to_member(cluster.find(id)->endpoint);
+    if (!connection) continue;
+    const auto hash = co_await read_data_hash(**connection, id);
+    if (hash) hashes.push_back(*hash);
+  }
+  co_await connections.close();
+  next.majority = find_majority(hashes, cluster.voters());
+  compared_ = std::move(next);
+}
+
 Task<Error> ChangeWatch::watch_once() {
   const auto cluster = co_await read_cluster();
   if (!cluster) co_return cluster.error();
-  const auto* const member = member_to_watch(*cluster, failed_);
+  if (cluster->has_alarm(model::AlarmType::kCorrupt)) {
+    co_await compare_members(*cluster);
+    if (compared_.majority.empty()) {
+      co_return Error{
+          ErrorCode::kUnavailable,
+          "the CORRUPT alarm is active, and no majority of the members has the same data"};
+    }
+  } else {
+    compared_ = {};
+  }
+  const auto* const member = member_to_watch(*cluster, failed_, compared_.majority);
   if (member == nullptr)
     co_return Error{ErrorCode::kUnavailable, "no voting member with a leader can be reached"};
   failed_ = member->id;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,16 +18,18 @@
 
 namespace etcdmon::backup {
 
-/// A voter that has a leader and no CORRUPT alarm: preferably one that is up to date, is not
-/// `failed`, and is a follower. Null: there is none.
-const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed);
+/// A voter that has a leader: preferably one that is up to date, is not `failed`, and is a
+/// follower. Under a CORRUPT alarm, it must be one of `majority`. Null: there is none.
+const etcd::MemberState* member_to_watch(const etcd::ClusterState& cluster, MemberId failed,
+                                         std::span<const MemberId> majority = {});
 
 /// etcd finishes its work for a watch even if that was closed. So a watch that times out is never
 /// repeated: the chain ends instead.
 ///
 /// Cost to etcd: one watcher; one read of a single key for each segment and for each response that
 /// is behind; one Status for each segment and for each 4 MiB of changes; one LeaseTimeToLive for
-/// each new lease. An idle cluster gets no requests.
+/// each new lease. An idle cluster gets no requests. Under a CORRUPT alarm, a new watch needs one
+/// HashKV from each voter, which is not repeated for ten minutes.
 ///
 /// Threads:  the loop only.
 /// Lifetime: until the process ends, as Capture.
@@ -66,9 +69,16 @@ class ChangeWatch {
  private:
   /// One watch at one member.
   struct Session;
+  /// The last comparison of the members' hashes.
+  struct Comparison {
+    SteadyTime at{};
+    std::vector<MemberId> asked{};
+    std::vector<MemberId> majority{};
+  };
 
   Task<Result<etcd::ClusterState>> read_cluster();
   Task<Result<etcd::ClusterState>> read_cluster_at(std::vector<net::Endpoint> endpoints);
+  Task<> compare_members(const etcd::ClusterState& cluster);
   Task<Error> watch_once();
   Task<Result<std::int64_t>> find_start(Session& session);
   Task<> receive(Session& session, std::int64_t start);
@@ -85,6 +95,7 @@ class ChangeWatch {
   std::shared_ptr<Session> session_;  ///< null: no watch is open
   std::string member_;
   MemberId failed_;
+  Comparison compared_;
   std::optional<Outage> outage_;
 };
 

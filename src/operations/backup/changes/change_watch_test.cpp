@@ -12,6 +12,7 @@ TEST(ChangeWatch, PrefersAFollowerThatIsUpToDate) {
     void (*change)(Cluster&);
     std::uint64_t failed;
     std::uint64_t chosen;
+    std::vector<MemberId> majority{};
   } table[] = {
       {[](Cluster&) {}, 0, 2},
       {[](Cluster&) {}, 2, 3},
@@ -20,7 +21,14 @@ TEST(ChangeWatch, PrefersAFollowerThatIsUpToDate) {
       {[](Cluster& c) { c.members[1].follows = {}; }, 0, 3},
       {[](Cluster& c) { c.members[1].applied_index = 1; }, 3, 1},
       {[](Cluster& c) { c.alarms = {{.member = MemberId{2}, .type = model::AlarmType::kCorrupt}}; },
-       0, 3},
+       0,
+       3,
+       {MemberId{1}, MemberId{3}}},
+      {[](Cluster& c) { c.alarms = {{.member = {}, .type = model::AlarmType::kCorrupt}}; },
+       0,
+       3,
+       {MemberId{1}, MemberId{3}}},
+      {[](Cluster& c) { c.alarms = {{.member = {}, .type = model::AlarmType::kCorrupt}}; }, 0, 0},
       {[](Cluster& c) { c.members.resize(1); }, 1, 1},
       {[](Cluster& c) { c.members.clear(); }, 0, 0},
   };
@@ -34,7 +42,7 @@ TEST(ChangeWatch, PrefersAFollowerThatIsUpToDate) {
                                  .applied_index = 90'000});
     }
     row.change(cluster);
-    const auto* const member = member_to_watch(cluster, MemberId{row.failed});
+    const auto* const member = member_to_watch(cluster, MemberId{row.failed}, row.majority);
     EXPECT_EQ(member == nullptr ? 0 : member->id.value, row.chosen) << &row - table;
   }
 }

@@ -45,7 +45,7 @@ class Extractor {
     const auto& backups = catalogue_.files().backups;
     const auto named = std::ranges::find(backups, backup, &BackupRecord::name);
     // A backup does not need the log for its own revision.
-    if (named != backups.end() && named->revision == point.revision && !named->is_bad())
+    if (named != backups.end() && named->revision == point.revision && !named->is_damaged())
       return attempt(BackupRecord(*named), point.revision, {});
     if (!backup.empty()) catalogue_.start_from(backup);
     while (true) {

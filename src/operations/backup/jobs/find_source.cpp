@@ -49,7 +49,7 @@ Result<RestoreSource> use_file_with(const std::string& path,
 }
 
 Result<RestoreSource> fetch_and_inspect(Archive& archive, const BackupRecord& record,
-                                        const std::string& directory) {
+                                        Inspection inspection, const std::string& directory) {
   if (!archive.is_local())
     archive.job().options().announce(fmt::format("Downloading {} to check it.", record.name));
   archive.job().restart_timeout();
@@ -60,14 +60,15 @@ Result<RestoreSource> fetch_and_inspect(Archive& archive, const BackupRecord& re
   if (record.encryption) {
     if (const auto same = check_encrypted_file(record, file); !same) return same.error();
   } else {
-    ETCDMON_TRY(source.contents, inspect_file(file, &record));
+    ETCDMON_TRY(source.contents, inspection == Inspection::kChecksum ? read_known_file(file, record)
+                                                                     : inspect_file(file, &record));
   }
   return source;
 }
 
 Result<RestoreSource> use_stored(Archive& archive, const std::string& name,
                                  const std::string& directory) {
-  ETCDMON_TRY(auto fetched, fetch_best(archive, name, directory));
+  ETCDMON_TRY(auto fetched, fetch_best(archive, name, Inspection::kContents, directory));
   auto source = std::move(fetched.source);
   const auto& record = source.contents.record;
   const auto delivery = delivery_of(source, directory);
@@ -147,11 +148,17 @@ class OtherBackups {
       if (*options_.stop) return Error{ErrorCode::kCancelled, "interrupted"};
       if (search_.has_read_enough()) break;
       --unread;
-      const auto kind = snapshot::check_database_file(file.path, options_);
-      auto source = kind ? use_file_with(file.path, options_) : kind.error();
+      auto source = use_file_with(file.path, options_);
+      bool is_valid = true;
+      // This check needs no room for a copy, so it tells a fault of the file from one of the disk.
+      if (!source) {
+        const auto kind = snapshot::check_database_file(file.path, options_);
+        is_valid = kind.has_value();
+        if (!kind) source = kind.error();
+      }
       // The unpacked copies of all files together could fill the disk.
       if (source && std::exchange(source->contents.unpacked, nullptr)) packed_.insert(source->file);
-      if (auto added = search_.add(file, kind.has_value(), std::move(source)); !added) return added;
+      if (auto added = search_.add(file, is_valid, std::move(source)); !added) return added;
     }
     search_.set_unread(unread);
     return {};
@@ -364,14 +371,19 @@ Result<RestoreSource> use_file(const Job& job, const std::string& path) {
   return use_file_with(path, {job.unpack_directory(), &job.stop()});
 }
 
-Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
+Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name, Inspection inspection,
                                  const std::string& parent) {
   ETCDMON_TRY(auto backups, archive.list_own_backups(name));
   while (true) {
     auto choice = choose_for_restore(backups, name);
     if (!choice) return with_context(std::move(choice).error(), archive.location());
     ETCDMON_TRY(auto scratch, archive.make_fetch_scratch(parent));
-    auto source = fetch_and_inspect(archive, choice->backup, scratch.path().string());
+    auto source = fetch_and_inspect(archive, choice->backup, inspection, scratch.path().string());
+    if (source && name.empty() && source->contents.is_doubtful()) {
+      std::ranges::find(backups, choice->backup.name, &BackupRecord::name)->verification =
+          doubtful();
+      continue;
+    }
     if (source) {
       source->notes = std::move(choice->notes);
       source->backups = std::move(backups);

@@ -1,6 +1,7 @@
 // backup/jobs/find_source.hpp: finds, fetches and checks the data of a restore.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -20,9 +21,13 @@ struct FetchedBackup {
   RestoreSource source{};  ///< its file is encrypted if the record says so
   launcher::ScratchDir scratch;
 };
-/// The backup `name`, or the one of choose_for_restore(). If that proves to be damaged, the next
-/// one is chosen. `parent`: see Archive::make_fetch_scratch().
-Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name,
+enum class Inspection : std::uint8_t {
+  kChecksum,  ///< see read_known_file()
+  kContents,
+};
+/// The backup `name`, or the one of choose_for_restore(). If that proves to be damaged or
+/// doubtful, the next one is chosen. `parent`: see Archive::make_fetch_scratch().
+Result<FetchedBackup> fetch_best(Archive& archive, const std::string& name, Inspection inspection,
                                  const std::string& parent = {});
 
 struct SourceOrder {

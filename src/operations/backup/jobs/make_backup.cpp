@@ -9,6 +9,7 @@
 
 #include "backup/changes/capture_directory.hpp"
 #include "backup/compression.hpp"
+#include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/jobs/verify.hpp"
 #include "backup/work_directory.hpp"
@@ -45,8 +46,9 @@ Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const S
   const auto started = SystemClock{}.now();
   const auto uptime = read_uptime();
   if (const auto saved = receive_snapshot(job, access, source, file); !saved) return saved.error();
-  auto record = inspect_snapshot(file);
-  if (!record) return with_context(std::move(record).error(), "the received snapshot is damaged");
+  auto found = read_database_file(file, Accept::kSnapshot);
+  if (!found) return with_context(std::move(found).error(), "the received snapshot is damaged");
+  auto* const record = &found->record;
   if (record->revision < source.revision) {
     return Error{ErrorCode::kDataLoss,
                  fmt::format("{} was at revision {}, but its snapshot is only at revision {}",
@@ -66,7 +68,10 @@ Result<BackupRecord> take_snapshot(Job& job, const MemberAccess& access, const S
     record->verification = {.state = Verification::State::kNotVerified,
                             .why = std::string(kVerificationIsOff)};
   }
-  return record;
+  record->has_majority = source.has_majority.value_or(false);
+  // The snapshot also shows an alarm that was raised after its member was chosen.
+  if (source.has_majority == false || found->is_doubtful()) record->verification = doubtful();
+  return std::move(*record);
 }
 
 // A rejected login or a full local disk would be the same with every member.
@@ -102,11 +107,11 @@ Result<std::string> pack_backup(Archive& archive, const BackupOrder& order,
   const auto& settings = job.settings();
   const auto snapshot = work.snapshot();
   auto file = snapshot;
-  if (settings.compression == CompressionFormat::kGzip) {
+  if (settings.compression != CompressionFormat::kNone) {
     file = work.compressed_snapshot();
     if (const auto granted = grant_copy(job, snapshot, file, record); !granted)
       return granted.error();
-    ETCDMON_TRY(record.compression, job.wait(compress_file(snapshot, file)));
+    ETCDMON_TRY(record.compression, job.wait(compress_file(settings.compression, snapshot, file)));
   }
   // An encrypted backup cannot be verified later.
   if (settings.verify.enabled && (order.verifies || settings.encryption.enabled)) {

@@ -1,5 +1,6 @@
 #include "backup/jobs/member_access.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <utility>
@@ -8,6 +9,7 @@
 
 #include "async/blocking_pool.hpp"
 #include "async/run_on.hpp"
+#include "backup/majority.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/kv.hpp"
 #include "etcd/snapshot.hpp"
@@ -20,10 +22,10 @@ namespace {
 constexpr std::chrono::seconds kShortCall{10};
 
 Result<etcd::ClusterConnectionOptions> connection_to(const MemberAccess& access,
-                                                     const SourceMember& member) {
+                                                     const std::string& url) {
   etcd::ClusterConnectionOptions options{
       .dial_timeout = std::chrono::duration_cast<std::chrono::milliseconds>(access.dial_timeout)};
-  ETCDMON_TRY(auto endpoint, net::parse_endpoint(member.endpoint));
+  ETCDMON_TRY(auto endpoint, net::parse_endpoint(url));
   if (endpoint.tls) {
     ETCDMON_TRY(options.tls, net::TlsContext::client(access.tls));
   }
@@ -53,11 +55,41 @@ Error with_missing_role(Error error, const std::string& user) {
   return error;
 }
 
+Task<Result<void>> add_hash(etcd::ClusterConnection& connection, MemberId member,
+                            std::vector<DataHash>& hashes) {
+  const auto hash = co_await read_data_hash(connection, member);
+  if (hash) hashes.push_back(*hash);
+  co_return Result<void>{};
+}
+
 }  // namespace
+
+Result<std::vector<MemberId>> ask_for_majority(Job& job, const MemberAccess& access,
+                                               const model::ClusterView& view) {
+  auto& loop = job.loop();
+  net::Resolver resolver(loop.get_executor());
+  const auto& members = view.observation.members;
+  std::vector<DataHash> hashes;
+  std::size_t voters = 0;
+  for (const auto& member : view.assessment.members) {
+    if (!member.voter) continue;
+    ++voters;
+    const auto facts =
+        std::ranges::find(members, member.id, [](const auto& each) { return each.entry.id; });
+    if (facts == members.end() || !member.state.responds()) continue;
+    const auto options = connection_to(access, facts->endpoint);
+    if (!options) continue;
+    etcd::ClusterConnection connection(loop.get_executor(), resolver, *options, Logger{});
+    const auto asked = job.wait(add_hash(connection, member.id, hashes));
+    run_on(loop, connection.close());
+    if (!asked) return asked.error();
+  }
+  return find_majority(hashes, voters);
+}
 
 Result<void> receive_snapshot(Job& job, const MemberAccess& access, const SourceMember& member,
                               const std::string& path, bool may_lack_quorum) {
-  ETCDMON_TRY(const auto options, connection_to(access, member));
+  ETCDMON_TRY(const auto options, connection_to(access, member.endpoint));
   auto& loop = job.loop();
   net::Resolver resolver(loop.get_executor());
   etcd::ClusterConnection connection(loop.get_executor(), resolver, options, Logger{});

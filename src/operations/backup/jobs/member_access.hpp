@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "backup/job.hpp"
 #include "backup/source_member.hpp"
@@ -15,6 +16,11 @@ struct MemberAccess {
   Duration dial_timeout{};
   etcd::Credentials login{};  ///< snapshots need the root role; no user: no login
 };
+
+/// The voters of `view` that have the hash of a majority. Empty: there is no majority.
+/// Errors: those of Job::wait().
+Result<std::vector<MemberId>> ask_for_majority(Job& job, const MemberAccess& access,
+                                               const model::ClusterView& view);
 
 /// Writes the member's snapshot to `path`, and checks its SHA-256.
 /// Errors: those of etcd::save_snapshot() and Job::wait().

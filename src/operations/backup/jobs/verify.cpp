@@ -18,6 +18,7 @@
 #include "async/with_cleanup.hpp"
 #include "backup/archive_reader.hpp"
 #include "backup/changes/proof.hpp"
+#include "backup/compression.hpp"
 #include "backup/database_file.hpp"
 #include "backup/encryption.hpp"
 #include "backup/record.hpp"
@@ -48,9 +49,10 @@ using std::chrono::steady_clock;
 
 struct Subject {
   BackupRecord record{};
-  Archive* archive = nullptr;  // with the changes before it; null: they are not proven
-  std::string file{};          // empty: it is fetched from the archive
-  std::string scratch{};       // for restored data, unless `scratch_directory` is set
+  Archive* archive = nullptr;              // with the changes before it; null: they are not proven
+  std::string file{};                      // empty: it is fetched from the archive
+  std::string scratch{};                   // for restored data, unless `scratch_directory` is set
+  std::optional<DatabaseFile> contents{};  // of `file`, if the caller has just read it
 };
 
 ChangeProof prove_change_log(Archive& archive, const BackupRecord& record,
@@ -81,6 +83,7 @@ struct RestoreTest {
   std::string scratch_directory{};       // must exist
   etcd::Credentials login{};             // with the root role, if the backup has authentication
   Result<void> space{};  // whether `scratch_directory` has room for the restored member
+  std::optional<DatabaseFile> contents{};  // see Subject
 };
 
 std::string last_line_of(std::string_view text) {
@@ -248,7 +251,8 @@ Task<Verification> start_and_compare(const RestoreTest& test, const RestoreTools
 
 // The file itself, before etcd's tools read it. nullopt: it is as it was written.
 std::optional<Verification> check_file(RestoreTest& test) {
-  const auto file = read_database_file(test.file, Accept::kAnyDatabase);
+  const auto file = test.contents ? Result<DatabaseFile>(*test.contents)
+                                  : read_database_file(test.file, Accept::kAnyDatabase);
   if (auto fault = judge_file(test.backup, test.file, file)) return fault;
   test.backup = expected_from_file(test.backup, file->record);
   return std::nullopt;
@@ -285,12 +289,7 @@ Task<Verification> restore_and_compare(RestoreTest test, Deadline deadline) {
   co_return co_await start_and_compare(test, *tools, deadline);
 }
 
-// An encrypted backup was restored before it was encrypted.
 Verification restore_in_test(Job& job, const Subject& subject, const etcd::Credentials& login) {
-  if (subject.record.encryption) {
-    const auto same = check_encrypted_file(subject.record, subject.file);
-    return same ? subject.record.verification : judge_storage_error(same.error());
-  }
   RestoreTest test{
       .backup = subject.record,
       .file = subject.file,
@@ -298,10 +297,70 @@ Verification restore_in_test(Job& job, const Subject& subject, const etcd::Crede
       .scratch_directory = subject.scratch,
       .login = login,
       .space = job.grant_space(subject.scratch, space_for_restore(subject.record.bytes),
-                               subject.record.bytes)};
+                               subject.record.bytes),
+      .contents = subject.contents};
   return run_interruptible(job.loop(), restore_and_compare(std::move(test), job.deadline()),
                            job.stop(), job.deadline() + std::chrono::seconds(10))
       .value_or(not_verified("took longer than `backup.timeout`"));
+}
+
+bool lacks_key(const BackupRecord& record) {
+  return record.encryption && age_key_file().empty();
+}
+
+// Returns the path of the snapshot, in `directory`.
+Result<std::string> decrypt_and_unpack(Job& job, const Subject& subject,
+                                       const std::string& directory) {
+  const auto& record = subject.record;
+  const auto compressed_bytes = record.compression ? record.compression->bytes : 0;
+  const auto granted = job.grant_space(directory, record.bytes + compressed_bytes, record.bytes);
+  if (!granted) return granted.error();
+  const auto path = directory + "/decrypted.db";
+  const auto decrypted = record.compression ? path + record.compression->suffix() : path;
+  auto done = job.wait(decrypt_backup(record, subject.file, decrypted));
+  if (done && record.compression) {
+    done = job.wait(decompress_file(record, decrypted, path));
+    std::error_code ignored;
+    std::filesystem::remove(decrypted, ignored);
+  }
+  if (!done) return done.error();
+  return path;
+}
+
+// The backup was restored before it was encrypted. Without a key, that result holds as long as the
+// stored file is unchanged.
+Result<Verification> verify_encrypted(Job& job, Subject subject, const etcd::Credentials& login) {
+  const auto& record = subject.record;
+  if (lacks_key(record)) {
+    const auto same = check_encrypted_file(record, subject.file);
+    return same ? record.verification : judge_storage_error(same.error());
+  }
+  // The directory of the backups must not get decrypted data.
+  const auto scratch = job.make_local_scratch();
+  if (!scratch) return not_verified(scratch.error().message);
+  subject.scratch = scratch->path().string();
+  const auto file = decrypt_and_unpack(job, subject, subject.scratch);
+  if (file) {
+    subject.file = *file;
+    return restore_in_test(job, subject, login);
+  }
+  // To age, a damaged header looks like a wrong key.
+  if (const auto same = check_encrypted_file(record, subject.file); !same)
+    return judge_storage_error(same.error());
+  // The file is as it was written, so the backup is not at fault.
+  if (file.error().code != ErrorCode::kPermissionDenied) return not_verified(file.error().message);
+  return Error{
+      ErrorCode::kPermissionDenied,
+      fmt::format("AGE_KEY_FILE={} cannot decrypt {}, which needs the secret key for {}: {}",
+                  age_key_file(), record.file_name(), names_of_keys(*record.encryption),
+                  file.error().message),
+      Cause::kLocal};
+}
+
+Result<Verification> verify_local_file(Job& job, const Subject& subject,
+                                       const etcd::Credentials& login) {
+  if (subject.record.encryption) return verify_encrypted(job, subject, login);
+  return restore_in_test(job, subject, login);
 }
 
 // The usual place may be too full, for example if the backups share a disk with etcd.
@@ -328,22 +387,26 @@ Result<Verification> verify_subject(Job& job, Subject subject, const etcd::Crede
                         ? subject.archive->fetch(subject.record, download->path().string())
                         : Result<std::string>(subject.file);
   if (file) subject.file = *file;
-  auto result = file ? restore_in_test(job, subject, login) : judge_storage_error(file.error());
+  ETCDMON_TRY(auto result, file ? verify_local_file(job, subject, login)
+                                : Result<Verification>(judge_storage_error(file.error())));
   // A container that stops also ends the restored etcd.
   if (job.stop() && result.state != Verification::State::kRestored) return job.check().error();
-  if (subject.archive != nullptr && result.state != Verification::State::kFailed)
+  // A difference from a doubtful backup would say nothing about the change log.
+  if (subject.archive != nullptr && result.state != State::kFailed &&
+      result.state != State::kDoubtful)
     result.changes = prove_change_log(*subject.archive, subject.record, subject.file);
   // Otherwise the backup would count as verified, and its proof would not be repeated.
   if (job.stop() && result.changes.state == ChangeProof::State::kNotProven)
     return job.check().error();
-  result.changes = latest_proof(subject.record.verification.changes, result.changes);
+  if (result.state != State::kDoubtful)
+    result.changes = latest_proof(subject.record.verification.changes, result.changes);
   result.at = SystemClock{}.now().wall;
   return result;
 }
 
 Result<VerifiedBackup> verify_and_record(Job& job, const Subject& subject,
                                          const etcd::Credentials& login) {
-  VerifiedBackup verified{.record = subject.record};
+  VerifiedBackup verified{.record = subject.record, .is_checksum_only = lacks_key(subject.record)};
   ETCDMON_TRY(verified.result, verify_subject(job, subject, login));
   auto& record = verified.record;
   if (keeps_earlier_result(record, verified.result)) {
@@ -373,15 +436,23 @@ Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,
 
 Result<VerifiedBackup> verify_file(Job& job, const std::string& path,
                                    const etcd::Credentials& login) {
-  if (const auto plain = require_decrypted(path); !plain) return plain.error();
-  ETCDMON_TRY(const auto found, read_database_file(path, Accept::kAnyDatabase,
-                                                   {job.unpack_directory(), &job.stop()}));
+  const auto scratch = std::filesystem::temp_directory_path().string();
+  if (const auto plain = require_decrypted(path); !plain) {
+    auto record = read_record_beside(path);
+    if (!record || !record->encryption || lacks_key(*record)) return plain.error();
+    return verify_and_record(job, {.record = *std::move(record), .file = path, .scratch = scratch},
+                             login);
+  }
+  ETCDMON_TRY(auto found, read_database_file(path, Accept::kAnyDatabase,
+                                             {job.unpack_directory(), &job.stop()}));
   auto record = read_record_beside(path).value_or(found.record);
   record.encryption.reset();  // this file is the decrypted snapshot
+  const auto unpacked = std::exchange(found.unpacked, nullptr);
   auto verified = verify_and_record(job,
                                     {.record = std::move(record),
-                                     .file = found.unpacked ? *found.unpacked : path,
-                                     .scratch = std::filesystem::temp_directory_path().string()},
+                                     .file = unpacked ? *unpacked : path,
+                                     .scratch = scratch,
+                                     .contents = found},
                                     login);
   if (verified) verified->has_checksum = found.has_checksum;
   return verified;
@@ -389,11 +460,15 @@ Result<VerifiedBackup> verify_file(Job& job, const std::string& path,
 
 Result<Verification> verify_received(Archive& archive, const BackupRecord& record,
                                      const std::string& file, const etcd::Credentials& login) {
+  // The record was made from this file, unless the file was compressed and decompressed since.
+  std::optional<DatabaseFile> contents;
+  if (!record.compression) contents = DatabaseFile{.record = record};
   return verify_subject(archive.job(),
                         {.record = record,
                          .archive = &archive,
                          .file = file,
-                         .scratch = std::filesystem::path(file).parent_path().string()},
+                         .scratch = std::filesystem::path(file).parent_path().string(),
+                         .contents = std::move(contents)},
                         login);
 }
 

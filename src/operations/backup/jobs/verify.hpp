@@ -13,9 +13,12 @@ struct VerifiedBackup {
   Verification result{};  ///< of this attempt
   Result<void> saved{};   ///< whether the stored record has it
   bool has_checksum = true;
+  /// The backup is encrypted and there is no key, so only the stored file's SHA-256 was compared.
+  bool is_checksum_only = false;
 };
 
-// `login`: see RestoreTest. Errors: also kCancelled.
+// `login`: see RestoreTest. An encrypted backup is decrypted with age_key_file(), if that is set.
+// Errors: also kCancelled; kPermissionDenied: that key cannot decrypt the backup.
 
 /// `name` empty: the newest. Errors: kNotFound; those of the archive.
 Result<VerifiedBackup> verify_stored(Archive& archive, const std::string& name,

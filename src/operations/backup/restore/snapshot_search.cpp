@@ -125,6 +125,12 @@ SnapshotSearch::SnapshotSearch(std::string directory, std::string trouble)
 
 Result<void> SnapshotSearch::add(const DirectoryFile& file, bool is_valid,
                                  Result<RestoreSource> source) {
+  if (source && source->contents.is_doubtful()) {
+    faults_.push_back({file.changed, printable_line(fmt::format(
+                                         "{} is {}. To restore it anyway, run {}", source->file,
+                                         to_string(doubtful()), command_to_restore(*source)))});
+    return {};
+  }
   if (source) {
     // A backup of this program knows its time.
     auto& time = source->contents.record.taken_at;

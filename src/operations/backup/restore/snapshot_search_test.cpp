@@ -150,5 +150,19 @@ TEST(SnapshotSearch, NamesNewerDataThanThatOfAStoredBackup) {
               testing::ElementsAre(testing::EndsWith("run `backup restore-plan b`.")));
 }
 
+TEST(SnapshotSearch, DoesNotChooseASnapshotWithACorruptAlarm) {
+  SnapshotSearch search("/d", "");
+  const RestoreSource newer{.contents = {.record = {.revision = 9}, .has_corrupt_alarm = true},
+                            .file = "new"};
+  const RestoreSource older{.contents = {.record = {.revision = 5}}, .file = "old"};
+  ASSERT_TRUE(search.add({.path = "new", .changed = test::kNow}, true, newer));
+  ASSERT_TRUE(
+      search.add({.path = "old", .changed = test::kNow - std::chrono::hours(1)}, true, older));
+  const auto chosen = search.choose({}, is_named_copy);
+  ASSERT_TRUE(chosen);
+  EXPECT_EQ(chosen->file, "old");
+  EXPECT_THAT(chosen->notes, testing::Contains(testing::HasSubstr("new is doubtful")));
+}
+
 }  // namespace
 }  // namespace etcdmon::backup

@@ -66,7 +66,7 @@ bool is_damage(const Error& error) {
 }
 
 Result<void> refuse_known_damage(const Result<BackupRecord>& record, const std::string& path) {
-  if (!record || !record->is_bad()) return {};
+  if (!record || !record->is_damaged()) return {};
   return Error{ErrorCode::kDataLoss,
                fmt::format("{} is damaged: {}", path, record->verification.why)};
 }
@@ -155,6 +155,11 @@ Result<bool> prefers_survivor(const std::optional<Survivor>& survivor,
 Result<RestoreSource> accept_survivor(const Survivor& survivor, Result<RestoreSource> saved,
                                       const Result<RestoreSource>& stored) {
   if (!saved) return needs_decision(survivor, stored, offer_database(saved.error().message));
+  if (saved->contents.is_doubtful()) {
+    return needs_decision(survivor, stored,
+                          "It has a CORRUPT alarm, so its data may be wrong. To restore that data "
+                          "anyway, save it with `backup now` and specify that backup.");
+  }
   if (!stored) return saved;
   const auto& newer = saved->contents.record;
   if (lacks_data_of(newer, stored->contents.record)) {

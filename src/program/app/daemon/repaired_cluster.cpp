@@ -39,8 +39,9 @@ std::string find_backup_with(const Backups& backups, const std::string& cluster,
       nlohmann::json::parse(backups.page(cluster, SystemClock{}.now().wall), nullptr, false);
   if (!page.is_object()) return {};
   for (const auto& backup : page.value("backups", nlohmann::json::array()))
-    if (backup.value("revision", std::int64_t{0}) >= revision &&
-        backup.at("verification").value("state", "") != "failed")
+    if (const auto state = backup.at("verification").value("state", "");
+        backup.value("revision", std::int64_t{0}) >= revision && state != "failed" &&
+        state != "doubtful")
       return backup.value("name", "");
   return {};
 }

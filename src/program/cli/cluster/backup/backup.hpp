@@ -51,6 +51,7 @@ struct BackupRequest {
   std::string file{};                             ///< `extract` and `fetch`
   CaptureRequest capture{};
   std::string command{};  ///< "extract"
+  Duration max_age{0};    ///< `check`
 };
 
 /// Prints warnings with the name of the cluster, and progress on a terminal.
@@ -74,6 +75,7 @@ using ClusterWork =
 Exit for_each_cluster(const BackupRequest& request, const ClusterWork& work);
 
 Result<Exit> list_backups(const BackupRequest& request);
+Result<Exit> check_backups(const BackupRequest& request);
 Result<Exit> make_backups(const BackupRequest& request);
 /// Returns only if it cannot start; a signal ends the process.
 Result<Exit> capture_changes(const BackupRequest& request);

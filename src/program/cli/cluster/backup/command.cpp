@@ -2,9 +2,11 @@
 #include <algorithm>
 
 #include "backup/distribution/distribution.hpp"
+#include "backup/recent_backup.hpp"
 #include "base/moment.hpp"
 #include "base/time_text.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/monitor_page.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/commands.hpp"
 #include "cli/target/target.hpp"
@@ -62,6 +64,35 @@ struct BackupOptions : PrintOptions {
     if (is_cluster_stored && cluster) name_only_cluster(start.loaded, *cluster);
   }
 };
+
+// With --server, the command's variant runs, in which --cacert, --cert and --key are for the
+// monitor.
+struct BackupListOptions : BackupOptions {
+  TextFlag server{*this,
+                  {"server", "URL",
+                   "Ask the monitor at this URL instead of reading the backup location. The "
+                   "command then takes --token and the TLS flags of `status`."}};
+};
+
+FlagText max_age_flag() {
+  return {"max-age", "duration", "Fail if the newest verified backup is older than this.",
+          fmt::format("{}h", backup::kRecentBackup.count())};
+}
+
+struct BackupCheckOptions : BackupListOptions {
+  Flag<Duration> max_age{*this, max_age_flag(), positive_duration};
+
+  void add_to(BackupRequest& request) const override { request.max_age = *max_age; }
+};
+
+struct BackupServerCheckOptions : BackupServerOptions {
+  Flag<Duration> max_age{*this, max_age_flag(), positive_duration};
+};
+
+Result<Exit> check_through_server(const MonitorClient& monitor,
+                                  const BackupServerCheckOptions& options) {
+  return check_backups_of_monitor(monitor, options, *options.max_age);
+}
 
 // In other commands, and in earlier releases, --output takes a format.
 bool names_a_file(const std::string& output) {
@@ -243,7 +274,8 @@ Result<void> use_stored_clusters(const BackupOptions& options, app::Loaded& load
     return known ? Result<void>() : known.error();
   }
   const bool has_default = std::ranges::count(stored, app::ClusterSettings{}.name) > 0;
-  if (options.command == "list" && stored.size() > 1 && !has_default) {
+  if ((options.command == "list" || options.command == "check") && stored.size() > 1 &&
+      !has_default) {
     auto& clusters = loaded.settings.clusters;
     clusters.resize(stored.size(), app::ClusterSettings(clusters.front()));
     for (std::size_t i = 0; i < stored.size(); ++i) clusters[i].name = stored[i];
@@ -259,7 +291,8 @@ Result<Exit> on_backups(const Own& options) {
   auto start = options.start;
   if (const auto found = use_stored_clusters(options, start.loaded); !found) {
     if (found.error().code == ErrorCode::kInvalidArgument) return found.error();
-    return backup_failed("listing the clusters", found.error());
+    const auto code = backup_failed("listing the clusters", found.error());
+    return options.command == "check" ? Exit::kUnknown : code;
   }
   const auto& settings = start.loaded.settings;
   BackupRequest request{.settings = settings,
@@ -288,6 +321,37 @@ Result<Exit> on_backups(const Own& options) {
   return Work(request);
 }
 
+Command backup_list_command() {
+  return {.name = "list",
+          .summary = "print the backups, and how much data a restore would lose (RPO)",
+          .action = on_backups<list_backups, BackupListOptions>,
+          .variant = [](const config::ParsedFlags& given) -> std::optional<Command> {
+            if (given.last("server") == nullptr) return std::nullopt;
+            auto command = backup_list_command();
+            command.action = on_monitor(list_backups_of_monitor);
+            return command;
+          }};
+}
+
+Command backup_check_command() {
+  return {.name = "check",
+          .summary = "exit with 0 only if a recent backup has passed a test restore",
+          .action = on_backups<check_backups, BackupCheckOptions>,
+          .notes =
+              "For scripts and CI. It reads the recorded results of the monitor's own backups. "
+              "A snapshot of another program in `clusters[].backup_directory` is restored in a "
+              "test, which is not possible with --server.\n\n"
+              "Exit code 0: every cluster has such a backup; 1: a cluster has none; 2: the "
+              "result is unknown, or invalid flags; 130: interrupted.",
+          .variant = [](const config::ParsedFlags& given) -> std::optional<Command> {
+            if (given.last("server") == nullptr) return std::nullopt;
+            auto command = backup_check_command();
+            command.action = on_monitor(check_through_server);
+            return command;
+          },
+          .on_error = Exit::kUnknown};
+}
+
 }  // namespace
 
 Command backup_command() {
@@ -308,6 +372,7 @@ Command backup_command() {
           "  etcd-monitor backup now --endpoints=localhost:2379 "
           "--backup-directory=/var/backups/etcd\n"
           "  etcd-monitor backup verify --config=/etc/etcd-monitor/config.yaml\n"
+          "  etcd-monitor backup check --server=https://monitor.example.com:8080 --max-age=7h\n"
           "  etcd-monitor backup list --config=/etc/etcd-monitor/config.yaml -o json\n"
           "  etcd-monitor backup restore-plan --config=/etc/etcd-monitor/config.yaml "
           "--cluster=prod --at=latest --scripts=restore\n"
@@ -318,8 +383,8 @@ Command backup_command() {
           "--rev=48211\n"
           "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --output=prod.db\n",
       .subcommands = {
-          {"list", "", "print the backups, and how much data a restore would lose (RPO)",
-           on_backups<list_backups>},
+          backup_list_command(),
+          backup_check_command(),
           {"now",
            "",
            "take a snapshot from a healthy follower, verify it if possible, and delete expired "

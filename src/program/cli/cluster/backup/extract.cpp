@@ -133,7 +133,8 @@ Result<Exit> fetch_one(const BackupRequest& request, backup::Job& job, const app
     return write_fetched(job, source, request.file);
   }
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
-  ETCDMON_TRY(const auto fetched, backup::fetch_best(archive, request.backup));
+  ETCDMON_TRY(const auto fetched,
+              backup::fetch_best(archive, request.backup, backup::Inspection::kChecksum));
   return write_fetched(job, fetched.source, request.file);
 }
 

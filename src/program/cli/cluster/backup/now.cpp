@@ -26,11 +26,15 @@ std::optional<bool> serves_v2_data(app::ClusterSettings cluster,
 }
 
 Result<std::vector<backup::SourceMember>> find_snapshot_sources(
-    const backup::Job& job, const app::Settings& settings, const app::ClusterSettings& cluster) {
+    backup::Job& job, const app::Settings& settings, const app::ClusterSettings& cluster) {
   std::vector<std::string> warnings;
   ETCDMON_TRY(const auto view, inspect_cluster(settings, as_root(cluster), job.stop(), warnings,
                                                &backup::has_good_source));
-  ETCDMON_TRY(auto sources, backup::choose_sources(*view));
+  std::vector<MemberId> majority;
+  if (backup::has_corrupt_alarm(view->observation)) {
+    ETCDMON_TRY(majority, backup::ask_for_majority(job, member_access(cluster), *view));
+  }
+  ETCDMON_TRY(auto sources, backup::choose_sources(*view, majority));
   for (const auto& warning : warnings) print_warning("{}", warning);
   if (collect::has_other_cluster(view->observation)) {
     job.warn(fmt::format(
@@ -52,6 +56,9 @@ void print_backup(const backup::MadeBackup& made, const std::string& location) {
   if (record.encryption)
     fmt::print("; encrypted for {}", fmt::join(record.encryption->recipients, ", "));
   fmt::print("\n");
+  if (record.has_majority)
+    fmt::print("  The CORRUPT alarm is active. {} has the same data as the majority.\n",
+               record.member);
   if (const auto proof = to_string(record.verification.changes); !proof.empty())
     fmt::print("  {}\n", proof);
   for (const auto& need : restore_needs(record)) fmt::print("  Not in this backup: {}\n", need);
@@ -85,6 +92,8 @@ Result<Exit> back_up(const BackupRequest& request, backup::Job& job,
   const auto& verification = record.verification;
   if (!request.verifies || (!record.is_bad() && !verification.changes.has_failed()))
     return Exit::kOk;
+  if (record.is_doubtful())
+    return Error{ErrorCode::kDataLoss, "the backup is doubtful, so a restore uses it only by name"};
   return Error{ErrorCode::kDataLoss,
                (record.is_bad() ? "the backup cannot be restored: " : "") + verification.failure()};
 }

@@ -16,7 +16,9 @@
 #include "backup/summary.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/monitor_page.hpp"
 #include "cli/cluster/backup/stored_clusters.hpp"
+#include "cli/output/print_json.hpp"
 #include "cli/output/style.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "os/paths.hpp"
@@ -34,11 +36,23 @@ using State = Verification::State;
 Exit exit_code_of(const Verification& verification) {
   if (verification.changes.has_failed()) return Exit::kFailed;
   if (verification.state == State::kRestored) return Exit::kOk;
-  return verification.state == State::kFailed ? Exit::kFailed : Exit::kUnknown;
+  const bool is_known =
+      verification.state == State::kFailed || verification.state == State::kDoubtful;
+  return is_known ? Exit::kFailed : Exit::kUnknown;
 }
 
-void print_verification(const std::string& cluster, const BackupRecord& record, bool was_tested) {
-  const auto& result = record.verification;
+void print_verification(const std::string& cluster, const backup::VerifiedBackup& verified) {
+  const auto& record = verified.record;
+  const auto& result = verified.result;
+  if (verified.is_checksum_only && result.state == State::kRestored) {
+    fmt::print(
+        "{}: {}: checksum matches\n"
+        "  Only the checksum was compared. The backup passed a test restore before it was "
+        "encrypted.\n"
+        "  To decrypt and restore it now, set AGE_KEY_FILE to the file with the secret key.\n",
+        cluster, record.name);
+    return;
+  }
   fmt::print("{}: {}: {}\n", cluster, record.name, to_string(result));
   if (result.restore_time)
     fmt::print("  restored in {}: revision {}, {} keys and their hash are as expected\n",
@@ -46,12 +60,8 @@ void print_verification(const std::string& cluster, const BackupRecord& record, 
                human_number(static_cast<double>(record.revision)),
                human_number(static_cast<double>(record.keys)));
   if (const auto proof = to_string(result.changes); !proof.empty()) fmt::print("  {}\n", proof);
-  if (record.encryption && was_tested) {
-    fmt::print(
-        "  The backup was verified before it was encrypted. The stored file is {}.\n"
-        "  To repeat the test restore, decrypt it with `age` and verify the decrypted file.\n",
-        record.is_bad() ? "damaged" : "unchanged");
-  }
+  if (verified.is_checksum_only && result.state != State::kFailed)
+    fmt::print("  For a test restore, set AGE_KEY_FILE to the file with the secret key.\n");
 }
 
 // A verification does not copy data or restart members, so its time is not an RTO.
@@ -108,6 +118,18 @@ void print_backups(const backup::BackupsPage& page, WallTime now) {
     fmt::print("\n{} is exempt from retention: after it, {}.\n", loss.backup, loss.what);
 }
 
+void print_watched(const std::string& cluster, const backup::WatchedBackups& watched,
+                   WallTime now) {
+  const auto& newest = watched.newest;
+  fmt::print("{}: snapshots of another program in {}\n", cluster, watched.directory);
+  if (!watched.is_scanned) fmt::print("  not scanned yet\n");
+  if (newest.last) {
+    fmt::print("  the newest data is {} old, in {}\n", human_duration(now - *newest.last),
+               newest.source);
+  }
+  if (!newest.trouble.empty()) fmt::print("  {}\n", newest.trouble);
+}
+
 Result<Exit> list_one(const BackupRequest& request, backup::Job& job, const app::ClusterSettings&,
                       json& all) {
   ETCDMON_TRY(auto archive, backup::Archive::open(job));
@@ -140,8 +162,8 @@ Result<Exit> verify_one(const BackupRequest& request, backup::Job& job,
   ETCDMON_TRY(const auto verified, verify_named(job, request.backup, root_login(cluster)));
   if (!verified.has_checksum) fmt::print(stderr, "{}\n", backup::kAboutMemberDatabase);
   all.push_back(json::parse(to_json_text(verified.record)));
-  if (!request.json)
-    print_verification(cluster.name, verified.record, verified.result.state != State::kNotVerified);
+  all.back()["checksum_only"] = verified.is_checksum_only;
+  if (!request.json) print_verification(cluster.name, verified);
   if (!verified.saved) return verified.saved.error();
   return exit_code_of(verified.result);
 }
@@ -150,6 +172,33 @@ Result<Exit> verify_one(const BackupRequest& request, backup::Job& job,
 
 Result<Exit> list_backups(const BackupRequest& request) {
   return for_each_cluster(request, std::bind_front(list_one, std::cref(request)));
+}
+
+Result<Exit> list_backups_of_monitor(const MonitorClient& monitor,
+                                     const BackupServerOptions& options) {
+  ETCDMON_TRY(const auto clusters, options.clusters(monitor));
+  auto code = Exit::kOk;
+  auto all = json::array();
+  for (const auto& cluster : clusters) {
+    const auto known = ask_for_backups(monitor, cluster);
+    if (!known) {
+      code = backup_failed(cluster, known.error());
+      continue;
+    }
+    all.push_back(known->document);
+    if (options.output.is_json()) continue;
+    const auto& page = known->page;
+    const auto now = SystemClock{}.now().wall;
+    if (page.watched) print_watched(cluster, *page.watched, now);
+    if (page.location.empty()) {
+      if (!page.watched) fmt::print("{}: the monitor does not take backups\n", cluster);
+      continue;
+    }
+    print_backups(page, now);
+    if (const auto log = to_text(page.changes); !log.empty()) fmt::print("\n{}", log);
+  }
+  if (options.output.is_json() && !all.empty()) print_as_json(clusters.size() == 1 ? all[0] : all);
+  return code;
 }
 
 Result<Exit> verify_backups(const BackupRequest& request) {

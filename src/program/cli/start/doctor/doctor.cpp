@@ -310,9 +310,16 @@ class Examination {
     const auto path = with_parameter("/api/v1/backups", "cluster", cluster);
     const auto look = [&] {
       const auto page = client().get<openapi::Backups>(path);
-      return page ? judge_backups(*page, setup_, active_since()) : not_answered(page.error());
+      if (!page) return not_answered(page.error());
+      if (setup_.backups != "off" || !page->watched)
+        return judge_backups(*page, setup_, active_since());
+      const auto rules =
+          client().get<openapi::Rules>(with_parameter("/api/v1/rules", "cluster", cluster));
+      return rules ? judge_watched_backups(*page, *rules, SystemClock{}.now().wall)
+                   : not_answered(rules.error());
     };
     auto finding = wait_for(Duration::max(), look);
+    if (setup_.backups == "off") return finding;
     const bool cannot_improve =
         finding.outcome == Outcome::kUnknown && !finding.fix.empty() && !finding.is_pending;
     if (finding.outcome == Outcome::kOk || finding.is_pending || cannot_improve) return finding;

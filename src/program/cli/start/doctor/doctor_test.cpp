@@ -273,6 +273,32 @@ TEST(Doctor, AcceptsOnlyAVerifiedBackupOfTheRunningMonitor) {
   }
 }
 
+TEST(Doctor, JudgesTheSnapshotsOfAnotherProgram) {
+  const char* const usual = R"({"cluster": "prod", "watched": {"directory": "/d", "scanned": true,
+      "file": "/d/a.db", "taken_at": "1970-01-05T23:00:00Z"}})";
+  const char* const old = R"({"watched": {"taken_at": "1970-01-01T00:00:00Z"}})";
+  const struct {
+    const char* page;
+    const char* rules;
+    Expected expected;
+  } table[] = {
+      {"{}", "{}", {kOk, "/d/a.db has a valid checksum"}},
+      {old, "{}", {kFailed, "The limit is 36 h"}},
+      {old,
+       R"({"rules": [{"cluster": "prod", "name": "BackupAge", "limits": {"warning": 900000}}]})",
+       {kOk, "old"}},
+      {R"({"watched": {"scanned": false}})", "{}", {kUnknown, "not scanned", true}},
+      {R"({"watched": {"taken_at": null, "trouble": "it is empty"}})",
+       "{}",
+       {kFailed, "it is empty"}},
+  };
+  for (const auto& row : table) {
+    expect_finding(judge_watched_backups(answer_with<openapi::Backups>(usual, row.page),
+                                         answer_with<openapi::Rules>(row.rules), WallTime(120h)),
+                   row.expected);
+  }
+}
+
 TEST(Doctor, PassesOnlyIfEverythingIsKnownToHold) {
   std::vector<Line> lines{{"members", "prod", passed("")}, {"silences", "prod", warning("", "")}};
   EXPECT_EQ(exit_code(lines), Exit::kOk);

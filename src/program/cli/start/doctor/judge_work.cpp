@@ -7,8 +7,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "backup/recent_backup.hpp"
 #include "backup/record.hpp"
 #include "base/connection_fix.hpp"
+#include "base/units.hpp"
 #include "model/member.hpp"
 #include "model/texts.hpp"
 #include "promql/label_matcher.hpp"
@@ -225,6 +227,32 @@ std::vector<Finding> judge_silences(const openapi::Silences& all, const std::str
   return findings;
 }
 
+Finding judge_watched_backups(const openapi::Backups& page, const openapi::Rules& rules,
+                              WallTime now) {
+  const auto& watched = page.watched;
+  if (watched.scanned != true) {
+    return pending(unknown(fmt::format("The monitor has not scanned {} yet.", watched.directory),
+                           "Run this command again later, or with a longer --wait."));
+  }
+  const char* const fix =
+      "Check the job that saves the snapshots, and `clusters[].backup_directory`.";
+  if (!watched.taken_at)
+    return failed(fmt::format("There is no valid backup: {}.", watched.trouble), fix);
+  std::chrono::duration<double> limit = backup::kRecentBackup;
+  for (const auto& rule : rules.rules) {
+    if (rule.name != "BackupAge" || rule.cluster != page.cluster) continue;
+    const auto seconds = rule.limits.warning ? rule.limits.warning : rule.limits.critical;
+    if (seconds) limit = std::chrono::duration<double>(*seconds);
+  }
+  const auto age = std::max<Duration>(Duration(0), now - *watched.taken_at);
+  auto summary = fmt::format("{} has a valid checksum, and its data is {} old.", watched.file,
+                             human_duration(age));
+  if (age > limit) summary += fmt::format(" The limit is {}.", human_duration(limit));
+  if (!watched.trouble.empty()) summary += fmt::format(" {}.", watched.trouble);
+  if (age > limit) return failed(summary, fix);
+  return watched.trouble.empty() ? passed(summary) : warning(summary, fix);
+}
+
 Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
                       WallTime started_at) {
   if (setup.backups == "off") return passed("Backups are off.");
@@ -243,6 +271,10 @@ Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
     return waiting("The monitor has not begun its first backup.");
   if (!is_own) return unknown("The monitor has not taken a backup since it started.");
   const auto& verification = newest->verification;
+  if (verification.state == "doubtful") {
+    return failed(fmt::format("{} is doubtful: {}.", newest->name, verification.why),
+                  "Resolve the CORRUPT alarm; `etcd-monitor status` has the steps.");
+  }
   if (verification.state != "restored" && setup.verifies_backups != true) {
     return unknown(fmt::format("{} was taken, but verification is off.", newest->name),
                    "Set `backup.verify.enabled: true`.");

@@ -31,6 +31,10 @@ Finding judge_routes(const openapi::Setup& setup);
 /// A warning for each active silence that mutes all alerts of `cluster`.
 std::vector<Finding> judge_silences(const openapi::Silences& all, const std::string& cluster);
 
+/// For a monitor that takes no backups itself. The limit is that of BackupAge in `rules`.
+Finding judge_watched_backups(const openapi::Backups& page, const openapi::Rules& rules,
+                              WallTime now);
+
 /// Only a backup since `started_at` shows that the running process can take one. The result is
 /// neither ok nor pending if another attempt could tell more.
 Finding judge_backups(const openapi::Backups& page, const openapi::Setup& setup,
