@@ -15,7 +15,6 @@ namespace {
 constexpr std::size_t kEncodedRevisionSize = 17;
 // Of a key from its page. A leaf has few elements if their values are large.
 constexpr std::uint32_t kFurthestKey = 64U << 20U;
-constexpr std::string_view kMetaBucketName = "meta";
 
 template <class T>
 T field_at(std::string_view bytes, std::size_t offset) {
@@ -32,10 +31,11 @@ std::size_t page_size_in(std::string_view first_page) {
   return std::has_single_bit(size) && size >= 1024 && size <= 65536 ? size : 0;
 }
 
-// Users, roles and members have names of any length, but no zero bytes.
-std::int64_t revision_at_start_of(std::string_view bytes) {
-  const bool is_revision = bytes.size() >= kEncodedRevisionSize && bytes[0] == 0 && bytes[8] == '_';
-  return is_revision ? main_revision(bytes.substr(0, kEncodedRevisionSize)) : 0;
+// 0: the item is neither a change nor the record of a compaction. Names of users have no zero
+// bytes, and the IDs of leases and alarms are shorter than a revision.
+std::int64_t revision_of_item(std::string_view key, std::string_view value) {
+  const bool is_change = key.size() >= kEncodedRevisionSize && key[0] == 0 && key[8] == '_';
+  return is_change ? main_revision(key) : compaction_in(key, value);
 }
 
 }  // namespace
@@ -63,28 +63,30 @@ void RevisionScanner::add_page(std::string_view page, std::uint64_t offset) {
   for (std::size_t i = 0; i < count; ++i) {
     const auto at = bolt::kPageHeader + i * bolt::kElement;
     const bool is_bucket = (field_at<std::uint32_t>(page, at) & bolt::kBucketElement) != 0;
-    // Keys are sorted by revision.
-    if (!is_bucket && i + 1 < count) continue;
     const auto key = field_at<std::uint32_t>(page, at + 4);
-    std::size_t size = field_at<std::uint32_t>(page, at + 8);
-    if (is_bucket) size += field_at<std::uint32_t>(page, at + 12);
-    if (key <= kFurthestKey && size > 0 && size <= page_size_)
-      wanted_.push_back({.offset = offset + at + key, .size = size, .is_bucket = is_bucket});
+    const std::size_t key_size = field_at<std::uint32_t>(page, at + 8);
+    const auto value_size = field_at<std::uint32_t>(page, at + 12);
+    // The value may record a compaction. Otherwise only the last key matters, since they are
+    // sorted.
+    const bool needs_value = is_bucket || value_size == kEncodedRevisionSize;
+    if (!needs_value && i + 1 < count) continue;
+    const auto size = key_size + (needs_value ? value_size : 0);
+    if (key > kFurthestKey || size == 0 || size > page_size_) continue;
+    wanted_.push_back(
+        {.offset = offset + at + key, .size = size, .key_size = key_size, .is_bucket = is_bucket});
   }
 }
 
-// A small bucket has its page in its value. "meta" always has, and "key" has in a new cluster.
 void RevisionScanner::read(const Wanted& found) {
-  const std::string_view bytes = found.bytes;
+  const auto name = std::string_view(found.bytes).substr(0, found.key_size);
+  const auto content = std::string_view(found.bytes).substr(found.key_size);
   if (!found.is_bucket) {
-    revision_ = std::max(revision_, revision_at_start_of(bytes));
+    revision_ = std::max(revision_, revision_of_item(name, content));
     return;
   }
-  const bool is_meta = bytes.starts_with(kMetaBucketName);
-  if (!is_meta && !bytes.starts_with(kKeyBucket)) return;
-  const auto begin = (is_meta ? kMetaBucketName : kKeyBucket).size() + bolt::kBucketHeader;
-  if (bytes.size() < begin + bolt::kPageHeader) return;
-  const auto page = bytes.substr(begin);
+  // A small bucket has its page in its value.
+  if (content.size() < bolt::kBucketHeader + bolt::kPageHeader) return;
+  const auto page = content.substr(bolt::kBucketHeader);
   const std::size_t count = field_at<std::uint16_t>(page, 10);
   if (bolt::kPageHeader + count * bolt::kElement > page.size()) return;
   for (std::size_t i = 0; i < count; ++i) {
@@ -94,8 +96,7 @@ void RevisionScanner::read(const Wanted& found) {
     if (value_at > page.size()) return;
     const auto key = page.substr(key_at, value_at - key_at);
     const auto value = page.substr(value_at, field_at<std::uint32_t>(page, at + 12));
-    revision_ =
-        std::max(revision_, is_meta ? compaction_in(key, value) : revision_at_start_of(key));
+    revision_ = std::max(revision_, revision_of_item(key, value));
   }
 }
 

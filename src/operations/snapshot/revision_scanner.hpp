@@ -23,7 +23,8 @@ class RevisionScanner {
   struct Wanted {
     std::uint64_t offset = 0;
     std::size_t size = 0;
-    bool is_bucket = false;  ///< otherwise it is a key
+    std::size_t key_size = 0;  ///< the rest is its value
+    bool is_bucket = false;
     std::string bytes{};
   };
 
