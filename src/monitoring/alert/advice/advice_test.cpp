@@ -407,7 +407,7 @@ const std::vector<StepCase> kSteps = {
     {"BackupsShared", "", as_it_is,
      "Give one of the clusters another name, directory or prefix.\n$ \n()"},
     {"BackupsUnverified", "", as_it_is,
-     "Install etcd, etcdctl and etcdutl of the cluster's minor version in the monitor's PATH or in "
+     "Install etcd and its tools, in the cluster's minor version, in the monitor's PATH or in "
      "`backup.verify.etcd_dir`. Then take a backup.\n"
      "mon$ etcd-monitor backup now --config=/c\n(nothing)"},
     {"ChangeLogShort", "", as_it_is,

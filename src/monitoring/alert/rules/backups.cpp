@@ -93,7 +93,7 @@ std::vector<Rule> backup_rules() {
        .ended = {Condition::kNone,
                  "Verification of the backups of {cluster} is no longer blocked. It was blocked "
                  "for {duration}."},
-       .next = on_cluster("Install etcd, etcdctl and etcdutl of the cluster's minor version in the "
+       .next = on_cluster("Install etcd and its tools, in the cluster's minor version, in the "
                           "monitor's PATH or in `backup.verify.etcd_dir`. Then take a backup.",
                           "backup now")},
       {.name = kChangeLogShort,

@@ -273,7 +273,7 @@ const std::vector<Case> kHealth = {
     {"BackupsAreTested", "BackupsUnverified", [](Scene&) {}, kSilent},
     {"BackupsCannotBeTested", "BackupsUnverified",
      [](Scene& s) {
-       s.reported["BackupsUnverified"] = {{.summary = "etcd 3.6 is not installed."}};
+       s.reported["BackupsUnverified"] = {{.summary = "The backups of prod cannot be verified."}};
      },
      kWarn, 10min},
     {"BackupsAreThere", "BackupsMissing", [](Scene&) {}, kSilent},
