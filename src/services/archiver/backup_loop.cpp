@@ -9,9 +9,9 @@
 #include "alert/rules/reported.hpp"
 #include "archiver/archive_findings.hpp"
 #include "archiver/backup_command.hpp"
+#include "archiver/new_backup_text.hpp"
 #include "archiver/restore_step.hpp"
 #include "async/when_all.hpp"
-#include "backup/restore_needs.hpp"
 #include "backup/summary.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
@@ -39,21 +39,6 @@ constexpr auto kInventoryNote = backup::BackupTracker::Note::kInventory;
 const backup::BackupRecord* newest_scheduled(const std::vector<backup::BackupRecord>& backups) {
   const auto found = std::ranges::find(backups, Reason::kNone, &backup::BackupRecord::reason);
   return found == backups.end() ? nullptr : &*found;
-}
-
-std::string_view occasion_of(const backup::BackupRecord& made) {
-  if (made.is_extra()) return " for the change log";
-  return made.follows_deletion() ? " after a deletion" : "";
-}
-
-// A sentence about the gap in the change log that this backup ends; empty: there is none.
-std::string gap_before(const backup::BackupRecord& made, const backup::ChangeLogStatus& log) {
-  const auto* gap = log.open_gap ? &*log.open_gap : nullptr;
-  if (gap == nullptr && !log.gaps.empty() && log.gaps.back().until == made.taken_at)
-    gap = &log.gaps.back();
-  if (gap == nullptr) return {};
-  return fmt::format(" The change log has a gap from {} to this backup: {}.", to_rfc3339(gap->from),
-                     gap->why);
 }
 
 }  // namespace
@@ -477,13 +462,8 @@ void BackupLoop::report_new_backup(const std::string& name, Cluster& cluster) co
     cluster.reported = newest;
   // If the newest backup was deleted, an older one takes its place in the list.
   if (cluster.reported && newest > *cluster.reported) {
-    const auto& made = backups.front();
-    auto text = fmt::format("Backup {} was created{}: {}, revision {}.", made.name,
-                            occasion_of(made), human_bytes(made.bytes), made.revision);
-    if (made.lacks_v2_data.value_or(false)) text += fmt::format(" {}", backup::kLacksV2Data);
-    for (const auto& need : restore_needs(made)) text += " " + need;
-    text += gap_before(made, cluster.capture->tracker().report().log);
-    publish_event(name, std::move(text));
+    publish_event(name,
+                  describe_new_backup(backups.front(), cluster.capture->tracker().report().log));
   }
   cluster.reported = std::max(newest, cluster.reported.value_or(newest));
 }

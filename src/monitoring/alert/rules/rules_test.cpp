@@ -272,9 +272,7 @@ const std::vector<Case> kHealth = {
      kWarn, 1s},
     {"BackupsAreTested", "BackupsUnverified", [](Scene&) {}, kSilent},
     {"BackupsCannotBeTested", "BackupsUnverified",
-     [](Scene& s) {
-       s.reported["BackupsUnverified"] = {{.summary = "The backups of prod cannot be verified."}};
-     },
+     [](Scene& s) { s.reported["BackupsUnverified"] = {{.summary = "No etcd 3.6 for prod."}}; },
      kWarn, 10min},
     {"BackupsAreThere", "BackupsMissing", [](Scene&) {}, kSilent},
     {"BackupsVanish", "BackupsMissing",
