@@ -692,6 +692,12 @@ class Proof(BackupCase):
         self.assertEqual((self.check(), self.check(server), self.check(server, "--max-age=1ms")), (0, 0, 1))
         self.assertIn(made["name"], self.backup("list", server).stdout)
 
+    def test_a_compacted_deletion_of_all_keys_is_not_damage(self) -> None:
+        self.start_cluster(1)
+        for words in ("put a 1", "del a", "compact --physical 3"):
+            self.cluster.ctl(*words.split())
+        self.assertEqual(self.backup_json("now")["verification"]["state"], "restored")
+
     def test_a_new_copy_of_an_old_snapshot_is_old(self) -> None:
         self.start_cluster(1)
         others = self.folder / "others"

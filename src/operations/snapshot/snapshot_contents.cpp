@@ -231,7 +231,9 @@ Result<std::uint32_t> kv_hash(std::string_view bytes, std::int64_t revision,
       file, revision, [&](const KeyEntry& entry, std::string_view key, std::string_view value) {
         const bool counts =
             entry.revision > compact_revision || newest.size() == 0 || newest.contains(entry, key);
-        if (!counts) return;
+        // Since 3.5.16, a compaction keeps the deletions of its own revision, but HashKV skips
+        // them.
+        if (!counts || (entry.is_deletion && entry.revision == compact_revision)) return;
         crc.add(key);
         crc.add(value);
       });
