@@ -95,10 +95,14 @@ Result<snapshot::MappedDatabase> map_snapshot_argument(const std::string& path) 
   return snapshot::MappedDatabase{std::move(mapping)};
 }
 
-// Follows every page and parses every entry, but does not read the values.
-Result<void> check_pages(std::string_view bytes) {
-  ETCDMON_TRY(const auto log, snapshot::KeyLog::read(bytes));
-  return log.file().visit(
+// Follows every page, but does not read the values. Without a checksum, only parsing the entries
+// shows damage to them.
+Result<void> check_pages(std::string_view bytes, bool parses_entries) {
+  if (parses_entries) {
+    if (const auto log = snapshot::KeyLog::read(bytes); !log) return log.error();
+  }
+  ETCDMON_TRY(const auto file, snapshot::BoltFile::read(bytes));
+  return file.visit(
       {[](std::string_view) { return Result<void>(); },
        [](std::string_view, std::string_view, std::string_view) { return Result<void>(); }});
 }
@@ -145,7 +149,7 @@ Exit run_snapshot_restore(const Request& request, Printer& /*printer*/) {
   }
   const auto file = map_snapshot_argument(request.arguments[0]);
   if (!file) return failed(file.error());
-  if (const auto intact = check_pages(file->mapping.bytes()); !intact)
+  if (const auto intact = check_pages(file->mapping.bytes(), flags.on("skip-hash-check")); !intact)
     return failed(with_context(intact.error(), request.arguments[0]));
   if (!flags.on("skip-hash-check")) {
     const auto kind = snapshot::check_database(file->mapping.bytes());
