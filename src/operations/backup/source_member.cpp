@@ -146,6 +146,8 @@ bool has_good_source(const model::ClusterView& view) {
         return member.leader && member.state.has_status();
       }))
     return false;
+  // A slow member may decide which data the majority has.
+  if (has_corrupt_alarm(view.observation)) return false;
   const auto sources = choose_sources(view);
   return sources && sources->front().caveat.empty();
 }
