@@ -3,6 +3,7 @@
 
 Rules: layer           a module includes only what its line in layers.txt names; tests beside the code obey the same line
        detail          x/detail/ is included from x only
+       evaluation      only the evaluation diagnoses and ranks: everything else reads its conclusion in the view
        heavy-header    a public header includes no protocol, TLS or format library
        relative        includes of our own are "module/file.hpp" from the folder of a group, never "../x" or "x"
        system-header   only src/foundations/os includes system headers; so may tests in a platform's folder, such as x/linux/
@@ -14,7 +15,7 @@ Rules: layer           a module includes only what its line in layers.txt names;
 import re
 import sys
 from pathlib import Path
-from typing import Dict, List, NamedTuple, Set
+from typing import Dict, List, NamedTuple, Optional, Set
 
 import cpp_source
 from cpp_source import Finding
@@ -32,6 +33,8 @@ LIBRARY = re.compile(
 )
 SYSTEM = re.compile(r"\.h$|^csignal$|^boost/(winapi|asio/(posix|windows))/")
 PLATFORM_CONDITION = re.compile(r"^\s*#\s*(el)?if.*\b(_*(WIN\d|MINGW|MSC_|APPLE|MACH_|linux|unix|GLIBC|LIBCPP)|BOOST_\w*(WINDOWS|OS_))")
+
+DECIDES = re.compile(r"^alert/(cause/(diagnosis|measurements)|headline/(ranking|ranked_view|present_problems)|conclusion/\w+)\.hpp$")
 
 GTEST_REGEX = re.compile(r"\b(Contains|Matches)Regex\b")
 
@@ -78,6 +81,12 @@ def check_unused(root: Path, layers_file: Path, layers: Dict[str, LayerLine]) ->
     return findings
 
 
+def may_decide(module: Optional[str], path: Path) -> bool:
+    """A header that other modules may include would pass the functions on."""
+    is_private = path.suffix == ".cpp" or "testing" in path.parts or DECIDES.match("/".join(path.parts[2:])) is not None
+    return module in ("alert", "evaluation") and is_private
+
+
 def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Finding]:
     findings = []
     parts = path.relative_to(root).parts
@@ -103,6 +112,8 @@ def check_file(root: Path, path: Path, layers: Dict[str, LayerLine]) -> List[Fin
             continue
         if module and to[0] != module and "*" not in allowed and to[0] not in allowed:
             findings.append(Finding(path, number, "layer", f"{module} must not include {to[0]} ({target})"))
+        if DECIDES.match(target) and not may_decide(module, path.relative_to(root)):
+            findings.append(Finding(path, number, "evaluation", f"{target} is private to the evaluation: read ClusterView::conclusion"))
         if "detail" in to[1:-1] and to[0] != module:
             findings.append(Finding(path, number, "detail", f"{target} is private to {to[0]}"))
     return findings

@@ -33,8 +33,8 @@ class Kept(unittest.TestCase):
         for pattern in ("*.gz", "*.txt"):
             self.assertEqual({file.stem for file in recording.FOLDER.glob(pattern)}, set(all_stories()), f"see {recording.FOLDER}/README.md")
 
-    def test_all_files_have_at_most_5_mb(self):
-        self.assertLessEqual(sum(file.stat().st_size for file in recording.FOLDER.rglob("*.*")), 5_000_000)
+    def test_all_files_have_at_most_10_mb(self):
+        self.assertLessEqual(sum(file.stat().st_size for file in recording.FOLDER.rglob("*.*")), 10_000_000)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
 #include "app/single_run.hpp"
 #include "replay/known_differences.hpp"
 #include "replay/replay.hpp"
@@ -30,12 +29,13 @@ class ReplayedCheck {
   bool step(app::RecordedStep step) {
     step.started = started_;
     step.known = {};
-    step.maintenance = nullptr;
+    step.input = {
+        .monitoring = step.input.monitoring, .seen = step.input.seen, .views = step.input.views};
     monitor_.step(step);
-    const auto now = step.seen.at.steady;
+    const auto now = step.input.seen.at.steady;
     if (!run_.is_complete(view(), now) && now < run_.default_deadline(kTimeoutOfCheck))
       return false;
-    monitor_.engine().set_rules(run_.final_rules(view()));
+    monitor_.state().set_rules(run_.final_rules(view()));
     monitor_.step(step);
     return true;
   }
@@ -43,7 +43,7 @@ class ReplayedCheck {
   SteadyTime started() const { return started_; }
   std::set<std::string> unchecked() {
     std::set<std::string> names;
-    for (const auto& rule : app::unchecked_rules(monitor_.engine().status(), view()))
+    for (const auto& rule : app::unchecked_rules(monitor_.state().engine.status(), view()))
       names.insert(rule.name);
     return names;
   }
@@ -63,10 +63,11 @@ std::string states_in(const model::ClusterView& view) {
 }
 
 std::string advice_in(const model::ClusterView& view) {
-  auto headline = alert::headline_of(view).text;
-  if (!view.next || view.next->severity == model::Severity::kInfo) return headline;
-  return fmt::format("{} {} {}: {}", headline, view.next->rule, view.next->subject,
-                     view.next->advice.text);
+  auto headline = view.conclusion.headline.text;
+  if (!view.conclusion.lead || view.conclusion.lead->severity == model::Severity::kInfo)
+    return headline;
+  return fmt::format("{} {} {}: {}", headline, view.conclusion.lead->rule,
+                     view.conclusion.lead->subject, view.conclusion.lead->advice.text);
 }
 
 std::string name_and_subject(const model::Alert& alert) {
@@ -84,7 +85,7 @@ class Comparison {
       : thresholds_(thresholds), monitor_(thresholds) {}
 
   void step(const app::RecordedStep& step) {
-    const auto now = step.seen.at.steady;
+    const auto now = step.input.seen.at.steady;
     if (!began_) began_ = now;
     if (!monitor_.step(step).empty()) check_.reset();
     note_changes(now);

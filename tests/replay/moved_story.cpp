@@ -5,7 +5,6 @@
 
 #include "app/recorded_fields.hpp"
 #include "model/counters.hpp"
-#include "model/service.hpp"
 #include "replay/replay.hpp"
 #include "replay/stories.hpp"
 
@@ -16,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Now kSeam{SteadyTime(100h), WallTime(1'800'000'000s)};
-constexpr auto kBetweenViews = 2s;
+constexpr auto kBetweenInputs = 2s;
 
 /// Adds the same amounts to all times of a step.
 struct TimeShift {
@@ -67,31 +66,20 @@ MovedStory move_story(const std::string& story, Duration rest, bool ends_at_seam
   std::vector<app::RecordedStep> steps;
   std::optional<Now> fault_ends;
   play(recording_of(story), [&](const app::RecordedStep& step, std::string_view note) {
-    if (note.starts_with("fault ends")) fault_ends = steps.back().seen.at;
-    if (note.empty() && (!fault_ends || step.seen.at.steady - fault_ends->steady < rest))
+    if (note.starts_with("fault ends")) fault_ends = steps.back().input.seen.at;
+    if (note.empty() && (!fault_ends || step.input.seen.at.steady - fault_ends->steady < rest))
       steps.push_back(step);
   });
-  const auto anchor = (ends_at_seam ? steps.back() : steps.front()).seen.at;
+  const auto anchor = (ends_at_seam ? steps.back() : steps.front()).input.seen.at;
   const TimeShift shift{kSeam.steady - anchor.steady, kSeam.wall - anchor.wall};
   MovedStory moved;
-  auto state = collect::make_judge_state();
   for (auto& step : steps) {
     shift.apply(step);
-    auto judgement = collect::judge(std::move(state), step.seen, step.monitoring);
-    state = std::move(judgement.state);
-    const bool is_due =
-        moved.views.empty()
-            ? judgement.assessment.healthy == true
-            : step.seen.at.steady - moved.views.back().observation.at.steady >= kBetweenViews;
-    if (!is_due) continue;
-    auto& view = moved.views.emplace_back();
-    view.cluster = step.seen.cluster;
-    view.observation = std::move(step.seen);
-    view.assessment = std::move(judgement.assessment);
-    view.members = std::move(step.views);
-    model::copy_states(view.assessment, view.members);
-    if (view.observation.at.wall < fault_ends.value().wall + shift.wall)
-      moved.fault_ends = view.observation.at.wall;
+    const auto at = step.input.seen.at;
+    if (!moved.inputs.empty() && at.steady - moved.inputs.back().seen.at.steady < kBetweenInputs)
+      continue;
+    moved.inputs.push_back(std::move(step.input));
+    if (at.wall < fault_ends.value().wall + shift.wall) moved.fault_ends = at.wall;
   }
   return moved;
 }

@@ -4,14 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "model/cluster_view.hpp"
+#include "evaluation/input.hpp"
 
 namespace etcdmon::replay {
 
 struct MovedStory {
-  /// Judged, but without alerts: one every two seconds, from the first healthy one on.
-  std::vector<model::ClusterView> views;
-  WallTime fault_ends;  ///< the time of the last view with the fault
+  std::vector<evaluation::Input> inputs;  ///< one every two seconds
+  WallTime fault_ends;                    ///< the time of the last input with the fault
 };
 
 // All stories meet at the same moment, the seam. `rest`: how much is kept after the fault's end.

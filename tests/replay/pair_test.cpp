@@ -10,10 +10,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/cause/cause_recorder.hpp"
-#include "alert/cause/diagnosis.hpp"
-#include "alert/engine.hpp"
-#include "alert/headline/problem_recorder.hpp"
+#include "app/evaluator.hpp"
 #include "insight/explain/explain.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/recorded_problems.hpp"
@@ -48,8 +45,14 @@ class PairedMonitor final : private Clock {
 
   Account play(const MovedStory& story) {
     account_ = {};
-    for (const auto& view : story.views) {
-      step(view);
+    // A story begins when its own judge has found the cluster healthy.
+    app::Evaluator first{.state = evaluation::State("prod", {})};
+    auto input = story.inputs.begin();
+    while (first.step(*input++).view->assessment.healthy != true) {
+    }
+    evaluator_.state.judged = std::move(first.state.judged);
+    for (; input != story.inputs.end(); ++input) {
+      step(*input);
       if (now_.wall == story.fault_ends) ask();
     }
     return account_;
@@ -63,25 +66,16 @@ class PairedMonitor final : private Clock {
   }
   Now now() const override { return now_; }
 
-  // As app::ClusterMonitor::step().
-  void step(const model::ClusterView& judged) {
-    view_ = judged;
-    now_ = view_.assessment.at;
-    const auto alerts =
-        engine_.step(now_, {view_.observation, view_.assessment, view_.members, thresholds_});
-    notifier_.handle_judgement(view_.cluster, view_.assessment, {});
-    engine_.set_incidents(notifier_.handle_step(view_.cluster, alerts, engine_.state()));
+  void step(const evaluation::Input& input) {
+    now_ = input.seen.at;
+    const auto output = evaluator_.step(input);
     notifier_.route();
-    for (const auto& event : alerts) log(event);
-    view_.alerts = engine_.active();
-    std::vector<model::Event> events;
-    recorder_.note(view_, alert::diagnose(alert::symptoms_of(view_)), events);
-    view_.causes = recorder_.current();
-    for (const auto& record : problems_.note(view_))
+    view_ = *output.view;
+    for (const auto& event : output.events.alerts) log(event);
+    for (const auto& record : output.events.problems)
       log_.push_back(insight::to_log_entry(record, view_.cluster));
-    view_.problems = problems_.current();
-    for (const auto& event : events) {
-      if (event.cause->until) ended_.push_back(*event.cause);
+    for (const auto& event : output.events.cluster) {
+      if (event.cause && event.cause->until) ended_.push_back(*event.cause);
     }
   }
 
@@ -100,7 +94,7 @@ class PairedMonitor final : private Clock {
     for (const auto& message : change.notifications) {
       const auto& first = message.alerts.front();
       if (first.resolved || first.severity == model::Severity::kInfo) continue;
-      const auto& basis = engine_.state().at(first.id).basis;
+      const auto& basis = evaluator_.state.engine.state().at(first.id).basis;
       const bool names_cause = !basis.text.empty() && !basis.is_tentative;
       if (names_cause) account_.answers.insert(basis.text);
       account_.news.insert(names_cause ? basis.text : first.rule + ' ' + first.subject);
@@ -111,7 +105,7 @@ class PairedMonitor final : private Clock {
     auto records = ended_;
     if (view_.causes) records.insert(records.end(), view_.causes->begin(), view_.causes->end());
     std::ranges::stable_sort(records, {}, &model::RecordedCause::since);
-    account_.status = alert::cause_of_status(view_).statement();
+    if (const auto& lead = view_.conclusion.lead) account_.status = lead->cause.statement();
     const auto problems = insight::explain({.at = now_.wall,
                                             .from = now_.wall - 1h,
                                             .events = log_,
@@ -134,15 +128,12 @@ class PairedMonitor final : private Clock {
   }
 
   Now now_;
-  alert::Thresholds thresholds_;
-  alert::Engine engine_{"prod"};
-  alert::CauseRecorder recorder_;
-  alert::ProblemRecorder problems_;
   std::vector<model::RecordedCause> ended_;
   std::vector<store::EventLogEntry> log_;
   model::ClusterView view_;
   Account account_;
   notify::AlertNotifier notifier_;
+  app::Evaluator evaluator_{.state = evaluation::State("prod"), .notifier = &notifier_};
 };
 
 // One story for each kind of cause.

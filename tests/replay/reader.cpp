@@ -2,7 +2,9 @@
 
 #include <cstring>
 #include <limits>
+#include <map>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 #include <type_traits>
 
@@ -69,6 +71,24 @@ class LineReader {
 
   void read(std::shared_ptr<const model::MemberCounters>& /*counters*/) {
     require(false, "counters are not recorded");
+  }
+
+  void read(alert::LiveSource::Members& /*series*/) { require(false, "series are not recorded"); }
+
+  // Lines name the values by their position, so a value keeps that when the keys change.
+  template <class T, class Less>
+  void read(std::map<std::string, T, Less>& map) {
+    if (*at_ == '.') {
+      ++at_;
+      const auto index = digits<std::size_t>();
+      require(index < map.size(), "index beyond the map");
+      return read(std::next(map.begin(), static_cast<std::ptrdiff_t>(index))->second);
+    }
+    auto before = std::exchange(map, {});
+    auto old = before.begin();
+    std::istringstream keys(text());
+    for (std::string key; std::getline(keys, key);)
+      map[key] = old == before.end() ? T() : std::move((old++)->second);
   }
 
   template <class T>

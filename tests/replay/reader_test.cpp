@@ -33,6 +33,11 @@ TEST(Recording, KeepsEveryKindOfValue) {
       R"(.views.0.read_latency_source "probe")",
       ".views.0.durations 1",
       ".views.0.durations.0.up_to inf",
+      R"(.reports.findings "KeysDeleted\nPrefixGrowth\n")",
+      ".reports.findings.1 1",
+      R"(.reports.findings.1.0.subject "/shop/")",
+      R"(.incidents "a1\n")",
+      R"(.incidents.0 "a1-17")",
   };
   std::string all;
   for (const auto& line : lines) all += line + "\n";

@@ -3,51 +3,37 @@
 #include <algorithm>
 #include <utility>
 
-#include "alert/cause/diagnosis.hpp"
-#include "app/cluster_step.hpp"
-#include "model/service.hpp"
 #include "replay/reader.hpp"
 #include "replay/timeline.hpp"
 
 namespace etcdmon::replay {
 
 std::string_view ReplayedMonitor::step(const app::RecordedStep& step) {
-  const auto change = !engine_ || step.started != started_ ? start(step) : std::string_view();
-  view_.observation = step.seen;
-  view_.members = step.views;
-  view_.maintenance = step.maintenance;
-  auto judgement = collect::judge(std::move(judged_), view_.observation, step.monitoring);
-  judged_ = std::move(judgement.state);
-  view_.assessment = std::move(judgement.assessment);
-  model::copy_states(view_.assessment, view_.members);
-  view_.circumstances = std::make_shared<const alert::Circumstances>(circumstances_);
-  const auto cause = alert::diagnose(alert::symptoms_of(view_));
-  circumstances_.had_slow_disk = alert::is_slow_disk(cause);
-  alert::RuleInput input{view_.observation, view_.assessment, view_.members, thresholds_};
-  input.circumstances = view_.circumstances.get();
-  events_.clear();
-  if (app::is_ready_for_rules(view_, started_)) events_ = engine_->step(step.seen.at, input);
-  view_.alerts = engine_->active();
-  view_.next = engine_->next_step(view_, input, cause);
+  const auto change =
+      !output_.view || step.started != state().started ? start(step) : std::string_view();
+  output_ = evaluator_.step(step.input);
   return change;
 }
 
 std::string_view ReplayedMonitor::start(const app::RecordedStep& step) {
-  const auto now = step.seen.at;
-  const bool is_reload = engine_ && step.process == process_;
+  const Now now{step.started, step.input.seen.at.wall - (step.input.seen.at.steady - step.started)};
+  const bool is_reload = output_.view && step.process == process_;
   process_ = step.process;
-  started_ = step.started;
-  view_.cluster = step.seen.cluster;
-  auto alerts = engine_ ? engine_->state() : alert::EngineState();
-  if (!is_reload) {
-    judged_ = app::judge_state_of(alerts, now);
-    if (!step.known.members.empty()) collect::restore_known_cluster(*judged_, step.known);
-    collect::restore_leader_changes(*judged_, view_.assessment.leader.history, now);
+  auto before = std::exchange(
+      state(),
+      evaluation::State(step.input.seen.cluster, alert::default_rules(evaluator_.thresholds)));
+  state().started = step.started;
+  if (is_reload) {
+    state().continue_from(std::move(before), true, now);
+    return "reloads";
   }
-  engine_.emplace(view_.cluster, alert::default_rules(thresholds_));
-  if (is_reload || !alerts.empty())
-    engine_->restore(std::move(alerts), started_ + app::kRestorePatience);
-  return is_reload ? "reloads" : "starts";
+  // What the monitor reads from state.db.
+  if (!before.engine.state().empty()) state().restore_alerts(before.engine.state(), now);
+  if (const auto& causes = before.causes.current()) state().causes.restore(*causes, now);
+  if (!step.known.members.empty()) collect::restore_known_cluster(*state().judged, step.known);
+  collect::restore_leader_changes(*state().judged, before.published->assessment.leader.history,
+                                  now);
+  return "starts";
 }
 
 void play(
@@ -70,10 +56,10 @@ std::string timeline_of(std::string_view recording) {
   Timeline timeline;
   ReplayedMonitor monitor;
   play(recording, [&](const app::RecordedStep& step, std::string_view note) {
-    if (!note.empty()) return timeline.add_line(step.seen.at.wall, "STORY", note);
+    if (!note.empty()) return timeline.add_line(step.input.seen.at.wall, "STORY", note);
     if (const auto change = monitor.step(step); !change.empty())
-      timeline.add_line(step.seen.at.wall, "monitor", change);
-    timeline.add(monitor.view());
+      timeline.add_line(step.input.seen.at.wall, "monitor", change);
+    timeline.add(monitor.output());
   });
   return timeline.text();
 }

@@ -1,43 +1,37 @@
-// replay/replay.hpp: plays a recording through the judge, the rules and the headline.
+// replay/replay.hpp: plays a recording through the evaluation.
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "alert/cause/circumstances.hpp"
-#include "alert/engine.hpp"
+#include "app/evaluator.hpp"
 #include "app/recording.hpp"
-#include "collect/judge/judge.hpp"
 
 namespace etcdmon::replay {
 
-/// Takes the place of app::ClusterMonitor, with recorded steps instead of a collector.
+/// Feeds recorded inputs to the evaluation, and restarts or reloads where the monitor did.
 class ReplayedMonitor {
  public:
-  explicit ReplayedMonitor(const alert::Thresholds& thresholds = {}) : thresholds_(thresholds) {}
+  /// With a `notifier`, that decides the incidents instead of the recording.
+  explicit ReplayedMonitor(const alert::Thresholds& thresholds = {},
+                           notify::AlertNotifier* notifier = nullptr)
+      : evaluator_{
+            .state = evaluation::State({}, {}), .thresholds = thresholds, .notifier = notifier} {}
 
   /// "starts" or "reloads" if the monitor did so before this step; otherwise empty.
   std::string_view step(const app::RecordedStep& step);
-  const model::ClusterView& view() const { return view_; }
   /// Of the last step.
-  const std::vector<model::AlertEvent>& events() const { return events_; }
-  /// After the first step.
-  alert::Engine& engine() { return *engine_; }
+  const evaluation::Output& output() const { return output_; }
+  const model::ClusterView& view() const { return *output_.view; }
+  evaluation::State& state() { return evaluator_.state; }
 
  private:
   std::string_view start(const app::RecordedStep& step);
 
-  alert::Thresholds thresholds_;
+  app::Evaluator evaluator_;
   int process_ = 0;
-  SteadyTime started_;
-  collect::JudgeStatePtr judged_;
-  std::optional<alert::Engine> engine_;
-  alert::Circumstances circumstances_;
-  model::ClusterView view_;
-  std::vector<model::AlertEvent> events_;
+  evaluation::Output output_;
 };
 
 /// Calls `on_step` for each step. `note`: of the story; if it is not empty, the step is not new.

@@ -32,7 +32,7 @@ class NotifyingMonitor final : private Clock {
 
   std::string timeline_of(std::string_view recording) {
     play(recording, [this](const app::RecordedStep& recorded, std::string_view note) {
-      now_ = recorded.seen.at;
+      now_ = recorded.input.seen.at;
       if (note.empty())
         step(recorded);
       else
@@ -51,11 +51,7 @@ class NotifyingMonitor final : private Clock {
 
   void step(const app::RecordedStep& recorded) {
     monitor_.step(recorded);
-    const auto& view = monitor_.view();
-    timeline_.add(view);
-    auto& engine = monitor_.engine();
-    notifier_.handle_judgement(view.cluster, view.assessment, {});
-    engine.set_incidents(notifier_.handle_step(view.cluster, monitor_.events(), engine.state()));
+    timeline_.add(monitor_.output());
     notifier_.route();
     for (const auto* const incident : notifier_.router().incidents().all()) {
       if (!incident->ended_at) analyze(*incident);
@@ -75,7 +71,7 @@ class NotifyingMonitor final : private Clock {
   void add_incident(const model::Incident& incident) {
     std::vector<model::AlertPtr> firing;
     double newest = 0;
-    for (const auto& alert : *monitor_.engine().active()) {
+    for (const auto& alert : *monitor_.view().alerts) {
       if (alert->incident != incident.id) continue;
       firing.push_back(alert);
       newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
@@ -103,18 +99,24 @@ class NotifyingMonitor final : private Clock {
   }
 
   Now now_;
-  ReplayedMonitor monitor_;
   Timeline timeline_;
   std::map<std::string, std::string> incidents_;  ///< the last line about each, by id
   notify::AlertNotifier notifier_;
+  ReplayedMonitor monitor_{{}, &notifier_};
 };
 
 TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
-  const std::map<std::string, int> wrong_answers{{"seed171065-part1", 0},
-                                                 {"seed171065-part2", 0},
-                                                 {"seed171065-part3", 0},
-                                                 {"seed171065-part4", 0}};
+  const std::map<std::string, int> wrong_answers{
+      {"seed171065-part1", 0},
+      {"seed171065-part2", 0},
+      {"seed171065-part3", 0},
+      {"seed171065-part4", 0},
+      {"seed8081-part1", 0},
+      // Of two slow disks, one is still named alone 26 s after their repair.
+      {"seed8081-part2", 1},
+      {"seed8081-part3", 0},
+      {"seed8081-part4", 0}};
   std::size_t replayed = 0;
   for (const auto& file : std::filesystem::directory_iterator(stories_folder() / "sequences")) {
     const auto name = file.path().stem().string();

@@ -7,9 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/cause/diagnosis.hpp"
-#include "alert/headline/headline.hpp"
-
 namespace etcdmon::replay {
 
 namespace {
@@ -40,14 +37,15 @@ std::string cluster_text(const model::Assessment& judged) {
 }
 
 std::string cause_text(const model::ClusterView& view) {
-  const auto cause = alert::diagnose(alert::symptoms_of(view));
+  const auto& cause = view.conclusion.diagnosis;
   if (!cause.is_known()) return {};
   return fmt::format("{}: {}", joined(name_of(cause.kind), cause.member), name_of(cause.certainty));
 }
 
 }  // namespace
 
-void Timeline::add(const model::ClusterView& view) {
+void Timeline::add(const evaluation::Output& output) {
+  const auto& view = *output.view;
   const auto at = view.observation.at.wall;
   States members, verdicts, alerts;
   for (const auto& member : view.assessment.members) members[member.name] = member_text(member);
@@ -63,14 +61,15 @@ void Timeline::add(const model::ClusterView& view) {
   add_changes(at, "alert", std::move(alerts), "resolved");
   add_sentence(at, "cause", cause_text(view));
   add_sentence(at, "headline", headline_text(view));
-  add_record(view);
+  add_record(output);
 }
 
 // What `explain` and incidents show later.
-void Timeline::add_record(const model::ClusterView& view) {
-  std::vector<model::Event> events;
-  recorder_.note(view, alert::diagnose(alert::symptoms_of(view)), events);
-  for (const auto& event : events) {
+void Timeline::add_record(const evaluation::Output& output) {
+  const auto& view = *output.view;
+  open_causes_ = view.causes;
+  for (const auto& event : output.events.cluster) {
+    if (!event.cause) continue;
     if (event.cause->until) ended_causes_.push_back(*event.cause);
     const auto& cause = event.cause->diagnosis;
     add_line(view.observation.at.wall, "record",
@@ -81,7 +80,7 @@ void Timeline::add_record(const model::ClusterView& view) {
 
 std::vector<model::RecordedCause> Timeline::causes() const {
   auto all = ended_causes_;
-  if (const auto& open = recorder_.current()) all.insert(all.end(), open->begin(), open->end());
+  if (open_causes_) all.insert(all.end(), open_causes_->begin(), open_causes_->end());
   std::ranges::stable_sort(all, {}, &model::RecordedCause::since);
   return all;
 }
@@ -114,7 +113,7 @@ void Timeline::add_sentence(WallTime at, const std::string& topic, const std::st
 }
 
 std::string Timeline::headline_text(const model::ClusterView& view) const {
-  const auto headline = alert::headline_of(view);
+  const auto& headline = view.conclusion.headline;
   auto text = std::string(name_of(headline.tone)) + ": " + joined(headline.text, headline.impact);
   const auto fill = [&](std::string_view name, std::optional<WallTime> time) {
     if (const auto at = text.find(name); time && at != std::string::npos)

@@ -7,15 +7,14 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/cause/cause_recorder.hpp"
-#include "model/cluster_view.hpp"
+#include "evaluation/evaluate.hpp"
 
 namespace etcdmon::replay {
 
 /// Units: times are seconds since the first line.
 class Timeline {
  public:
-  void add(const model::ClusterView& view);
+  void add(const evaluation::Output& output);
   void add_line(WallTime at, std::string_view topic, std::string_view text);
   const std::string& text() const { return text_; }
   /// Those that have ended, and those that are still recorded. The oldest first.
@@ -28,13 +27,13 @@ class Timeline {
 
   void add_changes(WallTime at, const std::string& topic, States states, std::string_view gone);
   void add_sentence(WallTime at, const std::string& topic, const std::string& text);
-  void add_record(const model::ClusterView& view);
+  void add_record(const evaluation::Output& output);
   std::string headline_text(const model::ClusterView& view) const;
 
   std::optional<WallTime> began_;
   std::map<std::string, States> states_;
   std::map<std::string, std::string> sentences_;
-  alert::CauseRecorder recorder_;
+  model::RecordedCausesPtr open_causes_;
   std::vector<model::RecordedCause> ended_causes_;
   std::string text_;
 };

@@ -12,8 +12,8 @@
 #include "base/clock.hpp"
 #include "base/ids.hpp"
 #include "base/shared_list.hpp"
-#include "model/advice.hpp"
 #include "model/alert.hpp"
+#include "model/conclusion.hpp"
 #include "model/durations.hpp"
 #include "model/forecast.hpp"
 #include "model/maintenance.hpp"
@@ -165,17 +165,6 @@ struct ChangeLogFacts {
   std::uint64_t max_bytes = 0;
 };
 
-/// What to do next about a finding or an alert.
-struct NextStep {
-  std::string rule;     ///< name of the check or rule
-  std::string subject;  ///< as in Verdict and Alert
-  Severity severity = Severity::kInfo;
-  Advice advice;
-
-  bool operator==(const NextStep&) const = default;
-};
-
-struct RecordedCause;  // model/recorded_cause.hpp
 using RecordedCausesPtr = std::shared_ptr<const std::vector<RecordedCause>>;
 
 /// Threads: immutable once published; shared_ptr copies may be read from any thread.
@@ -189,7 +178,6 @@ struct ClusterView {
   BackupFacts backup;
   Forecasts forecasts;
   AlertList alerts;              ///< pending and firing, most severe first
-  std::optional<NextStep> next;  ///< for the worst finding or firing alert; nullopt: all is well
   MaintenancePtr maintenance{};  ///< the one that runs; null: none
   /// What other modules know, for the diagnosis alone; null: nothing.
   std::shared_ptr<const alert::Circumstances> circumstances{};
@@ -199,6 +187,7 @@ struct ClusterView {
   /// The records of problems that are not in the event log yet; null: none.
   std::shared_ptr<const std::vector<alert::Problem>> problems{};
   SharedValue<std::map<std::string, std::string>> labels{};  ///< from its configuration
+  Conclusion conclusion{};
 };
 
 using ClusterViewPtr = std::shared_ptr<const ClusterView>;

@@ -124,7 +124,7 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
                  .since = input.seen.at.wall - (input.seen.at.steady - verdict.since)});
 }
 
-model::NextStep AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
+model::Lead AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
   const auto* const member = input.assessment.find_member(cause.member);
   const auto rule = rule_for_cause(cause);
   auto facts = diagnosed_facts(input, filling_);

@@ -10,6 +10,7 @@
 #include "alert/rule_input.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
+#include "model/conclusion.hpp"
 
 namespace etcdmon::alert {
 
@@ -20,8 +21,9 @@ class AlertAdvice {
   explicit AlertAdvice(EtcdAccess access) : access_(std::move(access)) {}
 
   const EtcdAccess& access() const { return access_; }
-  void set_filling(Filling filling) {
-    filling_ = std::move(filling);
+  void set_filling(const Filling& filling) {
+    if (filling == filling_) return;
+    filling_ = filling;
     changed_at_.reset();
   }
 
@@ -34,7 +36,7 @@ class AlertAdvice {
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
   /// For a known cause whose problem no alert reports. Needs no update.
-  model::NextStep of(const model::Diagnosis& cause, const RuleInput& input) const;
+  model::Lead of(const model::Diagnosis& cause, const RuleInput& input) const;
 
  private:
   EtcdAccess access_;

@@ -12,6 +12,7 @@
 #include "alert/rule_tables.hpp"
 #include "alert/rules/about_monitor.hpp"
 #include "alert/runbooks.hpp"
+#include "alert/testing/concluded.hpp"
 #include "base/testing/folders.hpp"
 #include "base/testing/patterns.hpp"
 #include "base/units.hpp"

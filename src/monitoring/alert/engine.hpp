@@ -66,11 +66,8 @@ class Engine {
 
   /// Pending and firing alerts, the most severe first, then by rule and subject.
   const model::AlertList& active();
-  /// For the problem that the headline of `view` names, or else for the worst verdict; nullopt:
-  /// there is nothing to do. `view` has the alerts of the last step, whose input was `input`.
-  /// `cause`: what diagnose() finds in the view.
-  std::optional<model::NextStep> next_step(const model::ClusterView& view, const RuleInput& input,
-                                           const model::Diagnosis& cause = {}) const;
+  /// The alert with this id, if the last step has found its condition; otherwise nullptr.
+  const model::Alert* found_alert(const std::string& id) const;
   /// As of the last step, in the same order as events. Valid until the next set_rules().
   std::vector<RuleStatus> status() const;
 
@@ -80,8 +77,9 @@ class Engine {
   std::vector<model::AlertEvent> end_all(Now now);
 
   /// For next steps, from the next step on.
-  void set_filling(Filling filling) { advice_.set_filling(std::move(filling)); }
+  void set_filling(const Filling& filling) { advice_.set_filling(filling); }
 
+  const AlertAdvice& advice() const { return advice_; }
   const EtcdAccess& access() const { return advice_.access(); }
 
   const EngineState& state() const { return state_; }

@@ -5,6 +5,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
 

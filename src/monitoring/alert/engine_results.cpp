@@ -6,7 +6,6 @@
 
 #include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
-#include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
 
 namespace etcdmon::alert {
@@ -104,44 +103,18 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
   }
 }
 
-std::optional<model::NextStep> Engine::next_step(const model::ClusterView& view,
-                                                 const RuleInput& input,
-                                                 const model::Diagnosis& cause) const {
-  const auto problem = headline_problem(view, cause);
-  if (problem && problem->cause) return advice_.of(cause, input);
-  // A proposed repair is not a problem, but it is the next step if nothing else is wrong.
-  for (const auto& alert : *view.alerts) {
-    if (!problem && is_proposal(alert->rule))
-      return model::NextStep{alert->rule, alert->subject, alert->severity, *alert->next};
-  }
-  // Verdicts are sorted by severity, and know the present without waiting. Without a problem, the
-  // first one is a notice, or says why the state of the cluster is unknown. A restart is over.
-  const auto& verdicts = view.assessment.verdicts;
-  const auto verdict = std::ranges::find_if(verdicts, [&problem](const model::Verdict& each) {
-    if (!problem) return each.check != model::Check::kMemberRestarted;
-    return each.severity >= problem->severity &&
-           is_same_problem(ref_of(rule_of(each), each.subject), ref_of(*problem));
-  });
-  if (verdict != verdicts.end()) {
-    return model::NextStep{std::string(rule_of(*verdict)), verdict->subject, verdict->severity,
-                           advice_.of(*verdict, input)};
-  }
-  const auto record = problem ? state_.find(problem->alert_id) : state_.end();
-  if (record == state_.end()) return std::nullopt;
-  const auto& alert = record->second.alert;
-  // An ended problem keeps its step only while its rule finds something, such as deleted keys.
-  const bool is_found = record->second.last_found == last_step_ &&
-                        alert.evidence != model::Evidence::kHidden &&
-                        !(problem->until && alert.evidence == model::Evidence::kEnding);
-  if (!is_found || alert.next->text.empty()) return std::nullopt;
-  return model::NextStep{alert.rule, alert.subject, alert.severity, *alert.next};
+const Alert* Engine::found_alert(const std::string& id) const {
+  const auto record = state_.find(id);
+  const bool is_found = record != state_.end() && record->second.last_found == last_step_;
+  return is_found ? &record->second.alert : nullptr;
 }
 
 void Engine::set_incidents(const IncidentIds& incidents) {
   for (const auto& [id, incident] : incidents) {
-    auto& record = state_.at(id);
-    record.alert.incident = incident;
-    touch(record);
+    const auto record = state_.find(id);
+    if (record == state_.end()) continue;
+    record->second.alert.incident = incident;
+    touch(record->second);
   }
 }
 

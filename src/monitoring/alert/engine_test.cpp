@@ -144,14 +144,14 @@ TEST(Engine, AfterARestartWhatIsNotFoundYetIsNotTakenForOver) {
 TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   auto scene = Scene::of(3);
   Engine engine("prod");
-  EXPECT_FALSE(scene.view(engine).next);
+  EXPECT_FALSE(scene.view(engine).conclusion.lead);
   model::set_reach(scene.assessment.members[2], model::Reach::kUnreachable);
   scene.verdict(model::Check::kMemberUnreachable, Severity::kWarning, "infra3", MemberId{3});
   const auto began = engine.step(scene.now, scene.input());
   ASSERT_FALSE(began.empty());
   EXPECT_THAT(began[0].alert.next->text,
               testing::StartsWith("Start infra3, and do not restart anything else."));
-  EXPECT_EQ(scene.view(engine).next->rule, "MemberUnreachable");
+  EXPECT_EQ(scene.view(engine).conclusion.lead->rule, "MemberUnreachable");
   scene.advance(120s);
   (void)engine.step(scene.now, scene.input());
 
@@ -166,7 +166,7 @@ TEST(Engine, AdvisesTheNextStepUntilTheAlertResolves) {
   scene.advance(5s);
   (void)engine.step(scene.now, scene.input());
   EXPECT_FALSE(engine.active()->empty());
-  EXPECT_FALSE(scene.view(engine).next) << "the alert still fires, but all is well";
+  EXPECT_FALSE(scene.view(engine).conclusion.lead) << "the alert still fires, but all is well";
   scene.advance(10s);
   const auto ended = engine.step(scene.now, scene.input());
   ASSERT_FALSE(ended.empty());

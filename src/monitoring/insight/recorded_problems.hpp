@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/headline/ranking.hpp"
+#include "alert/headline/problem.hpp"
 #include "model/cluster_view.hpp"
 #include "store/history/events.hpp"
 

@@ -206,13 +206,14 @@ void Console::print(const model::Event& event, const model::ClusterView* view) {
   const bool is_own_work =
       event.kind == model::EventKind::kBackupMade && !logger_.enabled(log::Level::kInfo);
   if (!is_own_work && (view == nullptr || !is_said_by_alert(event, *view))) {
-    const bool has_advice = event.severity > Severity::kInfo && view != nullptr && view->next &&
-                            view->next->subject == event.subject;
+    const bool has_advice = event.severity > Severity::kInfo && view != nullptr &&
+                            view->conclusion.lead &&
+                            view->conclusion.lead->subject == event.subject;
     print(Line{.at = event.at,
                .severity = event.severity,
                .cluster = event.cluster,
                .text = event.text,
-               .advice = has_advice ? view->next->advice.text : "",
+               .advice = has_advice ? view->conclusion.lead->advice.text : "",
                .recovered = is_recovery(event.kind)});
   }
   if (!options_.structured) return;

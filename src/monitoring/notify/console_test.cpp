@@ -153,7 +153,7 @@ TEST(Console, WritesOnlyToTheLogIfThatIsStructured) {
 TEST(Console, ReportsADeadMemberOnce) {
   Terminal terminal;
   model::ClusterView view;
-  view.next = {
+  view.conclusion.lead = {
       .rule = "MemberUnreachable", .subject = "infra1", .advice = {.text = "Start infra1."}};
   terminal.console.print(event_of(model::EventKind::kMemberDown, "infra1 is down."), &view);
   EXPECT_THAT(

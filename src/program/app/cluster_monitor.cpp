@@ -8,16 +8,12 @@
 #include <fmt/format.h>
 
 #include "alert/advice/own_command.hpp"
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/reported.hpp"
 #include "alert/user_rule.hpp"
-#include "app/cluster_step.hpp"
 #include "app/invocations.hpp"
 #include "app/recording.hpp"
 #include "collect/calm.hpp"
-#include "collect/scrape/derive.hpp"
 #include "collect/scrape/wanted_series.hpp"
-#include "model/service.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "os/machine.hpp"
 
@@ -31,13 +27,6 @@ constexpr std::chrono::milliseconds kGather{30};
 collect::WantedPtr wanted_of(const std::vector<alert::ActiveRule>& rules) {
   const auto needs = alert::needs_of(rules);
   return collect::Wanted::of({needs.metrics.begin(), needs.metrics.end()}, needs.reach);
-}
-
-void add_reports(const ClusterMonitor::Reports& reports, model::ClusterView& view) {
-  view.backup = reports.backup;
-  view.changes = reports.changes;
-  view.forecasts = reports.forecasts;
-  if (view.assessment.has_verdict(model::Check::kAlarmNospace)) view.forecasts.db_full.reset();
 }
 
 ClusterOptions with_wanted(ClusterOptions options) {
@@ -78,34 +67,12 @@ alert::EtcdAccess access_of(const ClusterOptions& cluster) {
   return access;
 }
 
-model::ClusterViewPtr empty_view(const std::string& cluster) {
-  auto view = std::make_shared<model::ClusterView>();
-  view->cluster = cluster;
-  view->observation.cluster = cluster;
-  return view;
-}
-
 // The longest time between two steps: time alone changes some judgements. Each round of pulses ends
 // with a step, so a wait as long as a round would often cause a second one.
 Duration longest_wait(const collect::MonitoringOptions& monitoring, bool is_calm) {
   constexpr std::chrono::milliseconds kSlack{250};
   const auto round = std::min<Duration>(monitoring.pulse_interval, monitoring.metrics_interval / 2);
   return std::max<Duration>(round, std::chrono::seconds(1)) * (is_calm ? 2 : 1) + kSlack;
-}
-
-// MonitorOverloaded says once what each cluster would otherwise report by itself.
-void leave_stalls_to_overload(model::Assessment& assessment) {
-  auto& verdicts = assessment.verdicts;
-  const auto stall =
-      std::ranges::find(verdicts, model::Check::kMonitorStalled, &model::Verdict::check);
-  if (stall == verdicts.end()) return;
-  stall->severity = model::Severity::kInfo;
-  std::ranges::stable_sort(verdicts, std::greater(), &model::Verdict::severity);
-}
-
-bool has_older_data(const model::Assessment& assessment) {
-  return std::ranges::count(assessment.verdicts, model::Check::kDataRolledBack,
-                            &model::Verdict::check) > 0;
 }
 
 }  // namespace
@@ -116,9 +83,9 @@ ClusterMonitor::ClusterMonitor(Executor executor, net::Resolver& resolver,
     : options_(with_wanted(std::move(options))),
       scope_(executor, logger),
       collector_(executor, resolver, schedule, options_.collect, logger),
-      judged_(collect::make_judge_state()),
-      engine_(options_.collect.cluster, options_.rules, access_of(options_), *options_.labels),
-      view_(empty_view(options_.collect.cluster)) {
+      evaluator_{
+          .state = evaluation::State(name(), options_.rules, access_of(options_), options_.labels),
+          .thresholds = options_.thresholds} {
   options_.rules = std::vector<alert::ActiveRule>();  // the engine has its own
 }
 
@@ -126,7 +93,15 @@ ClusterMonitor::~ClusterMonitor() = default;
 
 void ClusterMonitor::start(Listener listener) {
   listener_ = std::move(listener);
-  started_ = std::chrono::steady_clock::now();
+  evaluator_.state.started = std::chrono::steady_clock::now();
+  evaluator_.notifier = listener_.notifier;
+  evaluator_.find_recovery = listener_.find_recovery;
+  // Only the daemon has a notifier, so commands and the library never record.
+  if (listener_.notifier != nullptr) {
+    evaluator_.on_input = [this](const evaluation::Input& input) {
+      record_step(input, options_.collect.known, evaluator_.state.started);
+    };
+  }
   collector_.start([this](collect::Urgency urgency) {
     const auto now = std::chrono::steady_clock::now();
     const auto by = urgency == collect::Urgency::kNow ? now : now + kGather;
@@ -144,36 +119,28 @@ Task<> ClusterMonitor::stop() {
 }
 
 ClusterMonitor::State ClusterMonitor::take_state() {
-  return {std::move(judged_), engine_.state(), std::move(reports_), view_, std::move(recorders_)};
+  return {std::move(evaluator_.state), std::move(reports_)};
 }
 
 void ClusterMonitor::restore(State state) {
   reports_ = std::move(state.reports);
-  recorders_ = std::move(state.recorders);
   const auto& endpoints = options_.collect.endpoints;
+  // Otherwise it may be another cluster, so its members are found again.
   const bool keeps_an_endpoint =
       endpoints.empty() ||
-      std::ranges::any_of(state.view->observation.endpoints, [&](const auto& before) {
-        return std::ranges::count(endpoints, before.url) > 0;
-      });
-  // Otherwise it may be another cluster, so its members are found again.
-  if (!keeps_an_endpoint) {
-    view_ = std::move(state.view);
-    return restore_alerts(std::move(state.alerts));
-  }
-  judged_ = std::move(state.judged);
-  engine_.restore(std::move(state.alerts), std::chrono::steady_clock::now() + kRestorePatience);
-  view_ = std::move(state.view);
-  collector_.restore(view_->observation);
+      std::ranges::any_of(
+          state.evaluated.published->observation.endpoints,
+          [&](const auto& before) { return std::ranges::count(endpoints, before.url) > 0; });
+  evaluator_.state.continue_from(std::move(state.evaluated), keeps_an_endpoint,
+                                 SystemClock{}.now());
+  if (keeps_an_endpoint) collector_.restore(view()->observation);
 }
 
 void ClusterMonitor::set_rules(const alert::Thresholds& thresholds,
                                const std::vector<alert::ActiveRule>& rules) {
-  options_.thresholds = thresholds;
+  evaluator_.thresholds = thresholds;
   collector_.set_wanted(wanted_of(rules));
-  engine_.set_rules(rules);
-  // The series source refers to the selectors of the old rules.
-  wanted_ = {};
+  evaluator_.state.set_rules(rules);
   step_by_ = std::chrono::steady_clock::now();
   changed_.set();
 }
@@ -181,16 +148,16 @@ void ClusterMonitor::set_rules(const alert::Thresholds& thresholds,
 template <class T>
 void ClusterMonitor::set_circumstance(T alert::Circumstances::* part, T value) {
   static const alert::Circumstances kNone;
-  const auto& known = reports_.circumstances ? *reports_.circumstances : kNone;
+  const auto& known = reports_->circumstances ? *reports_->circumstances : kNone;
   if (known.*part == value) return;
   auto changed = std::make_shared<alert::Circumstances>(known);
   (*changed).*part = std::move(value);
-  reports_.circumstances = std::move(changed);
+  reports_->circumstances = std::move(changed);
 }
 
 void ClusterMonitor::set_filling(alert::Filling filling) {
   set_circumstance(&alert::Circumstances::filling, {filling.prefix, filling.text});
-  engine_.set_filling(std::move(filling));
+  reports_->filling = std::move(filling);
 }
 
 void ClusterMonitor::set_leading_writes(alert::LeadingWrites recent,
@@ -214,7 +181,8 @@ void ClusterMonitor::set_own_work(alert::OwnWork work, bool is_running) {
   constexpr std::array kStarts{&Circumstances::benchmark_since, &Circumstances::backup_since,
                                &Circumstances::repair_since};
   const auto start = kStarts.at(static_cast<std::size_t>(work));
-  const bool was_running = reports_.circumstances && ((*reports_.circumstances).*start).has_value();
+  const bool was_running =
+      reports_->circumstances && ((*reports_->circumstances).*start).has_value();
   if (is_running == was_running) return;
   set_circumstance(start,
                    is_running ? std::optional(std::chrono::steady_clock::now()) : std::nullopt);
@@ -232,23 +200,15 @@ void ClusterMonitor::set_findings(std::string_view rule, std::vector<alert::Find
       growing.push_back({finding.subject, finding.figures, finding.culprit});
     set_circumstance(&alert::Circumstances::growing, std::move(growing));
   }
-  reports_.findings[std::string(rule)] = std::move(findings);
+  reports_->findings[std::string(rule)] = std::move(findings);
 }
 
 std::optional<collect::DataLoss> ClusterMonitor::data_loss() const {
-  return judged_ ? collect::find_data_loss(*judged_) : std::nullopt;
-}
-
-// In the step that finds the loss, so that the first notification names the backup.
-void ClusterMonitor::update_recovery() {
-  if (!listener_.find_recovery) return;
-  auto& findings = reports_.findings[std::string(alert::kDataLost)];
-  findings.resize(1);
-  findings.front().next = listener_.find_recovery();
+  return collect::find_data_loss(*evaluator_.state.judged);
 }
 
 std::vector<alert::RuleStatus> ClusterMonitor::rules() const {
-  auto all = engine_.status();
+  auto all = evaluator_.state.engine.status();
   const auto dropped = collector_.dropped_wanted_series();
   for (auto& status : all) {
     if (dropped == 0 || !status.rule->user || !status.fault.empty()) continue;
@@ -260,47 +220,36 @@ std::vector<alert::RuleStatus> ClusterMonitor::rules() const {
 }
 
 void ClusterMonitor::restore_alerts(alert::EngineState alerts) {
-  judged_ = judge_state_of(alerts, SystemClock{}.now());
-  engine_.restore(std::move(alerts), std::chrono::steady_clock::now() + kRestorePatience);
+  evaluator_.state.restore_alerts(std::move(alerts), SystemClock{}.now());
 }
 
 void ClusterMonitor::restore_causes(std::vector<model::RecordedCause> causes) {
-  recorders_.causes.restore(std::move(causes), SystemClock{}.now());
-}
-
-void ClusterMonitor::save_causes() {
-  if (!listener_.save_causes) return;
-  if (const auto open = recorders_.causes.take_unsaved(std::chrono::steady_clock::now()))
-    listener_.save_causes(*open);
+  evaluator_.state.causes.restore(std::move(causes), SystemClock{}.now());
 }
 
 void ClusterMonitor::end_alerts() {
-  std::vector<model::Event> ends;
-  recorders_.causes.end_all(name(), ends);
-  for (const auto& event : ends) {
-    if (listener_.on_event) listener_.on_event(event);
-  }
-  save_causes();
-  const auto alerts = engine_.end_all(SystemClock{}.now());
+  auto& state = evaluator_.state;
+  const auto now = SystemClock{}.now();
+  evaluation::Events ends{.alerts = state.engine.end_all(now)};
+  state.causes.end_all(name(), ends.cluster);
+  ends.open_causes = state.causes.take_unsaved(now.steady);
   if (auto* const notifier = listener_.notifier)
-    static_cast<void>(notifier->handle_step(name(), alerts, engine_.state()));
-  for (const auto& event : alerts) {
-    if (listener_.on_alert) listener_.on_alert(event);
-  }
-  if (listener_.on_step) listener_.on_step(alerts, engine_.state());
+    static_cast<void>(notifier->handle_step(name(), ends.alerts, state.engine.state()));
+  dispatch(ends);
 }
 
 void ClusterMonitor::restore_leader_changes(std::vector<model::LeaderChange> changes) {
-  collect::restore_leader_changes(*judged_, std::move(changes), SystemClock{}.now());
+  collect::restore_leader_changes(*evaluator_.state.judged, std::move(changes),
+                                  SystemClock{}.now());
 }
 
 Task<> ClusterMonitor::run() {
   while (true) {
     const auto now = std::chrono::steady_clock::now();
     // An alert must fire when its wait is over, not at the next pulse.
-    const auto due = engine_.next_due().value_or(SteadyTime::max());
+    const auto due = evaluator_.state.engine.next_due().value_or(SteadyTime::max());
     const auto wait_until =
-        std::min({step_by_, now + longest_wait(collector_.monitoring(), is_calm(*view_)), due});
+        std::min({step_by_, now + longest_wait(collector_.monitoring(), is_calm(*view())), due});
     if (wait_until > now) {
       changed_.reset();
       co_await changed_.wait_until(wait_until);
@@ -312,101 +261,49 @@ Task<> ClusterMonitor::run() {
   }
 }
 
-collect::Judgement ClusterMonitor::judge(const model::Observation& seen,
-                                         const collect::MonitoringOptions& monitoring) {
-  if (const auto* const notifier = listener_.notifier) {
-    collect::note_accepted_loss(
-        *judged_, loss_accepted_at(name(), notifier->router().acknowledgements(), seen.at.wall));
-  }
-  return collect::judge(std::move(judged_), seen, monitoring);
+void ClusterMonitor::step() {
+  const auto output = evaluator_.step(collect_input());
+  collector_.set_metrics_needed_soon(output.wants.metrics_soon);
+  collector_.measure_pauses(output.view->maintenance != nullptr);
+  collector_.set_calm(output.is_published && is_calm(*output.view));
+  if (listener_.on_progress) listener_.on_progress(*output.view);
+  dispatch(output.events);
+  if (output.is_published && listener_.on_view) listener_.on_view(output.view);
 }
 
-void ClusterMonitor::step() {
+evaluation::Input ClusterMonitor::collect_input() {
   const auto now = SystemClock{}.now();
-  auto view = std::make_shared<model::ClusterView>();
-  view->observation = collector_.observe(now);
   const auto monitoring = collector_.monitoring();
-  auto judgement = judge(view->observation, monitoring);
-  judged_ = std::move(judgement.state);
-  collector_.set_metrics_needed_soon(judgement.needs_metrics_soon);
-  view->assessment = std::move(judgement.assessment);
-  if (monitoring.metrics_interval > options_.collect.monitoring.metrics_interval)
-    leave_stalls_to_overload(view->assessment);
-  view->members = collector_.member_views(now);
-  model::copy_states(view->assessment, view->members);
-  view->metrics = collect::combine(view->observation, view->members);
-  view->metrics.windows = collect::now_windows_of(monitoring, view->members);
-  view->circumstances = reports_.circumstances;
-  const auto cause = alert::diagnose(alert::symptoms_of(*view));
-  set_circumstance(&alert::Circumstances::had_slow_disk, alert::is_slow_disk(cause));
-  if (data_loss() || has_older_data(view->assessment)) update_recovery();
-  const alert::RuleInput input{.seen = view->observation,
-                               .assessment = view->assessment,
-                               .members = view->members,
-                               .thresholds = options_.thresholds,
-                               .last_backup = reports_.backup.last,
-                               .series = &wanted_,
-                               .benchmark = reports_.benchmark ? &*reports_.benchmark : nullptr,
-                               .no_backup_since = reports_.backup.none_since,
-                               .reported = &reports_.findings,
-                               .forecasts = &reports_.forecasts,
-                               .circumstances = view->circumstances.get()};
-  std::vector<model::AlertEvent> alerts;
-  if (is_ready_for_rules(*view, started_)) {
-    wanted_.set_members(collector_.wanted_series(), now);
-    alerts = engine_.step(now, input);
-  }
-  if (auto* const notifier = listener_.notifier) {
-    notifier->handle_judgement(name(), view->assessment, judgement.events);
-    engine_.set_incidents(notifier->handle_step(name(), alerts, engine_.state()));
-  }
-  view->alerts = engine_.active();
-  add_reports(reports_, *view);
-  view->version = std::max(view_->version, versions_above_) + 1;
-  view->cluster = name();
-  view->labels = options_.labels;
-  recorders_.causes.note(*view, cause, judgement.events);
-  view->causes = recorders_.causes.current();
-  if (listener_.find_maintenance) view->maintenance = listener_.find_maintenance(*view);
-  view->next = engine_.next_step(*view, input, cause);
-  record_problems(*view);
-  collector_.measure_pauses(view->maintenance != nullptr);
-  // Only the daemon has a notifier, so commands and the library never record.
-  if (listener_.notifier != nullptr)
-    record_step(*view, monitoring, options_.collect.known, started_);
-  const bool settled = is_settled(*view);
-  if (view->assessment.healthy) has_judged_health_ = true;
-  if (settled) view_ = std::move(view);
-  collector_.set_calm(settled && is_calm(*view_));
+  evaluation::Input input{
+      .monitoring = monitoring,
+      .is_overloaded = monitoring.metrics_interval > options_.collect.monitoring.metrics_interval,
+      .seen = collector_.observe(now),
+      .views = collector_.member_views(now),
+      .series = collector_.wanted_series(),
+      .reports = reports_,
+      .lost_revision = std::exchange(lost_revision_, 0)};
+  if (listener_.add_planned_work) listener_.add_planned_work(input);
+  return input;
+}
 
-  for (const auto& event : judgement.events) {
+void ClusterMonitor::dispatch(const evaluation::Events& events) {
+  for (const auto& record : events.problems) {
+    if (listener_.on_problem) listener_.on_problem(record);
+  }
+  for (const auto& event : events.cluster) {
     if (listener_.on_event) listener_.on_event(event);
   }
-  save_causes();
-  for (const auto& event : alerts) {
+  if (events.open_causes && listener_.save_causes) listener_.save_causes(*events.open_causes);
+  for (const auto& event : events.alerts) {
     if (listener_.on_alert) listener_.on_alert(event);
   }
-  if (listener_.on_step) listener_.on_step(alerts, engine_.state());
-  if (settled && listener_.on_view) listener_.on_view(view_);
-}
-
-void ClusterMonitor::record_problems(model::ClusterView& view) {
-  if (!listener_.on_problem) return;
-  for (const auto& record : recorders_.problems.note(view)) listener_.on_problem(record);
-  view.problems = recorders_.problems.current();
+  if (listener_.on_step) listener_.on_step(events.alerts, evaluator_.state.engine.state());
 }
 
 // Commands and the library wait for fresh views, so only the daemon skips rounds.
 bool ClusterMonitor::is_calm(const model::ClusterView& view) const {
   return listener_.notifier != nullptr && !view.maintenance &&
          collect::is_calm(view.assessment, collector_.monitoring());
-}
-
-// With the state of a predecessor, its last assessment is valid until there is a new one.
-bool ClusterMonitor::is_settled(const model::ClusterView& view) const {
-  const bool awaited = !has_judged_health_ && view_->assessment.healthy.has_value();
-  return view.assessment.healthy || !awaited ||
-         view.assessment.at.steady - started_ >= kFirstAnswersTimeout;
 }
 
 }  // namespace etcdmon::app

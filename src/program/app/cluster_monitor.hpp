@@ -1,5 +1,4 @@
-// app/cluster_monitor.hpp: one monitored cluster: from observations to judgements, alerts and the
-// published view.
+// app/cluster_monitor.hpp: one monitored cluster: collects, evaluates, and dispatches the result.
 #pragma once
 
 #include <functional>
@@ -7,22 +6,13 @@
 #include <optional>
 #include <vector>
 
-#include "alert/cause/cause_recorder.hpp"
-#include "alert/cause/circumstances.hpp"
-#include "alert/engine.hpp"
-#include "alert/headline/problem_recorder.hpp"
-#include "alert/live_source.hpp"
+#include "app/evaluator.hpp"
 #include "async/event.hpp"
 #include "async/task_scope.hpp"
 #include "collect/collector.hpp"
 #include "collect/judge/changes.hpp"
-#include "collect/judge/judge.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
-
-namespace etcdmon::notify {
-class AlertNotifier;
-}
 
 namespace etcdmon::app {
 
@@ -49,9 +39,11 @@ class ClusterMonitor {
     /// All events of a step, also if there are none, and the alerts after it.
     std::function<void(const std::vector<model::AlertEvent>&, const alert::EngineState&)> on_step{};
     std::function<void(const model::ClusterViewPtr&)> on_view;
-    /// Returns the maintenance that runs in a cluster; null: none. Called before `on_view`.
-    std::function<model::MaintenancePtr(const model::ClusterView&)> find_maintenance{};
-    /// Returns the next step while data_loss() has a value. Called before the rules are evaluated.
+    /// Adds the maintenance that runs, and other work, to an input.
+    std::function<void(evaluation::Input&)> add_planned_work{};
+    /// Gets each view first, also one that is not published.
+    std::function<void(const model::ClusterView&)> on_progress{};
+    /// Returns the step that recovers lost data.
     std::function<model::Advice()> find_recovery{};
     /// What restore_causes() needs after a restart, whenever it should be saved.
     std::function<void(const std::vector<model::RecordedCause>&)> save_causes{};
@@ -65,29 +57,10 @@ class ClusterMonitor {
   ClusterMonitor(const ClusterMonitor&) = delete;
   ClusterMonitor& operator=(const ClusterMonitor&) = delete;
 
-  /// What other parts of the monitor found out about the cluster.
-  struct Reports {
-    std::optional<alert::BenchmarkTrend> benchmark;
-    model::BackupFacts backup;
-    std::optional<model::ChangeLogFacts> changes;
-    model::Forecasts forecasts;
-    alert::FindingsByRule findings;
-    std::shared_ptr<const alert::Circumstances> circumstances;  ///< null: nothing was set
-  };
-
-  /// They follow what is wrong now, and produce the records for the event log.
-  struct Recorders {
-    alert::CauseRecorder causes;
-    alert::ProblemRecorder problems;
-  };
-
-  /// State for a successor, so that no notification is repeated and no `for` starts again.
+  /// For a successor.
   struct State {
-    collect::JudgeStatePtr judged;
-    alert::EngineState alerts;
-    Reports reports;
-    model::ClusterViewPtr view;
-    Recorders recorders;
+    evaluation::State evaluated;
+    std::shared_ptr<evaluation::Reports> reports;
   };
 
   void start(Listener listener);
@@ -101,30 +74,30 @@ class ClusterMonitor {
   /// The same for the diagnoses that had not ended.
   void restore_causes(std::vector<model::RecordedCause> causes);
   /// The versions of its views are above this one.
-  void continue_versions(std::uint64_t last) { versions_above_ = last; }
+  void continue_versions(std::uint64_t last) { evaluator_.state.versions_above = last; }
   /// After stop(), if the cluster is no longer configured.
   void end_alerts();
   /// Those of the last hour before a restart. Call it after restore_alerts() and before start().
   void restore_leader_changes(std::vector<model::LeaderChange> changes);
   /// Call it after restore_alerts() and before start().
   void report_changes_since(const model::KnownCluster& known) {
-    collect::restore_known_cluster(*judged_, known);
+    collect::restore_known_cluster(*evaluator_.state.judged, known);
   }
   /// See collect::note_lost_revision().
-  void set_lost_revision(std::int64_t revision) {
-    if (judged_) collect::note_lost_revision(*judged_, revision);
-  }
+  void set_lost_revision(std::int64_t revision) { lost_revision_ = revision; }
+  /// From the next step on, the cluster is not called healthy.
+  void doubt_health() { reports_->is_health_unproven = true; }
   /// For the rules, from the next step on.
   void set_benchmark(std::optional<alert::BenchmarkTrend> trend) {
-    reports_.benchmark = std::move(trend);
+    reports_->benchmark = std::move(trend);
   }
 
   /// From the next step on.
-  void set_backup(model::BackupFacts backup) { reports_.backup = std::move(backup); }
+  void set_backup(model::BackupFacts backup) { reports_->backup = std::move(backup); }
   /// From the next step on.
-  void set_changes(const std::optional<model::ChangeLogFacts>& facts) { reports_.changes = facts; }
+  void set_changes(const std::optional<model::ChangeLogFacts>& facts) { reports_->changes = facts; }
   /// From the next step on.
-  void set_forecasts(model::Forecasts forecasts) { reports_.forecasts = std::move(forecasts); }
+  void set_forecasts(model::Forecasts forecasts) { reports_->forecasts = std::move(forecasts); }
   /// From the next step on, the rule of this name has these findings: one of those in
   /// alert/rules/reported.hpp.
   void set_findings(std::string_view rule, std::vector<alert::Finding> findings);
@@ -148,11 +121,11 @@ class ClusterMonitor {
 
   const std::string& name() const { return options_.collect.cluster; }
   /// How the configuration reaches the cluster, for commands that operators paste.
-  const alert::EtcdAccess& access() const { return engine_.access(); }
+  const alert::EtcdAccess& access() const { return evaluator_.state.engine.access(); }
   /// nullopt: the cluster has not come back empty, or it has its data again.
   std::optional<collect::DataLoss> data_loss() const;
   /// Never null; version 0 before the first step.
-  const model::ClusterViewPtr& view() const { return view_; }
+  const model::ClusterViewPtr& view() const { return evaluator_.state.published; }
   /// As of the last step; valid until the next one.
   std::vector<alert::RuleStatus> rules() const;
   /// From the next step on.
@@ -160,33 +133,24 @@ class ClusterMonitor {
 
  private:
   Task<> run();
-  collect::Judgement judge(const model::Observation& seen,
-                           const collect::MonitoringOptions& monitoring);
   void step();
-  void update_recovery();
-  void save_causes();
-  void record_problems(model::ClusterView& view);
+  evaluation::Input collect_input();
+  void dispatch(const evaluation::Events& events);
   /// Published views keep the old circumstances, so a change copies them.
   template <class T>
   void set_circumstance(T alert::Circumstances::* part, T value);
   bool is_calm(const model::ClusterView& view) const;
-  bool is_settled(const model::ClusterView& view) const;
 
   ClusterOptions options_;
   async::TaskScope scope_;
   collect::Collector collector_;
-  collect::JudgeStatePtr judged_;
-  alert::Engine engine_;
-  Recorders recorders_;
-  alert::LiveSource wanted_;  ///< the series that user rules need
+  Evaluator evaluator_;
+  /// An input refers to it only during a step, so it is changed in place.
+  std::shared_ptr<evaluation::Reports> reports_ = std::make_shared<evaluation::Reports>();
+  std::int64_t lost_revision_ = 0;  ///< for the next input
   Listener listener_;
-  model::ClusterViewPtr view_;
-  Reports reports_;
   async::Event changed_;
-  bool has_judged_health_ = false;
   SteadyTime step_by_ = SteadyTime::max();
-  SteadyTime started_;
-  std::uint64_t versions_above_ = 0;
 };
 
 }  // namespace etcdmon::app

@@ -23,7 +23,15 @@ namespace etcdmon::app {
 
 /// A format as in base/stored_fields.hpp, but recordings are lines of text and not JSON.
 struct StepFormat {
-  ETCDMON_FIELDS(RecordedStep, process, started, monitoring, known, seen, views, maintenance);
+  ETCDMON_FIELDS(evaluation::Input, monitoring, is_overloaded, seen, views, series, reports,
+                 maintenance, other_work, recovery, incidents, lost_revision, loss_accepted_at);
+  static void fields(RecordedStep& step, const auto& field) {
+    auto& [process, started, known, input] = step;
+    field("process", process);
+    field("started", started);
+    field("known", known);
+    fields(input, field);
+  }
   ETCDMON_FIELDS(Now, steady, wall);
   ETCDMON_FIELDS(Error, code, message, cause);
   ETCDMON_FIELDS(Bytes, value);
@@ -93,6 +101,28 @@ struct StepFormat {
   ETCDMON_FIELDS(model::LatencySummary, operation, source, origin, count, window, p50_ms, p95_ms,
                  p99_ms);
   ETCDMON_FIELDS(model::DurationBucket, timed, up_to, count);
+
+  ETCDMON_FIELDS(evaluation::Reports, benchmark, backup, changes, forecasts, findings, filling,
+                 circumstances, given_verdicts, is_health_unproven);
+  ETCDMON_FIELDS(evaluation::Recovery, damage, step);
+  ETCDMON_FIELDS(alert::BenchmarkTrend, worse_percent, what);
+  ETCDMON_FIELDS(model::BackupFacts, last, source, trouble, none_since, verification, restore_time);
+  ETCDMON_FIELDS(model::ChangeLogFacts, is_whole, lag, lag_revisions, covered_from, covered_until,
+                 gaps, bytes, max_bytes);
+  ETCDMON_FIELDS(model::Forecasts, db_full, disk_full, fd_limit);
+  ETCDMON_FIELDS(model::LimitForecast, earliest, expected, latest, member, horizon, based_on);
+  ETCDMON_FIELDS(alert::Finding, subject, member, severity, summary, detail, value, threshold,
+                 labels, runbook, annotations, since, stays_pending, member_state, next, culprit,
+                 figures);
+  ETCDMON_FIELDS(model::Verdict, check, severity, member, subject, summary, detail, since,
+                 monitor_only, value, threshold, is_data_at_risk);
+  ETCDMON_FIELDS(alert::Filling, prefix, text, last_writes, last_written, repair);
+  ETCDMON_FIELDS(alert::Circumstances, recent_writes, retained_writes, risen_reads, filling,
+                 growing, deletion, benchmark_since, backup_since, repair_since, had_slow_disk);
+  ETCDMON_FIELDS(alert::LeadingWrites, group, sentence, per_second, before_per_second, has_risen,
+                 since, until, began);
+  ETCDMON_FIELDS(alert::RisenReads, sentence, load, member, since, has_become_usual);
+  ETCDMON_FIELDS(alert::ReportedKeys, prefix, sentence, culprit);
 
   ETCDMON_FIELDS(model::Maintenance, id, cluster, members, starts_at, until, by, reason, ended_at,
                  ended_by, has_unplanned_loss, next, steps, unsent, longest_pause);

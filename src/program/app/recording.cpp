@@ -41,6 +41,12 @@ class StepWriter {
     } else if constexpr (requires { *value; }) {
       if (value) return write(*value);
       begin_line() += "null\n";
+    } else if constexpr (requires { typename T::mapped_type; }) {
+      std::string keys;
+      for (const auto& entry : value) keys += entry.first + '\n';
+      write(keys);
+      std::size_t index = 0;
+      for (const auto& entry : value) field(std::to_string(index++), entry.second);
     } else if constexpr (requires { value.begin(); }) {
       number(value.size());
       std::size_t index = 0;
@@ -55,6 +61,8 @@ class StepWriter {
 
   // Only /metrics reads them.
   void write(const std::shared_ptr<const model::MemberCounters>& /*counters*/) {}
+  // Only users' rules read them.
+  void write(const alert::LiveSource::Members& /*series*/) {}
 
  private:
   template <class T>
@@ -87,14 +95,13 @@ std::string recorded_text(const RecordedStep& step) {
   return text;
 }
 
-void record_step(const model::ClusterView& view, const collect::MonitoringOptions& monitoring,
-                 const model::KnownCluster& known, SteadyTime started) {
+void record_step(const evaluation::Input& input, const model::KnownCluster& known,
+                 SteadyTime started) {
   constexpr std::streamoff kLargestFile = 1 << 30;
   static const char* path = std::getenv("ETCDMON_RECORDING");
   if (path == nullptr) return;
   std::ofstream file(path, std::ios::app);
-  file << recorded_text({os::process_id(), started, monitoring, known, view.observation,
-                         view.members, view.maintenance});
+  file << recorded_text({os::process_id(), started, known, input});
   if (file.flush() && file.tellp() < kLargestFile) return;
   write_standard_stream(os::kStderr,
                         fmt::format("ETCDMON_RECORDING: the recording ends, because {} {}\n", path,

@@ -2,22 +2,18 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
-#include "collect/monitoring_options.hpp"
-#include "model/cluster_view.hpp"
+#include "evaluation/input.hpp"
 #include "model/known_cluster.hpp"
 
 namespace etcdmon::app {
 
+/// An input, and what is needed to make the state of a monitor that has just started.
 struct RecordedStep {
-  int process = 0;     ///< changes with a restart
-  SteadyTime started;  ///< also changes with a reload that opens new connections
-  collect::MonitoringOptions monitoring;
-  model::KnownCluster known;
-  model::Observation seen;
-  std::vector<model::MemberView> views;
-  model::MaintenancePtr maintenance;
+  int process = 0;       ///< changes with a restart
+  SteadyTime started{};  ///< also changes with a reload that opens new connections
+  model::KnownCluster known{};
+  evaluation::Input input{};
 };
 
 /// A line "path value" for each field, then an empty line. tests/data/stories/README.md has the
@@ -28,7 +24,7 @@ std::string recorded_text(const RecordedStep& step);
 ///
 /// Threads: the daemon's loop only, which it blocks.
 /// Errors:  if the file cannot be written or has 1 GiB, the recording ends with a line on stderr.
-void record_step(const model::ClusterView& view, const collect::MonitoringOptions& monitoring,
-                 const model::KnownCluster& known, SteadyTime started);
+void record_step(const evaluation::Input& input, const model::KnownCluster& known,
+                 SteadyTime started);
 
 }  // namespace etcdmon::app

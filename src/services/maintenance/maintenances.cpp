@@ -59,17 +59,20 @@ Maintenance* Maintenances::current_of(Cluster& cluster) {
   return cluster.all.empty() || cluster.all.back().ended_at ? nullptr : &cluster.all.back();
 }
 
-model::MaintenancePtr Maintenances::update(const model::ClusterView& view) {
-  const auto found = clusters_.find(view.cluster);
-  if (found == clusters_.end()) return nullptr;
-  auto& [name, cluster] = *found;
-  auto* const current = current_of(cluster);
+model::MaintenancePtr Maintenances::running(const std::string& cluster) {
+  const auto found = clusters_.find(cluster);
+  const auto* const current = found == clusters_.end() ? nullptr : current_of(found->second);
   const auto now = clock_.now().wall;
   if (current == nullptr || now < current->starts_at) return nullptr;
-  if (now >= current->until) {
-    finish(name, cluster, {});
-    return nullptr;
-  }
+  if (now < current->until) return std::make_shared<const Maintenance>(*current);
+  finish(cluster, found->second, {});
+  return nullptr;
+}
+
+void Maintenances::update(const model::ClusterView& view) {
+  if (!view.maintenance) return;
+  auto& [name, cluster] = *clusters_.find(view.cluster);
+  auto* const current = &(cluster.all.back() = *view.maintenance);
   if (!cluster.is_announced) {
     cluster.is_announced = true;
     // It may have been planned long ago.
@@ -80,12 +83,8 @@ model::MaintenancePtr Maintenances::update(const model::ClusterView& view) {
             with_reason(fmt::format("The maintenance of {} by {} has started", name, current->by),
                         current->reason));
   }
-  alert::follow(view, parts_.repair_in_progress(name), *current);
-  if (const auto* const access = parts_.access(name))
-    current->steps = alert::planned_steps(view, *current, *access);
   set_mutes(*current, cluster);
   save(name, cluster);
-  return std::make_shared<const Maintenance>(*current);
 }
 
 void Maintenances::add(const model::AlertEvent& event) {

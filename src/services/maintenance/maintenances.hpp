@@ -49,8 +49,13 @@ class Maintenances final : public api::MaintenanceService {
   /// kDataLoss.
   Result<void> load();
 
-  /// Follows the cluster with each new view. Returns the maintenance that runs there; null: none.
-  model::MaintenancePtr update(const model::ClusterView& view);
+  /// For the input of an evaluation. Null: none runs.
+  model::MaintenancePtr running(const std::string& cluster);
+  std::string other_work(const std::string& cluster) const {
+    return parts_.repair_in_progress(cluster);
+  }
+  /// Saves the progress that the evaluation has found, and silences what it expects.
+  void update(const model::ClusterView& view);
   /// Notes changes of alerts that are not sent because of a maintenance.
   void add(const model::AlertEvent& event);
 

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "alert/cause/diagnosis.hpp"
 #include "alert/rule.hpp"
 #include "repair/facts.hpp"
 
@@ -19,7 +18,7 @@ namespace {
 constexpr std::uint64_t kMaxCountedLag = 5'000;
 
 std::string find_slowness(const model::ClusterView& view) {
-  const auto cause = alert::diagnose(alert::symptoms_of(view));
+  const auto& cause = view.conclusion.diagnosis;
   // Members that are far from each other are no slower for a client of one of them, and a
   // full database is no slower to read.
   if (cause.is_known() && cause.kind != model::CauseKind::kNetwork &&

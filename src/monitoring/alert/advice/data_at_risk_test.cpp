@@ -5,6 +5,7 @@
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/maintenance/progress.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/patterns.hpp"
 
@@ -75,7 +76,7 @@ TEST(DataAtRisk, OutranksEveryOtherProblem) {
     (void)engine.step(scene.now, scene.input());
     const auto view = scene.view(engine);
     EXPECT_EQ(headline_of(view).text, row.headline);
-    EXPECT_EQ(view.next.value_or(model::NextStep{}).rule, row.rule);
+    EXPECT_EQ(view.conclusion.lead.value_or(model::Lead{}).rule, row.rule);
   }
 }
 

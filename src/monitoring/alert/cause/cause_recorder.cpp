@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "alert/cause/circumstances.hpp"
+#include "alert/cause/diagnosis.hpp"
 #include "alert/cause/explains.hpp"
 #include "alert/cause/observations.hpp"
 #include "alert/rule.hpp"

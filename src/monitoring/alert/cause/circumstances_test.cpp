@@ -1,3 +1,5 @@
+#include "alert/cause/diagnosis.hpp"
+#include "alert/cause/stated_by.hpp"
 #include "alert/cause/testing/cause_cases.hpp"
 
 namespace etcdmon::alert {

@@ -12,8 +12,6 @@ namespace etcdmon::alert {
 
 namespace {
 
-using model::Certainty;
-
 // The member of the subject; if that is the cluster, its only voter that does not work.
 std::optional<std::size_t> member_of(const Measurements& cluster, std::string_view subject) {
   std::optional<std::size_t> missing;
@@ -94,17 +92,6 @@ Diagnosis diagnose(const Symptoms& symptoms) {
   return slow.is_known() ? slow : find_lossy_monitor_link(cluster);
 }
 
-Diagnosis cause_of_status(const model::ClusterView& view) {
-  auto found = diagnose(symptoms_of(view));
-  const auto& problem = view.next;
-  const auto* const rule = problem ? find_rule(problem->rule) : nullptr;
-  const bool is_filling = rule != nullptr && kinds::kFilling.has(rule->problem);
-  if (!is_filling && (!found.is_known() || is_mere_slowness(found))) return {};
-  if (!problem || (problem->rule == rule_for_cause(found) && problem->subject == found.member))
-    return found;
-  return diagnose(symptoms_of(view), problem->rule, problem->subject);
-}
-
 Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule, std::string_view subject) {
   return RuleDiagnoses(symptoms).of(rule, subject);
 }
@@ -131,26 +118,6 @@ Diagnosis RuleDiagnoses::of(std::string_view rule, std::string_view subject) {
     cause = of_requests;
   if (kind != ProblemKind::kNoQuorum && kind != ProblemKind::kFewerMembers) return cause;
   return with_missing_members(cluster, std::move(cause), kind == ProblemKind::kNoQuorum);
-}
-
-Diagnosis stated_by(const model::Alert& alert) {
-  // The details of these only say what was observed, which request failed, or what is proposed.
-  using enum ProblemKind;
-  constexpr auto kObserved = kinds::kLostMember | kinds::kGrowing | kinds::kSymptoms |
-                             kCutOffMember | kPartition | kMonitorIsolated | kNoQuorum |
-                             kFullDatabase | kTwoLeaders | kDisputedLeader | kProposedRepair;
-  const auto* const rule = find_rule(alert.rule);
-  // The description of a user's rule says what the rule is for, not why it fires.
-  if (rule == nullptr) return {};
-  // Such an alert is the only record of what has happened, and of how much was lost.
-  if (rule->problem == kExpiredLeases && alert.state == model::AlertState::kFiring) {
-    return {.kind = CauseKind::kAlert,
-            .text = alert.summary + ' ' + alert.detail,
-            .certainty = Certainty::kCertain};
-  }
-  const bool only_observes = rule->measures() || kObserved.has(rule->problem);
-  if (only_observes || alert.detail.empty()) return {};
-  return {.kind = CauseKind::kAlert, .text = alert.detail, .certainty = Certainty::kCertain};
 }
 
 }  // namespace etcdmon::alert

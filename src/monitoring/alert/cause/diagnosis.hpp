@@ -45,10 +45,6 @@ inline bool is_slow_disk(const model::Diagnosis& found) {
   return found.kind == model::CauseKind::kDisk && found.is_confident();
 }
 
-/// The cause of the problem that the headline and the next step are about. Unknown unless
-/// diagnose() finds one, since these already state the causes of other problems.
-model::Diagnosis cause_of_status(const model::ClusterView& view);
-
 /// Why a built-in rule finds its problem. Unknown if nothing more is known than the alert says.
 model::Diagnosis diagnose(const Symptoms& symptoms, std::string_view rule,
                           std::string_view subject);
@@ -69,9 +65,5 @@ class RuleDiagnoses {
   Symptoms symptoms_;
   std::optional<Shared> shared_{};
 };
-
-/// The cause that an alert states itself, such as the error of a backup. Unknown if its detail only
-/// says what was observed.
-model::Diagnosis stated_by(const model::Alert& alert);
 
 }  // namespace etcdmon::alert

@@ -7,6 +7,7 @@
 
 #include "alert/cause/testing/cause_cases.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"
 #include "model/trends.hpp"
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rule.hpp"
 #include "base/printable_text.hpp"
 

@@ -1,6 +1,7 @@
 // Each cause against what looks the same. Without the measurement that tells them apart, the result
 // is mere slowness, or nothing.
 #include "alert/cause/testing/cause_cases.hpp"
+#include "alert/testing/concluded.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -149,8 +150,8 @@ TEST(CauseOfStatus, IsThatOfItsProblem) {
   for (const auto& [rule, kind] : {std::pair("HighLatency", CauseKind::kDisk),
                                    {"etcdGRPCRequestsSlow", CauseKind::kDisk},
                                    {"KeysDeleted", CauseKind::kUnknown}}) {
-    view.next = model::NextStep{rule, "infra2", model::Severity::kWarning, {}};
-    EXPECT_EQ(cause_of_status(view).kind, kind) << rule;
+    view.conclusion.lead = model::Lead{rule, "infra2", model::Severity::kWarning, {}};
+    EXPECT_EQ(concluded(view).conclusion.lead->cause.kind, kind) << rule;
   }
 }
 

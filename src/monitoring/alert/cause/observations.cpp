@@ -153,19 +153,6 @@ WallTime start_of_diagnosed_problem(const model::Assessment& assessment) {
   return assessment.at.wall - std::chrono::minutes(1);
 }
 
-SideObservations observations_of_status(const model::ClusterView& view) {
-  const auto& problem = view.next;
-  if (!problem || !has_causes(problem->rule) || cause_of_status(view).is_known() ||
-      diagnose(symptoms_of(view), problem->rule, problem->subject).is_known())
-    return {};
-  auto since = start_of_diagnosed_problem(view.assessment);
-  for (const auto& alert : *view.alerts) {
-    if (alert->firing_since && alert->rule == problem->rule && alert->subject == problem->subject)
-      since = alert->pending_since;
-  }
-  return observations_for(observe(symptoms_of(view)), problem->subject, since);
-}
-
 std::string meanwhile(const SideObservations& observations) {
   std::string text;
   for (const auto& one : observations) text += ' ' + one.text;

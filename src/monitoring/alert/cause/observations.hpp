@@ -7,25 +7,16 @@
 #include <string_view>
 #include <vector>
 
-#include "alert/cause/diagnosis.hpp"
+#include "model/conclusion.hpp"
 #include "model/recorded_cause.hpp"
+#include "model/verdict.hpp"
 
 namespace etcdmon::alert {
 
-/// A measurement that only coincides with a problem, such as a rise of reads or a slow link.
-/// Harmless traffic and a member without CPU look the same, so it claims nothing: it has no remedy,
-/// does not group alerts, and does not notify anyone.
-struct SideObservation {
-  std::string text{};               ///< "Logins on m1 rose from 0 to 40 per second."
-  std::string member{};             ///< name; empty: the cluster
-  std::optional<WallTime> since{};  ///< nullopt: a present value, whose start is not known
-  model::RisenLoad load = model::RisenLoad::kOther;  ///< decides how to find the client
-  std::string_view name{};  ///< of what was measured; empty: it has a record of its own
-  double size = 0;          ///< comparable between observations with the same name
+struct Symptoms;  // alert/cause/diagnosis.hpp
 
-  bool operator==(const SideObservation&) const = default;
-};
-using SideObservations = std::vector<SideObservation>;
+using model::SideObservation;
+using model::SideObservations;
 
 /// All that hold now, the most telling first.
 SideObservations observe(const Symptoms& symptoms);
@@ -37,8 +28,6 @@ SideObservations observations_for(SideObservations all, std::string_view member,
 SideObservations observations_for(std::span<const model::RecordedCause> records,
                                   std::string_view rule, std::string_view member, WallTime since,
                                   std::optional<WallTime> until);
-/// For the problem that the next step is about. Empty if its cause is known.
-SideObservations observations_of_status(const model::ClusterView& view);
 /// When a problem that no alert reports yet has begun: a diagnosis reads the values of a minute.
 WallTime start_of_diagnosed_problem(const model::Assessment& assessment);
 

@@ -1,4 +1,5 @@
 #include "alert/cause/testing/cause_cases.hpp"
+#include "alert/testing/concluded.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -82,9 +83,8 @@ TEST(Observations, OfTheStatusNeedAProblemWithoutACause) {
     view.observation = scene.seen;
     view.assessment = scene.assessment;
     view.members = scene.members;
-    EXPECT_TRUE(observations_of_status(view).empty());
-    view.next = model::NextStep{rule, "infra2", model::Severity::kWarning, {}};
-    EXPECT_EQ(observations_of_status(view).size(), count) << rule << sync;
+    view.conclusion.lead = model::Lead{rule, "infra2", model::Severity::kWarning, {}};
+    EXPECT_EQ(concluded(view).conclusion.lead->observations.size(), count) << rule << sync;
   }
 }
 

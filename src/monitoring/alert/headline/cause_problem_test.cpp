@@ -6,6 +6,7 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/cause/testing/timed_scene.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/testing/concluded.hpp"
 
 namespace etcdmon::alert {
 namespace {
@@ -14,7 +15,7 @@ using namespace std::chrono_literals;
 using model::Metric;
 using model::Severity;
 
-// The status after `time`, as ClusterMonitor computes it.
+// The status after `time`.
 model::ClusterView status_after(Scene& scene, Duration time) {
   scene.assessment.healthy = true;
   auto& peers = scene.assessment.peers;
@@ -27,9 +28,7 @@ model::ClusterView status_after(Scene& scene, Duration time) {
   view.observation = scene.seen;
   view.assessment = scene.assessment;
   view.members = scene.members;
-  view.alerts = engine.active();
-  view.next = engine.next_step(view, scene.input(), diagnose(symptoms_of(view)));
-  return view;
+  return concluded(std::move(view), engine, scene.input());
 }
 
 void throttle_first(Scene& scene) {
@@ -88,7 +87,7 @@ TEST(CauseProblem, IsNamedWithAStepBeforeAnyAlertFires) {
     row.arrange(scene);
     const auto view = status_after(scene, row.after);
     EXPECT_EQ(headline_of(view).text, row.headline);
-    const auto step = view.next.value_or(model::NextStep{}).advice.text;
+    const auto step = view.conclusion.lead.value_or(model::Lead{}).advice.text;
     EXPECT_THAT(step, testing::HasSubstr(row.step));
     EXPECT_EQ(step.empty(), *row.step == '\0');
   }

@@ -4,6 +4,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
@@ -58,16 +59,18 @@ TEST_F(FailedRequests, AreInTheHeadlineBeforeTheirAlertFires) {
   EXPECT_EQ(headline.tone, model::Tone::kCritical);
   EXPECT_EQ(headline.level, model::Impact::kSomeFail);
   EXPECT_EQ(view_.alerts->at(0)->state, model::AlertState::kPending);
-  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, error_ratio_rule());
+  EXPECT_EQ(concluded(view_, engine_, scene_.input()).conclusion.lead.value().rule,
+            error_ratio_rule());
   EXPECT_EQ(after(10s, 0.06, 0).text, "Healthy.");
-  EXPECT_FALSE(engine_.next_step(view_, scene_.input()));
+  EXPECT_FALSE(concluded(view_, engine_, scene_.input()).conclusion.lead);
 }
 
 TEST_F(FailedRequests, ComeBeforeAnEarlierExpiryOfLeases) {
   scene_.reported[std::string(kLeasesExpired)] = {{.summary = "30 leases expired.", .value = 75}};
   EXPECT_EQ(after(10s, 0, 0).text, "Many leases have expired.");
   EXPECT_EQ(after(30s, 0.02, 0.22).text, "Requests are failing.");
-  EXPECT_EQ(engine_.next_step(view_, scene_.input()).value().rule, error_ratio_rule());
+  EXPECT_EQ(concluded(view_, engine_, scene_.input()).conclusion.lead.value().rule,
+            error_ratio_rule());
   EXPECT_EQ(headline_of(*view_.alerts->at(0), &view_).impact,
             "Their clients have lost their locks and registrations.");
 }

@@ -13,15 +13,6 @@
 
 namespace etcdmon::alert {
 
-struct Problem;  // alert/headline/problem.hpp
-
-/// The headline of a cluster names its worst problem, or an ended one if that was a loss.
-model::Headline headline_of(const model::ClusterView& cluster);
-/// The problem, present or ended, that the cluster's headline is about; nullopt if there is none.
-/// `cause` is the result of diagnose() for the view.
-std::optional<Problem> headline_problem(const model::ClusterView& cluster,
-                                        const model::Diagnosis& cause);
-
 /// The headline of an alert in any state. `cluster` is nullptr if its view is not known.
 model::Headline headline_of(const model::Alert& alert, const model::ClusterView* cluster);
 

@@ -9,6 +9,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/testing/cluster_state.hpp"
+#include "alert/testing/concluded.hpp"
 #include "base/testing/patterns.hpp"
 
 namespace etcdmon::alert {

@@ -11,6 +11,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/testing/cluster_state.hpp"
+#include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::alert {

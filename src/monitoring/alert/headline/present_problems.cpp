@@ -330,10 +330,6 @@ Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) 
   return rank_problems(std::move(problems), cluster.assessment.at.wall);
 }
 
-Problems problems_of(const ClusterView& cluster) {
-  return problems_of(cluster, diagnose(symptoms_of(cluster)));
-}
-
 Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   auto problem = problem_of(alert.rule, alert.subject, alert.severity, alert.pending_since);
   problem.alert_id = alert.id;

@@ -13,7 +13,6 @@ namespace etcdmon::alert {
 std::vector<Problem> reported_problems(const model::ClusterView& cluster);
 /// The reported problems and the one that `cause` implies, ranked. diagnose() returns `cause`.
 Problems problems_of(const model::ClusterView& cluster, const model::Diagnosis& cause);
-Problems problems_of(const model::ClusterView& cluster);
 
 /// The problem that a pending or firing alert reports. It has `until` if the view shows that it has
 /// ended. `cluster` is nullptr if the view is not known.

@@ -1,6 +1,7 @@
 // alert/headline/problem.hpp: a problem, and what each kind of problem means for applications.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -60,6 +61,16 @@ struct Problem {
   /// As in Verdict. Without a view of the cluster, it is assumed for DataLost.
   bool is_data_at_risk = false;
 };
+
+/// The problems of a cluster at one moment. Both lists begin with the worst.
+struct Problems {
+  std::vector<Problem> present;
+  /// Each has `until`, but its alert may still fire. They never lead while a problem is present.
+  std::vector<Problem> ended;
+};
+
+/// Repeated elections are a problem until this long after the last one. Only their count remains.
+inline constexpr std::chrono::minutes kElectionsLast{1};
 
 /// The kind of headline, judged by rule and subject alone. The cluster's state may refine it.
 HeadlineKind kind_of(std::string_view rule, std::string_view subject);

@@ -32,6 +32,28 @@ WallTime end_of_loss(const Problem& loss, const std::vector<Problem>& problems, 
   return end;
 }
 
+std::optional<model::CauseKey> known_cause_of(const Problem& problem) {
+  return problem.cause ? problem.cause->key() : problem.confirmed_cause;
+}
+
+// Whether the entry of `worse` says enough about `other`.
+bool covers(const Problem& worse, const Problem& other) {
+  const auto a = ref_of(worse);
+  const auto b = ref_of(other);
+  if (explains(a, b)) return true;
+  if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
+  if (is_same_problem(a, b)) return true;
+  if (other.severity == model::Severity::kInfo && a.rule == b.rule) return true;
+  // These entries name the members that are missing.
+  if (kinds::kLostMember.has(b.kind)) return (kinds::kNoQuorum | kinds::kFewerMembers).has(a.kind);
+  const auto cause = known_cause_of(worse);
+  const auto own = known_cause_of(other);
+  if (cause && own) return cause->agrees_with(*own);
+  if (cause && can_produce(*cause, other.rule, other.subject)) return kinds::kSymptoms.has(b.kind);
+  return is_same_kind(a, b) &&
+         (kinds::kSymptoms | kinds::kFilling | kinds::kFewerMembers).has(b.kind);
+}
+
 }  // namespace
 
 Rank rank_of(const Problem& problem) {
@@ -54,9 +76,14 @@ Problems rank_problems(std::vector<Problem> problems, WallTime now) {
   return ranked;
 }
 
-Problems problems_at(std::vector<Problem> problems, WallTime at) {
-  std::erase_if(problems, [at](const Problem& problem) { return problem.since > at; });
-  return rank_problems(std::move(problems), at);
+std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
+  std::vector<std::size_t> leaders;
+  for (std::size_t i = 0; i < ranked.size(); ++i) {
+    std::size_t first = 0;
+    while (first < i && !covers(ranked[first], ranked[i])) ++first;
+    leaders.push_back(first == i ? i : leaders[first]);
+  }
+  return leaders;
 }
 
 bool is_worse_kind(const Problem& one, const Problem& other) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -12,15 +13,6 @@ namespace etcdmon::alert {
 
 /// A sudden loss has no end that could be measured, so it is a problem for at most this long.
 inline constexpr std::chrono::minutes kLossLasts{10};
-/// Repeated elections are a problem until this long after the last one. Only their count remains.
-inline constexpr std::chrono::minutes kElectionsLast{1};
-
-/// The problems of a cluster at one moment. Both lists begin with the worst.
-struct Problems {
-  std::vector<Problem> present;
-  /// Each has `until`, but its alert may still fire. They never lead while a problem is present.
-  std::vector<Problem> ended;
-};
 
 /// Sorts the worst problem first: data at risk, then by kind, by severity, and by what breaks ties.
 using Rank =
@@ -29,8 +21,9 @@ Rank rank_of(const Problem& problem);
 
 /// Precondition: all of them have begun by `now`.
 Problems rank_problems(std::vector<Problem> problems, WallTime now);
-/// For a moment of the past: leaves out the problems that begin later.
-Problems problems_at(std::vector<Problem> problems, WallTime at);
+/// For each problem, the position of the one that leads its entry: the worst one that is the same,
+/// has the same cause, or explains it.
+std::vector<std::size_t> leaders_of(std::span<const Problem> ranked);
 
 /// Whether applications notice more of `one` than of `other`, judged only by kind and impact.
 bool is_worse_kind(const Problem& one, const Problem& other);

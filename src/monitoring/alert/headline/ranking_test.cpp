@@ -7,7 +7,9 @@
 #include <gtest/gtest.h>
 
 #include "alert/headline/headline.hpp"
+#include "alert/headline/recorded_order.hpp"
 #include "alert/rules/reported.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {
@@ -142,7 +144,7 @@ TEST(HeadlineAndNextStep, NameTheSameProblem) {
     (void)engine.step(scene.now, scene.input());
     const auto view = scene.view(engine);
     EXPECT_EQ(headline_of(view).text, row.headline);
-    EXPECT_EQ(view.next.value_or(model::NextStep{}).rule, row.rule);
+    EXPECT_EQ(view.conclusion.lead.value_or(model::Lead{}).rule, row.rule);
   }
 }
 

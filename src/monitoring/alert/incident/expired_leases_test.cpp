@@ -3,6 +3,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/incident/incident_book.hpp"
+#include "alert/testing/concluded.hpp"
 
 namespace etcdmon::alert {
 namespace {

@@ -9,6 +9,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::alert {

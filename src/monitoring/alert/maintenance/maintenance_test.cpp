@@ -12,6 +12,7 @@
 #include "alert/maintenance/progress.hpp"
 #include "alert/maintenance/steps.hpp"
 #include "alert/maintenance/texts.hpp"
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "model/testing/states.hpp"
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "alert/engine.hpp"
+#include "alert/testing/concluded.hpp"
 #include "model/service.hpp"
 #include "model/testing/states.hpp"
 
@@ -99,9 +100,7 @@ struct Scene {
     out.assessment.at = now;
     out.assessment.healthy = std::ranges::none_of(
         assessment.verdicts, [](const auto& each) { return counts_against_health(each); });
-    out.alerts = engine.active();
-    out.next = engine.next_step(out, last);
-    return out;
+    return concluded(std::move(out), engine, last);
   }
 
   /// The only firing alert of one rule, after the scene has been unchanged for `time`.

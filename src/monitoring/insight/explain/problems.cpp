@@ -7,7 +7,7 @@
 #include "alert/cause/explains.hpp"
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
-#include "alert/headline/ranking.hpp"
+#include "alert/headline/recorded_order.hpp"
 #include "insight/explain/occurrences.hpp"
 
 namespace etcdmon::insight {

@@ -339,8 +339,12 @@ ClusterMonitor::Listener Daemon::make_listener(const std::string& cluster) {
   listener.on_problem = [this, cluster](const alert::Problem& record) {
     history_->record(insight::to_log_entry(record, cluster));
   };
-  listener.find_maintenance = [this](const model::ClusterView& view) {
-    return workers_.maintenances->update(view);
+  listener.add_planned_work = [this, cluster](evaluation::Input& input) {
+    input.maintenance = workers_.maintenances->running(cluster);
+    if (input.maintenance) input.other_work = workers_.maintenances->other_work(cluster);
+  };
+  listener.on_progress = [this](const model::ClusterView& view) {
+    workers_.maintenances->update(view);
   };
   listener.find_recovery = [this, cluster] { return workers_.backups->restore_step(cluster); };
   listener.on_view = [this](const model::ClusterViewPtr& view) {

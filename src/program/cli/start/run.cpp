@@ -78,12 +78,12 @@ std::string describe_found_cluster(const model::ClusterView& view) {
 
 // The alerts for these findings fire only after a minute, too late for a mistyped flag.
 std::string describe_failed_access(const model::ClusterView& view) {
-  if (!view.next) return {};
+  if (!view.conclusion.lead) return {};
   for (const auto& verdict : view.assessment.verdicts) {
     const bool is_access = verdict.check == model::Check::kEndpointUnusable ||
                            verdict.check == model::Check::kNotAuthorised;
-    if (!is_access || model::name_of(verdict.check) != view.next->rule) continue;
-    const auto& advice = view.next->advice;
+    if (!is_access || model::name_of(verdict.check) != view.conclusion.lead->rule) continue;
+    const auto& advice = view.conclusion.lead->advice;
     return fmt::format("{}\n  Next: {}{}{}", printable_line(verdict.summary), advice.text,
                        advice.command.empty() ? "" : "\n    ", advice.command);
   }

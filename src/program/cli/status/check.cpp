@@ -152,36 +152,9 @@ Task<> wait_for_next_view(const app::ClusterMonitor& monitor) {
     co_await async::sleep_for(std::chrono::milliseconds(5));
 }
 
-// `limits`: those of the command line, which a cluster's own may have replaced in its rules.
-Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
-                     const Flag<Duration>& timeout) {
-  auto& monitor = *cluster.monitor;
-  const auto started = steady_clock::now();
-  const auto deadline = [&] {
-    return timeout.is_given() ? started + *timeout
-                              : cluster.run.default_deadline(*timeout + cluster.election_allowance);
-  };
-  monitor.start({});
-  while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
-         steady_clock::now() < deadline())
-    co_await async::sleep_for(std::chrono::milliseconds(50));
-  const bool is_settled = monitor.view()->assessment.service.settled;
-  monitor.set_rules(cluster.thresholds, cluster.run.final_rules(*monitor.view()));
-  co_await wait_for_next_view(monitor);
-  auto& result = cluster.result;
-  result.view = *monitor.view();
-  // The time is over before the cluster is known to be healthy.
-  auto& judged = result.view.assessment;
-  if (judged.healthy == true && !is_settled) judged.healthy.reset();
-  const auto rules = monitor.rules();
-  result.unchecked = app::unchecked_rules(rules, result.view);
-  judge_limits(limits, rules, result);
-  require_latency(cluster.run.rules(), result);
-}
-
 // Compacting and defragmenting may free nothing: then the next step names the keys.
 Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::Resolver& resolver,
-                         const app::ClusterSettings& settings, model::ClusterView& result) {
+                         const app::ClusterSettings& settings) {
   const auto view = cluster.view();
   auto connection = root_connection(settings);
   if (!connection || !prefixes::needs_filling(*view)) co_return;
@@ -194,10 +167,32 @@ Task<> find_filling_keys(app::ClusterMonitor& cluster, Executor executor, net::R
   if (!filling && retained.group.empty()) co_return;
   cluster.set_filling(std::move(filling).value_or(alert::Filling()));
   cluster.set_leading_writes({}, std::move(retained));
-  // The view has changed during the read, but only the next one contains the keys.
   co_await wait_for_next_view(cluster);
-  result.next = cluster.view()->next;
-  result.circumstances = cluster.view()->circumstances;
+}
+
+// `limits`: those of the command line, which a cluster's own may have replaced in its rules.
+Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
+                     const Flag<Duration>& timeout, Task<> find_filling) {
+  auto& monitor = *cluster.monitor;
+  const auto started = steady_clock::now();
+  const auto deadline = [&] {
+    return timeout.is_given() ? started + *timeout
+                              : cluster.run.default_deadline(*timeout + cluster.election_allowance);
+  };
+  monitor.start({});
+  while (!cluster.run.is_complete(*monitor.view(), steady_clock::now()) &&
+         steady_clock::now() < deadline())
+    co_await async::sleep_for(std::chrono::milliseconds(50));
+  if (!monitor.view()->assessment.service.settled) monitor.doubt_health();
+  monitor.set_rules(cluster.thresholds, cluster.run.final_rules(*monitor.view()));
+  co_await wait_for_next_view(monitor);
+  co_await std::move(find_filling);
+  auto& result = cluster.result;
+  result.view = *monitor.view();
+  const auto rules = monitor.rules();
+  result.unchecked = app::unchecked_rules(rules, result.view);
+  judge_limits(limits, rules, result);
+  require_latency(cluster.run.rules(), result);
 }
 
 // It is never destroyed, since calls may still be in progress when the process ends. That must
@@ -218,13 +213,11 @@ Task<> check_all(CheckedClusters& checked, const app::Settings& settings,
   checked.scope.spawn("schedule", checked.schedule.run());
   std::vector<Task<>> running;
   const auto limits = app::to_thresholds(settings.monitoring.thresholds);
-  for (auto& cluster : checked.clusters) running.push_back(check_cluster(cluster, limits, timeout));
-  co_await async::when_all(std::move(running));
-  running.clear();
   for (std::size_t i = 0; i < checked.clusters.size(); ++i) {
     auto& cluster = checked.clusters[i];
-    running.push_back(find_filling_keys(*cluster.monitor, loop.get_executor(), checked.resolver,
-                                        settings.clusters[i], cluster.result.view));
+    running.push_back(check_cluster(cluster, limits, timeout,
+                                    find_filling_keys(*cluster.monitor, loop.get_executor(),
+                                                      checked.resolver, settings.clusters[i])));
   }
   co_await async::when_all(std::move(running));
   for (auto& cluster : checked.clusters)

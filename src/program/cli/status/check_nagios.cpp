@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/headline/headline.hpp"
 #include "cli/status/check_result.hpp"
 
 namespace etcdmon::cli {
@@ -36,18 +35,15 @@ void add_performance_data(const model::ClusterView& view, std::string_view prefi
 }  // namespace
 
 PluginState plugin_state_of(const CheckResult& result) {
-  const auto alerts = app::current_alerts(result.view);
-  const bool has_critical_alert =
-      !alerts.empty() && alerts.front()->severity == model::Severity::kCritical;
-  if (has_critical_alert || alert::headline_of(result.view).tone == model::Tone::kCritical)
+  const auto& conclusion = result.view.conclusion;
+  // Also if health is unknown, as when all members are down: Nagios often ignores UNKNOWN.
+  const auto& worst = conclusion.worst_present;
+  if ((worst && worst->severity == model::Severity::kCritical) ||
+      conclusion.headline.tone == model::Tone::kCritical)
     return PluginState::kCritical;
   const auto exit = exit_code_of(result, model::Severity::kWarning);
-  if (exit != Exit::kUnknown) return exit == Exit::kOk ? PluginState::kOk : PluginState::kWarning;
-  // If all members are down, none can report the lost quorum. Nagios often ignores UNKNOWN.
-  const bool has_critical_verdict =
-      std::ranges::count(result.view.assessment.verdicts, model::Severity::kCritical,
-                         &model::Verdict::severity) > 0;
-  return has_critical_verdict ? PluginState::kCritical : PluginState::kUnknown;
+  if (exit == Exit::kUnknown) return PluginState::kUnknown;
+  return exit == Exit::kOk ? PluginState::kOk : PluginState::kWarning;
 }
 
 PluginOutput check_as_plugin(std::vector<const CheckResult*> results) {

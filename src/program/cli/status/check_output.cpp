@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "alert/headline/headline.hpp"
+#include "alert/rule.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 #include "base/printable_text.hpp"
@@ -113,7 +113,7 @@ json current_alert_json(const model::Alert& alert) {
 }
 
 // The fields of the API's `next`.
-json next_step_json(const std::optional<model::NextStep>& next) {
+json next_step_json(const std::optional<model::Lead>& next) {
   if (!next) return {};
   const auto known = [](const std::string& text) { return text.empty() ? json() : json(text); };
   const auto& advice = next->advice;
@@ -124,7 +124,7 @@ json next_step_json(const std::optional<model::NextStep>& next) {
           {"then", known(advice.then)},
           {"then_command", known(advice.then_command)},
           {"touches", known(advice.touches)},
-          {"runbook", alert::runbook_of(next->rule)},
+          {"runbook", next->runbook},
           {"rule", next->rule},
           {"subject", next->subject},
           {"severity", model::name_of(next->severity)}};
@@ -133,7 +133,7 @@ json next_step_json(const std::optional<model::NextStep>& next) {
 // The check finds problems that began before it.
 model::Headline headline_of_check(const CheckResult& result) {
   constexpr std::string_view kSince = "{since}";
-  auto headline = alert::headline_of(result.view);
+  auto headline = result.view.conclusion.headline;
   if (!result.without_latency.empty())
     headline.impact = fmt::format("The read latency of {} could not be measured in time.",
                                   model::join_names(result.without_latency));
@@ -230,28 +230,11 @@ Words exceeded_limit_sentences(const CheckResult& result) {
   return sentences;
 }
 
-struct WorstFinding {
-  model::Severity severity = model::Severity::kInfo;
-  std::string summary{};  ///< empty: there is no warning
-};
-
-// Alerts decide the state of the plugin, except that few of them fire while health is unknown.
-WorstFinding worst_finding_in(const model::ClusterView& view) {
-  WorstFinding worst;
-  if (const auto alerts = app::current_alerts(view); !alerts.empty())
-    worst = {alerts.front()->severity, alerts.front()->summary};
-  const auto& judged = view.assessment;
-  if (judged.healthy == true || (judged.healthy && !worst.summary.empty())) return worst;
-  for (const auto& verdict : judged.verdicts)
-    if (verdict.severity > worst.severity) worst = {verdict.severity, verdict.summary};
-  return worst;
-}
-
 }  // namespace
 
 std::string check_summary(const CheckResult& result) {
   const auto headline = headline_of_check(result);
-  const auto worst = worst_finding_in(result.view);
+  const auto worst = result.view.conclusion.worst_present.value_or(model::Worst{});
   Words sentences{headline_sentences(headline, result.view)};
   // The headline is about applications, so a critical finding may be worse than what it says.
   const bool leads = worst.severity == model::Severity::kCritical &&
@@ -284,6 +267,7 @@ std::string check_text(const CheckResult& result, Detail detail) {
 
 json check_json(const CheckResult& result) {
   const auto& view = result.view;
+  const auto lead = view.conclusion.lead.value_or(model::Lead{});
   const auto& assessment = view.assessment;
   const auto& quorum = assessment.quorum;
   const auto known = [&quorum](int number) {
@@ -297,10 +281,9 @@ json check_json(const CheckResult& result) {
       {"available", known(quorum.available)},
       {"failures_tolerated", known(quorum.failures_tolerated)},
       {"leader", assessment.leader.leader ? json(to_hex(*assessment.leader.leader)) : json()},
-      {"cause", json::parse(api::rest::cause_json(view))},
-      {"observations",
-       json::parse(api::rest::observations_json(alert::observations_of_status(view)))},
-      {"next", next_step_json(view.next)}};
+      {"cause", json::parse(api::rest::cause_json(lead.cause))},
+      {"observations", json::parse(api::rest::observations_json(lead.observations))},
+      {"next", next_step_json(view.conclusion.lead)}};
   for (const auto* const list : {"members", "addresses", "verdicts", "alerts", "silent",
                                  "exceeded_limits", "not_checked", "rules_not_checked"})
     out[list] = json::array();

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 
 namespace etcdmon::cli {
@@ -44,8 +45,7 @@ struct CheckScene : alert::Scene {
       static_cast<void>(engine.step(now, input()));
       view = {.cluster = "prod", .observation = seen, .assessment = assessment, .members = members};
       view.metrics.db_size = static_cast<std::uint64_t>(*members[0].values.get(Metric::kDbSize));
-      view.alerts = engine.active();
-      view.next = engine.next_step(view, input());
+      view = alert::concluded(std::move(view), engine, input());
     };
     const auto deadline = now.steady + timeout;
     for (step(); now.steady < deadline && !single.is_complete(view, now.steady); step()) {

@@ -51,7 +51,7 @@ std::string command_with_settings(const alert::Invocations& invocations, const s
 std::string command_to_read_hosts(const model::ClusterView& view,
                                   const alert::Invocations& invocations) {
   constexpr std::string_view kCommand = "check --hosts";
-  if (const auto& next = view.next;
+  if (const auto& next = view.conclusion.lead;
       next &&
       (next->advice.command + next->advice.then_command).find(kCommand) != std::string::npos)
     return {};

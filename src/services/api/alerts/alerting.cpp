@@ -198,8 +198,9 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
     if (auto view = views_.view(cluster)) views.push_back(std::move(view));
   }
   const HandlingWriter handling(service_, clock_.now().wall);
-  std::map<std::string, rest::AlertEntry> entries;
-  for (const auto& view : views) entries.merge(rest::alert_entries(*view));
+  model::AlertEntries entries;
+  for (const auto& view : views)
+    entries.insert(view->conclusion.alerts.begin(), view->conclusion.alerts.end());
   const auto add_handling = [&handling, &entries](JsonWriter& out, const model::Alert& alert) {
     rest::write_entry(out, alert, entries);
     handling.write(out, alert.id);

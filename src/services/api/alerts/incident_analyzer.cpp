@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "alert/cause/observations.hpp"
+#include "alert/cause/stated_by.hpp"
 #include "insight/incident/neighbours.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/timeline.hpp"

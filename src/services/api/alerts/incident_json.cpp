@@ -98,6 +98,20 @@ model::Headline IncidentHeadlines::of(const Incident& incident) {
   return alert::headline_of(incident, firing(incident), cluster_of(incident).view.get());
 }
 
+std::optional<model::Lead> IncidentHeadlines::lead_of(const Incident& incident) {
+  if (incident.ended_at) return std::nullopt;
+  if (const auto& view = cluster_of(incident).view) {
+    const auto& leads = view->conclusion.incidents;
+    const auto found = leads.find(incident.id);
+    return found == leads.end() ? std::nullopt : std::optional(found->second);
+  }
+  // The alerts about the monitor itself are not evaluated with a cluster.
+  for (const auto& alert : firing(incident)) {
+    if (!alert->next->text.empty()) return model::lead_of(*alert);
+  }
+  return std::nullopt;
+}
+
 std::span<const model::AlertPtr> IncidentHeadlines::firing(const Incident& incident) {
   return std::ranges::equal_range(cluster_of(incident).firing, std::string_view(incident.id), {},
                                   incident_of);
@@ -154,33 +168,6 @@ void write_notified(JsonWriter& out, const Incident& incident,
   std::vector<std::string> channels;
   for (const auto& notice : notices) channels.push_back(notice.channel);
   out.member("notified", channels);
-}
-
-void write_next(JsonWriter& out, const Incident& incident,
-                std::span<const model::AlertPtr> firing) {
-  // An alert fires for some time after its problem, and then its step is outdated.
-  const auto rank = [&incident](const model::Alert& alert) {
-    return std::pair(
-        alert.evidence != model::Evidence::kEnding && alert.severity > model::Severity::kInfo,
-        alert.rule == incident.effect.rule);
-  };
-  const model::Alert* best = nullptr;
-  for (const auto& alert : firing) {
-    // Its problem is not found at present, so its step may have been done.
-    if (alert->evidence == model::Evidence::kHidden) continue;
-    if (!alert->next->text.empty() && (best == nullptr || rank(*alert) > rank(*best)))
-      best = alert.get();
-  }
-  out.key("next");
-  if (best == nullptr) {
-    out.null();
-    return;
-  }
-  out.begin_object();
-  const bool states_cause = incident.analysis && incident.analysis->cause.is_known();
-  rest::write_advice(out, states_cause ? best->next->without_cause() : *best->next);
-  out.member_or_null("runbook", best->runbook).member("rule", best->rule);
-  out.member("subject", best->subject).member("severity", name_of(best->severity)).end_object();
 }
 
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline) {

@@ -27,6 +27,8 @@ class IncidentHeadlines {
   IncidentHeadlines(const ViewSource& views, const std::vector<const model::Incident*>& all);
 
   model::Headline of(const model::Incident& incident);
+  /// nullopt: it has ended, or there is nothing to do.
+  std::optional<model::Lead> lead_of(const model::Incident& incident);
   /// Its alerts that fire, the most severe first.
   std::span<const model::AlertPtr> firing(const model::Incident& incident);
 
@@ -59,9 +61,6 @@ void write_incident(JsonWriter& out, const model::Incident& incident,
 /// When the first channel received a message, and which channels did.
 void write_notified(JsonWriter& out, const model::Incident& incident,
                     const std::vector<store::Attempt>& attempts, WallTime now);
-/// The step of the alert that decides the headline, or of the most severe one that has a step.
-void write_next(JsonWriter& out, const model::Incident& incident,
-                std::span<const model::AlertPtr> firing);
 void write_timeline(JsonWriter& out, const std::vector<insight::TimelineEntry>& timeline);
 void write_facts(JsonWriter& out, const std::vector<insight::IncidentFact>& facts);
 /// Metrics that show the incident, with the time range that they are shown for.

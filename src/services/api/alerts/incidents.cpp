@@ -18,6 +18,7 @@
 #include "api/http/json_writer.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
+#include "api/rest/pages.hpp"
 #include "base/ascii_case.hpp"
 #include "insight/incident/neighbours.hpp"
 #include "insight/incident/times.hpp"
@@ -251,8 +252,9 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
   out.begin_object();
   write_incident(out, *incident, headlines.of(*incident), sources_.alerts.notification_router(),
                  now);
-  write_next(out, *incident,
-             incident->ended_at ? std::span<const model::AlertPtr>() : headlines.firing(*incident));
+  const auto lead = headlines.lead_of(*incident);
+  rest::write_next(out, lead ? &*lead : nullptr,
+                   incident->analysis && incident->analysis->cause.is_known());
   write_notified(out, *incident, logs->attempts, now);
   const auto& analysis = incident->analysis;
   out.member_or_null("ended_by", analysis && incident->ended_at ? analysis->ended_by : "");

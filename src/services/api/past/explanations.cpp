@@ -9,11 +9,10 @@
 
 #include "alert/advice/clients.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/headline/ranking.hpp"
+#include "alert/headline/recorded_order.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
 #include "api/rest/common.hpp"
-#include "api/rest/entries.hpp"
 #include "api/rest/pages.hpp"
 #include "auth/oidc_login.hpp"
 #include "base/moment.hpp"
@@ -105,19 +104,6 @@ std::vector<alert::Problem> as_problems(const std::vector<insight::ExplainedProb
   return all;
 }
 
-// As rest::leaders_of(), for problems in any order.
-std::vector<std::size_t> leaders_among(const std::vector<alert::Problem>& all) {
-  std::vector<std::size_t> order(all.size());
-  std::iota(order.begin(), order.end(), 0);
-  std::ranges::stable_sort(order, {}, [&all](std::size_t i) { return rank_of(all[i]); });
-  std::vector<alert::Problem> ranked;
-  for (const auto i : order) ranked.push_back(all[i]);
-  const auto of_ranked = rest::leaders_of(ranked);
-  std::vector<std::size_t> leaders(all.size());
-  for (std::size_t i = 0; i < order.size(); ++i) leaders[order[i]] = order[of_ranked[i]];
-  return leaders;
-}
-
 void write_problems(JsonWriter& json, std::string_view name,
                     const std::vector<insight::ExplainedProblem>& problems,
                     const std::vector<std::size_t>& leaders) {
@@ -185,7 +171,7 @@ std::string explanation_page(const std::string& cluster, const model::ClusterVie
   rest::write_time(json, "history_since", explanation.history_begins);
   json.member_or_null("missing", missing).member("summary", explanation.summary);
   write_problems(json, "problems", explanation.problems,
-                 rest::leaders_of(as_problems(explanation.problems)));
+                 leaders_among(as_problems(explanation.problems)));
   write_problems(json, "earlier", explanation.earlier,
                  leaders_among(as_problems(explanation.earlier)));
   json.key("findings").begin_array();

@@ -54,10 +54,9 @@ std::string_view metric_of(std::string_view rule) {
   return chart ? name_of(chart->metric) : std::string_view();
 }
 
-void write_entry(JsonWriter& json, const model::Alert& alert,
-                 const std::map<std::string, AlertEntry>& entries) {
+void write_entry(JsonWriter& json, const model::Alert& alert, const model::AlertEntries& entries) {
   const auto found = entries.find(alert.id);
-  const auto entry = found == entries.end() ? AlertEntry() : found->second;
+  const auto entry = found == entries.end() ? model::AlertEntry() : found->second;
   json.member_or_null("folded_into", entry.leader).member("related", entry.related);
   write_time(json, "problem_ended_at", entry.problem_ended_at);
 }
@@ -109,8 +108,8 @@ std::string alerts_page(const model::ClusterView& view) {
   json.begin_object();
   write_heading(json, view);
   json.key("alerts").begin_array();
-  const auto add_entry = [entries = alert_entries(view)](JsonWriter& out,
-                                                         const model::Alert& alert) {
+  const auto add_entry = [&entries = view.conclusion.alerts](JsonWriter& out,
+                                                             const model::Alert& alert) {
     write_entry(out, alert, entries);
   };
   for (const auto& alert : *view.alerts) write_alert(json, *alert, &view, std::ref(add_entry));

@@ -8,8 +8,8 @@
 
 #include "alert/rule.hpp"
 #include "api/http/json_writer.hpp"
-#include "api/rest/entries.hpp"
 #include "model/cluster_view.hpp"
+#include "model/conclusion.hpp"
 
 namespace etcdmon::api::rest {
 
@@ -21,9 +21,8 @@ std::string_view metric_of(std::string_view rule);
 /// Adds members to the object of an alert. May be empty.
 using MoreMembers = std::function<void(JsonWriter&, const model::Alert&)>;
 
-/// The members that say how a list shows the alert. `entries`: of alert_entries().
-void write_entry(JsonWriter& json, const model::Alert& alert,
-                 const std::map<std::string, AlertEntry>& entries);
+/// The members that say how a list shows the alert.
+void write_entry(JsonWriter& json, const model::Alert& alert, const model::AlertEntries& entries);
 
 /// `view` is the alert's cluster, from which some thresholds follow. Without it they are null.
 void write_alert(JsonWriter& json, const model::Alert& alert,

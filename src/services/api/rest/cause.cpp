@@ -1,30 +1,21 @@
-#include "alert/cause/diagnosis.hpp"
-#include "alert/cause/explains.hpp"
-#include "alert/headline/headline.hpp"
-#include "alert/headline/problem.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 
 namespace etcdmon::api::rest {
 
-namespace {
-
-// The words for the content of a database change while it fills up. `explain` and the incident
-// show the recorded ones, so the status does too.
-model::Diagnosis cause_as_recorded(const model::ClusterView& view) {
-  auto cause = alert::cause_of_status(view);
-  if (cause.kind != model::CauseKind::kDatabase || !view.causes) return cause;
-  const auto problem = alert::headline_problem(view, {});
-  const auto* const record =
-      problem ? alert::cause_of(ref_of(*problem), *view.causes, view.assessment.at.wall) : nullptr;
-  const bool holds = record != nullptr && !record->until && record->diagnosis.kind == cause.kind;
-  return holds ? record->diagnosis : cause;
+void write_next(JsonWriter& json, const model::Lead* lead, bool states_cause) {
+  json.key("next");
+  if (lead == nullptr) {
+    json.null();
+    return;
+  }
+  json.begin_object();
+  write_advice(json, states_cause ? lead->advice.without_cause() : lead->advice);
+  json.member_or_null("runbook", lead->runbook).member("rule", lead->rule);
+  json.member("subject", lead->subject).member("severity", name_of(lead->severity)).end_object();
 }
 
-}  // namespace
-
-std::string cause_json(const model::ClusterView& view) {
-  const auto cause = cause_as_recorded(view);
+std::string cause_json(const model::Diagnosis& cause) {
   JsonWriter json;
   if (!cause.is_known()) return json.null().take();
   json.begin_object().member("kind", name_of(cause.kind));
@@ -36,7 +27,7 @@ std::string cause_json(const model::ClusterView& view) {
   return json.take();
 }
 
-std::string observations_json(const alert::SideObservations& observations) {
+std::string observations_json(const model::SideObservations& observations) {
   JsonWriter json;
   json.begin_array();
   for (const auto& one : observations) {

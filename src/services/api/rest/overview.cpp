@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "alert/headline/headline.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
 
@@ -16,30 +15,6 @@ namespace {
 using model::ClusterView;
 using model::ClusterViewPtr;
 using model::Severity;
-
-// The highest severity of findings and firing alerts, and when the oldest of them began.
-struct Trouble {
-  std::optional<Severity> severity;
-  WallTime since;
-
-  void add(Severity next, WallTime began) {
-    if (severity && next < *severity) return;
-    since = severity == next ? std::min(since, began) : began;
-    severity = next;
-  }
-};
-
-Trouble trouble_of(const ClusterView& view) {
-  Trouble worst;
-  const auto& at = view.assessment.at;
-  for (const auto& verdict : view.assessment.verdicts)
-    worst.add(verdict.severity, at.wall - (at.steady - verdict.since));
-  for (const auto& alert : *view.alerts) {
-    if (alert->state == model::AlertState::kFiring)
-      worst.add(alert->severity, alert->pending_since);
-  }
-  return worst;
-}
 
 // Info alerts also fire on healthy clusters.
 void write_open_incidents(JsonWriter& json, const ClusterView& view) {
@@ -58,9 +33,10 @@ void write_open_incidents(JsonWriter& json, const ClusterView& view) {
 }  // namespace
 
 void write_summary_times(JsonWriter& json, const ClusterView& view) {
-  write_time(json, "worst_since", trouble_of(view).since);
+  const auto& worst = view.conclusion.worst;
+  write_time(json, "worst_since", worst ? worst->since : WallTime{});
   write_time(json, "timestamp", view.observation.at.wall);
-  write_headline(json, alert::headline_of(view));
+  write_headline(json, view.conclusion.headline);
 }
 
 void write_summary(JsonWriter& json, const std::string& name, const ClusterView& view) {
@@ -85,8 +61,8 @@ void write_summary(JsonWriter& json, const std::string& name, const ClusterView&
   write_open_incidents(json, view);
   json.member_or_null("worst",
                       judged.verdicts.empty() ? std::string() : judged.verdicts.front().summary);
-  const auto worst = trouble_of(view).severity;
-  json.member_or_null("worst_severity", worst ? name_of(*worst) : std::string_view());
+  const auto& worst = view.conclusion.worst;
+  json.member_or_null("worst_severity", worst ? name_of(worst->severity) : std::string_view());
   json.member("failures_tolerated", quorum.if_known(quorum.failures_tolerated));
   json.member("partition", name_of(judged.partition.kind));
 }
@@ -95,7 +71,7 @@ std::string summary_state(const std::string& name, const ClusterView& view) {
   JsonWriter json;
   json.begin_object();
   write_summary(json, name, view);
-  const auto headline = alert::headline_of(view);
+  const auto& headline = view.conclusion.headline;
   json.member("text", headline.text).member("impact", headline.impact);
   return json.take();
 }

@@ -4,7 +4,6 @@
 #include <span>
 #include <string>
 
-#include "alert/cause/observations.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
 #include "model/cluster_view.hpp"
@@ -19,9 +18,12 @@ namespace etcdmon::api::rest {
 std::string status_page(const model::ClusterView& view);
 /// `db_full_at`, `disk_full_at`, `fd_limit_at`: part of the status and of the current metrics.
 void write_forecasts(JsonWriter& json, const model::ClusterView& view);
-/// The status's `cause`: why requests are slow or leaders change; "null": nothing is slow.
-std::string cause_json(const model::ClusterView& view);
-std::string observations_json(const alert::SideObservations& observations);
+/// The member `next`. `lead`: nullptr if there is nothing to do. `states_cause`: the answer has the
+/// cause in a field of its own, so the step does not repeat it.
+void write_next(JsonWriter& json, const model::Lead* lead, bool states_cause);
+/// "null": it is not known.
+std::string cause_json(const model::Diagnosis& cause);
+std::string observations_json(const model::SideObservations& observations);
 std::string members_page(const model::ClusterView& view);
 std::string leader_page(const model::ClusterView& view);
 std::string peers_page(const model::ClusterView& view);

@@ -1,8 +1,5 @@
-#include "alert/cause/diagnosis.hpp"
-#include "alert/headline/headline.hpp"
 #include "alert/rule.hpp"
 #include "api/rest/common.hpp"
-#include "api/rest/entries.hpp"
 #include "api/rest/maintenance.hpp"
 #include "api/rest/pages.hpp"
 
@@ -76,12 +73,12 @@ void write_verdicts(JsonWriter& json, const ClusterView& view) {
 
 void write_entries(JsonWriter& json, const ClusterView& view) {
   json.key("findings").begin_array();
-  for (const auto& entry : status_entries(view)) {
+  for (const auto& entry : view.conclusion.entries) {
     json.begin_object().member("rule", entry.rule).member("subject", entry.subject);
     json.member("severity", name_of(entry.severity)).member("text", entry.text).end_object();
   }
   json.end_array().key("ended");
-  if (const auto ended = ended_problem(view)) {
+  if (const auto& ended = view.conclusion.ended) {
     json.begin_object().member("rule", ended->rule).member("text", ended->text);
     write_time(json, "at", ended->at);
     json.end_object();
@@ -90,21 +87,12 @@ void write_entries(JsonWriter& json, const ClusterView& view) {
   }
 }
 
-void write_next(JsonWriter& json, const ClusterView& view) {
-  json.key("next");
-  if (!view.next) {
-    json.null();
-    return;
-  }
-  const auto& next = *view.next;
-  json.begin_object();
-  const bool states_cause = alert::cause_of_status(view).is_known();
-  write_advice(json, states_cause ? next.advice.without_cause() : next.advice);
-  json.member("runbook", alert::runbook_of(next.rule));
-  json.member("rule", next.rule);
-  json.member("subject", next.subject);
-  json.member("severity", name_of(next.severity));
-  json.end_object();
+void write_lead(JsonWriter& json, const std::optional<model::Lead>& lead) {
+  static const model::Lead kNone;
+  const auto& known = lead ? *lead : kNone;
+  write_next(json, lead ? &*lead : nullptr, known.cause.is_known());
+  json.key("cause").json(cause_json(known.cause));
+  json.key("observations").json(observations_json(known.observations));
 }
 
 void write_service(JsonWriter& json, const model::Service& service) {
@@ -189,7 +177,7 @@ std::string status_page(const ClusterView& view) {
 
   json.member("state", state_of(view));
   write_heading(json, view);
-  write_headline(json, alert::headline_of(view));
+  write_headline(json, view.conclusion.headline);
   write_id(json, "cluster_id", seen.membership.cluster_id.value_or(ClusterId{}));
   json.member_or_null("leader", leader.name);
   write_quorum(json, quorum);
@@ -202,9 +190,7 @@ std::string status_page(const ClusterView& view) {
   write_partition(json, view);
   write_verdicts(json, view);
   write_entries(json, view);
-  write_next(json, view);
-  json.key("cause").json(cause_json(view));
-  json.key("observations").json(observations_json(alert::observations_of_status(view)));
+  write_lead(json, view.conclusion.lead);
   write_planned_work(json, view);
   write_forecasts(json, view);
   write_backup(json, view.backup);

@@ -24,7 +24,7 @@ void expect_fields(const json& page, const json& example) {
 }
 
 TEST(StatusPage, MatchesTheExampleOfTheSpecification) {
-  expect_fields(json::parse(status_page(example_view())), json::parse(R"json({
+  expect_fields(json::parse(status_page(*shared(example_view()))), json::parse(R"json({
     "healthy": true,
     "leader_id": 10276657743932975437,
     "member_count": 3,
@@ -39,7 +39,7 @@ TEST(StatusPage, MatchesTheExampleOfTheSpecification) {
 }
 
 TEST(StatusPage, HasAdditionalFields) {
-  expect_fields(json::parse(status_page(example_view())), json::parse(R"json({
+  expect_fields(json::parse(status_page(*shared(example_view()))), json::parse(R"json({
     "state": "healthy", "cluster": "prod", "view_version": 42,
     "timestamp": "2025-10-11T12:45:00Z",
     "headline": {"text": "Healthy.", "impact": "Tolerates the loss of 1 member.", "tone": "ok",
@@ -59,7 +59,7 @@ TEST(StatusPage, HasAdditionalFields) {
 TEST(StatusPage, UnknownIsNullAndNotHealthy) {
   model::ClusterView view;
   view.cluster = "prod";
-  expect_fields(json::parse(status_page(view)), json::parse(R"json({
+  expect_fields(json::parse(status_page(*shared(view))), json::parse(R"json({
     "healthy": false, "state": "unknown", "leader_id": null, "leader_id_hex": null,
     "member_count": null, "quorum_size": null, "has_leader": false, "has_quorum": null,
     "voters": null, "learners": null, "available": null, "failures_tolerated": null,
@@ -86,7 +86,7 @@ TEST(StatusPage, ShowsFindings) {
   view.assessment.partition.cut_links = {{kSecond, kThird}};
   view.assessment.partition.groups = {{kSecond, kLeader}, {kThird}};
   view.assessment.partition.cut_off = {"infra3"};
-  const auto page = json::parse(status_page(view));
+  const auto page = json::parse(status_page(*shared(view)));
   EXPECT_EQ(page["state"], "unhealthy");
   EXPECT_EQ(page["network_partition"], true);
   EXPECT_EQ(page["verdicts"], json::parse(R"json([{
@@ -105,14 +105,14 @@ TEST(StatusPage, ShowsFindings) {
 
 TEST(StatusPage, ShowsTheNextStep) {
   auto view = example_view();
-  EXPECT_TRUE(json::parse(status_page(view))["next"].is_null());
-  EXPECT_TRUE(json::parse(status_page(view))["cause"].is_null());
-  view.next = {
+  EXPECT_TRUE(json::parse(status_page(*shared(view)))["next"].is_null());
+  EXPECT_TRUE(json::parse(status_page(*shared(view)))["cause"].is_null());
+  view.conclusion.lead = {
       .rule = "QuorumAtRisk",
       .subject = "",
       .severity = model::Severity::kWarning,
       .advice = {.text = "Add members when you can.", .host = {}, .command = {}, .touches = {}}};
-  EXPECT_EQ(json::parse(status_page(view))["next"], json::parse(R"json({
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["next"], json::parse(R"json({
     "text": "Add members when you can.", "host": null, "command": null, "touches": null,
     "where": null, "then": null, "then_command": null,
     "runbook": "docs/runbooks/QuorumAtRisk.md", "rule": "QuorumAtRisk", "subject": "",
@@ -122,7 +122,7 @@ TEST(StatusPage, ShowsTheNextStep) {
 TEST(StatusPage, ADisconnectedMonitorIsNoPartition) {
   auto view = example_view();
   view.assessment.partition.kind = model::PartitionKind::kUnreachableFromUs;
-  EXPECT_EQ(json::parse(status_page(view))["network_partition"], false);
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["network_partition"], false);
 }
 
 struct AlarmCase {
@@ -137,7 +137,7 @@ class Alarms : public testing::TestWithParam<AlarmCase> {};
 TEST_P(Alarms, UseTheNewestResponse) {
   auto view = example_view();
   GetParam().change(view.observation);
-  EXPECT_EQ(json::parse(status_page(view))["alarms"], json::parse(GetParam().alarms));
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["alarms"], json::parse(GetParam().alarms));
 }
 
 constexpr const char* kOfInfra2 =
@@ -285,7 +285,7 @@ TEST(ClustersPage, IncludesClustersWithoutAView) {
 TEST(StatusPage, NamesTheCauseOfSlowRequests) {
   auto view = example_view();
   model::set_reach(view.assessment.members[1], model::Reach::kDefragmenting);
-  EXPECT_EQ(json::parse(status_page(view))["cause"], json::parse(R"json({
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["cause"], json::parse(R"json({
     "kind": "defragmentation", "member": "infra3",
     "text": "infra3 is defragmenting its database and cannot serve requests until it finishes.",
     "evidence": ["infra3 reports a defragmentation in progress"], "certainty": "certain"})json"));

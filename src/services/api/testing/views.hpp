@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "alert/testing/concluded.hpp"
 #include "api/view_source.hpp"
 #include "model/cluster_view.hpp"
 #include "model/service.hpp"
@@ -135,7 +136,7 @@ inline model::ClusterView example_view() {
 }
 
 inline model::ClusterViewPtr shared(model::ClusterView view) {
-  return std::make_shared<const model::ClusterView>(std::move(view));
+  return std::make_shared<const model::ClusterView>(alert::concluded(std::move(view)));
 }
 
 /// Views by name, in order.

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "alert/engine.hpp"
 #include "alert/rules/reported.hpp"
+#include "app/evaluator.hpp"
 #include "cli/alerts/scenario/simulated_cluster.hpp"
 #include "prefixes/clients/expired_keys.hpp"
 #include "promql/series_notation.hpp"
@@ -61,11 +61,11 @@ std::vector<std::string> compare(const AlertCase& wanted,
 }
 
 // As in a cluster whose keys the monitor may not read.
-std::vector<alert::Finding> find_deletion(const SimulatedCluster& cluster,
+std::vector<alert::Finding> find_deletion(const model::ClusterView& cluster,
                                           recovery::KeyCounts& counts, recovery::DeletionLog& log) {
   const auto limit = alert::find_rule(alert::kKeysDeleted)
                          ->tuning.limits[static_cast<std::size_t>(model::Severity::kWarning)];
-  auto fall = counts.add(cluster.seen(), cluster.members()) ? counts.fall() : std::nullopt;
+  auto fall = counts.add(cluster.observation, cluster.members) ? counts.fall() : std::nullopt;
   if (fall && limit && fall->may_exceed(*limit)) {
     auto deletion = deletion_of(*fall, std::nullopt);
     fall->lasting = deletion.lasting_before();
@@ -74,9 +74,9 @@ std::vector<alert::Finding> find_deletion(const SimulatedCluster& cluster,
   }
   if (log.deletions.empty()) return {};
   auto& newest = log.deletions.back();
-  newest.is_over |= alert_ends(newest, counts.keys(), cluster.seen().at.wall);
+  newest.is_over |= alert_ends(newest, counts.keys(), cluster.observation.at.wall);
   if (newest.is_over) return {};
-  return {finding_of(newest, cluster.seen().cluster)};
+  return {finding_of(newest, cluster.observation.cluster)};
 }
 
 }  // namespace
@@ -102,37 +102,36 @@ std::vector<Difference> run_built_in(const alert::scenario::Test& test,
   if (cases.empty()) return differences;
   auto cluster = SimulatedCluster::make(test, evaluation_interval);
   if (!cluster) return {{test.name, 0, cases.front().alert, {cluster.error().message}}};
-  std::map<std::string, alert::Engine> engines;
+  // Each rule is tested alone, so that it does not yield to another one.
+  std::map<std::string, app::Evaluator> evaluators;
   for (const auto& active : alert::default_rules()) {
     const std::string name(active.rule->name);
     if (std::ranges::find(cases, name, &AlertCase::alert) != cases.end())
-      engines.emplace(name, alert::Engine("test", {active}));
+      evaluators.emplace(name, app::Evaluator{.state = evaluation::State("test", {active})});
   }
   // A case uses the last evaluation at or before its time.
   std::ranges::stable_sort(cases, {}, &AlertCase::at);
-  const alert::Thresholds thresholds;
+  app::Evaluator without_rules{.state = evaluation::State("test", {})};
   recovery::KeyCounts counts;
   recovery::DeletionLog log;
   prefixes::LeaseExpiries leases;
   alert::FindingsByRule reported;
   auto next = cases.begin();
   for (promql::Millis at = 0; next != cases.end(); at += evaluation_interval) {
-    auto& seen = **cluster;
-    seen.look(at);
-    reported[std::string(alert::kKeysDeleted)] = find_deletion(seen, counts, log);
-    leases.add(seen.seen(), seen.judged());
+    auto input = (*cluster)->look(at);
+    const auto view = without_rules.step(input).view;
+    reported[std::string(alert::kKeysDeleted)] = find_deletion(*view, counts, log);
+    leases.add(view->observation, view->assessment);
     if (const auto expiry = leases.take_ended())
       reported[std::string(alert::kLeasesExpired)] = {
-          describe_expiry(*expiry, {}, seen.seen().cluster)};
-    for (auto& [name, engine] : engines)
-      (void)engine.step(seen.seen().at, {.seen = seen.seen(),
-                                         .assessment = seen.judged(),
-                                         .members = seen.members(),
-                                         .thresholds = thresholds,
-                                         .last_backup = seen.last_backup(),
-                                         .reported = &reported});
+          describe_expiry(*expiry, {}, view->observation.cluster)};
+    auto reports = *input.reports;
+    reports.findings = reported;
+    input.reports = std::make_shared<const evaluation::Reports>(std::move(reports));
+    for (auto& [name, evaluator] : evaluators) evaluator.step(input);
     for (; next != cases.end() && next->at < at + evaluation_interval; ++next) {
-      if (auto lines = compare(*next, *engines.at(next->alert).active()); !lines.empty())
+      if (auto lines = compare(*next, *evaluators.at(next->alert).state.published->alerts);
+          !lines.empty())
         differences.push_back({test.name, next->at, next->alert, std::move(lines)});
     }
   }

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "collect/scrape/derive.hpp"
-#include "model/service.hpp"
 #include "promql/template.hpp"
 
 namespace etcdmon::cli::scenario {
@@ -277,7 +276,7 @@ void SimulatedCluster::apply_given_values(std::size_t i) {
     const auto value = value_of(series);
     if (!value) continue;
     if (series.metric == kBackup)
-      last_backup_ = WallTime{} + std::chrono::seconds(std::llround(*value));
+      given_.backup.last = WallTime{} + std::chrono::seconds(std::llround(*value));
     if (!cluster && series.metric.starts_with(kOwnPrefix)) {
       const auto metric = model::parse_metric(series.metric.substr(kOwnPrefix.size()));
       if (metric) views_[i].values.set(*metric, *value);
@@ -286,7 +285,7 @@ void SimulatedCluster::apply_given_values(std::size_t i) {
     }
     if (series.metric != kVerdict || *value == 0) continue;
     const auto severity = label_in(series.labels, "severity");
-    judged_.verdicts.push_back(
+    given_.given_verdicts.push_back(
         {.check = model::parse_check(label_in(series.labels, "check")).value_or(model::Check{}),
          .severity = severity == "critical" ? model::Severity::kCritical
                      : severity == "info"   ? model::Severity::kInfo
@@ -298,7 +297,7 @@ void SimulatedCluster::apply_given_values(std::size_t i) {
   }
 }
 
-void SimulatedCluster::look(Millis at) {
+evaluation::Input SimulatedCluster::look(Millis at) {
   at_ = at;
   seen_.at = {kBegin + std::chrono::milliseconds(at), WallTime{} + std::chrono::milliseconds(at)};
   int voters = 0;
@@ -319,15 +318,15 @@ void SimulatedCluster::look(Millis at) {
   seen_.last_health_check_wall = seen_.at.wall;
   if (has_quorum_) seen_.membership.confirmed_at = seen_.at.steady;
 
-  auto judgement = collect::judge(std::move(state_), seen_, options_);
-  state_ = std::move(judgement.state);
-  judged_ = std::move(judgement.assessment);
+  given_.given_verdicts.clear();
   views_.clear();
   for (std::size_t i = 0; i < cast_.size(); ++i)
     views_.push_back(cast_[i].metrics->view(seen_.at, seen_.members[i].status));
-  model::copy_states(judged_, views_);
   for (std::size_t i = 0; i <= cast_.size(); ++i) apply_given_values(i);
-  judged_.service = model::service_of(seen_, judged_, judged_.service);
+  return {.monitoring = options_,
+          .seen = seen_,
+          .views = views_,
+          .reports = std::make_shared<const evaluation::Reports>(given_)};
 }
 
 }  // namespace etcdmon::cli::scenario

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "alert/scenario/test_file.hpp"
-#include "collect/judge/judge.hpp"
 #include "collect/scrape/member_metrics.hpp"
+#include "evaluation/input.hpp"
 #include "model/cluster_view.hpp"
 #include "promql/series_notation.hpp"
 
@@ -36,14 +36,8 @@ class SimulatedCluster {
   static Result<std::unique_ptr<SimulatedCluster>> make(const alert::scenario::Test& test,
                                                         Millis step);
 
-  /// Checks all members once and evaluates the result. Times must increase by one step.
-  void look(Millis at);
-
-  // As of the last evaluation.
-  const model::Observation& seen() const { return seen_; }
-  const model::Assessment& judged() const { return judged_; }
-  const std::vector<model::MemberView>& members() const { return views_; }
-  std::optional<WallTime> last_backup() const { return last_backup_; }
+  /// Checks all members once. Times must increase by one step.
+  evaluation::Input look(Millis at);
 
  private:
   struct Series {
@@ -80,11 +74,9 @@ class SimulatedCluster {
   std::uint64_t term_ = 1;
   std::vector<Member> cast_;    ///< by name; member i has the id i + 1
   std::vector<Series> of_all_;  ///< series without an instance
-  collect::JudgeStatePtr state_ = collect::make_judge_state();
   model::Observation seen_;
-  model::Assessment judged_;
   std::vector<model::MemberView> views_;
-  std::optional<WallTime> last_backup_;
+  evaluation::Reports given_;
 };
 
 }  // namespace etcdmon::cli::scenario

@@ -1,19 +1,18 @@
-#include "api/rest/entries.hpp"
+#include "alert/conclusion/entries.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
+#include "alert/headline/ranking.hpp"
 #include "alert/testing/cluster_state.hpp"
-#include "api/rest/pages.hpp"
+#include "alert/testing/concluded.hpp"
 #include "model/recorded_cause.hpp"
 
-namespace etcdmon::api::rest {
+namespace etcdmon::alert {
 namespace {
 
 using namespace std::chrono_literals;
-using alert::ClusterState;
 using model::Check;
 using model::Severity;
 
@@ -31,11 +30,11 @@ void fill_database(ClusterState& c) {
 
 TEST(LeadersOf, AreTheProblemsThatExplainTheOthers) {
   const auto on = [](const char* rule, const char* member, Duration since) {
-    return alert::problem_of(rule, member, Severity::kWarning, WallTime(24h) + since);
+    return problem_of(rule, member, Severity::kWarning, WallTime(24h) + since);
   };
   constexpr const char* kFailing = "etcdHighNumberOfFailedGRPCRequests";
   const struct {
-    std::vector<alert::Problem> problems;
+    std::vector<Problem> problems;
     const char* leaders;  ///< for each of them, the position of its leader
   } table[] = {
       {{on("AlarmNospace", "a", 0s), on("AlarmNospace", "b", 0s), on(kFailing, "c", 5s),
@@ -100,7 +99,8 @@ TEST(StatusEntries, HaveOneLineForEachProblem) {
     arrange(cluster);
     for (auto& verdict : cluster.view.assessment.verdicts) verdict.detail = "Evidence.";
     std::vector<std::string> found;
-    for (const auto& entry : status_entries(cluster.view))
+    const auto entries = concluded(cluster.view).conclusion.entries;
+    for (const auto& entry : entries)
       found.push_back(fmt::format("{}: {}", entry.rule, entry.text));
     EXPECT_EQ(found, lines) << name;
   }
@@ -112,12 +112,12 @@ TEST(EndedProblem, IsOneLineBelowAHealthyHeadline) {
         std::pair("MemberUnreachable", "infra3 was down for 10 min.")}) {
     ClusterState cluster(3);
     cluster.fires(rule, Severity::kCritical, "infra3");
-    EXPECT_EQ(alert::headline_of(cluster.view).text, "Healthy.");
-    EXPECT_EQ(ended_problem(cluster.view).value().text, text);
-    EXPECT_THAT(status_entries(cluster.view), testing::IsEmpty());
-    EXPECT_TRUE(alert_entries(cluster.view).begin()->second.problem_ended_at);
+    EXPECT_EQ(headline_of(cluster.view).text, "Healthy.");
+    EXPECT_EQ(concluded(cluster.view).conclusion.ended.value().text, text);
+    EXPECT_THAT(concluded(cluster.view).conclusion.entries, testing::IsEmpty());
+    EXPECT_TRUE(concluded(cluster.view).conclusion.alerts.begin()->second.problem_ended_at);
     fill_database(cluster);
-    EXPECT_FALSE(ended_problem(cluster.view)) << "another problem needs attention";
+    EXPECT_FALSE(concluded(cluster.view).conclusion.ended) << "another problem needs attention";
   }
 }
 
@@ -127,13 +127,13 @@ TEST(EndedProblem, IsTheWorstOfItsIncidentAfterThatAlertHasResolved) {
   down.incident = "one";
   cluster.alerts.push_back(std::make_shared<const model::Alert>(down));
   cluster.view.alerts = cluster.alerts;
-  auto outage = alert::problem_of("QuorumLost", {}, Severity::kCritical, down.pending_since);
+  auto outage = problem_of("QuorumLost", {}, Severity::kCritical, down.pending_since);
   outage.until = down.pending_since + std::chrono::seconds(20);
   for (const auto& [incident, rule] :
        {std::pair("one", "QuorumLost"), std::pair("another", "MemberUnreachable")}) {
     outage.incident = incident;
-    cluster.view.problems = std::make_shared<const std::vector<alert::Problem>>(1, outage);
-    EXPECT_EQ(ended_problem(cluster.view).value().rule, rule);
+    cluster.view.problems = std::make_shared<const std::vector<Problem>>(1, outage);
+    EXPECT_EQ(concluded(cluster.view).conclusion.ended.value().rule, rule);
   }
 }
 
@@ -141,18 +141,20 @@ TEST(StatusCause, OfAFullDatabaseIsTheRecordedOne) {
   ClusterState cluster(3);
   fill_database(cluster);
   auto& view = cluster.view;
-  view.next = model::NextStep{.rule = "AlarmNospace", .subject = "infra1", .advice = {}};
+  view.conclusion.lead = model::Lead{.rule = "AlarmNospace", .subject = "infra1", .advice = {}};
   for (auto& member : view.members) {
     member.values.set(model::Metric::kKeys, 10);
     member.values.set(model::Metric::kRevision, 1e6);
     member.values.set(model::Metric::kCompactRevision, 0);
   }
-  EXPECT_THAT(cause_json(view), testing::HasSubstr("Old revisions of keys"));
+  EXPECT_THAT(concluded(view).conclusion.lead->cause.text,
+              testing::HasSubstr("Old revisions of keys"));
   const model::RecordedCause record{
       .diagnosis = {.kind = model::CauseKind::kDatabase, .text = "As it was recorded."},
       .since = view.assessment.at.wall - 1h};
   view.causes = std::make_shared<const std::vector<model::RecordedCause>>(1, record);
-  EXPECT_THAT(cause_json(view), testing::HasSubstr("As it was recorded."));
+  EXPECT_THAT(concluded(view).conclusion.lead->cause.text,
+              testing::HasSubstr("As it was recorded."));
 }
 
 TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
@@ -161,7 +163,7 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
   cluster.fires("KnownBadVersion", Severity::kInfo).fires("PaymentQueue", Severity::kCritical);
   cluster.fires("CommitSlow", Severity::kInfo, "infra1")
       .fires("CommitSlow", Severity::kInfo, "infra2");
-  const auto entries = alert_entries(cluster.view);
+  const auto entries = concluded(cluster.view).conclusion.alerts;
   std::vector<std::string> leaders;
   for (const auto& alert : cluster.alerts) {
     const auto found = entries.find(alert->id);
@@ -172,4 +174,4 @@ TEST(AlertEntries, FoldAFullDatabaseUnderItsAlarm) {
 }
 
 }  // namespace
-}  // namespace etcdmon::api::rest
+}  // namespace etcdmon::alert

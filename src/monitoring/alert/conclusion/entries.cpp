@@ -1,21 +1,19 @@
-#include "api/rest/entries.hpp"
+#include "alert/conclusion/entries.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "alert/cause/diagnosis.hpp"
-#include "alert/headline/headline.hpp"
 #include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
 
-namespace etcdmon::api::rest {
+namespace etcdmon::alert {
 
 namespace {
 
-using alert::HeadlineKind;
-using alert::Problem;
+using model::EndedProblem;
+using model::StatusEntry;
 
 const model::Verdict* verdict_about(const Problem& problem, const model::ClusterView& cluster) {
   for (const auto& verdict : cluster.assessment.verdicts) {
@@ -28,7 +26,7 @@ const model::Verdict* verdict_about(const Problem& problem, const model::Cluster
 bool is_told_by_headline(const Problem& problem) {
   using enum HeadlineKind;
   const bool is_down = problem.kind == kMemberDown || problem.kind == kOneMoreFailure;
-  return problem.kind == kDatabaseFull || (is_down && problem.start == alert::StartProgress::kNone);
+  return problem.kind == kDatabaseFull || (is_down && problem.start == StartProgress::kNone);
 }
 
 // nullopt: enough members are up, so the summary of the verdict says what is wrong.
@@ -42,11 +40,11 @@ std::optional<std::string> evidence_of_lost_quorum(const model::Assessment& asse
 }
 
 // Verdicts that are no problem: notices, and those whose alerts are pending while all is healthy.
-void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems& problems,
+void add_other_verdicts(const model::ClusterView& cluster, const Problems& problems,
                         std::vector<Problem>& listed) {
   const auto now = cluster.assessment.at.wall;
   for (const auto& verdict : cluster.assessment.verdicts) {
-    auto other = alert::problem_of(rule_of(verdict), verdict.subject, verdict.severity, now);
+    auto other = problem_of(rule_of(verdict), verdict.subject, verdict.severity, now);
     const auto is_same = [&other](const Problem& known) {
       return known.rule == other.rule && known.subject == other.subject;
     };
@@ -54,38 +52,13 @@ void add_other_verdicts(const model::ClusterView& cluster, const alert::Problems
         verdict.check == model::Check::kMemberRestarted ||
         (verdict.severity == model::Severity::kInfo && !problems.present.empty() &&
          cluster.assessment.healthy) ||
-        (cluster.maintenance &&
-         alert::is_expected(*cluster.maintenance, other.rule, other.subject, now));
+        (cluster.maintenance && is_expected(*cluster.maintenance, other.rule, other.subject, now));
     if (is_minor || std::ranges::any_of(problems.present, is_same) ||
         std::ranges::any_of(problems.ended, is_same))
       continue;
     other.summary = verdict.summary;
     listed.push_back(std::move(other));
   }
-}
-
-std::optional<model::CauseKey> known_cause_of(const Problem& problem) {
-  return problem.cause ? problem.cause->key() : problem.confirmed_cause;
-}
-
-// Whether the entry of `worse` says enough about `other`.
-bool covers(const Problem& worse, const Problem& other) {
-  namespace kinds = alert::kinds;
-  const auto a = ref_of(worse);
-  const auto b = ref_of(other);
-  if (explains(a, b)) return true;
-  if (a.since > b.until.value_or(a.since) || b.since > a.until.value_or(b.since)) return false;
-  if (is_same_problem(a, b)) return true;
-  if (other.severity == model::Severity::kInfo && a.rule == b.rule) return true;
-  // These entries name the members that are missing.
-  if (kinds::kLostMember.has(b.kind)) return (kinds::kNoQuorum | kinds::kFewerMembers).has(a.kind);
-  const auto cause = known_cause_of(worse);
-  const auto own = known_cause_of(other);
-  if (cause && own) return cause->agrees_with(*own);
-  if (cause && alert::can_produce(*cause, other.rule, other.subject))
-    return kinds::kSymptoms.has(b.kind);
-  return is_same_kind(a, b) &&
-         (kinds::kSymptoms | kinds::kFilling | kinds::kFewerMembers).has(b.kind);
 }
 
 // The alert of the worst problem may resolve before the other alerts of its incident. Of equally
@@ -103,20 +76,10 @@ Problem worst_of_incident(const Problem& ended, const model::ClusterView& cluste
 
 }  // namespace
 
-std::vector<std::size_t> leaders_of(std::span<const Problem> ranked) {
-  std::vector<std::size_t> leaders;
-  for (std::size_t i = 0; i < ranked.size(); ++i) {
-    std::size_t first = 0;
-    while (first < i && !covers(ranked[first], ranked[i])) ++first;
-    leaders.push_back(first == i ? i : leaders[first]);
-  }
-  return leaders;
-}
-
-std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
-  const auto cause = alert::diagnose(alert::symptoms_of(cluster));
-  const auto problems = alert::problems_of(cluster, cause);
-  const auto named = alert::headline_problem(cluster, cause);
+std::vector<StatusEntry> status_entries(const model::ClusterView& cluster,
+                                        const RankedView& ranked) {
+  const auto& problems = ranked.problems;
+  const auto& named = ranked.named;
   auto listed = problems.present;
   add_other_verdicts(cluster, problems, listed);
   const auto leaders = leaders_of(listed);
@@ -141,27 +104,30 @@ std::vector<StatusEntry> status_entries(const model::ClusterView& cluster) {
   return entries;
 }
 
-std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster) {
-  const auto [present, ended] = alert::problems_of(cluster);
+std::optional<EndedProblem> ended_problem(const model::ClusterView& cluster,
+                                          const Problems& problems) {
+  const auto& [present, ended] = problems;
   // The headline names a loss, and a problem from which the cluster has not recovered.
   if (ended.empty() || cluster.assessment.healthy != true ||
-      (present.empty() && is_loss(ended.front())) ||
-      !std::ranges::all_of(present, alert::is_standing))
+      (present.empty() && is_loss(ended.front())) || !std::ranges::all_of(present, is_standing))
     return std::nullopt;
   const auto worst = worst_of_incident(ended.front(), cluster);
   return EndedProblem{worst.rule, describe_past(worst), *worst.until};
 }
 
-std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluster) {
+std::vector<Problem> problems_of_alerts(const model::ClusterView& cluster) {
   std::vector<Problem> all;
   for (const auto& alert : *cluster.alerts) {
-    if (alert::find_rule(alert->rule) != nullptr)
-      all.push_back(alert::problem_of(*alert, &cluster));
+    if (find_rule(alert->rule) != nullptr) all.push_back(problem_of(*alert, &cluster));
   }
   auto [ranked, ended] = rank_problems(std::move(all), cluster.assessment.at.wall);
   ranked.insert(ranked.end(), ended.begin(), ended.end());
+  return std::move(ranked);
+}
+
+model::AlertEntries alert_entries(std::span<const Problem> ranked) {
   const auto leaders = leaders_of(ranked);
-  std::map<std::string, AlertEntry> entries;
+  model::AlertEntries entries;
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     auto& entry = entries[ranked[i].alert_id];
     if (!is_loss(ranked[i])) entry.problem_ended_at = ranked[i].until;
@@ -172,4 +138,4 @@ std::map<std::string, AlertEntry> alert_entries(const model::ClusterView& cluste
   return entries;
 }
 
-}  // namespace etcdmon::api::rest
+}  // namespace etcdmon::alert

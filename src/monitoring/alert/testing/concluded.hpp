@@ -1,0 +1,32 @@
+// alert/testing/concluded.hpp: the conclusion of a view that a test has constructed.
+#pragma once
+
+#include <utility>
+
+#include "alert/cause/diagnosis.hpp"
+#include "alert/conclusion/conclusion.hpp"
+#include "alert/conclusion/lead.hpp"
+
+namespace etcdmon::alert {
+
+/// It keeps the problem and the step of the lead, which only an engine can choose.
+inline model::ClusterView concluded(model::ClusterView view) {
+  view.conclusion =
+      conclude(view, rank_view(view, diagnose(symptoms_of(view))), view.conclusion.lead);
+  return view;
+}
+
+/// `input` was that of the engine's last step.
+inline model::ClusterView concluded(model::ClusterView view, Engine& engine,
+                                    const RuleInput& input) {
+  view.alerts = engine.active();
+  view.conclusion.lead =
+      choose_lead(view, rank_view(view, diagnose(symptoms_of(view))), engine, input);
+  return concluded(std::move(view));
+}
+
+inline model::Headline headline_of(const model::ClusterView& view) {
+  return concluded(view).conclusion.headline;
+}
+
+}  // namespace etcdmon::alert

@@ -1,0 +1,63 @@
+// evaluation/input.hpp: everything that one evaluation of a cluster reads. A recording stores it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "alert/advice/facts.hpp"
+#include "alert/cause/circumstances.hpp"
+#include "alert/engine_state.hpp"
+#include "alert/live_source.hpp"
+#include "alert/rule_input.hpp"
+#include "collect/monitoring_options.hpp"
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::evaluation {
+
+/// What other parts of the monitor have found out about the cluster.
+struct Reports {
+  std::optional<alert::BenchmarkTrend> benchmark{};
+  model::BackupFacts backup{};
+  std::optional<model::ChangeLogFacts> changes{};
+  model::Forecasts forecasts{};
+  alert::FindingsByRule findings{};
+  alert::Filling filling{};
+  std::shared_ptr<const alert::Circumstances> circumstances{};  ///< null: nothing was set
+  /// Findings that a test of rules states, because no series can cause them.
+  std::vector<model::Verdict> given_verdicts{};
+  /// A single check has run out of time before the cluster was proven healthy.
+  bool is_health_unproven = false;
+};
+
+enum class DataDamage : std::uint8_t { kNone, kRolledBack, kLost };
+
+/// The answer to Requests::recovery.
+struct Recovery {
+  DataDamage damage = DataDamage::kNone;
+  model::Advice step{};  ///< how to get the data back
+};
+
+struct Input {
+  collect::MonitoringOptions monitoring{};  ///< with the intervals that are in effect
+  bool is_overloaded = false;              ///< the monitor asks less often than it is configured to
+  model::Observation seen{};               ///< has the time
+  std::vector<model::MemberView> views{};  ///< same order as seen.members
+  /// For users' rules. A recording leaves them out, since a replay has the default rules.
+  alert::LiveSource::Members series{};
+  std::shared_ptr<const Reports> reports{};  ///< null: none
+
+  model::MaintenancePtr maintenance{};  ///< the one that runs, with its progress so far
+  std::string other_work{};             ///< "A repair is running"; empty: none
+
+  /// nullopt: there is no part that knows the backups.
+  std::optional<Recovery> recovery{};
+  /// The incidents that alerts have joined since the last evaluation.
+  alert::IncidentIds incidents{};
+  std::int64_t lost_revision = 0;              ///< 0: no news; see collect::note_lost_revision()
+  std::optional<WallTime> loss_accepted_at{};  ///< see collect::note_accepted_loss()
+};
+
+}  // namespace etcdmon::evaluation

@@ -1,0 +1,42 @@
+#include "evaluation/state.hpp"
+
+#include <memory>
+#include <utility>
+
+namespace etcdmon::evaluation {
+
+State::State(const std::string& cluster, const std::vector<alert::ActiveRule>& rules,
+             alert::EtcdAccess access,
+             const SharedValue<std::map<std::string, std::string>>& cluster_labels)
+    : engine(cluster, rules, std::move(access), *cluster_labels), labels(cluster_labels) {
+  auto empty = std::make_shared<model::ClusterView>();
+  empty->cluster = cluster;
+  empty->observation.cluster = cluster;
+  published = std::move(empty);
+}
+
+void State::set_rules(const std::vector<alert::ActiveRule>& rules) {
+  engine.set_rules(rules);
+  // It refers to the selectors of the old rules.
+  series = {};
+}
+
+void State::restore_alerts(alert::EngineState alerts, Now now) {
+  std::vector<model::Alert> firing;
+  for (const auto& [id, record] : alerts) {
+    if (record.alert.state == model::AlertState::kFiring) firing.push_back(record.alert);
+  }
+  judged = collect::make_judge_state(firing, now);
+  engine.restore(std::move(alerts), now.steady + kRestorePatience);
+}
+
+void State::continue_from(State predecessor, bool is_same_cluster, Now now) {
+  restore_alerts(predecessor.engine.state(), now);
+  if (is_same_cluster) judged = std::move(predecessor.judged);
+  causes = std::move(predecessor.causes);
+  problems = std::move(predecessor.problems);
+  had_slow_disk = predecessor.had_slow_disk;
+  published = std::move(predecessor.published);
+}
+
+}  // namespace etcdmon::evaluation

@@ -1,0 +1,51 @@
+// evaluation/state.hpp: what is remembered between two evaluations of a cluster.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "alert/cause/cause_recorder.hpp"
+#include "alert/engine.hpp"
+#include "alert/headline/problem_recorder.hpp"
+#include "alert/live_source.hpp"
+#include "collect/judge/judge.hpp"
+#include "model/cluster_view.hpp"
+
+namespace etcdmon::evaluation {
+
+/// After a restart or new connections: until windows of a minute are full again.
+inline constexpr std::chrono::seconds kRestorePatience{90};
+
+struct State {
+  explicit State(const std::string& cluster,
+                 const std::vector<alert::ActiveRule>& rules = alert::default_rules(),
+                 alert::EtcdAccess access = {},
+                 const SharedValue<std::map<std::string, std::string>>& cluster_labels = {});
+
+  /// From the next evaluation on.
+  void set_rules(const std::vector<alert::ActiveRule>& rules);
+  /// After a restart of the monitor, which saved these alerts. For some time, those that are not
+  /// found do not resolve.
+  void restore_alerts(alert::EngineState alerts, Now now);
+  /// After the connections were replaced, so that no notification is repeated and no `for` starts
+  /// again. `is_same_cluster`: false if the members must be found anew.
+  void continue_from(State predecessor, bool is_same_cluster, Now now);
+
+  collect::JudgeStatePtr judged = collect::make_judge_state();
+  alert::Engine engine;
+  SharedValue<std::map<std::string, std::string>> labels;  ///< of the cluster's configuration
+  alert::LiveSource series;  ///< has the places of the series that users' rules select
+  alert::CauseRecorder causes;
+  alert::ProblemRecorder problems;
+  bool had_slow_disk = false;  ///< as in alert::Circumstances
+
+  SteadyTime started{};  ///< when the monitoring began
+  bool has_judged_health = false;
+  model::ClusterViewPtr published;   ///< never null; version 0 before the first evaluation
+  std::uint64_t versions_above = 0;  ///< the versions of all views are above it
+};
+
+}  // namespace etcdmon::evaluation
