@@ -191,11 +191,12 @@ TEST_P(ReleasedData, FilesKeepEveryRecord) {
   const auto monitor = start_on_files();
   std::vector<RecordedAnswer> answers = {
       // The texts and value of an alert are stored when its state changes, not with each
-      // evaluation; alerts-history.json has them. A headline and a next step describe the running
-      // cluster.
+      // evaluation; alerts-history.json has them. A headline, a next step and the folding
+      // describe the running cluster.
       {"state/alerts.json",
        "/api/v1/alerts",
-       {"view_version", "timestamp", "summary", "detail", "value", "text", "headline", "next"}},
+       {"view_version", "timestamp", "summary", "detail", "value", "text", "headline", "next",
+        "folded_into", "related"}},
       {"state/alerts-history.json", "/api/v1/alerts/history"},
       {"state/alerts-acks.json", "/api/v1/alerts/acks"},
       {"state/alerts-deliveries.json", "/api/v1/alerts/deliveries"},
