@@ -24,6 +24,7 @@
 #include "distribution/local_member.hpp"
 #include "distribution/presets.hpp"
 #include "model/texts.hpp"
+#include "os/process.hpp"
 #include "os/temporary_file.hpp"
 
 namespace etcdmon::cli {
@@ -410,6 +411,9 @@ Result<void> refuse_to_replace(const std::string& path, const std::string& text,
 void print_steps_after_init(const std::string& path, const config::Node& channels,
                             bool takes_backups) {
   const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
+  // Only the file's owner can read it.
+  const auto* const program =
+      os::variable("SUDO_USER").empty() ? "etcd-monitor" : "sudo etcd-monitor";
   fmt::print("\nWrote {}. ", path);
   if (channels.children.empty()) {
     fmt::print(
@@ -418,14 +422,14 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
     fmt::print("Send a test message:\n");
   }
   for (const auto& channel : channels.children)
-    fmt::print("    etcd-monitor alerts test {}{}\n", channel.key, flag);
+    fmt::print("    {} alerts test {}{}\n", program, channel.key, flag);
   if (!takes_backups) fmt::print("Backups are off; --backup-directory=DIR turns them on.\n");
   // A monitor that root starts by hand would hold the service's port.
   if (path == app::kServiceConfigFile)
-    fmt::print("Start the service:\n    etcd-monitor service apply\n");
+    fmt::print("Start the service:\n    {} service apply\n", program);
   else
-    fmt::print("Start the monitor:\n    etcd-monitor{}\n", flag);
-  fmt::print("Then check that everything works:\n    etcd-monitor doctor{}\n", flag);
+    fmt::print("Start the monitor:\n    {}{}\n", program, flag);
+  fmt::print("Then check that everything works:\n    {} doctor{}\n", program, flag);
 }
 
 void warn_about_failing_backups(const app::Settings& settings, bool lacks_root) {

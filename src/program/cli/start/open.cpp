@@ -77,8 +77,7 @@ Result<Exit> open_dashboard(const OpenOptions& options) {
   }
   fmt::print("{}\n", link);
   std::fflush(stdout);
-  fmt::print(stderr, "This link logs a browser in. It works once, within {} minutes.\n",
-             seconds / 60);
+  fmt::print(stderr, "Open this link to log in. It works once, within {} minutes.\n", seconds / 60);
   const auto& environment = options.start.request.environment;
   const auto own = net::parse_endpoint(page.root);
   if (!options.no_browser && has_desktop(environment)) {

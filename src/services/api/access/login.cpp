@@ -100,11 +100,13 @@ Response Login::login_page(const Request& request, int status, std::string_view 
   const auto problem =
       alert.empty() ? "" : fmt::format("<p role=\"alert\">{}</p>\n", html_escaped(alert));
   if (!access_.requires_credential()) {
-    body += problem + fmt::format(
-                          "<p>To log in, run this command on the monitor's host, as the monitor's "
-                          "user. It prints a "
-                          "link.</p>\n<p><code>{}</code></p>\n",
-                          html_escaped(access_.local_command().line("open")));
+    const auto& command = access_.local_command();
+    body +=
+        problem + fmt::format(
+                      "<p>To log in, run this command on the monitor's host{}. It prints a "
+                      "link.</p>\n<p><code>{}</code></p>\n",
+                      command.program == LocalCommand().program ? ", as the monitor's user" : "",
+                      html_escaped(command.line("open")));
   } else if (!authenticator.has_users()) {
     body += problem;
     if (!has_issuer)
