@@ -68,12 +68,14 @@ Result<OpenedState> open_state_or_memory(const std::string& path,
       known ? Result<std::unique_ptr<StateStore>>(*known) : StateStore::open({.path = path});
   if (file) return OpenedState{.store = *std::move(file)};
   auto lock = std::make_shared<detail::FileLock>();
+  // This process has found the record, and may still be closing the file.
+  const bool has_damaged_record = known && known->code == ErrorCode::kDataLoss;
   // On a read-only disk, there is no lock to take.
-  if (const auto taken = lock->take(path + ".lock"); taken && !*taken)
+  if (const auto taken = lock->take(path + ".lock"); taken && !*taken && !has_damaged_record)
     return detail::used_by_another(path);
   ETCDMON_TRY(auto memory, StateStore::open({.path = ":memory:"}));
   auto unusable = load_what_is_safe(path, file.error(), *memory);
-  if (known && known->code == ErrorCode::kDataLoss) {
+  if (has_damaged_record) {
     unusable.fault = UnusableState::Fault::kDamagedRecord;
     unusable.why = path + " has a damaged record";
   }

@@ -75,6 +75,13 @@ TEST_F(StateOrMemory, TakesNothingFromADamagedFile) {
   EXPECT_FALSE(std::filesystem::exists(path_));
 }
 
+TEST_F(StateOrMemory, DoesNotWaitForTheStoreInWhichARecordWasDamaged) {
+  const auto still_open = open_state_or_memory(path_).value();
+  const auto opened = open_state_or_memory(path_, Error{ErrorCode::kDataLoss, "a stored alert"});
+  ASSERT_TRUE(opened);
+  EXPECT_EQ(opened->unusable->fault, Fault::kDamagedRecord);
+}
+
 TEST_F(StateOrMemory, LeavesANewerFileAlone) {
   ASSERT_TRUE(detail::Database::open(path_).value().run("PRAGMA user_version=99"));
   expect_memory({}, Fault::kNewer, true);
