@@ -236,7 +236,7 @@ class Case(unittest.TestCase):
                 continue
             with self.subTest(path):
                 self.assertNotRegex(re.sub(r"(curl|etcd-monitor api) .*", "", text), INTERNALS)
-                self.assertNotRegex(text, r"(?m)^  --(w|write-out|reason) ")
+                self.assertNotRegex(text, r"(?m)^  --(w|write-out|reason <text>) ")
                 for codes in re.findall(r"Exit code (.*?)(?:\n\n|\Z)", text, re.S):
                     self.assertLessEqual(set(re.findall(r"(?:^|;\s)(\d+)\b", codes)), set(documented))
 

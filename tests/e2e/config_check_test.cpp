@@ -186,12 +186,13 @@ TEST(ConfigCheckCommand, IgnoresCertificatesOfDisabledChannels) {
 }
 
 // Scripts of release 0.1.0 may pass the same flags to every command.
-TEST(ConfigDocsCommand, IgnoresFlagsOfTheSettings) {
+TEST(ConfigDocsCommand, RefusesFlagsOfTheSettings) {
   for (const auto* what : {"docs", "schema"}) {
-    const auto done = kit::run_command(
-        {kit::monitor_binary(), "config", what, "--config=/no/such/file", "--api-port=1"});
-    EXPECT_EQ(done.status.code, 0) << done.err;
-    EXPECT_THAT(done.out, testing::HasSubstr("max_leader_changes"));
+    EXPECT_THAT(kit::run_checked({kit::monitor_binary(), "config", what}),
+                testing::HasSubstr("max_leader_changes"));
+    const auto done =
+        kit::run_command({kit::monitor_binary(), "config", what, "--config=/no/such/file"});
+    EXPECT_EQ(done.status.code, 2);
     EXPECT_THAT(done.err, testing::HasSubstr("--config: has no effect"));
     const auto refused = kit::run_command({kit::monitor_binary(), "config", what, "--confg=x"});
     EXPECT_EQ(refused.status.code, 2);

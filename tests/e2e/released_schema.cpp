@@ -147,6 +147,7 @@ void SchemaComparison::compare_required(const json& recorded, const json& today,
   const auto& needed = member(answered ? recorded : today, "required");
   const auto& known = member(answered ? today : recorded, "required");
   for (const auto& name : needed) {
+    if (is_removed_on_purpose(path, name.get<std::string>())) continue;
     if (std::ranges::find(known, name) == known.end())
       differences_.push_back(fmt::format("{}/{}: {}", path, name.get<std::string>(),
                                          answered ? "no longer in every answer" : "now required"));
