@@ -44,7 +44,7 @@ Task<model::ClusterViewPtr> observe(app::ClusterMonitor& cluster, const std::ato
   while (!stop && !is_complete(*cluster.view())) {
     const auto passed = std::chrono::steady_clock::now() - begun;
     if (passed >= kInspectionTimeout) break;
-    const auto view = cluster.view();
+    const auto& view = cluster.view();
     if (passed >= kShortestInspection && is_sufficient != nullptr && has_silent_member(*view) &&
         is_sufficient(*view))
       break;
