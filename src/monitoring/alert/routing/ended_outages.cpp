@@ -11,6 +11,13 @@ namespace {
 // A shorter pause does not end an outage.
 constexpr std::chrono::seconds kOutageIsOver{5};
 
+// A quorum has also returned if an alarm still makes writes fail, which hides the end of its alert.
+bool has_ended(const model::NotifiedAlert& alert, const AlertContext& context) {
+  const bool is_behind_alarm = context.evidence == model::Evidence::kHidden &&
+                               ref_of(alert.rule, {}).kind == ProblemKind::kNoQuorum;
+  return context.cleared_at && (context.evidence == model::Evidence::kEnding || is_behind_alarm);
+}
+
 // Several rules and members may report one outage. nullopt: one of them still does.
 std::optional<WallTime> end_of_outage(const GroupEntry& entry,
                                       const std::vector<GroupEntry*>& outages,
@@ -23,7 +30,7 @@ std::optional<WallTime> end_of_outage(const GroupEntry& entry,
       continue;
     const auto& context = contexts.at(alert.id);
     if (alert.resolved && !context.is_end_refuted) continue;
-    if (context.evidence != model::Evidence::kEnding || !context.cleared_at) return std::nullopt;
+    if (!has_ended(alert, context)) return std::nullopt;
     end = std::max(end, *context.cleared_at);
   }
   return end;
