@@ -315,7 +315,7 @@ Result<std::string> decrypt_and_unpack(Job& job, const Subject& subject,
   const auto compressed_bytes = record.compression ? record.compression->bytes : 0;
   const auto granted = job.grant_space(directory, record.bytes + compressed_bytes, record.bytes);
   if (!granted) return granted.error();
-  const auto path = directory + "/decrypted.db";
+  auto path = directory + "/decrypted.db";
   const auto decrypted = record.compression ? path + record.compression->suffix() : path;
   auto done = job.wait(decrypt_backup(record, subject.file, decrypted));
   if (done && record.compression) {
