@@ -3,7 +3,10 @@
 #include <array>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include "cli/status/check_result.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::cli {
 
@@ -95,6 +98,10 @@ void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& resu
   result.without_latency = app::members_without_latency(rules, result.view);
   if (result.without_latency.empty()) return;
   result.view.assessment.healthy.reset();
+  result.view.conclusion.headline = {
+      .text = "Status unknown.",
+      .impact = fmt::format("The read latency of {} could not be measured in time.",
+                            model::join_names(result.without_latency))};
   for (auto& limit : result.limits)
     if (limit.flag == kLatencyFlag) limit.is_exceeded.reset();
 }

@@ -134,9 +134,6 @@ json next_step_json(const std::optional<model::Lead>& next) {
 model::Headline headline_of_check(const CheckResult& result) {
   constexpr std::string_view kSince = "{since}";
   auto headline = result.view.conclusion.headline;
-  if (!result.without_latency.empty())
-    headline.impact = fmt::format("The read latency of {} could not be measured in time.",
-                                  model::join_names(result.without_latency));
   const auto at = headline.impact.find(kSince);
   const bool is_new = headline.tone != model::Tone::kUnknown && headline.since >= result.started;
   if (at == std::string::npos || !is_new) return headline;
