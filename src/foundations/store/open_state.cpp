@@ -49,7 +49,7 @@ Result<Change> read_current_state(const std::string& path) {
 
 UnusableState load_what_is_safe(const std::string& path, const Error& error, StateStore& memory) {
   using enum UnusableState::Fault;
-  const UnusableState damaged{.fault = kDamaged, .why = path + " is damaged", .is_lost = true};
+  UnusableState damaged{.fault = kDamaged, .why = path + " is damaged", .is_lost = true};
   if (error.code == ErrorCode::kDataLoss) return damaged;
   if (is_known_to_be_missing(path)) return {.why = error.message};
   const auto state = read_current_state(path);
