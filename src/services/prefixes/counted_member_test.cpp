@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/testing/concluded.hpp"
 #include "model/testing/states.hpp"
 
 namespace etcdmon::prefixes {
@@ -46,6 +47,7 @@ ClusterView idle_cluster() {
 
 void set_slow_disk(ClusterView& view, std::size_t member) {
   view.members[member].recent.syncs = {.count = 60, .p50 = 0.4, .p90 = 0.4, .p95 = 0.4, .p99 = 0.4};
+  view = alert::concluded(view);
 }
 
 TEST(CountedMember, IsAFollowerOfAClusterWithNothingElseToDo) {

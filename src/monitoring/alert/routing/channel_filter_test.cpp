@@ -31,7 +31,7 @@ Severity severity_named(const std::string& name) {
   return Severity::kCritical;
 }
 
-RoutingOptions to_both(ChannelFilter filter) {
+RoutingOptions to_both(const ChannelFilter& filter) {
   RoutingOptions options;
   options.root.channels = {"slack", "pagerduty"};
   options.root.group_by = {"cluster"};

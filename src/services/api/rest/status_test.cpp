@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "alert/headline/cause_problem.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "api/rest/pages.hpp"
@@ -285,6 +286,8 @@ TEST(ClustersPage, IncludesClustersWithoutAView) {
 TEST(StatusPage, NamesTheCauseOfSlowRequests) {
   auto view = example_view();
   model::set_reach(view.assessment.members[1], model::Reach::kDefragmenting);
+  const auto rule = alert::rule_for_cause(alert::diagnose(alert::symptoms_of(view)));
+  view.conclusion.lead = model::Lead{.rule = std::string(rule), .subject = "infra3"};
   EXPECT_EQ(json::parse(status_page(*shared(view)))["cause"], json::parse(R"json({
     "kind": "defragmentation", "member": "infra3",
     "text": "infra3 is defragmenting its database and cannot serve requests until it finishes.",

@@ -148,10 +148,10 @@ TEST_F(EventStreamTest, SendsAStatusIfMoreThanItsTimeChanged) {
   received(*sink);
   auto view = test::example_view();
   ++view.version;
-  stream.publish(view);
+  stream.publish(*test::shared(view));
   EXPECT_THAT(received(*sink), IsEmpty());
   view.assessment.healthy = false;
-  stream.publish(view);
+  stream.publish(*test::shared(view));
   EXPECT_THAT(received(*sink), AllOf(HasSubstr("event: status\n"), HasSubstr("\"unhealthy\"")));
 }
 
