@@ -25,6 +25,7 @@ class ScratchFolders : public testing::Test {
     return path;
   }
 
+ public:
   fs::path parent = os::create_unique_directory(testing::TempDir() + "scratch-test-").value();
 };
 
