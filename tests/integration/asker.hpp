@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/kv.hpp"
 #include "kit/loop_thread.hpp"
 #include "net/resolver.hpp"
 
@@ -45,6 +46,7 @@ class Asker {
   }
 
   Client* operator->() { return &link_->client(); }
+  Kv kv() { return Kv(link_->client()); }
   Client& client() { return link_->client(); }
   EndpointConnection& link() { return *link_; }
   template <class T>

@@ -39,8 +39,6 @@ using testing::IsEmpty;
 using testing::Not;
 using testing::SizeIs;
 
-constexpr std::string_view kAllKeys("\0", 1);
-
 Deadline soon() {
   return std::chrono::steady_clock::now() + 5s;
 }
@@ -69,8 +67,8 @@ class EtcdClient : public testing::TestWithParam<kit::EtcdVersion> {
   }
 };
 
-RangeRequest one_key(std::string key, Consistency consistency = Consistency::kLinearizable) {
-  return {.key = std::move(key), .consistency = consistency};
+GetOptions one_key(std::string key, Consistency consistency = Consistency::kLinearizable) {
+  return {.range = KeyRange::one(std::move(key)), .consistency = consistency};
 }
 
 TEST_P(EtcdClient, StatusAndMemberListSayWhoIsWho) {
@@ -114,34 +112,34 @@ TEST_P(EtcdClient, PutsAndRangesInEveryWay) {
   Asker ask(cluster.endpoint(0));
   std::int64_t revision = 0;
   for (const char* key : {"a/1", "a/2", "a/3", "b"}) {
-    const auto put = ask(ask->put({.key = key, .value = std::string(key) + "=value"}, soon()));
+    const auto put = ask(ask.kv().put({.key = key, .value = std::string(key) + "=value"}, soon()));
     ASSERT_TRUE(put) << put.error().message;
-    EXPECT_TRUE(revision == 0 || put->revision == revision + 1);
-    revision = put->revision;
+    EXPECT_TRUE(revision == 0 || put->header().revision() == revision + 1);
+    revision = put->header().revision();
   }
   for (const auto consistency : {Consistency::kLinearizable, Consistency::kSerializable}) {
-    const auto one = ask(ask->range(one_key("a/2", consistency), soon()));
+    const auto one = ask(ask.kv().get(one_key("a/2", consistency), soon()));
     ASSERT_TRUE(one) << one.error().message;
-    ASSERT_THAT(one->kvs, SizeIs(1));
-    EXPECT_EQ(one->kvs[0].value, "a/2=value");
-    EXPECT_EQ(one->kvs[0].mod_revision, revision - 2);
-    EXPECT_EQ(one->kvs[0].version, 1);
-    EXPECT_EQ(one->header.revision, revision);
+    ASSERT_THAT(one->kvs(), SizeIs(1));
+    EXPECT_EQ(one->kvs(0).value(), "a/2=value");
+    EXPECT_EQ(one->kvs(0).mod_revision(), revision - 2);
+    EXPECT_EQ(one->kvs(0).version(), 1);
+    EXPECT_EQ(one->header().revision(), revision);
   }
-  RangeRequest page{.key = "a/", .range_end = "a0", .limit = 2, .keys_only = true};
-  const auto two = ask(ask->range(page, soon()));
+  GetOptions page{.range = {"a/", "a0"}, .limit = 2, .keys_only = true};
+  const auto two = ask(ask.kv().get(page, soon()));
   ASSERT_TRUE(two) << two.error().message;
-  EXPECT_THAT(two->kvs, SizeIs(2));
-  EXPECT_EQ(two->kvs[0].value, "");
-  EXPECT_TRUE(two->more);
-  EXPECT_EQ(two->count, 3);
-  RangeRequest counted{.key = "a/", .range_end = "a0", .count_only = true};
-  EXPECT_EQ(ask(ask->range(counted, soon()))->count, 3);
-  RangeRequest earlier{.key = "b", .revision = revision - 1};
-  EXPECT_EQ(ask(ask->range(earlier, soon()))->count, 0);
+  ASSERT_THAT(two->kvs(), SizeIs(2));
+  EXPECT_EQ(two->kvs(0).value(), "");
+  EXPECT_TRUE(two->more());
+  EXPECT_EQ(two->count(), 3);
+  GetOptions counted{.range = {"a/", "a0"}, .count_only = true};
+  EXPECT_EQ(ask(ask.kv().get(counted, soon()))->count(), 3);
+  GetOptions earlier{.range = KeyRange::one("b"), .revision = revision - 1};
+  EXPECT_EQ(ask(ask.kv().get(earlier, soon()))->count(), 0);
 
-  RangeRequest future{.key = "b", .revision = revision + 100};
-  const auto refused = ask(ask->range(future, soon()));
+  GetOptions future{.range = KeyRange::one("b"), .revision = revision + 100};
+  const auto refused = ask(ask.kv().get(future, soon()));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::kOutOfRange);
   EXPECT_EQ(refused.error().cause, Cause::kNone) << "the member itself said so";
@@ -178,7 +176,7 @@ TEST_P(EtcdClient, AlarmsAreListedAndHintedInStatus) {
   const model::AlarmEntry nospace{cluster.id(0), model::AlarmType::kNospace};
   EXPECT_THAT(ask(ask->alarm_list(soon()))->alarms, ElementsAre(nospace));
   EXPECT_THAT(alarms_from_status(ask(ask->status(soon()))->errors), ElementsAre(nospace));
-  const auto put = ask(ask->put({.key = "key", .value = "value"}, soon()));
+  const auto put = ask(ask.kv().put({.key = "key", .value = "value"}, soon()));
   ASSERT_FALSE(put);
   EXPECT_THAT(put.error().message, HasSubstr("mvcc: database space exceeded"));
   cluster.disarm_alarms();
@@ -191,9 +189,8 @@ TEST_P(EtcdClient, WriteProbesLeaveNothingBehind) {
   cluster.put("taken", "value");
   Asker ask(cluster.endpoint(0));
   const auto keys = [&] {
-    RangeRequest all{
-        .key = std::string(kAllKeys), .range_end = std::string(kAllKeys), .count_only = true};
-    return ask(ask->range(all, soon()))->count;
+    GetOptions all{.range = KeyRange::all(), .count_only = true};
+    return ask(ask.kv().get(all, soon()))->count();
   };
   const auto before = *ask(ask->status(soon()));
   const auto keys_before = keys();
@@ -224,14 +221,15 @@ TEST_P(EtcdClient, OfThoseWhoSawAKeyAlikeOnePutsIt) {
   for (const auto* winner : {"first", "second"}) {
     for (const bool wins : {true, false}) {
       const auto put =
-          ask(ask->put_if({.key = "claim", .value = wins ? winner : "loser"}, seen, soon()));
+          ask(ask.kv().put_if({.key = "claim", .value = wins ? winner : "loser"}, seen, soon()));
       ASSERT_TRUE(put) << put.error().message;
-      EXPECT_EQ(*put, wins);
+      EXPECT_EQ(put->succeeded(), wins);
     }
-    const auto found = ask(ask->range(one_key("claim"), soon()));
+    const auto found = ask(ask.kv().get(one_key("claim"), soon()));
     ASSERT_TRUE(found) << found.error().message;
-    EXPECT_EQ(found->kvs.at(0).value, winner);
-    seen = found->kvs.at(0).mod_revision;
+    ASSERT_THAT(found->kvs(), SizeIs(1));
+    EXPECT_EQ(found->kvs(0).value(), winner);
+    seen = found->kvs(0).mod_revision();
   }
 }
 
@@ -242,8 +240,8 @@ TEST_P(EtcdClient, LearnersRefuseInTheirOwnWords) {
   const auto status = ask(ask->status(soon()));
   ASSERT_TRUE(status) << status.error().message;
   EXPECT_TRUE(status->learner);
-  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
-  const auto read = ask(ask->range(one_key("key"), soon()));
+  EXPECT_TRUE(ask(ask.kv().get(one_key("key", Consistency::kSerializable), soon())));
+  const auto read = ask(ask.kv().get(one_key("key"), soon()));
   ASSERT_FALSE(read);
   EXPECT_TRUE(is_unsupported_for_learner(read.error())) << read.error().message;
   EXPECT_FALSE(is_not_authorised(read.error()));
@@ -293,7 +291,7 @@ TEST_P(EtcdClient, OneTokenServesManyCallsAndARestartCostsOneMore) {
   cluster.enable_auth("root-password");
   Asker ask(cluster.endpoint(0), make_token_source(login("root", "root-password")));
   const auto before = calls_handled(cluster.endpoint(0), "Authenticate");
-  for (int n = 0; n < 10; ++n) ASSERT_TRUE(ask(ask->range(one_key("key"), soon())));
+  for (int n = 0; n < 10; ++n) ASSERT_TRUE(ask(ask.kv().get(one_key("key"), soon())));
   EXPECT_EQ(calls_handled(cluster.endpoint(0), "Authenticate") - before, 1);
 
   // Simple tokens are kept in memory: the restarted member knows those only that its log gives out
@@ -301,8 +299,8 @@ TEST_P(EtcdClient, OneTokenServesManyCallsAndARestartCostsOneMore) {
   cluster.restart(0);
   const auto again = calls_handled(cluster.endpoint(0), "Authenticate");
   const auto all_at_once = [&]() {
-    std::vector<Task<Result<RangeReply>>> calls;
-    for (int n = 0; n < 10; ++n) calls.push_back(ask->range(one_key("key"), soon()));
+    std::vector<Task<Result<wire::RangeResponse>>> calls;
+    for (int n = 0; n < 10; ++n) calls.push_back(ask.kv().get(one_key("key"), soon()));
     return async::when_all(std::move(calls));
   };
   // The first attempt may find the old connection's end.
@@ -317,11 +315,11 @@ TEST_P(EtcdClient, OneTokenServesManyCallsAndARestartCostsOneMore) {
 std::shared_ptr<TokenSource> token_of_longer_log(const kit::EtcdVersion& version) {
   EtcdCluster old({.version = version, .members = 1});
   Asker ask(old.endpoint(0), make_token_source(login("root", "root-password")));
-  for (int n = 0; n < 100; ++n) EXPECT_TRUE(ask(ask->put({.key = "k", .value = "v"}, soon())));
+  for (int n = 0; n < 100; ++n) EXPECT_TRUE(ask(ask.kv().put({.key = "k", .value = "v"}, soon())));
   old.enable_auth("root-password");
   auto tokens = make_token_source(login("root", "root-password"));
   Asker logged_in(old.endpoint(0), tokens);
-  EXPECT_TRUE(logged_in(logged_in->range(one_key("key"), soon())));
+  EXPECT_TRUE(logged_in(logged_in.kv().get(one_key("key"), soon())));
   return tokens;
 }
 
@@ -330,7 +328,7 @@ TEST_P(EtcdClient, ReplacesATokenThatAMemberWaitsFor) {
   cluster.enable_auth("root-password");
   Asker ask(cluster.endpoint(0), token_of_longer_log(GetParam()));
   const auto read = [&ask] {
-    return ask(ask->range(one_key("key"), std::chrono::steady_clock::now() + 1s));
+    return ask(ask.kv().get(one_key("key"), std::chrono::steady_clock::now() + 1s));
   };
   const auto first = read();
   ASSERT_FALSE(first) << "etcd rejects the token, so this proves nothing";
@@ -361,18 +359,18 @@ TEST_P(EtcdClient, KeepsTheTokenIfCallsTimeOutForLackOfAQuorum) {
   cluster.enable_auth("root-password");
   const auto tokens = make_token_source(login("root", "root-password"));
   Asker ask(cluster.endpoint(0), tokens);
-  ASSERT_TRUE(ask(ask->range(one_key("key"), soon())));
+  ASSERT_TRUE(ask(ask.kv().get(one_key("key"), soon())));
   const auto logins = calls_handled(cluster.endpoint(0), "Authenticate");
   for (const std::size_t member : {1U, 2U}) cluster.kill(member);
   for (int n = 0; n < 2; ++n)
-    EXPECT_FALSE(ask(ask->range(one_key("key"), std::chrono::steady_clock::now() + 2s)));
-  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
+    EXPECT_FALSE(ask(ask.kv().get(one_key("key"), std::chrono::steady_clock::now() + 2s)));
+  EXPECT_TRUE(ask(ask.kv().get(one_key("key", Consistency::kSerializable), soon())));
   EXPECT_EQ(calls_handled(cluster.endpoint(0), "Authenticate"), logins);
   EXPECT_FALSE(last_login_error(*tokens));
   const auto token = ask(ask->token("", soon())).value_or("");
   EXPECT_FALSE(ask(ask->token(token, std::chrono::steady_clock::now() + 1s)));
   EXPECT_TRUE(last_login_error(*tokens));
-  EXPECT_TRUE(ask(ask->range(one_key("key", Consistency::kSerializable), soon())));
+  EXPECT_TRUE(ask(ask.kv().get(one_key("key", Consistency::kSerializable), soon())));
   EXPECT_FALSE(last_login_error(*tokens)) << "a login timed out, but the token still works";
 }
 
@@ -380,19 +378,19 @@ TEST_P(EtcdClient, AuthSwitchedOnWhileRunning) {
   EtcdCluster cluster(options(1));
   Asker named(cluster.endpoint(0), make_token_source(login("root", "root-password")));
   Asker nameless(cluster.endpoint(0));
-  EXPECT_TRUE(named(named->range(one_key("key"), soon())));
+  EXPECT_TRUE(named(named.kv().get(one_key("key"), soon())));
   EXPECT_EQ(calls_handled(cluster.endpoint(0), "Authenticate"), 0) << "none was needed";
   cluster.enable_auth("root-password");
-  const auto read = named(named->range(one_key("key"), soon()));
+  const auto read = named(named.kv().get(one_key("key"), soon()));
   EXPECT_TRUE(read) << read.error().message;
-  const auto refused = nameless(nameless->range(one_key("key"), soon()));
+  const auto refused = nameless(nameless.kv().get(one_key("key"), soon()));
   ASSERT_FALSE(refused);
   EXPECT_TRUE(is_not_authorised(refused.error())) << refused.error().message;
   EXPECT_EQ(refused.error().cause, Cause::kNone);
 
   cluster.etcdctl({"auth", "disable"});
-  EXPECT_TRUE(named(named->range(one_key("key"), soon())));
-  EXPECT_TRUE(nameless(nameless->range(one_key("key"), soon())));
+  EXPECT_TRUE(named(named.kv().get(one_key("key"), soon())));
+  EXPECT_TRUE(nameless(nameless.kv().get(one_key("key"), soon())));
 }
 
 TEST_P(EtcdClient, CallsAsTheConfiguredUserInsteadOfTheOneInTheCertificate) {
@@ -440,7 +438,7 @@ TEST_P(EtcdClient, AWrongPasswordIsTriedOnceAndNotAgainForAWhile) {
   const auto before = calls_handled(cluster.endpoint(0), "Authenticate");
   const auto began = std::chrono::steady_clock::now();
   while (std::chrono::steady_clock::now() - began < 3s) {
-    const auto read = ask(ask->range(one_key("key"), soon()));
+    const auto read = ask(ask.kv().get(one_key("key"), soon()));
     ASSERT_FALSE(read);
     EXPECT_TRUE(is_not_authorised(read.error())) << read.error().message;
   }

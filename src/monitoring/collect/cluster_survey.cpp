@@ -5,6 +5,7 @@
 
 #include "collect/membership.hpp"
 #include "etcd/kv.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::collect {
 
@@ -92,17 +93,15 @@ Task<> ClusterSurvey::ask(etcd::Client& client, model::AnsweringCluster& cluster
 
   auto& count = counts_[cluster.id];
   if (std::chrono::steady_clock::now() >= count.valid_until) {
-    auto all = etcd::KeyRange::prefix("");
-    etcd::RangeRequest request{.key = std::move(all.key),
-                               .range_end = std::move(all.end),
-                               .consistency = etcd::Consistency::kSerializable,
-                               .count_only = true};
-    const auto reply = co_await client.range(std::move(request), soon());
-    const auto keys = reply ? Result<std::int64_t>(reply->count) : reply.error();
+    etcd::GetOptions request{.range = etcd::KeyRange::all(),
+                             .consistency = etcd::Consistency::kSerializable,
+                             .count_only = true};
+    const auto reply = co_await etcd::Kv(client).get(std::move(request), soon());
+    const auto keys = reply ? Result<std::int64_t>(reply->count()) : reply.error();
     count = {.keys = {}, .valid_until = std::chrono::steady_clock::now() + pause_after_count(keys)};
-    if (reply && reply->header.cluster_id == cluster.id) {
-      count.keys = reply->count;
-      cluster.revision = reply->header.revision;
+    if (reply && ClusterId{reply->header().cluster_id()} == cluster.id) {
+      count.keys = reply->count();
+      cluster.revision = reply->header().revision();
     }
   }
   cluster.keys = count.keys;

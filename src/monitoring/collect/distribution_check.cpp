@@ -4,6 +4,7 @@
 
 #include "distribution/distribution.hpp"
 #include "etcd/kv.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::collect {
 
@@ -19,16 +20,14 @@ Task<> DistributionCheck::run(std::vector<WatchPtr> watches) {
   const auto connection = (*watch)->connections().current();
   for (const auto* const each : distribution::all()) {
     if (each->key_prefix.empty()) continue;
-    auto range = etcd::KeyRange::prefix(std::string(each->key_prefix));
-    etcd::RangeRequest request{.key = std::move(range.key),
-                               .range_end = std::move(range.end),
-                               .consistency = etcd::Consistency::kSerializable,
-                               .count_only = true};
-    const auto reply =
-        co_await connection->client().range(std::move(request), now + std::chrono::seconds(2));
+    etcd::GetOptions request{.range = etcd::KeyRange::prefix(std::string(each->key_prefix)),
+                             .consistency = etcd::Consistency::kSerializable,
+                             .count_only = true};
+    const auto reply = co_await etcd::Kv(connection->client())
+                           .get(std::move(request), now + std::chrono::seconds(2));
     if (!reply && !etcd::is_not_authorised(reply.error())) co_return;
-    if (reply && reply->count > 0) found_ = each->name;
-    if (!reply || reply->count > 0) break;
+    if (reply && reply->count() > 0) found_ = each->name;
+    if (!reply || reply->count() > 0) break;
   }
   read_at_ = now;
 }

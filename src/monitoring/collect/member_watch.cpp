@@ -7,14 +7,17 @@
 
 #include "async/when_all.hpp"
 #include "collect/calm.hpp"
+#include "etcd/kv.hpp"
 #include "model/slow_answer.hpp"
 #include "net/endpoint.hpp"
 #include "net/handshakes.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::collect {
 
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
+using enum etcd::Consistency;
 
 namespace {
 
@@ -36,8 +39,11 @@ bool is_cancelled(const Error& error) {
   return error.code == ErrorCode::kCancelled;
 }
 
-etcd::RangeRequest probe_request(etcd::Consistency consistency) {
-  return {.key = std::string(kProbeKey), .limit = 1, .consistency = consistency, .keys_only = true};
+Task<Result<wire::RangeResponse>> read_probe(etcd::Client& client, etcd::Consistency consistency,
+                                             Deadline deadline) {
+  etcd::GetOptions options{.limit = 1, .consistency = consistency, .keys_only = true};
+  options.range.key = kProbeKey;
+  return etcd::Kv(client).get(std::move(options), deadline);
 }
 
 // etcd accepts no connections some time before it reaches its limit.
@@ -64,8 +70,7 @@ bool is_tls_failing(const model::ConnectionFacts& connection) {
 }  // namespace
 
 Task<bool> reads_with_quorum(etcd::Client& client, Deadline deadline) {
-  auto request = probe_request(etcd::Consistency::kLinearizable);
-  const auto reply = co_await client.range(std::move(request), deadline);
+  const auto reply = co_await read_probe(client, kLinearizable, deadline);
   // etcd checks the permission after it has found the quorum.
   co_return reply || etcd::is_not_authorised(reply.error());
 }
@@ -197,10 +202,9 @@ void MemberWatch::check_path_if_slow() {
 // Where Status needs the root role, only reads show that another member or cluster answers.
 Task<std::optional<model::StatusSample>> MemberWatch::find_other_member(
     MemberConnection::Ptr connection, SteadyTime sent, Deadline deadline) {
-  auto request = probe_request(etcd::Consistency::kSerializable);
-  const auto reply = co_await connection->client().range(std::move(request), deadline);
+  const auto reply = co_await read_probe(connection->client(), kSerializable, deadline);
   if (!reply) co_return std::nullopt;
-  if (facts_.entry.id.none() || reply->header.member_id == facts_.entry.id) {
+  if (facts_.entry.id.none() || MemberId{reply->header().member_id()} == facts_.entry.id) {
     read_by_other_member_ = false;
     forget_other_member();
     co_return std::nullopt;
@@ -208,9 +212,9 @@ Task<std::optional<model::StatusSample>> MemberWatch::find_other_member(
   model::StatusSample sample;
   sample.sent = sent;
   sample.received = steady_clock::now();
-  sample.cluster_id = reply->header.cluster_id;
-  sample.member_id = reply->header.member_id;
-  sample.revision = reply->header.revision;
+  sample.cluster_id = ClusterId{reply->header().cluster_id()};
+  sample.member_id = MemberId{reply->header().member_id()};
+  sample.revision = reply->header().revision();
   co_return sample;
 }
 
@@ -303,7 +307,7 @@ Task<> MemberWatch::health_check() {
     requests.push_back(read_local_members(connection));
     requests.push_back(linearizable_read());
   }
-  requests.push_back(read(connection, etcd::Consistency::kSerializable));
+  requests.push_back(read(connection, kSerializable));
   co_await async::when_all(std::move(requests));
   co_await check_advertised();
   certificates_.update();
@@ -368,7 +372,7 @@ Task<model::ProbeOutcome> MemberWatch::try_new_connection(Duration timeout) {
 
 Task<> MemberWatch::read_local_members(MemberConnection::Ptr connection) {
   const auto reply = co_await connection->client().member_list(
-      etcd::Consistency::kSerializable, steady_clock::now() + std::chrono::seconds(2));
+      kSerializable, steady_clock::now() + std::chrono::seconds(2));
   if (!reply || retired_) co_return;
   facts_.grpc_proxy =
       !reply->members.empty() &&
@@ -386,7 +390,7 @@ Task<> MemberWatch::linearizable_read() {
   const auto connection = connection_.current();
   if (!connection || reading_ || facts_.entry.learner) co_return;
   reading_ = true;
-  co_await read(connection, etcd::Consistency::kLinearizable);
+  co_await read(connection, kLinearizable);
   reading_ = false;
 }
 
@@ -402,20 +406,19 @@ Duration MemberWatch::read_timeout() const {
 }
 
 Task<> MemberWatch::read(MemberConnection::Ptr connection, etcd::Consistency consistency) {
-  const bool linearizable = consistency == etcd::Consistency::kLinearizable;
+  const bool linearizable = consistency == kLinearizable;
   auto& result = linearizable ? facts_.linearizable_read : facts_.serializable_read;
   // Applications wait longer than the monitor, so a slow read must not be taken for a failed one.
   const bool may_be_slow = (!result || result->rtt() >= model::kSlowAnswer) && facts_.missed == 0 &&
                            facts_.status && !facts_.status->leader.none();
   const auto stopwatch = context_.schedule.time_request((may_be_slow ? 2 : 1) * read_timeout());
-  auto request = probe_request(consistency);
-  const auto reply = co_await connection->client().range(std::move(request), stopwatch.deadline());
+  const auto reply = co_await read_probe(connection->client(), consistency, stopwatch.deadline());
   const auto timed = stopwatch.stop(reply);
   if (connection != connection_.current() || timed.is_void) co_return;
   if (!reply && is_cancelled(reply.error())) co_return;
   // A proxy may send each request to another member.
   const auto expected = facts_.entry.id;
-  if (reply && !expected.none() && reply->header.member_id != expected) {
+  if (reply && !expected.none() && MemberId{reply->header().member_id()} != expected) {
     read_by_other_member_ = true;
     co_return;
   }
@@ -479,16 +482,15 @@ Task<std::optional<std::int64_t>> MemberWatch::sample_read() {
   if (!connection) co_return std::nullopt;
   const auto stopwatch = context_.schedule.time_request(model::kLongestStall);
   reads_answered_until_ = std::min(reads_answered_until_, stopwatch.deadline());
-  auto request = probe_request(etcd::Consistency::kLinearizable);
-  const auto reply = co_await connection->client().range(std::move(request), stopwatch.deadline());
+  const auto reply = co_await read_probe(connection->client(), kLinearizable, stopwatch.deadline());
   const auto timed = stopwatch.stop(reply);
   if (timed.is_void) co_return std::nullopt;
-  if (reply && !id().none() && reply->header.member_id != id()) co_return std::nullopt;
+  if (reply && !id().none() && reply->header().member_id() != id().value) co_return std::nullopt;
   add_sample(ProbeKind::kLinearizableRead, timed);
   if (!reply && etcd::is_not_authorised(reply.error())) reads_answered_until_ = {};
   if (!reply) co_return std::nullopt;
   reads_answered_until_ = SteadyTime::max();
-  co_return reply->header.revision;
+  co_return reply->header().revision();
 }
 
 Task<std::optional<model::ProbeOutcome>> MemberWatch::sample_write() {
@@ -570,7 +572,7 @@ Task<Result<model::HashSample>> MemberWatch::hash(std::int64_t revision, Deadlin
 Task<Result<etcd::MemberListReply>> MemberWatch::quorum_members(Deadline deadline) {
   const auto connection = connection_.current();
   if (!connection) co_return no_connection();
-  co_return co_await connection->client().member_list(etcd::Consistency::kLinearizable, deadline);
+  co_return co_await connection->client().member_list(kLinearizable, deadline);
 }
 
 Task<Result<etcd::AlarmReply>> MemberWatch::alarms(bool is_privileged, Deadline deadline) {

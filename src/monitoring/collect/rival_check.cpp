@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "collect/membership.hpp"
+#include "etcd/kv.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::collect {
 
@@ -52,9 +54,10 @@ Task<std::optional<SelfReport>> ask_about_itself(const AskedServer& server, Clus
     const auto leader = std::ranges::find(members, status->leader, &model::MemberEntry::id);
     if (members.size() > 1 && leader != members.end()) report.leader = shown_name(*leader);
   } else if (etcd::is_not_authorised(status.error())) {
-    etcd::RangeRequest request{.key = "health", .limit = 1, .keys_only = true};
-    const auto reply = co_await client.range(std::move(request), deadline);
-    if (reply && reply->header.member_id == id) report.revision = reply->header.revision;
+    etcd::GetOptions request{.range = etcd::KeyRange::one("health"), .limit = 1, .keys_only = true};
+    const auto reply = co_await etcd::Kv(client).get(std::move(request), deadline);
+    if (reply && MemberId{reply->header().member_id()} == id)
+      report.revision = reply->header().revision();
   }
   co_return report;
 }

@@ -1,4 +1,4 @@
-// etcd/client.hpp: typed calls to one etcd member.
+// etcd/client.hpp: the calls that observe one etcd member.
 #pragma once
 
 #include <cstdint>
@@ -36,35 +36,7 @@ struct AlarmReply {
   Header header;
   std::vector<model::AlarmEntry> alarms;
 };
-struct KeyValue {
-  std::string key;
-  std::string value;
-  std::int64_t create_revision = 0;
-  std::int64_t mod_revision = 0;
-  std::int64_t version = 0;
-  std::int64_t lease = 0;
-};
 enum class Consistency : std::uint8_t { kLinearizable, kSerializable };
-struct RangeRequest {
-  std::string key;
-  std::string range_end;
-  std::int64_t limit = 0;
-  std::int64_t revision = 0;
-  Consistency consistency = Consistency::kLinearizable;
-  bool keys_only = false;
-  bool count_only = false;
-};
-struct RangeReply {
-  Header header;
-  std::vector<KeyValue> kvs;
-  bool more = false;
-  std::int64_t count = 0;
-};
-struct PutRequest {
-  std::string key;
-  std::string value;
-  std::int64_t lease = 0;
-};
 struct HashKvReply {
   Header header;
   std::uint32_t hash = 0;
@@ -93,7 +65,7 @@ std::optional<Error> last_login_error(const TokenSource& tokens);
 std::vector<model::TokenRejection> token_rejections(const TokenSource& tokens);
 
 /// Calls to the member at one endpoint. Errors keep the gRPC status code; use is_not_authorised()
-/// to recognise missing permissions.
+/// to recognise missing permissions. `Kv(client)` reads and writes keys at this member.
 ///
 /// Threads:  the loop only.
 /// Lifetime: the connection must outlive it.
@@ -111,17 +83,6 @@ class Client {
   Task<Result<MemberListReply>> member_list(Consistency consistency, Deadline deadline);
   /// A raft proposal, although it only reads: call it rarely.
   Task<Result<AlarmReply>> alarm_list(Deadline deadline);
-  Task<Result<RangeReply>> range(RangeRequest request, Deadline deadline);
-  Task<Result<Header>> put(PutRequest request, Deadline deadline);
-  /// Puts only if the key still has this mod_revision; 0: only if it does not exist. Returns
-  /// whether the key was changed.
-  Task<Result<bool>> put_if(PutRequest request, std::int64_t mod_revision, Deadline deadline);
-  /// Deletes [key, range_end), or only `key` if `range_end` is empty. Returns the number of deleted
-  /// keys.
-  Task<Result<std::int64_t>> delete_range(std::string key, std::string range_end,
-                                          Deadline deadline);
-  /// Deletes the revisions before `revision`. etcd reuses their space later.
-  Task<Result<Header>> compact(std::int64_t revision, Deadline deadline);
   /// Measures a write without touching a key: an empty Txn inside a Txn, which is not read-only for
   /// etcd. Costs a raft proposal and an fsync, and needs no permission.
   Task<Result<Header>> empty_write(Deadline deadline);
@@ -132,6 +93,8 @@ class Client {
   Task<Result<HashKvReply>> hash_kv(std::int64_t revision, Deadline deadline);
 
  private:
+  friend class Kv;
+
   rpc::Connection* connection_;
   std::shared_ptr<TokenSource> tokens_;
 };

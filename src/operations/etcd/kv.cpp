@@ -96,40 +96,59 @@ wire::RequestOp operation(DeleteOptions options) {
   return out;
 }
 
+template <class Response, class Request>
+Task<Result<Response>> Kv::send(std::string_view method, Idempotency idempotency, Request request,
+                                Deadline deadline) {
+  if (cluster_ != nullptr)
+    return call<Response>(*cluster_, method, idempotency, std::move(request), deadline);
+  return call<Response>(*member_->connection_, member_->tokens_, method,
+                        request.SerializeAsString(), deadline);
+}
+
 Task<Result<wire::RangeResponse>> Kv::get(GetOptions options, Deadline deadline) {
-  return call<wire::RangeResponse>(*connection_, path::kRange, Idempotency::kIdempotent,
+  return send<wire::RangeResponse>(path::kRange, Idempotency::kIdempotent,
                                    to_wire(std::move(options)), deadline);
 }
 
 Task<Result<wire::PutResponse>> Kv::put(PutOptions options, Deadline deadline) {
-  return call<wire::PutResponse>(*connection_, path::kPut, Idempotency::kNotIdempotent,
+  return send<wire::PutResponse>(path::kPut, Idempotency::kNotIdempotent,
                                  to_wire(std::move(options)), deadline);
 }
 
+Task<Result<wire::TxnResponse>> Kv::put_if(PutOptions options, std::int64_t mod_revision,
+                                           Deadline deadline) {
+  wire::TxnRequest request;
+  auto* compare = request.add_compare();
+  compare->set_key(options.key);
+  compare->set_target(wire::Compare::MOD);
+  compare->set_result(wire::Compare::EQUAL);
+  compare->set_mod_revision(mod_revision);
+  *request.add_success() = operation(std::move(options));
+  return txn(std::move(request), deadline);
+}
+
 Task<Result<wire::DeleteRangeResponse>> Kv::del(DeleteOptions options, Deadline deadline) {
-  return call<wire::DeleteRangeResponse>(*connection_, path::kDeleteRange,
-                                         Idempotency::kNotIdempotent, to_wire(std::move(options)),
-                                         deadline);
+  return send<wire::DeleteRangeResponse>(path::kDeleteRange, Idempotency::kNotIdempotent,
+                                         to_wire(std::move(options)), deadline);
 }
 
 Task<Result<wire::TxnResponse>> Kv::txn(wire::TxnRequest request, Deadline deadline) {
   const auto idempotency =
       only_reads(request) ? Idempotency::kIdempotent : Idempotency::kNotIdempotent;
-  return call<wire::TxnResponse>(*connection_, path::kTxn, idempotency, std::move(request),
-                                 deadline);
+  return send<wire::TxnResponse>(path::kTxn, idempotency, std::move(request), deadline);
 }
 
 Task<Result<wire::TxnResponse>> Kv::idempotent_txn(wire::TxnRequest request, Deadline deadline) {
-  return call<wire::TxnResponse>(*connection_, path::kTxn, Idempotency::kIdempotent,
-                                 std::move(request), deadline);
+  return send<wire::TxnResponse>(path::kTxn, Idempotency::kIdempotent, std::move(request),
+                                 deadline);
 }
 
 Task<Result<wire::HeaderResponse>> Kv::compact(CompactOptions options, Deadline deadline) {
   wire::CompactionRequest request;
   request.set_revision(options.revision);
   request.set_physical(options.physical);
-  return call<wire::HeaderResponse>(*connection_, path::kCompact, Idempotency::kNotIdempotent,
-                                    std::move(request), deadline);
+  return send<wire::HeaderResponse>(path::kCompact, Idempotency::kNotIdempotent, std::move(request),
+                                    deadline);
 }
 
 }  // namespace etcdmon::etcd

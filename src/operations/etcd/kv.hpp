@@ -22,6 +22,7 @@ class TxnResponse;
 namespace etcdmon::etcd {
 
 class ClusterConnection;
+enum class Idempotency : std::uint8_t;
 
 /// The keys from `key` up to, but not including, `end`. An empty `end` means only `key`; one zero
 /// byte means no upper bound.
@@ -76,15 +77,23 @@ wire::RequestOp operation(GetOptions options);
 wire::RequestOp operation(PutOptions options);
 wire::RequestOp operation(DeleteOptions options);
 
+/// The only typed calls to etcd's keys.
+///
 /// Threads:  the loop only.
-/// Lifetime: the connection must outlive it.
-/// Errors:   as ClusterConnection::call. Reads are idempotent calls, changes are not.
+/// Lifetime: the connection or client must outlive it and its calls.
+/// Errors:   as ClusterConnection::call, or as Client. Reads are idempotent calls, changes are not.
 class Kv {
  public:
-  explicit Kv(ClusterConnection& connection) : connection_(&connection) {}
+  /// Calls fail over between the endpoints.
+  explicit Kv(ClusterConnection& cluster) : cluster_(&cluster) {}
+  /// Calls go only to this member.
+  explicit Kv(Client& member) : member_(&member) {}
 
   Task<Result<wire::RangeResponse>> get(GetOptions options, Deadline deadline);
   Task<Result<wire::PutResponse>> put(PutOptions options, Deadline deadline);
+  /// Puts only if the key still has this mod_revision; 0: only if it does not exist.
+  Task<Result<wire::TxnResponse>> put_if(PutOptions options, std::int64_t mod_revision,
+                                         Deadline deadline);
   Task<Result<wire::DeleteRangeResponse>> del(DeleteOptions options, Deadline deadline);
   /// Idempotent only if all operations are reads.
   Task<Result<wire::TxnResponse>> txn(wire::TxnRequest request, Deadline deadline);
@@ -93,7 +102,13 @@ class Kv {
   Task<Result<wire::HeaderResponse>> compact(CompactOptions options, Deadline deadline);
 
  private:
-  ClusterConnection* connection_;
+  template <class Response, class Request>
+  Task<Result<Response>> send(std::string_view method, Idempotency idempotency, Request request,
+                              Deadline deadline);
+
+  // Exactly one is set.
+  ClusterConnection* cluster_ = nullptr;
+  Client* member_ = nullptr;
 };
 
 }  // namespace etcdmon::etcd

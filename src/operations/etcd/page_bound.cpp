@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "wire/rpc.pb.h"
+
 namespace etcdmon::etcd {
 
 namespace {
@@ -87,6 +89,16 @@ void PageBound::step_from(std::string key) {
   if (!key.empty())
     key.back() = static_cast<char>(static_cast<unsigned char>(key.back()) + stride_);
   end_ = std::move(key);
+}
+
+PageBound::Page outline_of(const wire::RangeResponse& page, std::int64_t limit) {
+  if (page.kvs().empty()) return {.limit = limit};
+  return {.first = page.kvs(0).key(),
+          .last = page.kvs(page.kvs_size() - 1).key(),
+          .keys = page.kvs_size(),
+          .limit = limit,
+          .count = page.count(),
+          .more = page.more()};
 }
 
 }  // namespace etcdmon::etcd

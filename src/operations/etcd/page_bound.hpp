@@ -54,4 +54,7 @@ class PageBound {
   std::size_t sibling_size_ = 0;  ///< of the prefix of end() if the rest is from `first_end_`; or 0
 };
 
+/// `limit`: of the request. The keys are views into `page`.
+PageBound::Page outline_of(const wire::RangeResponse& page, std::int64_t limit);
+
 }  // namespace etcdmon::etcd

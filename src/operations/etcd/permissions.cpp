@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "etcd/errors.hpp"
+#include "etcd/kv.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
 
@@ -139,12 +141,13 @@ Task<std::vector<Permission>> check_permissions(Client& client, LoginToCheck log
     const auto alarms = co_await client.alarm_list(deadline);
     report.add(kAlarm, kAlarmUse, alarms);
   }
-  RangeRequest serializable{
-      .key = std::string(kProbeKey), .limit = 1, .consistency = Consistency::kSerializable};
-  const auto local_read = co_await client.range(serializable, deadline);
+  GetOptions serializable{.range = KeyRange::one(std::string(kProbeKey)),
+                          .limit = 1,
+                          .consistency = Consistency::kSerializable};
+  const auto local_read = co_await Kv(client).get(serializable, deadline);
   report.add("KV.Range (serializable)", "whether this member can read", local_read);
-  RangeRequest linearizable{.key = std::string(kProbeKey), .limit = 1};
-  const auto quorum_read = co_await client.range(linearizable, deadline);
+  GetOptions linearizable{.range = KeyRange::one(std::string(kProbeKey)), .limit = 1};
+  const auto quorum_read = co_await Kv(client).get(linearizable, deadline);
   report.add("KV.Range (linearizable)", "whether there is a quorum, latency", quorum_read);
   const auto hash = co_await client.hash_kv(kFutureRevision, deadline);
   report.add(kHashKv, "whether all members hold the same data", hash);

@@ -1,9 +1,11 @@
 // What the ports of a member tell `check --hosts`.
 #include "collect/peer_diagnosis.hpp"
 #include "etcd/client.hpp"
+#include "etcd/kv.hpp"
 #include "net/stream.hpp"
 #include "rpc/connection.hpp"
 #include "startup/survey/sources.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::startup {
 
@@ -15,18 +17,17 @@ Deadline port_deadline() {
 
 Task<> count_through_quorum(etcd::Client& client, ClientAnswer& answer) {
   // One key is enough to prove the quorum, and counting millions takes seconds.
-  etcd::RangeRequest one{.key = "health", .count_only = true};
-  const auto read = co_await client.range(std::move(one), port_deadline());
+  etcd::GetOptions one{.range = etcd::KeyRange::one("health"), .count_only = true};
+  const auto read = co_await etcd::Kv(client).get(std::move(one), port_deadline());
   // etcd checks permissions only after it has confirmed the quorum.
   answer.has_quorum = read || (etcd::is_not_authorised(read.error()) && !answer.leader.none());
-  etcd::RangeRequest all{.key = std::string(1, '\0'),
-                         .range_end = std::string(1, '\0'),
-                         .consistency = etcd::Consistency::kSerializable,
-                         .count_only = true};
-  const auto counted = co_await client.range(std::move(all), port_deadline());
+  etcd::GetOptions all{.range = etcd::KeyRange::all(),
+                       .consistency = etcd::Consistency::kSerializable,
+                       .count_only = true};
+  const auto counted = co_await etcd::Kv(client).get(std::move(all), port_deadline());
   if (!counted) co_return;
-  answer.keys = counted->count;
-  answer.revision = counted->header.revision;
+  answer.keys = counted->count();
+  answer.revision = counted->header().revision();
 }
 
 // A login needs a quorum, so it is used only where it is required.

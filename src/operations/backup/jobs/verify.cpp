@@ -28,6 +28,7 @@
 #include "base/result.hpp"
 #include "etcd/client.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/kv.hpp"
 #include "launcher/etcd_binary.hpp"
 #include "launcher/local_etcd.hpp"
 #include "launcher/scratch_dir.hpp"
@@ -38,6 +39,7 @@
 #include "os/platform.hpp"
 #include "snapshot/bolt_file.hpp"
 #include "snapshot/snapshot_contents.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::backup {
 
@@ -121,12 +123,12 @@ struct RestoredData {
 
 Task<Result<RestoredData>> read_restored(etcd::Client& client, std::int64_t revision,
                                          Deadline deadline) {
-  const std::string zero(1, '\0');
-  etcd::RangeRequest all{.key = zero, .range_end = zero, .revision = revision, .count_only = true};
-  const auto range = co_await client.range(std::move(all), deadline);
+  etcd::GetOptions all{.range = etcd::KeyRange::all(), .revision = revision, .count_only = true};
+  const auto range = co_await etcd::Kv(client).get(std::move(all), deadline);
   if (!range) co_return range.error();
-  RestoredData data{
-      .revision = range->header.revision, .keys = range->count, .first_read = steady_clock::now()};
+  RestoredData data{.revision = range->header().revision(),
+                    .keys = range->count(),
+                    .first_read = steady_clock::now()};
   auto hash = co_await client.hash_kv(revision, deadline);
   // HashKV rejects the compacted revision, even if it is the latest.
   if (!hash && hash.error().code == ErrorCode::kOutOfRange)

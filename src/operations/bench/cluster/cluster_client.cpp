@@ -32,7 +32,8 @@ Task<Result<std::string>> new_token(etcd::EndpointConnection& connection,
 Task<Result<std::int64_t>> compact_all(etcd::Client& client, Deadline deadline) {
   const auto status = co_await client.status(deadline);
   if (!status) co_return status.error();
-  const auto compacted = co_await client.compact(status->revision, deadline);
+  const etcd::CompactOptions options{.revision = status->revision};
+  const auto compacted = co_await etcd::Kv(client).compact(options, deadline);
   if (!compacted) co_return compacted.error();
   co_return status->revision;
 }
@@ -166,23 +167,26 @@ Result<etcd::MemberListReply> ClusterClient::member_list() {
   });
 }
 
-Result<etcd::RangeReply> ClusterClient::range(const etcd::RangeRequest& request) {
+Result<wire::RangeResponse> ClusterClient::get(const etcd::GetOptions& options) {
   return call([&](etcd::EndpointConnection& connection) {
-    return connection.client().range(request, deadline());
+    return etcd::Kv(connection.client()).get(options, deadline());
   });
 }
 
-Result<bool> ClusterClient::put_if(const etcd::PutRequest& request, std::int64_t mod_revision) {
-  return call([&](etcd::EndpointConnection& connection) {
-    return connection.client().put_if(request, mod_revision, deadline());
+Result<bool> ClusterClient::put_if(const etcd::PutOptions& options, std::int64_t mod_revision) {
+  const auto reply = call([&](etcd::EndpointConnection& connection) {
+    return etcd::Kv(connection.client()).put_if(options, mod_revision, deadline());
   });
+  if (!reply) return reply.error();
+  return reply->succeeded();
 }
 
-Result<std::int64_t> ClusterClient::delete_range(const std::string& key,
-                                                 const std::string& range_end) {
-  return call([&](etcd::EndpointConnection& connection) {
-    return connection.client().delete_range(key, range_end, deadline());
+Result<std::int64_t> ClusterClient::del(const etcd::KeyRange& range) {
+  const auto reply = call([&](etcd::EndpointConnection& connection) {
+    return etcd::Kv(connection.client()).del({.range = range}, deadline());
   });
+  if (!reply) return reply.error();
+  return reply->deleted();
 }
 
 Result<std::int64_t> ClusterClient::compact() {

@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "bench/spec.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/kv.hpp"
 #include "net/resolver.hpp"
 
 namespace etcdmon::bench {
@@ -45,11 +46,11 @@ class ClusterClient {
   bool any_responds(Milliseconds timeout);
   Result<etcd::MemberListReply> member_list();
 
-  Result<etcd::RangeReply> range(const etcd::RangeRequest& request);
-  /// See etcd::Client::put_if().
-  Result<bool> put_if(const etcd::PutRequest& request, std::int64_t mod_revision);
+  Result<wire::RangeResponse> get(const etcd::GetOptions& options);
+  /// See etcd::Kv::put_if(). Returns whether the key was changed.
+  Result<bool> put_if(const etcd::PutOptions& options, std::int64_t mod_revision);
   /// Returns the number of deleted keys.
-  Result<std::int64_t> delete_range(const std::string& key, const std::string& range_end);
+  Result<std::int64_t> del(const etcd::KeyRange& range);
   /// Compacts all history. Returns the revision.
   Result<std::int64_t> compact();
 

@@ -10,6 +10,7 @@
 
 #include "etcd/kv.hpp"
 #include "etcd/page_bound.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::bench {
 
@@ -37,14 +38,14 @@ void wait_for_turn(const CleanupPace& pace, SteadyTime began, std::int64_t keys,
   }
 }
 
-Error holds_foreign_keys(const std::string& prefix, const etcd::RangeReply& keys) {
+Error holds_foreign_keys(const std::string& prefix, const wire::RangeResponse& keys) {
   return Error{
       ErrorCode::kFailedPrecondition,
       fmt::format(
           "{} contains keys that were not written by a benchmark ({}, the first is {}), and a "
           "benchmark deletes all keys under its prefix: choose another one with "
           "--prefix",
-          prefix, keys.count, keys.kvs.front().key)};
+          prefix, keys.count(), keys.kvs(0).key())};
 }
 
 Error is_claimed(const std::string& prefix, const std::string& owner) {
@@ -68,29 +69,27 @@ std::string claim_key(const std::string& prefix) {
 
 Result<void> claim_prefix(ClusterClient& cluster, const std::string& prefix,
                           const std::string& owner, bool clear, const CleanupPace& pace) {
-  const auto first_key = cluster.range({.key = prefix,
-                                        .range_end = etcd::KeyRange::prefix(prefix).end,
-                                        .limit = 1,
-                                        .keys_only = true});
+  const auto first_key =
+      cluster.get({.range = etcd::KeyRange::prefix(prefix), .limit = 1, .keys_only = true});
   if (!first_key) return with_context(first_key.error(), fmt::format("reading {}", prefix));
-  const etcd::RangeRequest read_claim{.key = claim_key(prefix), .range_end = {}};
+  const etcd::GetOptions read_claim{.range = etcd::KeyRange::one(claim_key(prefix))};
   std::int64_t claimed_at = 0;
-  if (first_key->count > 0) {
-    const auto claim = cluster.range(read_claim);
+  if (first_key->count() > 0) {
+    const auto claim = cluster.get(read_claim);
     if (!claim) return with_context(claim.error(), fmt::format("reading {}", prefix));
-    if (claim->kvs.empty()) return holds_foreign_keys(prefix, *first_key);
-    if (!clear) return is_claimed(prefix, claim->kvs.front().value);
-    claimed_at = claim->kvs.front().mod_revision;
+    if (claim->kvs().empty()) return holds_foreign_keys(prefix, *first_key);
+    if (!clear) return is_claimed(prefix, claim->kvs(0).value());
+    claimed_at = claim->kvs(0).mod_revision();
   }
   // The condition lets only one of several concurrent benchmarks succeed.
   const auto claimed = cluster.put_if({.key = claim_key(prefix), .value = owner}, claimed_at);
   if (!claimed) return with_context(claimed.error(), fmt::format("writing to {}", prefix));
   if (!*claimed) {
     // It also fails if the first attempt was made, but its response was lost.
-    const auto claim = cluster.range(read_claim);
+    const auto claim = cluster.get(read_claim);
     if (!claim) return with_context(claim.error(), fmt::format("reading {}", prefix));
-    if (claim->kvs.empty()) return is_claimed(prefix, "ended just now");
-    if (claim->kvs.front().value != owner) return is_claimed(prefix, claim->kvs.front().value);
+    if (claim->kvs().empty()) return is_claimed(prefix, "ended just now");
+    if (claim->kvs(0).value() != owner) return is_claimed(prefix, claim->kvs(0).value());
   }
   if (claimed_at == 0) return {};
   const auto deleted = delete_keys(cluster, prefix, pace);
@@ -107,17 +106,13 @@ Result<std::uint64_t> delete_keys(ClusterClient& cluster, const std::string& pre
   for (std::optional range = whole; range && !pace.has_given_up();) {
     const auto began = std::chrono::steady_clock::now();
     const auto limit = keys_per_request(pace.rate_for(all));
-    const auto reply = cluster.range(
-        {.key = range->key, .range_end = range->end, .limit = limit, .keys_only = true});
+    const auto reply = cluster.get({.range = *range, .limit = limit, .keys_only = true});
     if (!reply) return reply.error();
-    all = std::max(all, static_cast<std::uint64_t>(reply->count));
-    etcd::PageBound::Page page{
-        .keys = std::ssize(reply->kvs), .limit = limit, .count = reply->count};
+    all = std::max(all, static_cast<std::uint64_t>(reply->count()));
+    const auto page = etcd::outline_of(*reply, limit);
     if (page.keys > 0) {
-      page.first = reply->kvs.front().key;
-      page.last = reply->kvs.back().key;
-      page.more = reply->more;
-      ETCDMON_TRY(const auto count, cluster.delete_range(range->key, reply->kvs.back().key + '\0'));
+      const etcd::KeyRange listed{range->key, std::string(page.last) + '\0'};
+      ETCDMON_TRY(const auto count, cluster.del(listed));
       deleted += static_cast<std::uint64_t>(count);
     }
     range = bound.after(page, whole.end);
@@ -130,7 +125,7 @@ Result<std::uint64_t> release_prefix(ClusterClient& cluster, const std::string& 
                                      const CleanupPace& pace) {
   ETCDMON_TRY(const auto deleted, delete_keys(cluster, prefix, pace));
   if (pace.has_given_up()) return deleted;
-  ETCDMON_TRY(const auto rest, cluster.delete_range(prefix, etcd::KeyRange::prefix(prefix).end));
+  ETCDMON_TRY(const auto rest, cluster.del(etcd::KeyRange::prefix(prefix)));
   return deleted + static_cast<std::uint64_t>(std::max<std::int64_t>(rest - 1, 0));
 }
 

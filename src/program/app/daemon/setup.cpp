@@ -17,10 +17,12 @@
 #include "base/shell_word.hpp"
 #include "bench/spec.hpp"
 #include "etcd/endpoint_connection.hpp"
+#include "etcd/kv.hpp"
 #include "etcd/permissions.hpp"
 #include "net/proxy_variable.hpp"
 #include "os/process.hpp"
 #include "store/history/history_recorder.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::app {
 
@@ -146,12 +148,11 @@ Task<> test_features(etcd::EndpointConnection& link, EnabledFeatures enabled,
   if (enabled.hash_checks) add("hash checks", has_second_login, as_root);
 
   if (enabled.key_usage || enabled.key_browser) {
-    const etcd::RangeRequest all_keys{.key = std::string(1, '\0'),
-                                      .range_end = std::string(1, '\0'),
-                                      .limit = 1,
-                                      .revision = kUnreachedRevision,
-                                      .consistency = etcd::Consistency::kSerializable};
-    const auto keys = co_await client.range(all_keys, deadline);
+    const etcd::GetOptions all_keys{.range = etcd::KeyRange::all(),
+                                    .limit = 1,
+                                    .revision = kUnreachedRevision,
+                                    .consistency = etcd::Consistency::kSerializable};
+    const auto keys = co_await etcd::Kv(client).get(all_keys, deadline);
     const auto reads = judge_call(keys, ordinary, remedy_for_prefix("read", ""));
     if (enabled.key_usage) add("key usage", false, reads);
     // A user that may read some prefixes can browse those.

@@ -14,7 +14,9 @@
 #include "etcd/endpoint_connection.hpp"
 #include "etcd/endpoint_race.hpp"
 #include "etcd/errors.hpp"
+#include "etcd/kv.hpp"
 #include "etcd/permissions.hpp"
+#include "wire/rpc.pb.h"
 
 namespace etcdmon::cli {
 
@@ -66,11 +68,10 @@ Task<LoginPermissions> ask(etcd::EndpointConnection& link, etcd::LoginToCheck lo
   answers.permissions = co_await etcd::check_permissions(client, login, deadline);
   if (!any_member_answered(answers.permissions)) co_return answers;
   // etcd rejects this revision after it has checked the permission, and before it reads a key.
-  etcd::RangeRequest all{.key = std::string(1, '\0'),
-                         .range_end = std::string(1, '\0'),
-                         .consistency = etcd::Consistency::kSerializable};
+  etcd::GetOptions all{.range = etcd::KeyRange::all(),
+                       .consistency = etcd::Consistency::kSerializable};
   all.revision = std::numeric_limits<std::int64_t>::max();
-  const auto read = co_await client.range(std::move(all), deadline);
+  const auto read = co_await etcd::Kv(client).get(std::move(all), deadline);
   answers.may_not_read_all = !read && etcd::is_not_authorised(read.error());
   if (!login.tokens) co_return answers;
   // The client logs in only after a refusal, so the password may be untested so far.
