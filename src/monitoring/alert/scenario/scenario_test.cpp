@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "alert/scenario/run.hpp"
 #include "alert/scenario/test_file.hpp"
 
 namespace etcdmon::alert::scenario {

@@ -1,4 +1,4 @@
-// alert/scenario/test_file.hpp: reads and runs unit tests of rules in promtool's format: input
+// alert/scenario/test_file.hpp: reads unit tests of rules in promtool's format: input
 // series and the expected alerts.
 #pragma once
 
@@ -58,18 +58,5 @@ struct TestFile {
 };
 
 TestFile parse_test_file(std::string_view text, const std::string& source);
-
-/// One case with an unexpected result.
-struct Difference {
-  std::string test;
-  promql::Millis at = 0;
-  std::string about;               ///< the alert, or the expression
-  std::vector<std::string> lines;  ///< missing and unexpected results
-};
-
-/// Rules are evaluated from 0 on at each `evaluation_interval`, as by promtool. An expected alert
-/// must fire with exactly these labels and annotations.
-std::vector<Difference> run(const Test& test, promql::Millis evaluation_interval,
-                            const std::vector<UserRulePtr>& rules);
 
 }  // namespace etcdmon::alert::scenario

@@ -12,6 +12,7 @@
 #include "alert/rule.hpp"
 #include "alert/rule_tables.hpp"
 #include "alert/runbooks.hpp"
+#include "alert/scenario/run.hpp"
 #include "alert/scenario/test_file.hpp"
 #include "app/named_files.hpp"
 #include "base/units.hpp"

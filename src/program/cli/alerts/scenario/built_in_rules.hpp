@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "alert/scenario/test_file.hpp"
+#include "alert/scenario/run.hpp"
 
 namespace etcdmon::cli::scenario {
 
