@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/rfc3339.hpp"
+#include "insight/anomalies/anomaly_json.hpp"
 
 namespace etcdmon::insight {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "insight/anomalies/anomaly.hpp"
+#include "insight/anomalies/anomaly_list.hpp"
 #include "insight/anomalies/series_watch.hpp"
 #include "insight/anomalies/watched_metric.hpp"
 #include "model/cluster_view.hpp"

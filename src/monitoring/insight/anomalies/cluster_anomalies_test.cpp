@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "insight/anomalies/anomaly_json.hpp"
 #include "insight/anomalies/testing/simulated_cluster.hpp"
 #include "model/testing/states.hpp"
 
