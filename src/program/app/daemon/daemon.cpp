@@ -9,11 +9,11 @@
 
 #include "alert/advice/own_command.hpp"
 #include "alert/rules/about_monitor.hpp"
-#include "alert/rules/reported.hpp"
 #include "api/api_server.hpp"
 #include "app/daemon/backups.hpp"
 #include "app/daemon/benchmarks.hpp"
 #include "app/daemon/cluster_access.hpp"
+#include "app/daemon/deletions.hpp"
 #include "app/daemon/event_publisher.hpp"
 #include "app/daemon/insight.hpp"
 #include "app/daemon/monitored_clusters.hpp"
@@ -28,14 +28,12 @@
 #include "app/state_directory.hpp"
 #include "app/state_findings.hpp"
 #include "base/standard_streams.hpp"
-#include "bench/spec.hpp"
 #include "config/describe.hpp"
 #include "insight/recorded_problems.hpp"
 #include "maintenance/maintenances.hpp"
 #include "notify/console.hpp"
 #include "os/process.hpp"
 #include "os/terminal.hpp"
-#include "recovery/notices/deletion_tracker.hpp"
 #include "standby/isolation.hpp"
 #include "store/history/history_recorder.hpp"
 #include "store/leader_changes.hpp"
@@ -54,105 +52,6 @@ Lifecycle::Stop stop_of(Part& part, Limit... limit) {
 }
 
 }  // namespace
-
-/// Connects the tracker of deletions with rules, events and backups.
-///
-/// Threads:  the loop only.
-/// Lifetime: as DeletionTracker.
-class Deletions final : private recovery::DeletionHost {
- public:
-  struct Parts {
-    Executor executor;
-    const Settings& settings;
-    MonitoredClusters& clusters;
-    const ClusterAccess& access;
-    Backups& backups;
-    StateDatabase& state;
-    EventPublisher& events;
-    Logger logger;
-  };
-
-  explicit Deletions(const Parts& parts);
-
-  recovery::DeletionTracker& tracker() { return tracker_; }
-
- private:
-  std::optional<double> limit(const std::string& cluster) const override;
-  bool is_benchmarked(const std::string& cluster) const override;
-  std::string benchmark_prefix() const override;
-  recovery::BackupState backups(const std::string& cluster) const override;
-  void store_changes(const std::string& cluster) override;
-  bool start_backup(const std::string& cluster, backup::Reason reason) override;
-  model::Advice ctl(const std::string& cluster, const std::string& arguments) const override;
-  void publish(const model::Event& event) override;
-  void set_findings(const std::string& cluster, std::vector<alert::Finding> findings) override;
-
-  Parts parts_;
-  recovery::DeletionTracker tracker_;
-};
-
-Deletions::Deletions(const Parts& parts)
-    : parts_(parts),
-      tracker_({.executor = parts.executor,
-                .host = *this,
-                .views = parts.clusters,
-                .connections = parts.access,
-                .resolver = parts.clusters.resolver(),
-                .store = parts.state.store(),
-                .writer = parts.state.writer(),
-                .logger = parts.logger}) {}
-
-std::optional<double> Deletions::limit(const std::string& cluster) const {
-  std::optional<double> lowest;
-  for (const auto& status : parts_.clusters.rules(cluster)) {
-    if (status.rule->rule->name != alert::kKeysDeleted) continue;
-    for (const auto& each : status.rule->tuning.limits)
-      if (each && (!lowest || *each < *lowest)) lowest = each;
-  }
-  return lowest;
-}
-
-bool Deletions::is_benchmarked(const std::string& cluster) const {
-  return parts_.access.is_benchmarked(cluster);
-}
-
-std::string Deletions::benchmark_prefix() const {
-  return bench::RunSpec{}.prefix;
-}
-
-recovery::BackupState Deletions::backups(const std::string& cluster) const {
-  return parts_.backups.state(cluster);
-}
-
-void Deletions::store_changes(const std::string& cluster) {
-  parts_.backups.store_changes(cluster);
-}
-
-bool Deletions::start_backup(const std::string& cluster, backup::Reason reason) {
-  // A snapshot would block a defragmentation, and a repair takes its own before it compacts.
-  if (!parts_.access.repair_in_progress(cluster).empty()) return false;
-  return parts_.backups.save_deletion(cluster, reason);
-}
-
-model::Advice Deletions::ctl(const std::string& cluster, const std::string& arguments) const {
-  const auto* const monitor = parts_.clusters.find(cluster);
-  if (monitor == nullptr) return {};
-  const auto& access = monitor->access();
-  return {.text = access.has_root_login
-                      ? ""
-                      : "This needs the root role, so the command asks for the password of root.",
-          .host = alert::own_command_host(access),
-          .command = alert::own_command(access, "ctl " + arguments)};
-}
-
-void Deletions::publish(const model::Event& event) {
-  parts_.events.publish(event);
-}
-
-void Deletions::set_findings(const std::string& cluster, std::vector<alert::Finding> findings) {
-  if (auto* const monitor = parts_.clusters.find(cluster))
-    monitor->set_findings(alert::kKeysDeleted, std::move(findings));
-}
 
 Daemon::Daemon(Loop& loop, const Loaded& loaded, const Logger& logger,
                std::shared_ptr<const alert::Invocations> invocations)
