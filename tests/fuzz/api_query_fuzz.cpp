@@ -18,6 +18,7 @@
 #include "api/alerts/silences.hpp"
 #include "api/benchmark/benchmarks.hpp"
 #include "api/cluster/backups.hpp"
+#include "api/cluster/key_usage.hpp"
 #include "api/cluster/keys.hpp"
 #include "api/past/events.hpp"
 #include "api/past/explanations.hpp"
@@ -27,7 +28,6 @@
 #include "api/testing/answer.hpp"
 #include "api/testing/views.hpp"
 #include "base/assert.hpp"
-#include "prefixes/key_usage.hpp"
 #include "prefixes/testing/key_usage.hpp"
 #include "wire/rpc.pb.h"
 
@@ -152,7 +152,7 @@ struct Server {
   api::MetricsHistory history{nullptr, views, clock};
   api::EventStream stream{views, clock, registry};
   prefixes::test::FakeKeyUsage usage;
-  prefixes::KeyUsageHistory key_usage{usage, clock};
+  api::KeyUsageHistory key_usage{usage, clock};
   api::Keys keys{desk, key_usage, views};
   std::unique_ptr<store::StateStore> store =
       *store::StateStore::open({.path = ":memory:", .clock = {}});

@@ -1,4 +1,4 @@
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 
 #include <cmath>
 #include <iterator>
@@ -7,7 +7,7 @@
 
 #include "base/json_text.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon {
 
 void JsonWriter::separate() {
   if (comma_) out_ += ',';
@@ -73,4 +73,4 @@ JsonWriter& JsonWriter::member_or_null(std::string_view name, std::string_view t
   return text.empty() ? null() : value(text);
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon

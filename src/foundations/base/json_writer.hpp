@@ -1,4 +1,4 @@
-// api/http/json_writer.hpp: writes JSON text directly, without a document in memory.
+// base/json_writer.hpp: writes JSON text directly, without a document in memory.
 #pragma once
 
 #include <concepts>
@@ -11,7 +11,7 @@
 
 #include "base/shared_list.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon {
 
 /// Adds the commas; the caller closes each object and array. NaN and infinity become null.
 class JsonWriter {
@@ -80,4 +80,4 @@ class JsonWriter {
   bool comma_ = false;
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon

@@ -1,11 +1,11 @@
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 
 #include <cmath>
 #include <limits>
 
 #include <gtest/gtest.h>
 
-namespace etcdmon::api {
+namespace etcdmon {
 namespace {
 
 TEST(JsonWriter, AddsCommas) {
@@ -40,4 +40,4 @@ TEST(JsonWriter, EscapesKeysAndText) {
 }
 
 }  // namespace
-}  // namespace etcdmon::api
+}  // namespace etcdmon

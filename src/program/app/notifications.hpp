@@ -12,6 +12,7 @@
 #include "api/alerts/dead_letters.hpp"
 #include "app/settings.hpp"
 #include "app/state_database.hpp"
+#include "interfaces/alert_service.hpp"
 #include "notify/heartbeat/heartbeat.hpp"
 #include "notify/sending/alert_notifier.hpp"
 #include "notify/sending/channel_delivery.hpp"
@@ -26,7 +27,7 @@ namespace etcdmon::app {
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction.
-class Notifications final : public api::AlertService, public api::DeadLetterService {
+class Notifications final : public interfaces::AlertService, public api::DeadLetterService {
  public:
   struct Dependencies {
     Executor executor;

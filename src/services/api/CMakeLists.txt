@@ -24,5 +24,4 @@ etcdmon_module(api FUZZED
   TEST_LIBS OpenSSL::Crypto)
 if(ETCDMON_TESTS)
   target_sources(api_test PRIVATE ${PROJECT_SOURCE_DIR}/tests/fuzz/api_query_fuzz.cpp)
-  target_link_libraries(api_test PRIVATE etcdmon_prefixes) # the fuzzer also covers its endpoints
 endif()

@@ -18,6 +18,7 @@
 #include "api/benchmark/benchmarks.hpp"
 #include "api/cluster/backups.hpp"
 #include "api/cluster/deletions.hpp"
+#include "api/cluster/key_usage.hpp"
 #include "api/cluster/maintenance.hpp"
 #include "api/cluster/repairs.hpp"
 #include "api/cluster/what_if.hpp"
@@ -34,6 +35,7 @@
 #include "api/past/metrics_history.hpp"
 #include "api/past/objectives.hpp"
 #include "api/past/report.hpp"
+#include "api/past/write_history.hpp"
 #include "api/push/formats.hpp"
 #include "api/rest/rest_api.hpp"
 #include "api/rest/setup.hpp"
@@ -87,6 +89,8 @@ struct ApiServer::Endpoints {
   Repairs repairs;
   MaintenanceEndpoints maintenance;
   Login login;
+  KeyUsageHistory key_usage;
+  WriteHistory writes;
   Keys keys;
   EventStream stream;
   Explanations explanations;
@@ -114,7 +118,9 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
                   server.clock_),
       login(*server.access_, server.credentials_->issuers(), server.parts_.views, server.clock_,
             public_url(server.options_)),
-      keys(server.key_reader_, server.parts_.insight.trends, server.parts_.views),
+      key_usage(server.parts_.insight.key_usage, server.clock_),
+      writes(server.parts_.insight.writes, server.parts_.views, server.clock_),
+      keys(server.key_reader_, key_usage, server.parts_.views),
       stream(server.parts_.views, server.clock_, server.parts_.registry,
              {.max_clients = server.options_.api.limits.max_streams}),
       explanations(server.parts_.history, server.parts_.keeps_metrics, server.parts_.views,
@@ -147,7 +153,8 @@ ApiServer::Endpoints::Endpoints(ApiServer& server, HttpRouter& router)
   add_anomalies(router, server.parts_.insight.anomalies, server.clock_);
   explanations.add_to(router);
   add_explain_log(router, server.clock_);
-  server.parts_.insight.add_routes(router);
+  key_usage.add_to(router);
+  writes.add_to(router);
 }
 
 ApiServer::ApiServer(ApiServerParts parts, ApiServerOptions options)

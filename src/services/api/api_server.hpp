@@ -20,6 +20,19 @@
 #include "net/http_client.hpp"
 #include "store/history/postgres_history.hpp"
 
+namespace etcdmon::benchmarks {
+class BenchmarkRunner;
+}  // namespace etcdmon::benchmarks
+namespace etcdmon::interfaces {
+class AlertService;
+class BackupService;
+class DeletionSource;
+class MaintenanceService;
+}  // namespace etcdmon::interfaces
+namespace etcdmon::prefixes {
+class KeyUsageSource;
+class WriteSource;
+}  // namespace etcdmon::prefixes
 namespace etcdmon::store {
 class HistoryStore;
 class Ownership;
@@ -35,33 +48,26 @@ namespace etcdmon::api {
 
 class AccessControl;
 class AccountSource;
-class AlertService;
 class AnomalyService;
-class BackupService;
-class BenchmarkRunner;
 class CorsAndCompression;
 class CredentialSync;
 class DeadLetterService;
-class DeletionSource;
 class ForwardedRequests;
 class HttpRouter;
-class MaintenanceService;
 class ObjectiveService;
 class RepairService;
 class ReportService;
 class RestApi;
 class RuleSource;
 class SetupService;
-class TrendSource;
 
 /// What learns from the past of the clusters.
 struct InsightServices {
   const ObjectiveService& objectives;
   ReportService& reports;
   AnomalyService& anomalies;
-  const TrendSource& trends;
-  /// Adds the endpoints of modules that `api` cannot include.
-  std::function<void(HttpRouter&)> add_routes;
+  prefixes::KeyUsageSource& key_usage;
+  const prefixes::WriteSource& writes;
 };
 
 /// What the API reads and changes. Everything outlives the server.
@@ -73,13 +79,13 @@ struct ApiServerParts {
   net::OutboundTransport& outbound;  ///< to OIDC issuers and receivers of metrics
   ViewSource& views;
   const RuleSource& rules;
-  AlertService& alerts;
+  interfaces::AlertService& alerts;
   DeadLetterService& dead_letters;
-  BenchmarkRunner& benchmarks;
+  benchmarks::BenchmarkRunner& benchmarks;
   RepairService& repairs;
-  MaintenanceService& maintenance;
-  BackupService& backups;
-  const DeletionSource& deletions;
+  interfaces::MaintenanceService& maintenance;
+  interfaces::BackupService& backups;
+  const interfaces::DeletionSource& deletions;
   SetupService& setup;
   InsightServices insight;
   const ConnectionSource& connections;  ///< for reading keys

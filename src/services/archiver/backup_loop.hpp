@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "api/cluster/backups.hpp"
 #include "archiver/capture_process.hpp"
 #include "archiver/host.hpp"
 #include "archiver/inventory.hpp"
@@ -23,6 +22,7 @@
 #include "backup/page.hpp"
 #include "backup/schedule.hpp"
 #include "base/log.hpp"
+#include "interfaces/backup_service.hpp"
 #include "os/signals.hpp"
 #include "recovery/notices/recovery.hpp"
 #include "store/state_store.hpp"
@@ -36,7 +36,7 @@ namespace etcdmon::archiver {
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
-class BackupLoop : public api::BackupService {
+class BackupLoop : public interfaces::BackupService {
  public:
   BackupLoop(Executor executor, Host& host, store::StateStore& store, const Logger& logger);
 

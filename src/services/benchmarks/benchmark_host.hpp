@@ -1,4 +1,4 @@
-// api/benchmark/benchmark_host.hpp: what benchmarks need of the monitor that runs them.
+// benchmarks/benchmark_host.hpp: what benchmarks need of the monitor that runs them.
 #pragma once
 
 #include <chrono>
@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "alert/rule.hpp"
-#include "api/benchmark/benchmarks.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
+#include "benchmarks/run.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 /// Threads: the loop only.
 class BenchmarkHost {
@@ -32,4 +32,4 @@ class BenchmarkHost {
                          std::optional<alert::BenchmarkTrend> trend) = 0;
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

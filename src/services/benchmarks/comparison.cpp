@@ -1,13 +1,13 @@
-#include "api/benchmark/comparison.hpp"
+#include "benchmarks/comparison.hpp"
 
 #include <span>
 
 #include <fmt/format.h>
 
-#include "api/benchmark/records.hpp"
 #include "bench/report/compare.hpp"
+#include "benchmarks/records.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 namespace {
 
@@ -32,4 +32,4 @@ Result<std::string> compare_benchmarks(const BenchmarkRun& before, const Benchma
   return bench::report::json(comparison);
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

@@ -1,4 +1,4 @@
-#include "api/benchmark/process_runner.hpp"
+#include "benchmarks/process_runner.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,13 +9,13 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "api/benchmark/records.hpp"
 #include "async/event.hpp"
 #include "async/when_all.hpp"
 #include "base/integer_text.hpp"
+#include "benchmarks/records.hpp"
 #include "os/signals.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 namespace {
 
@@ -208,4 +208,4 @@ void BenchmarkProcessRunner::finish(BenchmarkRun& run, bool cancelled, async::Ex
   logger_.info("benchmark ended", {{"id", run.id}, {"state", name_of(run.state)}});
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

@@ -1,4 +1,4 @@
-// api/benchmark/process_runner.hpp: runs benchmarks as child processes, so that the monitor's own
+// benchmarks/process_runner.hpp: runs benchmarks as child processes, so that the monitor's own
 // process creates no load.
 #pragma once
 
@@ -9,15 +9,15 @@
 #include <string_view>
 #include <vector>
 
-#include "api/benchmark/benchmark_host.hpp"
-#include "api/benchmark/benchmarks.hpp"
 #include "async/subprocess.hpp"
 #include "async/task_scope.hpp"
 #include "base/log.hpp"
 #include "bench/settings.hpp"
+#include "benchmarks/benchmark_host.hpp"
+#include "benchmarks/run.hpp"
 #include "store/history/history_store.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 /// Runs one `etcd-monitor bench` at a time. The child reads its configuration, with the secrets,
 /// from standard input; it reports its progress on standard error and its result on standard
@@ -64,4 +64,4 @@ class BenchmarkProcessRunner final : public BenchmarkRunner {
   std::uint64_t last_id_ = 0;
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

@@ -1,4 +1,4 @@
-#include "api/benchmark/records.hpp"
+#include "benchmarks/records.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include "base/rfc3339.hpp"
 #include "bench/report/formats.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 namespace {
 
@@ -109,4 +109,4 @@ std::optional<bench::report::PastRun> to_past_run(const BenchmarkRun& run) {
   return bench::report::PastRun{run.started, *std::move(parsed)};
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

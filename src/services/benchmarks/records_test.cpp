@@ -1,4 +1,4 @@
-#include "api/benchmark/records.hpp"
+#include "benchmarks/records.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include "bench/report/formats.hpp"
 #include "bench/report/testing/records.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 namespace {
 
 using namespace std::chrono_literals;
@@ -75,4 +75,4 @@ TEST(BenchmarkRecords, InvalidDocumentsAreErrors) {
 }
 
 }  // namespace
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

@@ -1,4 +1,4 @@
-#include "api/benchmark/schedule.hpp"
+#include "benchmarks/schedule.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include "api/benchmark/records.hpp"
 #include "base/units.hpp"
+#include "benchmarks/records.hpp"
 #include "os/machine.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 namespace {
 
@@ -174,4 +174,4 @@ Task<> BenchmarkSchedule::on_ended(BenchmarkRun& run) {
   run.comparison = report::json(*trend->newest);
 }
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

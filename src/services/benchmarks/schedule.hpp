@@ -1,4 +1,4 @@
-// api/benchmark/schedule.hpp: runs benchmarks at regular intervals and detects regressions.
+// benchmarks/schedule.hpp: runs benchmarks at regular intervals and detects regressions.
 #pragma once
 
 #include <deque>
@@ -6,18 +6,18 @@
 #include <optional>
 #include <string>
 
-#include "api/benchmark/benchmark_host.hpp"
-#include "api/benchmark/benchmarks.hpp"
-#include "api/view_source.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/task_scope.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "bench/report/trend.hpp"
 #include "bench/settings.hpp"
+#include "benchmarks/benchmark_host.hpp"
+#include "benchmarks/run.hpp"
+#include "interfaces/view_source.hpp"
 #include "store/history/history_store.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 
 /// The latest scheduled benchmark of a cluster.
 struct LastBenchmark {
@@ -42,7 +42,7 @@ class BenchmarkSchedule {
     BenchmarkRunner& runner;
     store::HistoryStore& history;
     const bench::BenchmarkSettings& settings;
-    const ViewSource& views;
+    const interfaces::ViewSource& views;
     BenchmarkHost& host;
   };
 
@@ -78,4 +78,4 @@ class BenchmarkSchedule {
   std::map<std::string, Past> past_;  ///< by cluster, where benchmarks are scheduled
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

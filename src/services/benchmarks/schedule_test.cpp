@@ -1,4 +1,4 @@
-#include "api/benchmark/schedule.hpp"
+#include "benchmarks/schedule.hpp"
 
 #include <atomic>
 #include <memory>
@@ -6,13 +6,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "api/benchmark/records.hpp"
-#include "api/testing/views.hpp"
 #include "bench/report/formats.hpp"
 #include "bench/report/testing/records.hpp"
+#include "benchmarks/records.hpp"
+#include "interfaces/testing/fake_views.hpp"
 #include "net/testing/loop.hpp"
 
-namespace etcdmon::api {
+namespace etcdmon::benchmarks {
 namespace {
 
 using namespace std::chrono_literals;
@@ -134,7 +134,7 @@ struct BenchmarkScheduleTest : testing::Test {
     model::ClusterView view;
     view.assessment.healthy = healthy;
     views.names = {"prod"};
-    views.newest = {test::shared(std::move(view))};
+    views.newest = {std::make_shared<const model::ClusterView>(std::move(view))};
   }
 
   // As the runner does it when the child process has ended.
@@ -154,7 +154,7 @@ struct BenchmarkScheduleTest : testing::Test {
   bench::BenchmarkSettings settings;
   Loop loop;
   BenchmarkRunnerFake runner;
-  test::FakeViews views;
+  interfaces::test::FakeViews views;
   BenchmarkHostFake host;
   std::map<std::string, std::optional<alert::BenchmarkTrend>>& trends = host.trends;
   store::HistoryStore history{nullptr, {}, Logger{}};
@@ -246,4 +246,4 @@ TEST_F(BenchmarkScheduleTest, ReportsTwoRegressionsInARow) {
 }
 
 }  // namespace
-}  // namespace etcdmon::api
+}  // namespace etcdmon::benchmarks

@@ -1,4 +1,4 @@
-// api/view_source.hpp: the interface through which the API reads the clusters' state.
+// interfaces/view_source.hpp: the interface through which services read the clusters' state.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ namespace etcdmon::alert {
 struct EtcdAccess;
 }  // namespace etcdmon::alert
 
-namespace etcdmon::api {
+namespace etcdmon::interfaces {
 
 /// Facts about the monitor itself.
 struct MonitorFacts {
@@ -48,4 +48,4 @@ class ViewSource {
   virtual MonitorFacts monitor() const = 0;
 };
 
-}  // namespace etcdmon::api
+}  // namespace etcdmon::interfaces

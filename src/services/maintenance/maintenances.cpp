@@ -120,7 +120,7 @@ std::vector<Maintenance> Maintenances::maintenance() const {
   return all;
 }
 
-Result<Maintenance> Maintenances::plan(const api::NewMaintenance& wanted) const {
+Result<Maintenance> Maintenances::plan(const interfaces::NewMaintenance& wanted) const {
   const auto now = clock_.now().wall;
   if (auto checked = check_end(wanted.starts_at, wanted.until, now); !checked)
     return std::move(checked).error();
@@ -142,7 +142,7 @@ Result<Maintenance> Maintenances::plan(const api::NewMaintenance& wanted) const 
   return planned;
 }
 
-Result<Maintenance> Maintenances::start(const api::NewMaintenance& wanted) {
+Result<Maintenance> Maintenances::start(const interfaces::NewMaintenance& wanted) {
   ETCDMON_TRY(auto planned, plan(wanted));
   auto& cluster = clusters_[wanted.cluster];
   if (const auto* const other = current_of(cluster))

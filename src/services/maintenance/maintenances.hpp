@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "alert/maintenance/steps.hpp"
-#include "api/alerts/alerting.hpp"
-#include "api/cluster/maintenance.hpp"
-#include "api/view_source.hpp"
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
+#include "interfaces/alert_service.hpp"
+#include "interfaces/maintenance_service.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/alert.hpp"
 #include "model/cluster_view.hpp"
 #include "model/event.hpp"
@@ -27,11 +27,11 @@ namespace etcdmon::maintenance {
 
 /// Threads:  the loop only.
 /// Lifetime: the parts outlive it.
-class Maintenances final : public api::MaintenanceService {
+class Maintenances final : public interfaces::MaintenanceService {
  public:
   struct Parts {
-    const api::ViewSource& views;
-    api::AlertService& alerts;
+    const interfaces::ViewSource& views;
+    interfaces::AlertService& alerts;
     store::StateStore& store;
     store::StateWriter& writer;
     /// How the configuration reaches a cluster, for the commands of the steps. Null: it was
@@ -60,8 +60,8 @@ class Maintenances final : public api::MaintenanceService {
   void add(const model::AlertEvent& event);
 
   std::vector<model::Maintenance> maintenance() const override;
-  Result<model::Maintenance> plan(const api::NewMaintenance& wanted) const override;
-  Result<model::Maintenance> start(const api::NewMaintenance& wanted) override;
+  Result<model::Maintenance> plan(const interfaces::NewMaintenance& wanted) const override;
+  Result<model::Maintenance> start(const interfaces::NewMaintenance& wanted) override;
   Result<model::Maintenance> extend(std::string_view id, WallTime until) override;
   Result<model::Maintenance> end(std::string_view id, std::string by) override;
 

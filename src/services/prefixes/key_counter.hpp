@@ -10,14 +10,14 @@
 #include <vector>
 
 #include "alert/rule_input.hpp"
-#include "api/cluster/key_reader.hpp"
-#include "api/view_source.hpp"
 #include "async/semaphore.hpp"
 #include "async/task_scope.hpp"
+#include "interfaces/connection_source.hpp"
+#include "interfaces/view_source.hpp"
 #include "net/resolver.hpp"
 #include "prefixes/counted_member.hpp"
 #include "prefixes/history.hpp"
-#include "prefixes/key_usage.hpp"
+#include "prefixes/key_usage_source.hpp"
 #include "prefixes/prefix_reader.hpp"
 #include "prefixes/settings.hpp"
 #include "store/state_writer.hpp"
@@ -35,8 +35,8 @@ class KeyCounter final : public KeyUsageSource {
   struct Parts {
     Executor executor;
     const KeyUsageSettings& settings;
-    const api::ViewSource& views;
-    const api::ConnectionSource& connections;
+    const interfaces::ViewSource& views;
+    const interfaces::ConnectionSource& connections;
     net::Resolver& resolver;
     store::StateStore& store;
     store::StateWriter& writer;

@@ -5,7 +5,7 @@
 #include "api/testing/contract.hpp"
 #include "backup/record.hpp"
 
-namespace etcdmon::archiver {
+namespace etcdmon::app {
 namespace {
 
 TEST(ServedBackupRecord, MatchesTheContractWithoutItsOptionalFields) {
@@ -14,4 +14,4 @@ TEST(ServedBackupRecord, MatchesTheContractWithoutItsOptionalFields) {
 }
 
 }  // namespace
-}  // namespace etcdmon::archiver
+}  // namespace etcdmon::app

@@ -45,7 +45,7 @@ std::vector<std::pair<std::string, std::chrono::milliseconds>> Benchmarks::inter
   return benchmark_intervals(parts_.settings);
 }
 
-void Benchmarks::on_started(const api::BenchmarkRun& run) {
+void Benchmarks::on_started(const benchmarks::BenchmarkRun& run) {
   if (auto* const monitor = parts_.clusters.find(run.parameters.cluster))
     monitor->set_own_work(alert::OwnWork::kBenchmark, true);
   parts_.notifications.send({.cluster = run.parameters.cluster,
@@ -56,7 +56,7 @@ void Benchmarks::on_started(const api::BenchmarkRun& run) {
                              .at = run.started});
 }
 
-Task<> Benchmarks::on_ended(api::BenchmarkRun& run) {
+Task<> Benchmarks::on_ended(benchmarks::BenchmarkRun& run) {
   if (auto* const monitor = parts_.clusters.find(run.parameters.cluster))
     monitor->set_own_work(alert::OwnWork::kBenchmark, false);
   return schedule_.on_ended(run);

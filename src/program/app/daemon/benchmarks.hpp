@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "api/benchmark/process_runner.hpp"
-#include "api/benchmark/schedule.hpp"
 #include "app/settings.hpp"
+#include "benchmarks/process_runner.hpp"
+#include "benchmarks/schedule.hpp"
 
 namespace etcdmon::app {
 
@@ -19,7 +19,7 @@ class StateDatabase;
 
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
-class Benchmarks final : private api::BenchmarkHost {
+class Benchmarks final : private benchmarks::BenchmarkHost {
  public:
   struct Parts {
     Executor executor;
@@ -38,18 +38,18 @@ class Benchmarks final : private api::BenchmarkHost {
   /// Cancels the running benchmark and waits until it has cleaned up.
   Task<> stop();
 
-  api::BenchmarkRunner& runner() { return runner_; }
+  benchmarks::BenchmarkRunner& runner() { return runner_; }
 
  private:
   Result<std::string> configuration(const std::string& cluster) const override;
   std::vector<std::pair<std::string, std::chrono::milliseconds>> intervals() const override;
-  void on_started(const api::BenchmarkRun& run) override;
-  Task<> on_ended(api::BenchmarkRun& run) override;
+  void on_started(const benchmarks::BenchmarkRun& run) override;
+  Task<> on_ended(benchmarks::BenchmarkRun& run) override;
   void set_trend(const std::string& cluster, std::optional<alert::BenchmarkTrend> trend) override;
 
   Parts parts_;
-  api::BenchmarkProcessRunner runner_;
-  api::BenchmarkSchedule schedule_;
+  benchmarks::BenchmarkProcessRunner runner_;
+  benchmarks::BenchmarkSchedule schedule_;
 };
 
 }  // namespace etcdmon::app

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
-#include "api/benchmark/benchmarks.hpp"
 #include "api/cluster/repairs.hpp"
 #include "app/cluster_options.hpp"
 #include "app/daemon/backups.hpp"
+#include "benchmarks/run.hpp"
 
 namespace etcdmon::app {
 
@@ -45,8 +45,9 @@ Result<etcd::ClusterConnectionOptions> ClusterAccess::privileged_connection_opti
 
 bool ClusterAccess::is_benchmarked(const std::string& cluster) const {
   if (workers_.benchmarks == nullptr) return false;
-  return std::ranges::any_of(workers_.benchmarks->runs(), [&](const api::BenchmarkRun* run) {
-    return run->state == api::BenchmarkRun::State::kRunning && run->parameters.cluster == cluster;
+  return std::ranges::any_of(workers_.benchmarks->runs(), [&](const benchmarks::BenchmarkRun* run) {
+    return run->state == benchmarks::BenchmarkRun::State::kRunning &&
+           run->parameters.cluster == cluster;
   });
 }
 

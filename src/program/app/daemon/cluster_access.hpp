@@ -4,16 +4,18 @@
 
 #include <string>
 
-#include "api/cluster/key_reader.hpp"
-#include "api/view_source.hpp"
 #include "app/settings.hpp"
 #include "base/result.hpp"
 #include "etcd/cluster_connection.hpp"
+#include "interfaces/connection_source.hpp"
+#include "interfaces/view_source.hpp"
 
 namespace etcdmon::api {
-class BenchmarkRunner;
 class RepairService;
 }  // namespace etcdmon::api
+namespace etcdmon::benchmarks {
+class BenchmarkRunner;
+}  // namespace etcdmon::benchmarks
 
 namespace etcdmon::app {
 
@@ -21,9 +23,9 @@ class Backups;
 
 /// Threads:  the loop only.
 /// Lifetime: the references, and the parts of set_workers(), outlive it.
-class ClusterAccess final : public api::ConnectionSource {
+class ClusterAccess final : public interfaces::ConnectionSource {
  public:
-  ClusterAccess(const Settings& settings, const api::ViewSource& views)
+  ClusterAccess(const Settings& settings, const interfaces::ViewSource& views)
       : settings_(settings), views_(views) {}
 
   Result<etcd::ClusterConnectionOptions> connection_options(
@@ -35,7 +37,7 @@ class ClusterAccess final : public api::ConnectionSource {
   /// The parts that work on the clusters. Null: not started.
   struct Workers {
     const Backups* backups = nullptr;
-    const api::BenchmarkRunner* benchmarks = nullptr;
+    const benchmarks::BenchmarkRunner* benchmarks = nullptr;
     const api::RepairService* repairs = nullptr;
   };
   void set_workers(const Workers& workers) { workers_ = workers; }
@@ -52,7 +54,7 @@ class ClusterAccess final : public api::ConnectionSource {
   bool is_repaired(const std::string& cluster) const;
 
   const Settings& settings_;
-  const api::ViewSource& views_;
+  const interfaces::ViewSource& views_;
   Workers workers_{};
 };
 

@@ -5,21 +5,21 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "api/benchmark/benchmarks.hpp"
 #include "api/cluster/repairs.hpp"
 #include "api/testing/views.hpp"
+#include "benchmarks/run.hpp"
 
 namespace etcdmon::app {
 namespace {
 
 using testing::SizeIs;
 
-struct FakeBenchmarks final : api::BenchmarkRunner {
-  Result<std::string> start(api::BenchmarkParameters /*parameters*/) override { return {}; }
-  std::vector<const api::BenchmarkRun*> runs() const override { return {&run}; }
+struct FakeBenchmarks final : benchmarks::BenchmarkRunner {
+  Result<std::string> start(benchmarks::BenchmarkParameters /*parameters*/) override { return {}; }
+  std::vector<const benchmarks::BenchmarkRun*> runs() const override { return {&run}; }
   void cancel(std::string_view /*id*/) override {}
 
-  api::BenchmarkRun run{.id = "1", .parameters = {.cluster = "prod"}};
+  benchmarks::BenchmarkRun run{.id = "1", .parameters = {.cluster = "prod"}};
 };
 
 struct FakeRepairs final : api::RepairService {
@@ -90,7 +90,7 @@ TEST_F(ClusterAccessTest, FindsTheWorkOfOtherParts) {
   EXPECT_EQ(access_.work_besides_repairs("prod"), "a benchmark is running");
   EXPECT_EQ(access_.work_in_progress("test"), "");
 
-  benchmarks.run.state = api::BenchmarkRun::State::kFinished;
+  benchmarks.run.state = benchmarks::BenchmarkRun::State::kFinished;
   EXPECT_EQ(access_.work_in_progress("prod"), "");
   repairs.repaired = "prod";
   EXPECT_EQ(access_.work_in_progress("prod"), "a repair is running");

@@ -20,7 +20,6 @@
 #include "prefixes/clients/expired_keys.hpp"
 #include "prefixes/growth_findings.hpp"
 #include "prefixes/key_counter.hpp"
-#include "prefixes/writes/write_history.hpp"
 #include "prefixes/writes/write_sampler.hpp"
 #include "store/history/history_recorder.hpp"
 
@@ -233,10 +232,7 @@ Insight::Insight(const Parts& parts)
       anomalies_(std::make_unique<Anomalies>(parts)),
       growth_(std::make_unique<prefixes::GrowthFindings>()),
       key_counter_(make_key_counter(parts, *growth_)),
-      key_usage_(std::make_unique<prefixes::KeyUsageHistory>(*key_counter_, clock_)),
       write_sampler_(make_write_sampler(parts, *key_counter_, *growth_)),
-      write_history_(
-          std::make_unique<prefixes::WriteHistory>(*write_sampler_, parts.clusters, clock_)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}
 
 Insight::~Insight() = default;
@@ -284,11 +280,8 @@ api::InsightServices Insight::services() {
   return {.objectives = *objectives_,
           .reports = *reports_,
           .anomalies = *anomalies_,
-          .trends = *key_usage_,
-          .add_routes = [this](api::HttpRouter& router) {
-            key_usage_->add_to(router);
-            write_history_->add_to(router);
-          }};
+          .key_usage = *key_counter_,
+          .writes = *write_sampler_};
 }
 
 }  // namespace etcdmon::app

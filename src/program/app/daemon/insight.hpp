@@ -18,8 +18,6 @@ class OutboundTransport;
 namespace etcdmon::prefixes {
 class GrowthFindings;
 class KeyCounter;
-class KeyUsageHistory;
-class WriteHistory;
 class WriteSampler;
 }  // namespace etcdmon::prefixes
 namespace etcdmon::store {
@@ -80,15 +78,12 @@ class Insight {
   api::InsightServices services();
 
  private:
-  SystemClock clock_;
   std::unique_ptr<Objectives> objectives_;
   std::unique_ptr<Reports> reports_;
   std::unique_ptr<Anomalies> anomalies_;
   std::unique_ptr<prefixes::GrowthFindings> growth_;
   std::unique_ptr<prefixes::KeyCounter> key_counter_;
-  std::unique_ptr<prefixes::KeyUsageHistory> key_usage_;
   std::unique_ptr<prefixes::WriteSampler> write_sampler_;
-  std::unique_ptr<prefixes::WriteHistory> write_history_;
   std::unique_ptr<Forecasts> forecasts_;
 };
 

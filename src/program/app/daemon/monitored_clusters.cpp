@@ -254,7 +254,7 @@ const alert::EtcdAccess* MonitoredClusters::access(std::string_view cluster) con
   return monitor == nullptr ? nullptr : &monitor->access();
 }
 
-api::MonitorFacts MonitoredClusters::monitor() const {
+interfaces::MonitorFacts MonitoredClusters::monitor() const {
   return {.version = std::string(version()),
           .build = std::string(compiler()),
           .started_at = started_.wall,

@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "api/alerts/rules.hpp"
-#include "api/view_source.hpp"
 #include "app/cluster_monitor.hpp"
 #include "app/settings.hpp"
 #include "async/blocking_pool.hpp"
 #include "async/task_scope.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/cluster_view.hpp"
 #include "model/known_cluster.hpp"
 #include "notify/heartbeat/cluster_status.hpp"
@@ -73,7 +73,7 @@ class ClusterMemory {
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the references outlive it.
 // lint: allow(members): what all clusters share
-class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
+class MonitoredClusters final : public interfaces::ViewSource, public api::RuleSource {
  public:
   using MakeListener = std::function<ClusterMonitor::Listener(const std::string& cluster)>;
   using OptionsByName = std::map<std::string, ClusterOptions>;
@@ -114,7 +114,7 @@ class MonitoredClusters final : public api::ViewSource, public api::RuleSource {
   std::vector<model::ClusterViewPtr> views() const override;
   std::vector<alert::RuleStatus> rules(std::string_view cluster) const override;
   const alert::EtcdAccess* access(std::string_view cluster) const override;
-  api::MonitorFacts monitor() const override;
+  interfaces::MonitorFacts monitor() const override;
 
  private:
   void start(ClusterMonitor& cluster);

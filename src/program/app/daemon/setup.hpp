@@ -6,6 +6,7 @@
 
 #include "api/rest/setup.hpp"
 #include "app/load_settings.hpp"
+#include "interfaces/view_source.hpp"
 #include "net/resolver.hpp"
 
 namespace etcdmon::store {
@@ -26,7 +27,7 @@ class SetupCheck final : public api::SetupService {
     const std::vector<ConfigDigest>& digests;  ///< of `settings`
     std::string config_file;
     const ClusterAccess& access;
-    const api::ViewSource& views;
+    const interfaces::ViewSource& views;
     net::Resolver& resolver;
     Notifications& notifications;
     store::HistoryRecorder& history;

@@ -6,14 +6,13 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "api/benchmark/comparison.hpp"
 #include "api/http/cluster_parameter.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/http/parameters.hpp"
-#include "api/rest/common.hpp"
 #include "base/json_check.hpp"
 #include "bench/options.hpp"
 #include "bench/report/targets.hpp"
+#include "benchmarks/comparison.hpp"
 #include "config/suggest.hpp"
 
 namespace etcdmon::api {
@@ -131,10 +130,6 @@ std::vector<std::string> parse_parameters(const std::string& body,
   return errors;
 }
 
-std::string location_of(const BenchmarkRun& run) {
-  return fmt::format("{}/{}", Benchmarks::kPath, run.id);
-}
-
 net::Response not_found(const net::Request& request, std::string_view id) {
   return net::problem(404, "Unknown benchmark",
                       fmt::format("there is no benchmark {}; {} lists them", id, Benchmarks::kPath),
@@ -142,43 +137,6 @@ net::Response not_found(const net::Request& request, std::string_view id) {
 }
 
 }  // namespace
-
-std::string to_json(const BenchmarkRun& run, bool details) {
-  JsonWriter out;
-  out.begin_object().member("id", run.id);
-  out.member("state", name_of(run.state)).member("cluster", run.parameters.cluster);
-  out.member_or_null("type", run.parameters.workload).member("scheduled", run.parameters.scheduled);
-  rest::write_time(out, "started_at", run.started);
-  rest::write_time(out, "ended_at", run.ended);
-  out.member("exit_code", run.exit_code).member_or_null("error", run.error);
-  out.member_or_null("verdict", run.verdict);
-  out.member("location", location_of(run)).key("settings").begin_object();
-  for (const auto& [name, value] : run.parameters.flags)
-    out.member(replaced(name, '-', '_'), value);
-  out.end_object().end_object();
-  auto text = out.take();
-  if (!details) return text;
-  text.pop_back();
-  const auto or_null = [](const std::string& part) { return part.empty() ? "null" : part.c_str(); };
-  return fmt::format("{},\"progress\":{},\"comparison\":{},\"result\":{}}}", text,
-                     or_null(run.progress), or_null(run.comparison), or_null(run.result));
-}
-
-std::string_view name_of(BenchmarkRun::State state) {
-  switch (state) {
-    case BenchmarkRun::State::kRunning:
-      return "running";
-    case BenchmarkRun::State::kFinished:
-      return "finished";
-    case BenchmarkRun::State::kAborted:
-      return "aborted";
-    case BenchmarkRun::State::kFailed:
-      return "failed";
-    case BenchmarkRun::State::kCancelled:
-      return "cancelled";
-  }
-  return "failed";
-}
 
 void Benchmarks::add_to(HttpRouter& router) {
   const std::string one = std::string(kPath) + "/{id}";
@@ -263,7 +221,7 @@ Task<net::Response> Benchmarks::show(const net::Request& request, const Caller& 
   if (before == nullptr) co_return not_found(request, *against);
   if (!comparisons_) comparisons_.emplace(kComparisonThreads);
   auto compared = *run;
-  auto job = [was = *before, is = compared] { return compare_benchmarks(was, is); };
+  auto job = [was = *before, is = compared] { return benchmarks::compare_benchmarks(was, is); };
   auto comparison = co_await comparisons_->run(std::move(job));
   if (!comparison) {
     const bool busy = comparison.error().code == ErrorCode::kResourceExhausted;

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "api/benchmark/comparison.hpp"
 #include "api/testing/answer.hpp"
 #include "api/testing/callers.hpp"
 #include "api/testing/contract.hpp"
@@ -12,6 +11,7 @@
 #include "bench/report/formats.hpp"
 #include "bench/report/progress.hpp"
 #include "bench/report/testing/records.hpp"
+#include "benchmarks/comparison.hpp"
 
 namespace etcdmon::api {
 namespace {

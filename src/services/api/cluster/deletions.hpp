@@ -1,38 +1,12 @@
 // api/cluster/deletions.hpp: GET /api/v1/kv/deletions: the deletions that the monitor has noticed.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <string>
-#include <vector>
-
 #include "api/http/http_router.hpp"
-#include "base/clock.hpp"
+#include "interfaces/deletion_source.hpp"
 
 namespace etcdmon::api {
 
-/// The schema Deletions of openapi.json explains the fields.
-struct ListedDeletion {
-  WallTime at{};
-  std::int64_t revision = 0;
-  std::string target{};
-  std::optional<std::int64_t> keys{};
-  std::vector<std::string> prefixes{};
-  std::string summary{};
-  std::string backup{};
-  bool in_change_log = false;
-  std::string recovery{};
-  std::string command{};
-};
-
-/// Threads: the loop only.
-class DeletionSource {
- public:
-  virtual ~DeletionSource() = default;
-
-  /// The newest first.
-  virtual std::vector<ListedDeletion> deletions(const std::string& cluster) const = 0;
-};
+using interfaces::DeletionSource;
 
 /// `source` outlives the router.
 void add_deletions(HttpRouter& router, const DeletionSource& source);

@@ -9,20 +9,12 @@
 #include "api/cluster/keys.hpp"
 #include "async/task.hpp"
 #include "etcd/cluster_connection.hpp"
+#include "interfaces/connection_source.hpp"
 #include "net/resolver.hpp"
 
 namespace etcdmon::api {
 
-/// How to connect to the clusters. Threads: the loop only.
-class ConnectionSource {
- public:
-  virtual ~ConnectionSource() = default;
-
-  /// Errors: kNotFound: there is no such cluster; kUnavailable: its members are not known yet;
-  /// kInvalidArgument: an endpoint or a certificate is invalid.
-  virtual Result<etcd::ClusterConnectionOptions> connection_options(
-      const std::string& cluster) const = 0;
-};
+using interfaces::ConnectionSource;
 
 /// Opens a connection of its own to each cluster on first use, so that large responses do not delay
 /// health checks.

@@ -1,4 +1,4 @@
-#include "prefixes/key_usage.hpp"
+#include "api/cluster/key_usage.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,13 +11,13 @@
 #include "api/testing/views.hpp"
 #include "prefixes/testing/key_usage.hpp"
 
-namespace etcdmon::prefixes {
+namespace etcdmon::api {
 namespace {
 
 using namespace std::chrono_literals;
-using api::test::kNoon;
 using auth::Action;
 using nlohmann::json;
+using test::kNoon;
 using testing::IsEmpty;
 
 class KeyUsageTest : public testing::Test {
@@ -27,29 +27,28 @@ class KeyUsageTest : public testing::Test {
     endpoint_.add_to(router_);
     // "/a/" grows by 1000 bytes a day.
     for (int day = 10; day >= 0; --day) {
-      const Usage usage{
+      const prefixes::Usage usage{
           .keys = 5, .bytes = std::int64_t{1'000} * (20 - day), .writes_per_second = 0.5};
       source_.history.add({.at = kNoon - day * 24h, .total = usage, .prefixes = {{"/a/", usage}}});
     }
   }
 
-  net::Response ask(const std::string& query,
-                    const api::Caller& caller = api::Caller::unrestricted()) {
-    return api::test::answer_of(router_.dispatch(
-        api::test::request_to("GET", "/api/v1/kv/prefixes/history" + query), caller));
+  net::Response ask(const std::string& query, const Caller& caller = Caller::unrestricted()) {
+    return test::answer_of(
+        router_.dispatch(test::request_to("GET", "/api/v1/kv/prefixes/history" + query), caller));
   }
 
-  test::FakeKeyUsage source_;
-  api::test::FakeViews views_;
-  api::test::FixedClock clock_;
-  api::HttpRouter router_{views_};
+  prefixes::test::FakeKeyUsage source_;
+  test::FakeViews views_;
+  test::FixedClock clock_;
+  HttpRouter router_{views_};
   KeyUsageHistory endpoint_{source_, clock_};
 };
 
 TEST_F(KeyUsageTest, ShowsTheGrowthOfTheLastWeekByDefault) {
   source_.next_at = kNoon + 24h;
   const auto page = json::parse(ask("").body);
-  EXPECT_THAT(api::test::Contract().differences(page, "KeyUsage"), IsEmpty());
+  EXPECT_THAT(test::Contract().differences(page, "KeyUsage"), IsEmpty());
   EXPECT_EQ(page["growth_bytes"], 7'000);
   EXPECT_EQ(page["next_at"], "2025-10-10T08:53:20Z");
   EXPECT_EQ(page["problem"], nullptr);
@@ -59,7 +58,7 @@ TEST_F(KeyUsageTest, ShowsTheGrowthOfTheLastWeekByDefault) {
 }
 
 TEST_F(KeyUsageTest, AcceptsResourcesAsKubectlNamesThem) {
-  const Usage usage{.keys = 1, .bytes = 100};
+  const prefixes::Usage usage{.keys = 1, .bytes = 100};
   source_.history.add(
       {.at = kNoon,
        .total = usage,
@@ -87,7 +86,7 @@ TEST_F(KeyUsageTest, MarksAnOutdatedCount) {
 }
 
 TEST_F(KeyUsageTest, DoesNotPredictADayFromMinutes) {
-  const Usage usage{.keys = 5, .bytes = 21'000};
+  const prefixes::Usage usage{.keys = 5, .bytes = 21'000};
   source_.history.add({.at = kNoon + 1min, .total = usage, .prefixes = {{"/a/", usage}}});
   const auto page = json::parse(ask("?from=0s").body);
   EXPECT_EQ(page["growth_bytes"], 1'000);
@@ -96,9 +95,8 @@ TEST_F(KeyUsageTest, DoesNotPredictADayFromMinutes) {
 
 TEST_F(KeyUsageTest, CountsOnRequestOfAnOperatorIfTheClusterCanBearIt) {
   const auto post = [this](Action action) {
-    return api::test::answer_of(
-        router_.dispatch(api::test::request_to("POST", "/api/v1/kv/prefixes/count"),
-                         api::test::caller_on("prod", {Action::kRead, action})));
+    return test::answer_of(router_.dispatch(test::request_to("POST", "/api/v1/kv/prefixes/count"),
+                                            test::caller_on("prod", {Action::kRead, action})));
   };
   EXPECT_EQ(post(Action::kKeys).status, 403);
   const auto accepted = post(Action::kOperate);
@@ -112,8 +110,8 @@ TEST_F(KeyUsageTest, CountsOnRequestOfAnOperatorIfTheClusterCanBearIt) {
 }
 
 TEST_F(KeyUsageTest, NeedsThePermissionForKeys) {
-  EXPECT_EQ(ask("", api::test::caller_on("prod", {Action::kRead})).status, 403);
-  EXPECT_EQ(ask("", api::test::caller_on("prod", {Action::kRead, Action::kKeys})).status, 200);
+  EXPECT_EQ(ask("", test::caller_on("prod", {Action::kRead})).status, 403);
+  EXPECT_EQ(ask("", test::caller_on("prod", {Action::kRead, Action::kKeys})).status, 200);
   EXPECT_EQ(ask("?from=x").status, 400);
 }
 
@@ -127,4 +125,4 @@ TEST_F(KeyUsageTest, FindsTheTrendOfAPrefix) {
 }
 
 }  // namespace
-}  // namespace etcdmon::prefixes
+}  // namespace etcdmon::api

@@ -1,4 +1,4 @@
-// prefixes/writes/write_history.hpp: GET /api/v1/writes: which keys were written in a period.
+// api/past/write_history.hpp: GET /api/v1/writes: which keys were written in a period.
 #pragma once
 
 #include "api/http/http_router.hpp"
@@ -6,7 +6,7 @@
 #include "base/clock.hpp"
 #include "prefixes/writes/write_source.hpp"
 
-namespace etcdmon::prefixes {
+namespace etcdmon::api {
 
 /// `?cluster=&from=&to=&under=`. Like notifications, it names groups, namespaces and writers to
 /// everyone who may see the cluster. Whole keys need the permission `keys`.
@@ -14,17 +14,17 @@ namespace etcdmon::prefixes {
 /// Lifetime: outlives the router that it was added to; so do the references.
 class WriteHistory {
  public:
-  WriteHistory(const WriteSource& source, const api::ViewSource& views, const Clock& clock)
+  WriteHistory(const prefixes::WriteSource& source, const ViewSource& views, const Clock& clock)
       : source_(source), views_(views), clock_(clock) {}
 
-  void add_to(api::HttpRouter& router);
+  void add_to(HttpRouter& router);
 
  private:
-  Task<net::Response> answer(const net::Request& request, const api::Caller& caller) const;
+  Task<net::Response> answer(const net::Request& request, const Caller& caller) const;
 
-  const WriteSource& source_;
-  const api::ViewSource& views_;
+  const prefixes::WriteSource& source_;
+  const ViewSource& views_;
   const Clock& clock_;
 };
 
-}  // namespace etcdmon::prefixes
+}  // namespace etcdmon::api

@@ -1,4 +1,4 @@
-#include "prefixes/writes/write_history.hpp"
+#include "api/past/write_history.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,13 +11,13 @@
 #include "prefixes/testing/write_minutes.hpp"
 #include "prefixes/writes/write_page.hpp"
 
-namespace etcdmon::prefixes {
+namespace etcdmon::api {
 namespace {
 
 using namespace std::chrono_literals;
-using test::kThree;
+using prefixes::test::kThree;
 
-class WriteHistoryTest : public testing::Test, public WriteSource, public Clock {
+class WriteHistoryTest : public testing::Test, public prefixes::WriteSource, public Clock {
  protected:
   WriteHistoryTest() {
     views_.set("prod", nullptr);
@@ -26,32 +26,32 @@ class WriteHistoryTest : public testing::Test, public WriteSource, public Clock 
   }
 
   Now now() const override { return {{}, kThree + 40min}; }
-  Task<Result<std::vector<WritePeriod>>> periods(std::string /*cluster*/, WallMinute from,
-                                                 WallMinute to,
-                                                 std::chrono::minutes /*length*/) const override {
+  Task<Result<std::vector<prefixes::WritePeriod>>> periods(
+      std::string /*cluster*/, prefixes::WallMinute from, prefixes::WallMinute to,
+      std::chrono::minutes /*length*/) const override {
     auto found = minutes_.all;
-    std::erase_if(found, [&](const WritePeriod& p) { return p.start < from || p.start >= to; });
+    std::erase_if(found,
+                  [&](const prefixes::WritePeriod& p) { return p.start < from || p.start >= to; });
     co_return found;
   }
   std::string problem(std::string_view /*cluster*/) const override { return problem_; }
   bool keeps_keys() const override { return keeps_keys_; }
 
-  net::Response request(const std::string& query, const api::Caller& caller) {
-    return api::test::answer_of(
-        router_.dispatch(api::test::request_to("GET", "/api/v1/writes" + query), caller));
+  net::Response request(const std::string& query, const Caller& caller) {
+    return test::answer_of(
+        router_.dispatch(test::request_to("GET", "/api/v1/writes" + query), caller));
   }
-  nlohmann::json ask(const std::string& query,
-                     const api::Caller& caller = api::Caller::unrestricted()) {
+  nlohmann::json ask(const std::string& query, const Caller& caller = Caller::unrestricted()) {
     auto page = nlohmann::json::parse(request(query, caller).body);
-    EXPECT_THAT(api::test::Contract().differences(page, "WriteHistory"), testing::IsEmpty());
+    EXPECT_THAT(test::Contract().differences(page, "WriteHistory"), testing::IsEmpty());
     return page;
   }
 
-  test::WriteMinutes minutes_ = test::WriteMinutes::storm(40);
+  prefixes::test::WriteMinutes minutes_ = prefixes::test::WriteMinutes::storm(40);
   std::string problem_;
   bool keeps_keys_ = true;
-  api::test::FakeViews views_;
-  api::HttpRouter router_{views_};
+  test::FakeViews views_;
+  HttpRouter router_{views_};
   WriteHistory endpoint_{*this, views_, *this};
 };
 
@@ -78,10 +78,9 @@ TEST_F(WriteHistoryTest, ShowsAStormThatHasEnded) {
 }
 
 TEST_F(WriteHistoryTest, WholeKeysNeedThePermissionAndTheSetting) {
-  const auto reader = api::test::caller_on("prod", {auth::Action::kRead});
+  const auto reader = test::caller_on("prod", {auth::Action::kRead});
   EXPECT_THAT(ask("", reader).dump(), testing::Not(testing::HasSubstr("cart")));
-  EXPECT_EQ(request("?cluster=prod", api::test::caller_on("other", {auth::Action::kRead})).status,
-            403);
+  EXPECT_EQ(request("?cluster=prod", test::caller_on("other", {auth::Action::kRead})).status, 403);
   keeps_keys_ = false;
   EXPECT_THAT(ask("").dump(), testing::Not(testing::HasSubstr("cart")));
 }
@@ -93,11 +92,11 @@ TEST_F(WriteHistoryTest, SelectsAPrefixOrAResource) {
                                       {"/nothing/", 0U}})
     EXPECT_EQ(ask(std::string("?under=") + under)["groups"].size(), groups) << under;
   EXPECT_EQ(ask("?from=9h&to=8h")["total"], nullptr);
-  EXPECT_EQ(request("?from=1h&to=2h", api::Caller::unrestricted()).status, 400);
+  EXPECT_EQ(request("?from=1h&to=2h", Caller::unrestricted()).status, 400);
 }
 
 TEST_F(WriteHistoryTest, ShowsNoWritesOnlyIfNoneWereMissed) {
-  minutes_ = test::WriteMinutes(41);
+  minutes_ = prefixes::test::WriteMinutes(41);
   EXPECT_EQ(ask("")["total"]["writes_per_second"], 0);
   problem_ = "the user is not allowed to read all keys";
   EXPECT_EQ(ask("")["total"], nullptr);
@@ -107,7 +106,7 @@ TEST_F(WriteHistoryTest, ShowsNoWritesOnlyIfNoneWereMissed) {
 }
 
 TEST_F(WriteHistoryTest, SaysIfReadsRoseInstead) {
-  minutes_ = test::WriteMinutes(40);
+  minutes_ = prefixes::test::WriteMinutes(40);
   for (std::size_t i = 0; i < 40; ++i) minutes_.all[i].requests = {60, i < 30 ? 60.0 : 60'000, 0};
   const auto load = ask("")["other_load"];
   EXPECT_EQ(load["kind"], "reads");
@@ -117,13 +116,13 @@ TEST_F(WriteHistoryTest, SaysIfReadsRoseInstead) {
 TEST(WriteRange, HasAtMost240StepsWithinTheRetention) {
   const WallTime now = kThree + 17s;
   for (const Duration age : std::initializer_list<Duration>{0s, 5min, 237min, 48h, 49h, 9'000h}) {
-    const auto range = WriteRange::of(now - age, now, now);
+    const auto range = prefixes::WriteRange::of(now - age, now, now);
     EXPECT_LE((range.to - range.from) / range.step, 240);
-    EXPECT_LE(range.from, now - std::min<Duration>(age, kWriteHoursKept));
+    EXPECT_LE(range.from, now - std::min<Duration>(age, prefixes::kWriteHoursKept));
     EXPECT_GE(range.to, now);
     EXPECT_EQ(range.resolution, age > 48h ? 60min : 1min);
   }
 }
 
 }  // namespace
-}  // namespace etcdmon::prefixes
+}  // namespace etcdmon::api

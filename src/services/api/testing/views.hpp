@@ -7,6 +7,7 @@
 
 #include "alert/testing/concluded.hpp"
 #include "api/view_source.hpp"
+#include "interfaces/testing/fake_views.hpp"
 #include "model/cluster_view.hpp"
 #include "model/service.hpp"
 #include "model/testing/states.hpp"
@@ -139,27 +140,6 @@ inline model::ClusterViewPtr shared(model::ClusterView view) {
   return std::make_shared<const model::ClusterView>(alert::concluded(std::move(view)));
 }
 
-/// Views by name, in order.
-struct FakeViews final : ViewSource {
-  std::vector<std::string> names;
-  std::vector<model::ClusterViewPtr> newest;
-  MonitorFacts facts{.version = "0.1.0",
-                     .build = "abc",
-                     .started_at = wall({2025y / 10 / 10}, 12h),
-                     .uptime = 90s};
-
-  void set(std::string name, model::ClusterViewPtr view) {
-    names.push_back(std::move(name));
-    newest.push_back(std::move(view));
-  }
-  const std::vector<std::string>& clusters() const override { return names; }
-  model::ClusterViewPtr view(std::string_view cluster) const override {
-    for (std::size_t i = 0; i < names.size(); ++i) {
-      if (names[i] == cluster) return newest[i];
-    }
-    return nullptr;
-  }
-  MonitorFacts monitor() const override { return facts; }
-};
+using interfaces::test::FakeViews;
 
 }  // namespace etcdmon::api::test

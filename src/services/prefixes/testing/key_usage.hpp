@@ -1,7 +1,7 @@
 // prefixes/testing/key_usage.hpp: the same counted keys for each cluster.
 #pragma once
 
-#include "prefixes/key_usage.hpp"
+#include "prefixes/key_usage_source.hpp"
 
 namespace etcdmon::prefixes::test {
 

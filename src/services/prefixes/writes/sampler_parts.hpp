@@ -9,9 +9,9 @@
 #include "alert/cause/leading_writes.hpp"
 #include "alert/cause/risen_reads.hpp"
 #include "alert/rule_input.hpp"
-#include "api/cluster/key_reader.hpp"
-#include "api/view_source.hpp"
 #include "etcd/watch_observer.hpp"
+#include "interfaces/connection_source.hpp"
+#include "interfaces/view_source.hpp"
 #include "net/resolver.hpp"
 #include "prefixes/clients/lease_expiry.hpp"
 #include "prefixes/settings.hpp"
@@ -24,8 +24,8 @@ struct SamplerParts {
   Executor executor;
   const KeyUsageSettings& settings;
   const bool& keeps_keys;  ///< `api.keys`: whole keys may be tokens
-  const api::ViewSource& views;
-  const api::ConnectionSource& connections;
+  const interfaces::ViewSource& views;
+  const interfaces::ConnectionSource& connections;
   net::Resolver& resolver;
   store::StateStore& store;
   store::StateWriter& writer;

@@ -7,7 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "api/testing/views.hpp"
+#include "interfaces/testing/fake_views.hpp"
+#include "net/resolver.hpp"
 #include "prefixes/testing/write_minutes.hpp"
 #include "prefixes/writes/leading.hpp"
 #include "prefixes/writes/read_budget.hpp"
@@ -27,7 +28,7 @@ const MemoryBudget kMemory;
 
 /// A shop that writes 2 orders a second, and a sampler that gets a pulse in the middle of each
 /// second. Times are seconds since 03:00.
-class SampledShop : public api::ConnectionSource {
+class SampledShop : public interfaces::ConnectionSource {
  public:
   explicit SampledShop(int start) : second_(start) { pulse(); }
 
@@ -103,7 +104,7 @@ class SampledShop : public api::ConnectionSource {
   std::vector<Revision> revisions_;
   Loop loop_;
   KeyUsageSettings settings_;
-  api::test::FakeViews views_;
+  interfaces::test::FakeViews views_;
   net::Resolver resolver_{loop_.get_executor()};
   std::unique_ptr<store::StateStore> store_ = store::StateStore::open({.path = ":memory:"}).value();
   store::StateWriter writer_{loop_.get_executor(), *store_, {}, Logger{}};

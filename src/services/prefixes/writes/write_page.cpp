@@ -11,7 +11,7 @@
 
 #include "alert/advice/clients.hpp"
 #include "alert/advice/steps.hpp"
-#include "api/http/json_writer.hpp"
+#include "base/json_writer.hpp"
 #include "base/key_prefix.hpp"
 #include "base/units.hpp"
 #include "prefixes/key_segments.hpp"
@@ -306,7 +306,7 @@ class WritePageRenderer {
   WritePeriod sum_{};
   std::vector<double> seconds_{};  ///< that are sampled of each step
   std::string under_{};
-  api::JsonWriter out_{};
+  JsonWriter out_{};
 };
 
 }  // namespace

@@ -477,8 +477,8 @@ Recovery DeletionTracker::recovery(const Cluster& cluster, const NoticedDeletion
                      SystemClock{}.now().wall);
 }
 
-std::vector<api::ListedDeletion> DeletionTracker::deletions(const std::string& name) const {
-  std::vector<api::ListedDeletion> listed;
+std::vector<interfaces::ListedDeletion> DeletionTracker::deletions(const std::string& name) const {
+  std::vector<interfaces::ListedDeletion> listed;
   const auto found = clusters_.find(name);
   if (found == clusters_.end()) return listed;
   for (const auto& deletion : found->second->log.deletions) {

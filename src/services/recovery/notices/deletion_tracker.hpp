@@ -9,9 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "api/cluster/deletions.hpp"
-#include "api/cluster/key_reader.hpp"
+#include "async/task.hpp"
+#include "interfaces/connection_source.hpp"
+#include "interfaces/deletion_source.hpp"
+#include "interfaces/view_source.hpp"
 #include "model/event.hpp"
+#include "net/resolver.hpp"
 #include "recovery/notices/recovery.hpp"
 #include "store/state_writer.hpp"
 
@@ -42,13 +45,13 @@ class DeletionHost {
 ///
 /// Threads:  the loop only.
 /// Lifetime: stop() must have completed before destruction; the parts outlive it.
-class DeletionTracker final : public api::DeletionSource {
+class DeletionTracker final : public interfaces::DeletionSource {
  public:
   struct Parts {
     Executor executor;
     DeletionHost& host;
-    const api::ViewSource& views;
-    const api::ConnectionSource& connections;
+    const interfaces::ViewSource& views;
+    const interfaces::ConnectionSource& connections;
     net::Resolver& resolver;
     store::StateStore& store;
     store::StateWriter& writer;
@@ -64,7 +67,7 @@ class DeletionTracker final : public api::DeletionSource {
   Task<> stop();
   void add(const model::ClusterView& view);
 
-  std::vector<api::ListedDeletion> deletions(const std::string& name) const override;
+  std::vector<interfaces::ListedDeletion> deletions(const std::string& name) const override;
 
  private:
   struct Cluster;

@@ -1,0 +1,1 @@
+etcdmon_module(benchmarks COLD LIBS nlohmann_json::nlohmann_json)
