@@ -9,11 +9,10 @@
 
 #include <fmt/format.h>
 
-#include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "etcd/kv.hpp"
-#include "prefixes/key_segments.hpp"
+#include "prefixes/scan/page_plans.hpp"
 #include "prefixes/writes/leading.hpp"
 #include "prefixes/writes/sample.hpp"
 #include "snapshot/kubernetes.hpp"
@@ -23,9 +22,6 @@ namespace etcdmon::prefixes {
 
 namespace {
 
-constexpr std::int64_t kSample = 20;
-// Of a database without a structure that an operator knows.
-constexpr int kMaxSampledPrefixes = 100;
 // A part of a prefix with most of its data is named instead: a namespace, for example.
 constexpr std::int64_t kMostPercent = 80;
 
@@ -36,23 +32,11 @@ struct PrefixSample {
   std::string writer{};
 };
 
-std::string group_of(const std::string& key, const std::string& under) {
-  const auto resource = under.empty() ? kubernetes_prefix(key) : std::string_view();
-  const std::size_t depth = under.empty() ? 2 : 1;
-  auto prefix = resource.empty() ? path_prefix(key, under, depth) : resource;
-  // Keys such as "session:4f2a" have no slash that would end a prefix.
-  if (prefix == under) {
-    if (const auto end = end_of_segment(key, under.size()); end != std::string_view::npos)
-      return key.substr(0, end);
-  }
-  return std::string(prefix.empty() ? std::string_view(key) : prefix);
-}
-
 PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
   PrefixSample sample{.prefix = std::move(prefix), .keys = page.count()};
   std::map<std::string, int> writers;
   for (const auto& kv : page.kvs()) {
-    sample.bytes += static_cast<std::int64_t>(kv.key().size() + kv.value().size());
+    sample.bytes += stored_bytes(kv);
     if (auto writer = snapshot::last_manager_of(kv.value()); !writer.empty())
       ++writers[std::move(writer)];
   }
@@ -66,25 +50,16 @@ PrefixSample sample_of(std::string prefix, const wire::RangeResponse& page) {
 Task<Result<std::vector<PrefixSample>>> sample_below(etcd::Kv& kv, std::string under,
                                                      Deadline deadline) {
   std::vector<PrefixSample> samples;
-  auto rest = etcd::KeyRange::prefix(under);
-  while (std::ssize(samples) < kMaxSampledPrefixes) {
-    etcd::GetOptions first{.range = rest,
-                           .limit = 1,
-                           .consistency = etcd::Consistency::kSerializable,
-                           .keys_only = true};
-    const auto next = co_await kv.get(std::move(first), deadline);
-    if (!next) co_return next.error();
-    if (next->kvs().empty()) break;
-    auto prefix = group_of(next->kvs(0).key(), under);
-    auto range = etcd::KeyRange::prefix(prefix);
-    etcd::GetOptions some{
-        .range = range, .limit = kSample, .consistency = etcd::Consistency::kSerializable};
-    const auto page = co_await kv.get(std::move(some), deadline);
+  const ReadKeys read = [&kv, deadline](etcd::GetOptions options) {
+    return kv.get(std::move(options), deadline);
+  };
+  SampledPages pages(std::move(under));
+  PrefixScanner scanner(read, pages);
+  while (!scanner.done()) {
+    auto prefix = pages.prefix();
+    const auto page = co_await scanner.next();
     if (!page) co_return page.error();
-    samples.push_back(sample_of(std::move(prefix), *page));
-    const bool is_last = range.end == rest.end || range.end == std::string(1, '\0');
-    if (is_last) break;
-    rest.key = range.end;
+    if (!prefix.empty()) samples.push_back(sample_of(std::move(prefix), *page));
   }
   co_return samples;
 }

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "base/key_prefix.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::prefixes {
@@ -18,16 +17,8 @@ constexpr auto kWindow = 2min;
 constexpr auto kMarkEvery = 5s;
 constexpr auto kPageTimeout = 10s;
 
-// A member holds a whole page in memory, and the size of the next values is unknown: the first page
-// of each prefix is small, and no later one has more than kMaxKeys.
-constexpr std::int64_t kFirstKeys = 50;
-constexpr std::int64_t kMaxKeys = 500;
-// If a page has keys of several prefixes.
-constexpr std::int64_t kMaxMixedKeys = 200;
-constexpr std::int64_t kPageSize = 1 << 20;
 constexpr int kPausePerWork = 9;
 constexpr int kGentlePausePerWork = 19;
-constexpr int kGentlePagesPerPage = 4;
 
 KeyVersion version_of(const wire::KeyValue& kv) {
   return {.key = kv.key(),
@@ -39,16 +30,6 @@ KeyVersion version_of(const wire::KeyValue& kv) {
 // How often it was written cannot be seen without its earlier version.
 bool needs_earlier_version(const wire::KeyValue& kv, std::int64_t since) {
   return kv.mod_revision() > since && kv.create_revision() <= since;
-}
-
-// Keys with the same resource, or the same first path segment, have similar sizes. Empty: there are
-// many small segments.
-std::string_view similar_prefix(const wire::RangeResponse& page) {
-  const std::string_view last = page.kvs(page.kvs_size() - 1).key();
-  const auto resource = kubernetes_prefix(last);
-  if (!resource.empty()) return resource;
-  const auto segment = path_prefix(last, "", 1);
-  return page.kvs(0).key().starts_with(segment) ? segment : std::string_view();
 }
 
 }  // namespace
@@ -72,12 +53,7 @@ PrefixReader::PrefixReader(etcd::ClusterConnection& connection, const RecentRevi
       revisions_(revisions),
       count_(count),
       options_(std::move(options)),
-      ranges_(count.next),
-      page_keys_(scaled(kFirstKeys)) {}
-
-std::int64_t PrefixReader::scaled(std::int64_t amount) const {
-  return options_.is_gentle ? amount / kGentlePagesPerPage : amount;
-}
+      pages_(count.next, options_.is_gentle) {}
 
 Task<Result<wire::RangeResponse>> PrefixReader::request(etcd::GetOptions options) {
   options.consistency = etcd::Consistency::kSerializable;
@@ -100,17 +76,6 @@ Task<> PrefixReader::pause(Duration busy, std::int64_t bytes) const {
   co_await async::sleep_until(steady_clock::now() + std::max(factor * busy, rest));
 }
 
-// The latest revision, because a compaction may remove an earlier one during the measurement.
-Task<Result<wire::RangeResponse>> PrefixReader::next_page() {
-  while (true) {
-    etcd::GetOptions options{.range = ranges_.range(), .limit = page_keys_};
-    auto page = co_await request(std::move(options));
-    const bool is_too_large = !page && page.error().code == ErrorCode::kResourceExhausted;
-    if (!is_too_large || page_keys_ == 1) co_return page;
-    page_keys_ = std::max<std::int64_t>(1, page_keys_ / 8);
-  }
-}
-
 Task<> PrefixReader::add(wire::RangeResponse page) {
   const auto now = steady_clock::now();
   const auto mark = revisions_.before(now);
@@ -129,7 +94,7 @@ Task<> PrefixReader::add(wire::RangeResponse page) {
   }
   auto before = earlier.kvs().begin();
   for (const auto& kv : page.kvs()) {
-    Usage usage{.keys = 1, .bytes = static_cast<std::int64_t>(kv.key().size() + kv.value().size())};
+    Usage usage{.keys = 1, .bytes = stored_bytes(kv)};
     if (mark) {
       while (before != earlier.kvs().end() && before->key() < kv.key()) ++before;
       const bool is_known = before != earlier.kvs().end() && before->key() == kv.key();
@@ -141,29 +106,20 @@ Task<> PrefixReader::add(wire::RangeResponse page) {
     count_.counter.add(kv.key(), usage);
   }
   // Without a suspension in between: the count may be saved at any time.
-  count_.next = ranges_.next();
-}
-
-void PrefixReader::advance(const wire::RangeResponse& page) {
-  if (count_.expected == 0) count_.expected = page.count();
-  if (page.more()) {
-    similar_ = similar_prefix(page);
-    const auto key_size = 1 + static_cast<std::int64_t>(page.ByteSizeLong()) / page.kvs_size();
-    const auto most = scaled(similar_.empty() ? kMaxMixedKeys : kMaxKeys);
-    page_keys_ =
-        std::clamp<std::int64_t>(scaled(kPageSize) / key_size, 1, std::min(most, 4 * page_keys_));
-  }
-  ranges_.advance(page, similar_);
-  if (!ranges_.prefix().starts_with(similar_)) page_keys_ = scaled(kFirstKeys);
+  count_.next = pages_.next();
 }
 
 Task<Result<void>> PrefixReader::read() {
-  while (!ranges_.done()) {
+  const ReadKeys read_keys = [this](etcd::GetOptions options) {
+    return request(std::move(options));
+  };
+  PrefixScanner scanner(read_keys, pages_);
+  while (!scanner.done()) {
     auto why = options_.obstacle();
     if (!why.empty()) co_return Error{ErrorCode::kFailedPrecondition, std::move(why)};
-    auto page = co_await next_page();
+    auto page = co_await scanner.next();
     if (!page) co_return std::move(page).error();
-    advance(*page);
+    if (count_.expected == 0) count_.expected = page->count();
     co_await add(*std::move(page));
   }
   co_return Result<void>{};

@@ -10,8 +10,8 @@
 #include "async/task.hpp"
 #include "base/clock.hpp"
 #include "etcd/kv.hpp"
-#include "etcd/narrow_ranges.hpp"
 #include "prefixes/key_count.hpp"
+#include "prefixes/scan/page_plans.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -68,21 +68,15 @@ class PrefixReader {
 
  private:
   Task<Result<wire::RangeResponse>> request(etcd::GetOptions options);
-  Task<Result<wire::RangeResponse>> next_page();
   /// Adds the keys of a page, with the writes since a recent revision.
   Task<> add(wire::RangeResponse page);
-  void advance(const wire::RangeResponse& page);
   Task<> pause(Duration busy, std::int64_t bytes) const;
-  /// The keys or bytes of a page, reduced if the reader is gentle.
-  std::int64_t scaled(std::int64_t amount) const;
 
   etcd::Kv kv_;
   const RecentRevisions& revisions_;
   KeyCount& count_;
   Options options_;
-  etcd::NarrowRanges ranges_;
-  std::string similar_{};  ///< keys with this prefix have values of similar size
-  std::int64_t page_keys_;
+  SmallPages pages_;
   Cost cost_{};
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/key_grouping.hpp"
 #include "base/key_prefix.hpp"
 #include "base/printable_text.hpp"
 #include "prefixes/key_segments.hpp"
@@ -42,9 +43,8 @@ UsageCounter UsageCounter::restore(Counts counts) {
 }
 
 std::string_view UsageCounter::prefix_of(std::string_view key) const {
-  if (const auto resource = kubernetes_prefix(key); !resource.empty()) return resource;
-  const auto first = path_prefix(key, "", 1);
-  return counts_.merged.contains(first) ? first : path_prefix(key, "", 2);
+  const bool is_merged = counts_.merged.contains(path_prefix(key, "", 1));
+  return KeyGrouping{.depth = is_merged ? 1U : 2U, .by_resource = true}.group_of(key);
 }
 
 UsageCounter::Groups::iterator UsageCounter::add_group(std::string_view prefix) {

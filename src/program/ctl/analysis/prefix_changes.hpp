@@ -20,13 +20,13 @@ namespace etcdmon::ctl {
 /// Feeds the events of a watch to a tally.
 class WatchedWrites {
  public:
-  explicit WatchedWrites(Grouping grouping) : grouping_(std::move(grouping)) {}
+  explicit WatchedWrites(KeyGrouping grouping) : grouping_(std::move(grouping)) {}
 
   void add(const wire::WatchResponse& response, WallTime now);
   const prefixes::WriteTally& tally() const { return tally_; }
 
  private:
-  Grouping grouping_;
+  KeyGrouping grouping_;
   snapshot::WriterClock writers_{};
   prefixes::WriteTally tally_{};
 };

@@ -10,32 +10,17 @@
 #include <utility>
 #include <vector>
 
+#include "base/key_grouping.hpp"
 #include "base/key_prefix.hpp"
 
 namespace etcdmon::ctl {
-
-/// Which keys share a row.
-struct Grouping {
-  std::string prefix{};      ///< of all keys
-  std::size_t depth = 0;     ///< how many path segments below `prefix` are distinguished
-  bool by_resource = false;  ///< keys of Kubernetes by their resource instead
-
-  /// With a depth of 2: "/registry/pods/" for "/registry/pods/default/web".
-  std::string_view group_of(std::string_view key) const {
-    if (by_resource) {
-      const auto resource = kubernetes_prefix(key);
-      if (resource.size() > prefix.size()) return resource;
-    }
-    return path_prefix(key, prefix, depth);
-  }
-};
 
 /// One `Row` per prefix; `Row` has a member `prefix`. The number of rows is limited: further
 /// prefixes share one row.
 template <class Row>
 class PrefixGroups {
  public:
-  explicit PrefixGroups(Grouping grouping) : grouping_(std::move(grouping)) {}
+  explicit PrefixGroups(KeyGrouping grouping) : grouping_(std::move(grouping)) {}
 
   /// The row for `key`, created if necessary.
   Row& at(std::string_view key) {
@@ -62,7 +47,7 @@ class PrefixGroups {
  private:
   static constexpr std::size_t kMaxGroups = 100'000;
 
-  Grouping grouping_;
+  KeyGrouping grouping_;
   std::map<std::string, Row, std::less<>> groups_;
 };
 

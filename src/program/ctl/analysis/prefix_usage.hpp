@@ -35,7 +35,7 @@ struct KeySize {
 
 class UsageReport {
  public:
-  explicit UsageReport(Grouping grouping) : groups_(std::move(grouping)) {}
+  explicit UsageReport(KeyGrouping grouping) : groups_(std::move(grouping)) {}
 
   void add(const wire::KeyValue& kv);
   void add(std::string_view key, std::size_t value_bytes, std::int64_t version);

@@ -17,22 +17,22 @@ wire::KeyValue pair(const std::string& key, std::size_t size, std::int64_t versi
 }
 
 TEST(PrefixGroups, DistinguishAsManySegmentsAsRequested) {
-  const Grouping two{.depth = 2};
+  const KeyGrouping two{.depth = 2};
   EXPECT_EQ(two.group_of("/registry/pods/default/web"), "/registry/pods/");
   EXPECT_EQ(two.group_of("/registry/ranges"), "/registry/");
   EXPECT_EQ(two.group_of("a/b/c"), "a/b/");
   EXPECT_EQ(two.group_of("plain"), "");
-  const Grouping below{.prefix = "/registry/pods/", .depth = 1};
+  const KeyGrouping below{.prefix = "/registry/pods/", .depth = 1};
   EXPECT_EQ(below.group_of("/registry/pods/default/web"), "/registry/pods/default/");
 }
 
 TEST(PrefixGroups, AreResourcesOfKubernetesByDefault) {
-  const Grouping all{.depth = 2, .by_resource = true};
+  const KeyGrouping all{.depth = 2, .by_resource = true};
   EXPECT_EQ(all.group_of("/registry/pods/default/web"), "/registry/pods/");
   EXPECT_EQ(all.group_of("/registry/cert-manager.io/certificates/default/web"),
             "/registry/cert-manager.io/certificates/");
   EXPECT_EQ(all.group_of("app/config/x/y"), "app/config/");
-  const Grouping pods{.prefix = "/registry/pods/", .depth = 1, .by_resource = true};
+  const KeyGrouping pods{.prefix = "/registry/pods/", .depth = 1, .by_resource = true};
   EXPECT_EQ(pods.group_of("/registry/pods/default/web"), "/registry/pods/default/");
 }
 

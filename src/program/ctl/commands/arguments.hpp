@@ -43,7 +43,7 @@ Parsed<etcd::Consistency> parse_consistency(const FlagValues& flags);
 
 /// The arguments that du and top-keys have in common.
 struct ReportOptions {
-  Grouping grouping{};
+  KeyGrouping grouping{};
   std::size_t top = 0;
   Format format = Format::kSimple;
 };

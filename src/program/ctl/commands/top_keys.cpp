@@ -24,7 +24,7 @@ constexpr std::chrono::minutes kMaxDuration{10};
 
 /// Shared with the task that watches, because Ctrl-C may end either of them first.
 struct ChangeCounter {
-  ChangeCounter(etcd::ClusterConnection& connection, const Grouping& grouping, bool fragment)
+  ChangeCounter(etcd::ClusterConnection& connection, const KeyGrouping& grouping, bool fragment)
       : watch(connection, {.range = etcd::KeyRange::prefix(grouping.prefix), .fragment = fragment}),
         writes(grouping) {
     watch.on_interrupted([this](const Error& error) { last_error = error; });

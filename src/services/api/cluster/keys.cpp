@@ -4,9 +4,7 @@
 #include <charconv>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 
@@ -18,9 +16,9 @@
 #include "base/integer_text.hpp"
 #include "base/json_text.hpp"
 #include "base/key_prefix.hpp"
-#include "etcd/page_bound.hpp"
 #include "etcd/redact.hpp"
 #include "model/etcd_release.hpp"
+#include "prefixes/scan/prefix_sizes.hpp"
 #include "snapshot/kubernetes.hpp"
 #include "wire/rpc.pb.h"
 
@@ -30,159 +28,6 @@ namespace {
 
 using net::Request;
 using net::Response;
-using std::chrono::steady_clock;
-
-struct PrefixSize {
-  std::string prefix{};  ///< ends with "/", or is a whole key
-  std::int64_t keys = 0;
-  std::int64_t bytes = 0;  ///< of keys and values, without older revisions
-};
-
-struct PrefixSizes {
-  std::int64_t revision = 0;
-  MemberId read_from;
-  PrefixSize total;
-  std::vector<PrefixSize> prefixes;  ///< the largest first, and at most 1000
-};
-
-/// Which keys are read, and how many path segments below `under` are distinguished.
-struct PrefixQuery {
-  std::string under{};
-  std::size_t depth = 1;
-};
-
-constexpr std::int64_t kFirstPage = 100;
-constexpr std::int64_t kMostKeysAtOnce = 20'000;
-// Larger pages delay the member's other readers.
-constexpr std::int64_t kPageBytes = 4 << 20;
-constexpr std::int64_t kKeysPerSecond = 20'000;
-constexpr std::size_t kMaxPrefixes = 1'000;
-
-void count_key(PrefixSize& size, const wire::KeyValue& kv) {
-  ++size.keys;
-  size.bytes += static_cast<std::int64_t>(kv.key().size() + kv.value().size());
-}
-
-/// Sums up keys that arrive in order, so that those of a prefix follow each other.
-class LargestPrefixes {
- public:
-  explicit LargestPrefixes(const PrefixQuery& query) : under_(query.under), depth_(query.depth) {}
-
-  void add(const wire::KeyValue& kv) {
-    const auto prefix = prefix_of(kv.key());
-    if (current_.keys == 0 || current_.prefix != prefix) {
-      finish_current();
-      current_.prefix = prefix;
-    }
-    count_key(current_, kv);
-  }
-  std::vector<PrefixSize> take() {
-    finish_current();
-    keep_largest();
-    return std::move(largest_);
-  }
-
- private:
-  // Up to a slash, or the whole key. A leading slash does not end a prefix.
-  std::string_view prefix_of(std::string_view key) const {
-    auto end = std::max<std::size_t>(1, under_.size());
-    for (std::size_t i = 0; i < depth_; ++i) {
-      const auto slash = key.find('/', end);
-      if (slash == std::string_view::npos) return key;
-      end = slash + 1;
-    }
-    return key.substr(0, end);
-  }
-  void finish_current() {
-    if (current_.keys > 0) largest_.push_back(std::exchange(current_, {}));
-    if (largest_.size() >= 2 * kMaxPrefixes) keep_largest();
-  }
-  void keep_largest() {
-    std::ranges::stable_sort(largest_, std::greater{}, &PrefixSize::bytes);
-    if (largest_.size() > kMaxPrefixes) largest_.resize(kMaxPrefixes);
-  }
-
-  std::string under_;
-  std::size_t depth_;
-  PrefixSize current_{};
-  std::vector<PrefixSize> largest_;
-};
-
-etcd::PageBound::Page outline_of_page(const wire::RangeResponse& page, std::int64_t limit) {
-  if (page.kvs().empty()) return {.limit = limit};
-  return {.first = page.kvs(0).key(),
-          .last = page.kvs(page.kvs_size() - 1).key(),
-          .keys = page.kvs_size(),
-          .limit = limit,
-          .count = page.count(),
-          .more = page.more()};
-}
-
-Error out_of_time(std::int64_t read, std::int64_t count) {
-  return {ErrorCode::kDeadlineExceeded,
-          fmt::format("timed out after reading {} of {} keys: choose a longer prefix, or use "
-                      "`etcd-monitor ctl du`, which has no limit",
-                      read, count)};
-}
-
-Error too_many_keys(std::int64_t count) {
-  return {ErrorCode::kDeadlineExceeded,
-          fmt::format("{} keys are too many to read within the request timeout: choose a longer "
-                      "prefix, or use `etcd-monitor ctl du`, which has no limit",
-                      count)};
-}
-
-/// Reads all keys that begin with `under`, and groups them by the next segments of their path.
-/// Spares the cluster: without the quorum, and a limited number of keys a second.
-/// Errors: those of KeySource::read; kDeadlineExceeded says how many keys there are.
-Task<Result<PrefixSizes>> read_prefix_sizes(KeySource& keys, std::string cluster, PrefixQuery query,
-                                            Deadline deadline) {
-  PrefixSizes sizes;
-  LargestPrefixes prefixes(query);
-  etcd::GetOptions options{.range = etcd::KeyRange::prefix(std::move(query.under)),
-                           .limit = kFirstPage,
-                           .consistency = etcd::Consistency::kSerializable};
-  const auto end = options.range.end;
-  etcd::PageBound bound;
-  const auto after_reading = [begun = steady_clock::now()](std::int64_t read) {
-    return begun + std::chrono::milliseconds(read * 1'000 / kKeysPerSecond);
-  };
-  std::int64_t count = 0;
-  for (;;) {
-    const auto page = co_await keys.read(cluster, options, deadline);
-    // These values are larger than the previous ones.
-    if (!page && page.error().code == ErrorCode::kResourceExhausted && options.limit > 1) {
-      options.limit = std::max<std::int64_t>(1, options.limit / 8);
-      continue;
-    }
-    if (!page && page.error().code == ErrorCode::kDeadlineExceeded && count > 0)
-      co_return out_of_time(sizes.total.keys, count);
-    if (!page) co_return page.error();
-    if (options.revision == 0) {
-      options.revision = page->header().revision();
-      sizes.read_from = MemberId{page->header().member_id()};
-      count = page->count();
-    }
-    for (const auto& kv : page->kvs()) {
-      count_key(sizes.total, kv);
-      prefixes.add(kv);
-    }
-    auto range = bound.after(outline_of_page(*page, options.limit), end);
-    if (!range) break;
-    options.range = *std::move(range);
-    const auto key_size = std::max<std::int64_t>(1, sizes.total.bytes / sizes.total.keys);
-    options.limit = std::clamp<std::int64_t>(kPageBytes / key_size, 1,
-                                             std::min(kMostKeysAtOnce, 8 * options.limit));
-    // The member is spared a read whose last page could not begin in time.
-    if (after_reading(count - kMostKeysAtOnce) >= deadline) co_return too_many_keys(count);
-    const auto next = after_reading(sizes.total.keys);
-    if (next >= deadline) co_return out_of_time(sizes.total.keys, count);
-    co_await async::sleep_until(next);
-  }
-  sizes.revision = options.revision;
-  sizes.prefixes = prefixes.take();
-  co_return sizes;
-}
 
 constexpr std::int64_t kDefaultKeys = 100;
 constexpr std::int64_t kMaxKeys = 1'000;
@@ -389,9 +234,12 @@ Task<Response> Keys::answer_prefixes(const Request& request, const Caller& calle
   if (!depth) co_return refuse(request, depth.error());
   const RunningRead running(reading_);
   const auto begun = std::chrono::steady_clock::now();
-  const PrefixQuery query{under, *depth};
-  const auto sizes =
-      co_await read_prefix_sizes(keys_, cluster, query, request.deadline - kTimeToAnswer);
+  const prefixes::PrefixQuery query{under, *depth};
+  const auto deadline = request.deadline - kTimeToAnswer;
+  const prefixes::ReadKeys read_keys = [this, &cluster, deadline](etcd::GetOptions options) {
+    return keys_.read(cluster, std::move(options), deadline);
+  };
+  const auto sizes = co_await prefixes::read_prefix_sizes(read_keys, query, deadline);
   if (!sizes) co_return refuse(request, sizes.error());
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
   JsonWriter out;
