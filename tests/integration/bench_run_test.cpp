@@ -243,19 +243,22 @@ TEST_P(BenchRun, TheMarkOfAnotherRunIsNotDeleted) {
 }
 
 TEST_P(BenchRun, OperationsAllocateNoMemory) {
-  const auto allocated_in = [this](std::uint64_t ops) {
+  const auto allocated_in = [this](std::uint64_t ops, RunSpec::Http2 http2) {
     auto asked = spec("mixed");
+    asked.http2 = http2;
     asked.ops = ops;
     const auto before = allocations.load();
     EXPECT_EQ(run_through(asked).failed, 0U);
     return static_cast<double>(allocations.load() - before);
   };
-  allocated_in(2'000);
+  allocated_in(2'000, RunSpec::Http2::kRaw);
   if (allocations.load() == 0) GTEST_SKIP() << "a sanitizer allocates here";
-  const auto few = allocated_in(2'000);
-  constexpr std::uint64_t kMore = 30'000;
-  // The remaining allocations are for the health check of the members in each second.
-  EXPECT_LT(allocated_in(2'000 + kMore) - few, 0.05 * kMore);
+  for (const auto http2 : {RunSpec::Http2::kRaw, RunSpec::Http2::kReference}) {
+    const auto few = allocated_in(2'000, http2);
+    constexpr std::uint64_t kMore = 30'000;
+    // The remaining allocations are for the health check of the members in each second.
+    EXPECT_LT(allocated_in(2'000 + kMore, http2) - few, 0.05 * kMore) << static_cast<int>(http2);
+  }
 }
 
 TEST_P(BenchRun, TheDurationIncludesTimeWithoutRequests) {

@@ -1,6 +1,7 @@
 #include <deque>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "base/assert.hpp"
 #include "bench/http2/transport.hpp"
@@ -10,17 +11,6 @@
 namespace etcdmon::bench {
 
 namespace {
-
-struct Unary final : rpc::UnaryExchange {
-  void ready() override {}
-  Call* call = nullptr;
-  std::string message;
-};
-struct Stream final : rpc::StreamExchange {
-  void ready() override {}
-  Call* call = nullptr;
-  std::deque<std::string> outgoing;
-};
 
 rpc::Http2SessionOptions session_options(const TransportOptions& options) {
   rpc::Http2SessionOptions result;
@@ -32,8 +22,8 @@ rpc::Http2SessionOptions session_options(const TransportOptions& options) {
   return result;
 }
 
-/// Adapts rpc::Http2Session to the interface Transport. Allocates for each call, so it is useful
-/// only as a reference for the results of RawTransport.
+/// Adapts rpc::Http2Session to the interface Transport, as a reference for the results of
+/// RawTransport. Unary calls reuse their memory, so that the cost of the two can be compared too.
 class ReferenceTransport final : public Transport {
  public:
   ReferenceTransport(TransportOptions options, CallEvents& events)
@@ -42,10 +32,10 @@ class ReferenceTransport final : public Transport {
     session_.open(now_, SteadyTime::max());
   }
   ~ReferenceTransport() override {
-    for (auto& [call, exchange] : exchanges_) {
-      session_.cancel(*exchange);
-      call->state = Call::State::kIdle;
+    for (const auto& unary : unaries_) {
+      if (unary->call != nullptr) cancel(*unary->call);
     }
+    while (!streams_.empty()) cancel(*streams_.begin()->first);
   }
 
   void receive(std::span<const std::byte> bytes, SteadyTime now) override {
@@ -56,20 +46,17 @@ class ReferenceTransport final : public Transport {
 
   void start(Call& call, std::string_view path, std::span<const std::byte> message,
              HalfClose half_close) override {
-    const std::string text(as_text(message));
+    ETCDMON_ASSERT(call.idle());
     call.state = Call::State::kHeaders;
     if (call.kind == Call::Kind::kUnary) {
-      auto unary = std::make_unique<Unary>();
-      unary->call = &call;
-      unary->message = text;
-      unary->request = unary->message;
-      auto& exchange = add(call, path, std::move(unary));
-      session_.submit(static_cast<Unary&>(exchange), now_);
+      auto& unary = add_unary(call);
+      set_headers(unary, path);
+      unary.request = unary.message.assign(as_text(message));
+      session_.submit(unary, now_);
     } else {
-      auto stream = std::make_unique<Stream>();
-      stream->call = &call;
-      auto& exchange = add(call, path, std::move(stream));
-      session_.submit(static_cast<Stream&>(exchange), text,
+      auto& stream = streams_.try_emplace(&call, *this, call).first->second;
+      set_headers(stream, path);
+      session_.submit(stream, std::string(as_text(message)),
                       half_close == HalfClose::kYes ? rpc::Http2Session::HalfClose::kYes
                                                     : rpc::Http2Session::HalfClose::kNo,
                       now_);
@@ -78,18 +65,20 @@ class ReferenceTransport final : public Transport {
   }
 
   void send(Call& call, std::span<const std::byte> message) override {
-    const auto found = exchanges_.find(&call);
-    if (found == exchanges_.end()) return;
-    auto& stream = static_cast<Stream&>(*found->second);
-    stream.outgoing.emplace_back(as_text(message));
-    send_next(stream);
+    auto* stream = stream_of(call);
+    if (stream == nullptr) return;
+    stream->outgoing.emplace_back(as_text(message));
+    send_next(*stream);
   }
 
   void cancel(Call& call) override {
-    const auto found = exchanges_.find(&call);
-    if (found == exchanges_.end()) return;
-    session_.cancel(*found->second);
-    remove(call);
+    if (auto* unary = unary_of(call)) {
+      session_.cancel(*unary);
+      remove(*unary);
+    } else if (auto* stream = stream_of(call)) {
+      session_.cancel(*stream);
+      remove(*stream);
+    }
   }
 
   void close(const Error& why) override {
@@ -99,9 +88,9 @@ class ReferenceTransport final : public Transport {
 
   ByteQueue& output() override {
     constexpr std::size_t kAll = 1U << 30U;
-    std::string bytes;
-    session_.produce(bytes, kAll, now_);
-    output_.append(std::as_bytes(std::span(bytes)));
+    produced_.clear();
+    session_.produce(produced_, kAll, now_);
+    output_.append(std::as_bytes(std::span(produced_)));
     dispatch();
     return output_;
   }
@@ -121,21 +110,65 @@ class ReferenceTransport final : public Transport {
     return State::kEnded;
   }
   const Error& error() const override { return session_.error(); }
-  std::size_t active_calls() const override { return exchanges_.size(); }
+  std::size_t active_calls() const override {
+    return unaries_.size() - unused_.size() + streams_.size();
+  }
   TransportCounts counts() const override { return {}; }
 
  private:
-  rpc::Exchange& add(Call& call, std::string_view path, std::unique_ptr<rpc::Exchange> exchange) {
-    exchange->path = path;
-    if (!metadata_.empty()) exchange->metadata = &metadata_;
-    auto& slot = exchanges_[&call];
-    ETCDMON_ASSERT(!slot);
-    slot = std::move(exchange);
-    return *slot;
+  struct Unary final : rpc::UnaryExchange {
+    Unary(ReferenceTransport& owner, std::size_t position) : transport(owner), index(position) {}
+    void ready() override { transport.finish_unary(*this); }
+
+    ReferenceTransport& transport;
+    std::size_t index;     ///< in unaries_
+    Call* call = nullptr;  ///< nullptr: unused
+    std::string message;
+  };
+  struct Stream final : rpc::StreamExchange {
+    Stream(ReferenceTransport& owner, Call& started) : transport(owner), call(started) {}
+    void ready() override { transport.process_stream(*this); }
+
+    ReferenceTransport& transport;
+    Call& call;
+    std::deque<std::string> outgoing;
+  };
+
+  void set_headers(rpc::Exchange& exchange, std::string_view path) const {
+    exchange.path = path;
+    if (!metadata_.empty()) exchange.metadata = &metadata_;
   }
-  void remove(Call& call) {
-    call.state = Call::State::kIdle;
-    exchanges_.erase(&call);
+
+  Unary& add_unary(Call& call) {
+    if (unused_.empty()) {
+      unaries_.push_back(std::make_unique<Unary>(*this, unaries_.size()));
+      unused_.push_back(unaries_.back().get());
+    }
+    auto& unary = *unused_.back();
+    unused_.pop_back();
+    unary.call = &call;
+    // The session keeps the id of the stream, so the call has room for this index.
+    call.id = static_cast<std::int32_t>(unary.index);
+    return unary;
+  }
+
+  Unary* unary_of(const Call& call) {
+    const auto index = static_cast<std::size_t>(call.id);
+    return index < unaries_.size() && unaries_[index]->call == &call ? unaries_[index].get()
+                                                                     : nullptr;
+  }
+  Stream* stream_of(Call& call) {
+    const auto found = streams_.find(&call);
+    return found == streams_.end() ? nullptr : &found->second;
+  }
+
+  void remove(Unary& unary) {
+    std::exchange(unary.call, nullptr)->state = Call::State::kIdle;
+    unused_.push_back(&unary);
+  }
+  void remove(Stream& stream) {
+    stream.call.state = Call::State::kIdle;
+    streams_.erase(&stream.call);
   }
 
   void send_next(Stream& stream) {
@@ -147,42 +180,36 @@ class ReferenceTransport final : public Transport {
   // Events may start calls and so call dispatch() again: the outer loop then handles their results.
   void dispatch() {
     if (std::exchange(dispatching_, true)) return;
-    while (auto* exchange = session_.next_ready()) {
-      if (auto* unary = dynamic_cast<Unary*>(exchange)) {
-        finish_unary(*unary);
-      } else {
-        process_stream(static_cast<Stream&>(*exchange));
-      }
-    }
+    while (auto* exchange = session_.next_ready()) exchange->ready();
     dispatching_ = false;
   }
 
   void finish_unary(Unary& unary) {
     auto& call = *unary.call;
     const auto error = unary.error();
-    const auto answer = std::move(unary.response);
-    remove(call);
+    // An event may start the next call in `unary`.
+    response_.swap(unary.response);
+    remove(unary);
     if (!error) {
       call.state = Call::State::kBody;
-      events_.on_message(call, std::as_bytes(std::span(answer)));
+      events_.on_message(call, std::as_bytes(std::span(response_)));
       call.state = Call::State::kIdle;
     }
     events_.on_end(call, error ? &*error : nullptr);
   }
 
   void process_stream(Stream& stream) {
-    auto& call = *stream.call;
+    auto& call = stream.call;
     while (auto message = session_.take_message(stream)) {
       events_.on_message(call, std::as_bytes(std::span(*message)));
-      const auto found = exchanges_.find(&call);
-      if (found == exchanges_.end() || found->second.get() != &stream) return;  // cancelled
+      if (stream_of(call) != &stream) return;  // cancelled
     }
     if (!stream.done()) {
       send_next(stream);
       return;
     }
     const auto error = stream.error();
-    remove(call);
+    remove(stream);
     events_.on_end(call, error ? &*error : nullptr);
   }
 
@@ -190,7 +217,11 @@ class ReferenceTransport final : public Transport {
   SteadyTime now_;
   rpc::Http2Session session_;
   rpc::Metadata metadata_;
-  std::unordered_map<Call*, std::unique_ptr<rpc::Exchange>> exchanges_;
+  std::vector<std::unique_ptr<Unary>> unaries_;  // as many as were ever open at once
+  std::vector<Unary*> unused_;
+  std::unordered_map<Call*, Stream> streams_;
+  std::string response_;  // of the unary call that is being reported
+  std::string produced_;
   ByteQueue output_;
   bool dispatching_ = false;
 };
