@@ -414,6 +414,26 @@ TEST(BenchEnds, LaterRunsReportKeysOfAHungMember) {
   EXPECT_THAT(cluster.etcdctl({"get", "--prefix", kPrefix, "--keys-only"}), IsEmpty());
 }
 
+// With this dial timeout, the run cannot end if any of its steps connects to the frozen member.
+TEST(BenchStarts, WithoutAFrozenEndpoint) {
+  EtcdCluster cluster;
+  const auto frozen = cluster.follower();
+  const auto second = cluster.endpoint((frozen + 1) % 3);
+  const auto third = cluster.endpoint((frozen + 2) % 3);
+  cluster.stop(frozen);
+  const auto run = kit::run_command(
+      {kit::monitor_binary(), "bench", "write", "--ops=20", "--force", "--dial-timeout=5m", "-w",
+       "json", fmt::format("--endpoints={},{},{}", cluster.endpoint(frozen), second, third)},
+      {}, 60s);
+  cluster.cont(frozen);
+  ASSERT_EQ(run.status.code, 0) << run.err;
+  const auto result = json::parse(run.out);
+  EXPECT_EQ(result["successful"], 20);
+  EXPECT_EQ(result["endpoints"], json::array({second, third}));
+  EXPECT_THAT(result["notes"].dump(), HasSubstr(cluster.endpoint(frozen) + " was left out"));
+  EXPECT_THAT(cluster.etcdctl({"get", "--prefix", kPrefix, "--keys-only"}), IsEmpty());
+}
+
 // All users of a machine can read the command lines of processes, and root their environment.
 TEST(BenchChild, GetsSecretsByPipe) {
   const TempDir dir;

@@ -1,11 +1,13 @@
 #include "bench/benchmark.hpp"
 
+#include <algorithm>
 #include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/units.hpp"
 #include "base/version.hpp"
 #include "bench/cluster/cluster_client.hpp"
 #include "bench/cluster/prefix_claim.hpp"
@@ -18,7 +20,7 @@ namespace etcdmon::bench {
 namespace {
 
 constexpr Milliseconds kCallTimeout{30'000};
-// For the status of each member after the run.
+// For the status of each member before and after the run.
 constexpr Milliseconds kStatusTimeout{2'000};
 constexpr Milliseconds kStatusTimeoutAfterStop{250};
 // After a run with unanswered writes, so that they are applied before the keys are deleted.
@@ -42,8 +44,7 @@ std::string claim_owner() {
                      os::process_id(), to_rfc3339(SystemClock{}.now().wall));
 }
 
-// The endpoints after the run. Later calls use only those that respond, since each one that hangs
-// would cost a whole timeout.
+// Later calls avoid the endpoints that hang, since each one would cost a whole timeout.
 struct Reachability {
   std::vector<net::Endpoint> responding;
   std::vector<std::string> hanging;
@@ -61,6 +62,18 @@ Result<Reachability> check_endpoints(const RunSpec& spec, Milliseconds timeout) 
     }
   }
   return result;
+}
+
+// Returns the URLs of the removed endpoints. If none responds in time, the network may just be
+// slow: all stay, and get the whole dial timeout.
+Result<std::vector<std::string>> remove_hanging_endpoints(RunSpec& spec) {
+  if (spec.endpoints.size() < 2) return std::vector<std::string>();
+  ETCDMON_TRY(auto endpoints, check_endpoints(spec, kStatusTimeout));
+  if (endpoints.responding.empty()) return std::vector<std::string>();
+  std::erase_if(spec.endpoints, [&endpoints](const net::Endpoint& endpoint) {
+    return std::ranges::find(endpoints.hanging, endpoint.url()) != endpoints.hanging.end();
+  });
+  return std::move(endpoints.hanging);
 }
 
 std::string how_to_delete(const std::string& prefix) {
@@ -153,6 +166,7 @@ Result<report::BenchmarkRecord> run_benchmark(BenchmarkPlan plan, const Benchmar
   const auto preflight = check_cluster(*plan.cluster, safety, plan.spec);
   if (auto checked = check_objections(preflight, safety.force, messages); !checked)
     return std::move(checked).error();
+  ETCDMON_TRY(const auto hanging, remove_hanging_endpoints(plan.spec));
   {
     ETCDMON_TRY(const auto cluster, ClusterClient::make(plan.spec, kCallTimeout));
     auto claimed = claim_prefix(*cluster, plan.spec.prefix, claim_owner(), safety.clear_prefix,
@@ -173,6 +187,10 @@ Result<report::BenchmarkRecord> run_benchmark(BenchmarkPlan plan, const Benchmar
   const auto finished = finish(plan, hooks, result, messages);
   if (!run_result) return std::move(run_result).error();
   if (!finished) return finished.error();
+  for (const auto& url : hanging) {
+    result.notes.push_back(fmt::format("{} was left out of the run: it did not respond within {}",
+                                       url, format_duration(kStatusTimeout)));
+  }
   return make_record(std::move(plan), std::move(result));
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "async/run_on.hpp"
+#include "async/when_all.hpp"
 #include "etcd/cluster_connection.hpp"
 #include "etcd/lease.hpp"
 #include "net/http_get_client.hpp"
@@ -128,15 +129,12 @@ Result<std::string> ClusterClient::log_in() {
   });
 }
 
-Result<model::StatusSample> ClusterClient::status(std::size_t endpoint, Milliseconds timeout) {
-  return run_on(
-      loop_, connections_[endpoint]->client().status(std::chrono::steady_clock::now() + timeout));
-}
-
 std::vector<Result<model::StatusSample>> ClusterClient::statuses(Milliseconds timeout) {
-  std::vector<Result<model::StatusSample>> all;
-  for (std::size_t i = 0; i < connections_.size(); ++i) all.push_back(status(i, timeout));
-  return all;
+  const auto until = std::chrono::steady_clock::now() + timeout;
+  std::vector<Task<Result<model::StatusSample>>> requests;
+  for (const auto& connection : connections_)
+    requests.push_back(connection->client().status(until));
+  return run_on(loop_, async::when_all(std::move(requests)));
 }
 
 Result<std::vector<MemberStatus>> ClusterClient::members(Milliseconds timeout) {
@@ -155,10 +153,7 @@ Result<std::vector<MemberStatus>> ClusterClient::members(Milliseconds timeout) {
 }
 
 bool ClusterClient::any_responds(Milliseconds timeout) {
-  for (std::size_t i = 0; i < connections_.size(); ++i) {
-    if (status(i, timeout)) return true;
-  }
-  return false;
+  return static_cast<bool>(members(timeout));
 }
 
 Result<etcd::MemberListReply> ClusterClient::member_list() {

@@ -38,7 +38,7 @@ class ClusterClient {
   /// Returns a new auth token; empty if the run has no user or authentication is disabled.
   Result<std::string> log_in();
 
-  /// The status of each endpoint, in their order. `timeout` applies to each.
+  /// The status of each endpoint, in their order. All are asked at the same time.
   std::vector<Result<model::StatusSample>> statuses(Milliseconds timeout);
   /// Only the endpoints that respond. Errors: the first one, if no endpoint responds.
   Result<std::vector<MemberStatus>> members(Milliseconds timeout);
@@ -65,7 +65,6 @@ class ClusterClient {
 
   template <class Call>
   auto call(const Call& make_call);
-  Result<model::StatusSample> status(std::size_t endpoint, Milliseconds timeout);
   Deadline deadline() const { return std::chrono::steady_clock::now() + timeout_; }
 
   std::vector<net::Endpoint> endpoints_;
