@@ -16,6 +16,8 @@ from .sims import grpc_body
 SHAPES = ((8, 16), (100, 1))
 GOAL = 0.75
 TLS_GOAL = 0.5
+# Has no goal: ADR 0001 uses its figure to decide whether our own HTTP/2 is worth keeping.
+REFERENCE = "bench with nghttp2"
 
 # As long as the keys and values of the benchmark, and outside of its prefix.
 KEY = b"/perf/h2load/".ljust(52, b"0")
@@ -64,7 +66,8 @@ def on_etcd(section: Section, version: etcds.Version, folder: Path, quick: bool,
         for workload in ("read", "write"):
             for shape in SHAPES:
                 def clients(calls: int) -> Dict[str, Client]:
-                    return {"bench": bench(url, workload, calls, shape, *more), "h2load": h2load_of(folder, url, workload, calls, shape, *groups)}
+                    both = {"bench": bench(url, workload, calls, shape, *more), "h2load": h2load_of(folder, url, workload, calls, shape, *groups)}
+                    return {**both, REFERENCE: bench(url, workload, calls, shape, "--reference")} if workload == "read" and not tls else both
 
                 # No fewer where it is quick: the start of a process would count as much as its calls.
                 calls = (50_000 if workload == "read" else 25_000) // (1 if shape[1] > 1 else 2)
@@ -77,6 +80,8 @@ def on_etcd(section: Section, version: etcds.Version, folder: Path, quick: bool,
                 ratio = duel.cpu_ratio("bench")
                 name = f"{shape[0]} × {shape[1]}"
                 section.row(f"load generator, CPU of a {workload} ÷ h2load, {label}, {name}", f"≤ {goal}", ratio.text(2), ratio.median <= goal)
+                if REFERENCE in duel.clients:
+                    section.notes.append(f"With `--http2=reference`, CPU of a read ÷ h2load, {label}, {name}: {duel.cpu_ratio(REFERENCE).text(2)}.")
                 rows += duel.table_rows(label, workload, name)
     return rows
 
