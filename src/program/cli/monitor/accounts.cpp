@@ -103,7 +103,7 @@ Result<Exit> save(const AccountOptions& options, Kind kind,
   store.reset();  // a monitor that is starting needs the lock
   if (is_monitor_running) {
     // The next command of a script may already use the account.
-    std::this_thread::sleep_for(2 * api::kAccountInterval);
+    std::this_thread::sleep_for(api::kAccountInterval * 3 / 2);
     fmt::print(stderr, "{}\n", done);
   } else {
     ETCDMON_TRY(const auto path, state_path(options.settings()));
