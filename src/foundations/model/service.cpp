@@ -65,7 +65,8 @@ bool fails_requests(const Verdict& verdict) {
           verdict.check == kReadFailing || verdict.check == kNewConnectionsFailing);
 }
 
-Service service_of(const Observation& seen, const Assessment& judged, const Service& before) {
+Service service_of(const Observation& seen, const Assessment& judged, const Service& before,
+                   bool is_electing) {
   using enum Check;
   const auto& quorum = judged.quorum;
   Service service;
@@ -76,10 +77,14 @@ Service service_of(const Observation& seen, const Assessment& judged, const Serv
            (quorum.available > 0 &&
             quorum.available + count_untried_voters(judged) >= quorum.quorum_size))
     service.reads = quorum.has_quorum;
+  // The quorum keeps its last known state until the opposite is proven, but requests wait at once.
+  const bool is_paused = service.reads == true && is_electing;
+  if (is_paused) service.reads.reset();
   const auto outage = start_of_any(judged, {kQuorumLost, kNoLeader, kAlarmNospace, kAlarmCorrupt});
   service.writes = outage ? std::optional(false) : service.reads;
   if (service.writes == true && are_alarms_unknown(seen)) service.writes.reset();
-  service.impact = worst_impact(judged, service.writes);
+  service.impact =
+      std::max(worst_impact(judged, service.writes), is_paused ? Impact::kSlow : Impact::kNone);
   const bool continues = service.impact == before.impact && before.since != SteadyTime{};
   service.since = outage.value_or(continues ? before.since : judged.at.steady);
 
@@ -92,6 +97,12 @@ Service service_of(const Observation& seen, const Assessment& judged, const Serv
                       return member.state.settled || member.id.none();
                     });
   return service;
+}
+
+bool requests_wait(const Assessment& judged) {
+  const auto& quorum = judged.quorum;
+  return !judged.service.reads && judged.service.impact >= Impact::kSlow &&
+         quorum.has_quorum == true && quorum.available >= quorum.quorum_size;
 }
 
 void copy_states(const Assessment& judged, std::span<MemberView> members) {

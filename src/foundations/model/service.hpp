@@ -11,7 +11,12 @@ namespace etcdmon::model {
 bool fails_requests(const Verdict& verdict);
 
 /// For Assessment::service, from the rest of `judged`. `before`: of the last judgement.
-Service service_of(const Observation& seen, const Assessment& judged, const Service& before = {});
+/// `is_electing`: the leader was lost, and no request has succeeded since.
+Service service_of(const Observation& seen, const Assessment& judged, const Service& before = {},
+                   bool is_electing = false);
+
+/// A majority is up, but requests wait for an election. It is too early to say that they fail.
+bool requests_wait(const Assessment& judged);
 
 /// Sets Metric::kUp, and notes whose requests have no latency. In the order of `judged.members`.
 void copy_states(const Assessment& judged, std::span<MemberView> members);

@@ -37,8 +37,9 @@ const Meaning kOverQuota{.headline = "The database is over its quota.",
 // One or two voters can never lose one, so that it is no problem of theirs.
 bool is_at_risk(const ClusterView& cluster) {
   const auto& quorum = cluster.assessment.quorum;
-  return cluster.assessment.service.reads == true && quorum.voters >= 3 &&
-         quorum.failures_tolerated == 0;
+  const bool has_majority =
+      cluster.assessment.service.reads == true || model::requests_wait(cluster.assessment);
+  return has_majority && quorum.voters >= 3 && quorum.failures_tolerated == 0;
 }
 
 // The certificate that a finding names; nullptr if it is not known.
@@ -162,6 +163,7 @@ std::string_view effect_of_others(const ClusterView& cluster) {
   const auto is_certain = [&cluster](const model::Verdict& verdict) {
     return model::fails_requests(verdict) && !concerns_published_port(verdict, cluster);
   };
+  if (model::requests_wait(assessment)) return "Writes wait for a new leader.";
   if (service.impact == Impact::kSomeFail && assessment.partition.cut_off.empty() &&
       std::ranges::none_of(assessment.verdicts, is_certain))
     return "Another problem may be affecting applications.";

@@ -10,6 +10,7 @@
 #include "alert/headline/present_problems.hpp"
 #include "alert/maintenance/texts.hpp"
 #include "model/peer_finding.hpp"
+#include "model/service.hpp"
 
 namespace etcdmon::alert {
 
@@ -119,7 +120,9 @@ std::optional<Headline> headline_without_problem(const ClusterView& cluster,
   // The alerts about a cluster that was replaced say nothing about its successor.
   const bool is_replaced = cluster.observation.membership.restored_as && !assessment.service.reads;
   // These problems prove that applications are affected, also if the quorum is not known.
-  const bool is_proven = assessment.service.reads || leads_with(problems, HeadlineKind::kNoLeader);
+  const bool is_proven = assessment.service.reads ||
+                         leads_with(problems, HeadlineKind::kNoLeader) ||
+                         (assessment.healthy == false && model::requests_wait(assessment));
   if (!assessment.healthy || is_replaced || !is_proven) return not_known(cluster);
   if (auto planned = planned_headline(cluster, problems)) return planned;
   // No measurement shows that what was lost is back.

@@ -72,6 +72,9 @@ std::vector<model::Verdict> find_verdicts(const CheckContext& context);
 model::MemberState judge_member(const CheckContext& context, std::size_t subject,
                                 const std::vector<model::Verdict>& verdicts);
 
+/// Whether the leader was lost, and no linearizable read has succeeded since.
+bool is_electing(const CheckContext& context);
+
 /// For Assessment::outage_since, after find_verdicts().
 std::optional<WallTime> find_outage(const CheckContext& context,
                                     const std::vector<model::Verdict>& verdicts);

@@ -157,7 +157,8 @@ Judgement judge(JudgeStatePtr state, const model::Observation& observation,
   assessment.outage_since = find_outage(context, assessment.verdicts);
   assessment.members = assess_members(context, assessment.verdicts);
   assessment.healthy = cluster_health(context, assessment.verdicts);
-  assessment.service = state->service = model::service_of(observation, assessment, state->service);
+  assessment.service = state->service =
+      model::service_of(observation, assessment, state->service, is_electing(context));
   result.events = find_events(input, assessment, *state);
   result.state = std::move(state);
   return result;

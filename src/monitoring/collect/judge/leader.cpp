@@ -344,6 +344,21 @@ model::LeaderAssessment judge_leader(const JudgeInput& input, std::span<MemberMe
   return assessment;
 }
 
+bool is_electing(const CheckContext& context) {
+  const auto& memory = context.memory.leader;
+  const auto& members = context.memory.members;
+  if (!memory.leaderless_since) return false;
+  auto since = *memory.leaderless_since;
+  // While its followers name it, a leader may be lost only to the monitor.
+  if (const auto last = context.input.index_of(memory.last); last && !memory.reported_leaderless) {
+    const auto& status = context.input.subjects[*last].facts->status;
+    if (status && members[*last].reach.reach == model::Reach::kHung)
+      since = std::min(since, status->received + 2 * context.input.pulse_interval());
+  }
+  return std::ranges::none_of(
+      members, [since](const MemberMemory& member) { return member.linearizable.ok_sent > since; });
+}
+
 void report_leader(const CheckContext& context, VerdictCollector& verdicts) {
   const auto& input = context.input;
   const auto& memory = context.memory.leader;

@@ -64,6 +64,59 @@ TEST(Outage, AStandstillCountsBeforeQuorumIsLost) {
   }
 }
 
+TEST(Outage, WritesDoNotWorkDuringAnElection) {
+  const struct {
+    const char* name;
+    void (*lose_leader)(TestCluster&);
+  } rows[] = {
+      {"the leader dies", [](TestCluster& c) { c.kill("a"); }},
+      {"the leader freezes",
+       [](TestCluster& c) {
+         c["a"].mode = Mode::kStopped;
+         c.run(4);
+       }},
+      {"the followers drop it",
+       [](TestCluster& c) {
+         c.follow({"a", "b", "c"}, "", 5);
+         c.run(1);
+       }},
+  };
+  for (const auto& row : rows) {
+    for (const auto timeout : {1'000ms, 5'000ms}) {
+      SCOPED_TRACE(testing::Message() << row.name << ", " << timeout.count() << " ms");
+      TestCluster cluster(3);
+      cluster.options.election_timeout = timeout;
+      cluster.run(40);
+      row.lose_leader(cluster);
+      for (int second = 0; second < 8; ++second) {
+        EXPECT_NE(cluster.assessment.service.writes, true) << second;
+        EXPECT_GE(cluster.assessment.service.impact, model::Impact::kSlow) << second;
+        if (second == 4) cluster.follow({"b", "c"}, "", 6);
+        cluster.run(1);
+      }
+      cluster.follow({"a", "b", "c"}, "b", 7);
+      cluster.run(2);
+      EXPECT_EQ(cluster.assessment.service.writes, true);
+    }
+  }
+}
+
+TEST(Outage, ALeaderThatOnlyTheMonitorHasLostIsNoElection) {
+  for (const auto mode : {Mode::kBlackHoled, Mode::kRefusing}) {
+    TestCluster cluster(3);
+    cluster.options.election_timeout = 5'000ms;
+    cluster.run(40);
+    cluster["a"].mode = mode;
+    cluster["b"].reads = cluster["c"].reads = true;
+    // A refused connection looks like a death until the next read.
+    if (mode == Mode::kRefusing) cluster.run(1);
+    for (int second = 0; second < 15; ++second) {
+      cluster.run(1);
+      EXPECT_EQ(cluster.assessment.service.writes, true) << second;
+    }
+  }
+}
+
 TEST(Outage, BeginsWhenItsVerdictSays) {
   TestCluster cluster(3);
   cluster.run(10);
