@@ -8,8 +8,10 @@
 
 #include "ctl/text/table.hpp"
 #include "top/cluster_data.hpp"
+#include "top/incident.hpp"
 #include "top/last_hour.hpp"
 #include "top/lists.hpp"
+#include "top/maintenance.hpp"
 #include "top/member_table.hpp"
 #include "top/paragraphs.hpp"
 #include "top/row.hpp"
@@ -23,109 +25,6 @@ namespace etcdmon::top {
 namespace {
 
 using Rows = std::vector<Row>;
-
-Style style_of_state(const MaintainedRow& member) {
-  if (member.state == "next") return Style::kStrong;
-  return member.state == "stopped" || member.state == "catching up" ? Style::kWarning
-                                                                    : Style::kPlain;
-}
-
-void add_members(Rows& rows, const Size& size, const std::vector<MaintainedRow>& members) {
-  std::size_t name = 6;
-  for (const auto& member : members) name = std::max(name, ctl::display_width(member.name));
-  name = std::min(name, size.width / 4);
-  // A time with a zone is wider.
-  std::size_t time = 10;
-  for (const auto& member : members) time = std::max(time, ctl::display_width(member.stopped));
-  const auto stopped = name + 27 + time;
-  const std::array<std::size_t, 6> ends{name + 3, name + 14,   name + 26,
-                                        stopped,  stopped + 9, stopped + 18};
-  const auto put = [&](const MaintainedRow& member, Style names, Style states, Style others) {
-    auto& row = rows.emplace_back(size.width);
-    row.put(1, shorten(member.name, name), names);
-    row.put(ends[0], member.role, others);
-    row.put(ends[1], member.state, states);
-    row.put_right(ends[3], member.stopped, others);
-    row.put_right(ends[4], member.down, others);
-    row.put_right(ends[5], member.behind, others);
-    row.put(ends[5] + 2, member.version, others);
-  };
-  put({"MEMBER", "ROLE", "STATE", "STOPPED", "DOWN", "LAG", "VERSION"}, Style::kLabel,
-      Style::kLabel, Style::kLabel);
-  for (const auto& member : members)
-    put(member, Style::kStrong, style_of_state(member), Style::kPlain);
-}
-
-Rows maintenance_page(const ClusterData& cluster, const Size& size) {
-  const auto& maintenance = cluster.maintenance;
-  Rows rows;
-  rows.emplace_back(size.width);
-  if (!maintenance.is_known) {
-    add_lines(rows, size, 1, "Maintenance status is unavailable: the monitor did not return it.",
-              Style::kPlain);
-    return rows;
-  }
-  if (maintenance.members.empty()) {
-    add_lines(rows, size, 1, "No maintenance is in progress. To start one:", Style::kPlain);
-    add_lines(rows, size, 3,
-              fmt::format("etcd-monitor maintenance start --cluster={} --for=1h", cluster.name),
-              Style::kGood);
-    return rows;
-  }
-  const auto& headline = maintenance.headline;
-  add_lines(rows, size, 1, fmt::format("{} {}", headline.text, headline.impact),
-            headline.tone == model::Tone::kWarning ? Style::kWarning : Style::kStrong);
-  add_lines(rows, size, 1, maintenance.about, Style::kLabel);
-  rows.emplace_back(size.width);
-  add_members(rows, size, maintenance.members);
-  for (const auto& step : maintenance.steps) {
-    rows.emplace_back(size.width);
-    add_step(rows, size, step);
-  }
-  if (maintenance.unsent.empty()) return rows;
-  rows.emplace_back(size.width);
-  rows.emplace_back(size.width).put(1, "SUPPRESSED ALERTS", Style::kLabel);
-  for (const auto& text : maintenance.unsent) add_lines(rows, size, 1, text, Style::kPlain);
-  return rows;
-}
-
-// The open incident of the cluster: its cause, the next step and its timeline.
-std::vector<Row> incident_page(const ClusterData& cluster, const Size& size) {
-  const auto& incident = cluster.incident;
-  std::vector<Row> rows;
-  rows.emplace_back(size.width);
-  if (!incident.is_known) {
-    add_lines(rows, size, 1, "Incidents are unavailable: the monitor did not return them.",
-              Style::kPlain);
-    return rows;
-  }
-  if (incident.id.empty()) {
-    add_lines(rows, size, 1, "No open incidents.", Style::kPlain);
-    return rows;
-  }
-  add_lines(rows, size, 1, incident.headline, Style::kStrong);
-  add_lines(rows, size, 1, fmt::format("Incident {}. {}", incident.id, incident.handling),
-            Style::kLabel);
-  if (!incident.next.text.empty()) {
-    rows.emplace_back(size.width);
-    add_step(rows, size, incident.next);
-  }
-  rows.emplace_back(size.width);
-  rows.emplace_back(size.width).put(1, "CAUSE", Style::kLabel);
-  add_lines(rows, size, 1, incident.cause.empty() ? "Not known yet." : incident.cause,
-            Style::kPlain);
-  rows.emplace_back(size.width);
-  rows.emplace_back(size.width).put(1, "TIMELINE", Style::kLabel);
-  std::size_t text_column = 11;
-  for (const auto& entry : incident.timeline)
-    text_column = std::max(text_column, moment_text(entry.at, cluster.at).size() + 2);
-  for (const auto& entry : incident.timeline) {
-    const auto first = rows.size();
-    add_lines(rows, size, text_column, entry.text, Style::kPlain);
-    if (rows.size() > first) rows[first].put(1, moment_text(entry.at, cluster.at), Style::kLabel);
-  }
-  return rows;
-}
 
 void append_rows(Rows& out, Rows rows) {
   std::ranges::move(rows, std::back_inserter(out));
