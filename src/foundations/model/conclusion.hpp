@@ -1,6 +1,8 @@
 // model/conclusion.hpp: what the evaluation of a cluster has decided. Outputs only print it.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -8,10 +10,12 @@
 #include <vector>
 
 #include "base/clock.hpp"
+#include "base/shared_value.hpp"
 #include "model/advice.hpp"
 #include "model/alert.hpp"
 #include "model/diagnosis.hpp"
 #include "model/headline.hpp"
+#include "model/member_display.hpp"
 #include "model/recorded_cause.hpp"
 #include "model/verdict.hpp"
 
@@ -77,6 +81,7 @@ struct AlertEntry {
   std::string leader{};  ///< its id; empty: this alert leads
   int related = 0;       ///< the alerts that this one leads
   std::optional<WallTime> problem_ended_at{};
+  std::size_t place = 0;  ///< of its problem among those of all alerts, the worst first
 
   bool operator==(const AlertEntry&) const = default;
 };
@@ -111,6 +116,17 @@ struct Conclusion {
   std::map<std::string, Lead, std::less<>> incidents{};
   /// What was measured about the cluster's speed, even if it is not the cause of the lead.
   Diagnosis diagnosis{};
+
+  /// The id of the open incident to work on first; empty: there is none.
+  std::string first_incident{};
+  /// For each of ClusterView::alerts, its position in a list that begins with the most urgent.
+  SharedValue<std::vector<std::size_t>> alert_ranks{};
+  std::vector<MemberDisplay> members{};  ///< same order as Observation::members
+  ExceededLimits exceeded{};             ///< by the values of the whole cluster
+  /// The headline or a present finding is critical.
+  bool is_critical = false;
+  /// A list of clusters begins with the highest. 0 is that of an unknown state without evidence.
+  std::int64_t urgency = 0;
 
   bool operator==(const Conclusion&) const = default;
 };

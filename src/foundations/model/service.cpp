@@ -105,6 +105,12 @@ bool requests_wait(const Assessment& judged) {
          quorum.has_quorum == true && quorum.available >= quorum.quorum_size;
 }
 
+void doubt_health(const std::vector<std::string>& without_latency, Assessment& judged) {
+  if (judged.healthy != true) return;
+  judged.healthy.reset();
+  judged.without_latency = without_latency;
+}
+
 void copy_states(const Assessment& judged, std::span<MemberView> members) {
   for (std::size_t i = 0; i < std::min(judged.members.size(), members.size()); ++i) {
     const auto& member = judged.members[i];

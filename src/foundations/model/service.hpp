@@ -2,6 +2,8 @@
 #pragma once
 
 #include <span>
+#include <string>
+#include <vector>
 
 #include "model/cluster_view.hpp"
 
@@ -17,6 +19,10 @@ Service service_of(const Observation& seen, const Assessment& judged, const Serv
 
 /// A majority is up, but requests wait for an election. It is too early to say that they fail.
 bool requests_wait(const Assessment& judged);
+
+/// A single check has run out of time, so the cluster is not called healthy. `without_latency`: as
+/// in Assessment; empty if other evidence is missing.
+void doubt_health(const std::vector<std::string>& without_latency, Assessment& judged);
 
 /// Sets Metric::kUp, and notes whose requests have no latency. In the order of `judged.members`.
 void copy_states(const Assessment& judged, std::span<MemberView> members);

@@ -180,6 +180,9 @@ struct Assessment {
   /// When the current outage began. It is known a few seconds before QuorumLost or NoLeader.
   std::optional<WallTime> outage_since;
   Service service{};
+  /// `healthy` is unknown because a single check has not measured the read latency of these
+  /// members.
+  std::vector<std::string> without_latency{};
 
   /// nullptr: no member has this name.
   const MemberAssessment* find_member(std::string_view name) const;

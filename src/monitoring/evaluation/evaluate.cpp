@@ -155,11 +155,11 @@ Evaluation evaluate(State state, Input input, const alert::Thresholds& threshold
   view.problems = state.problems.current();
 
   // What to say first, and what to do next.
-  if (reports.is_health_unproven && view.assessment.healthy == true)
-    view.assessment.healthy.reset();
+  if (reports.is_health_unproven) model::doubt_health(reports.without_latency, view.assessment);
   auto ranked = alert::rank_view(view, std::move(diagnosis));
   auto lead = alert::choose_lead(view, ranked, state.engine, evidence);
-  view.conclusion = alert::conclude(view, std::move(ranked), std::move(lead));
+  view.conclusion = alert::conclude(view, std::move(ranked), std::move(lead), state.limits,
+                                    state.published.get());
 
   output.is_published = can_publish(state, view);
   if (view.assessment.healthy) state.has_judged_health = true;

@@ -30,6 +30,7 @@ struct Reports {
   std::vector<model::Verdict> given_verdicts{};
   /// A single check has run out of time before the cluster was proven healthy.
   bool is_health_unproven = false;
+  std::vector<std::string> without_latency{};  ///< if that is the reason: see model::Assessment
 };
 
 enum class DataDamage : std::uint8_t { kNone, kRolledBack, kLost };

@@ -8,7 +8,9 @@ namespace etcdmon::evaluation {
 State::State(const std::string& cluster, const std::vector<alert::ActiveRule>& rules,
              alert::EtcdAccess access,
              const SharedValue<std::map<std::string, std::string>>& cluster_labels)
-    : engine(cluster, rules, std::move(access), *cluster_labels), labels(cluster_labels) {
+    : engine(cluster, rules, std::move(access), *cluster_labels),
+      labels(cluster_labels),
+      limits(alert::metric_limits(rules)) {
   auto empty = std::make_shared<model::ClusterView>();
   empty->cluster = cluster;
   empty->observation.cluster = cluster;
@@ -17,6 +19,7 @@ State::State(const std::string& cluster, const std::vector<alert::ActiveRule>& r
 
 void State::set_rules(const std::vector<alert::ActiveRule>& rules) {
   engine.set_rules(rules);
+  limits = alert::metric_limits(rules);
   // It refers to the selectors of the old rules.
   series = {};
 }

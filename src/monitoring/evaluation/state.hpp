@@ -11,6 +11,7 @@
 #include "alert/engine.hpp"
 #include "alert/headline/problem_recorder.hpp"
 #include "alert/live_source.hpp"
+#include "alert/metric_limits.hpp"
 #include "collect/judge/judge.hpp"
 #include "model/cluster_view.hpp"
 
@@ -37,6 +38,7 @@ struct State {
   collect::JudgeStatePtr judged = collect::make_judge_state();
   alert::Engine engine;
   SharedValue<std::map<std::string, std::string>> labels;  ///< of the cluster's configuration
+  std::vector<alert::MetricLimit> limits;                  ///< of the engine's rules
   alert::LiveSource series;  ///< has the places of the series that users' rules select
   alert::CauseRecorder causes;
   alert::ProblemRecorder problems;

@@ -145,6 +145,13 @@ void ClusterMonitor::set_rules(const alert::Thresholds& thresholds,
   changed_.set();
 }
 
+void ClusterMonitor::doubt_health(std::vector<std::string> without_latency) {
+  reports_->is_health_unproven = true;
+  reports_->without_latency = std::move(without_latency);
+  step_by_ = std::chrono::steady_clock::now();
+  changed_.set();
+}
+
 template <class T>
 void ClusterMonitor::set_circumstance(T alert::Circumstances::* part, T value) {
   static const alert::Circumstances kNone;

@@ -85,8 +85,8 @@ class ClusterMonitor {
   }
   /// See collect::note_lost_revision().
   void set_lost_revision(std::int64_t revision) { lost_revision_ = revision; }
-  /// From the next step on, the cluster is not called healthy.
-  void doubt_health() { reports_->is_health_unproven = true; }
+  /// Causes a step, from which on the cluster is not called healthy: see model::doubt_health().
+  void doubt_health(std::vector<std::string> without_latency = {});
   /// For the rules, from the next step on.
   void set_benchmark(std::optional<alert::BenchmarkTrend> trend) {
     reports_->benchmark = std::move(trend);

@@ -103,7 +103,7 @@ struct StepFormat {
   ETCDMON_FIELDS(model::DurationBucket, timed, up_to, count);
 
   ETCDMON_FIELDS(evaluation::Reports, benchmark, backup, changes, forecasts, findings, filling,
-                 circumstances, given_verdicts, is_health_unproven);
+                 circumstances, given_verdicts, is_health_unproven, without_latency);
   ETCDMON_FIELDS(evaluation::Recovery, damage, step);
   ETCDMON_FIELDS(alert::BenchmarkTrend, worse_percent, what);
   ETCDMON_FIELDS(model::BackupFacts, last, source, trouble, none_since, verification, restore_time);

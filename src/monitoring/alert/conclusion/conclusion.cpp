@@ -5,6 +5,8 @@
 
 #include "alert/conclusion/entries.hpp"
 #include "alert/conclusion/lead.hpp"
+#include "alert/conclusion/members.hpp"
+#include "alert/conclusion/urgency.hpp"
 
 namespace etcdmon::alert {
 
@@ -38,10 +40,27 @@ void find_worst(const model::ClusterView& view, model::Conclusion& conclusion) {
   }
 }
 
+// Thousands of users' alerts may fire, and they rarely change.
+void order_alerts(const model::ClusterView& view, const model::ClusterView* previous,
+                  const RankedView& ranked, model::Conclusion& conclusion) {
+  if (view.alerts->empty()) return;
+  const bool is_unchanged = previous != nullptr && &*previous->alerts == &*view.alerts &&
+                            !view.maintenance && !previous->maintenance &&
+                            previous->conclusion.alerts == conclusion.alerts;
+  if (is_unchanged)
+    conclusion.alert_ranks = previous->conclusion.alert_ranks;
+  else
+    conclusion.alert_ranks = rank_alerts(view, conclusion.alerts);
+  conclusion.first_incident = ranked.named && !ranked.named->incident.empty()
+                                  ? ranked.named->incident
+                                  : incident_of_first_alert(view, *conclusion.alert_ranks);
+}
+
 }  // namespace
 
 model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
-                           std::optional<model::Lead> lead) {
+                           std::optional<model::Lead> lead, std::span<const MetricLimit> limits,
+                           const model::ClusterView* previous) {
   if (lead) explain_lead(view, ranked, *lead);
   const auto of_alerts = problems_of_alerts(view);
   model::Conclusion conclusion{.entries = status_entries(view, ranked),
@@ -49,6 +68,13 @@ model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
                                .alerts = alert_entries(of_alerts),
                                .incidents = leads_of_incidents(view, ranked, of_alerts, lead)};
   find_worst(view, conclusion);
+  order_alerts(view, previous, ranked, conclusion);
+  conclusion.members = member_displays(view, of_alerts, limits);
+  conclusion.exceeded = exceeded_by_cluster(view, conclusion.members, limits);
+  const auto& worst = conclusion.worst_present;
+  conclusion.is_critical = ranked.headline.tone == model::Tone::kCritical ||
+                           (worst && worst->severity == Severity::kCritical);
+  conclusion.urgency = urgency_of(ranked.headline, view.assessment.quorum);
   conclusion.headline = std::move(ranked.headline);
   conclusion.lead = std::move(lead);
   conclusion.diagnosis = std::move(ranked.diagnosis);

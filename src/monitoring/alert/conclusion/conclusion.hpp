@@ -3,14 +3,19 @@
 #pragma once
 
 #include <optional>
+#include <span>
 
 #include "alert/headline/ranked_view.hpp"
+#include "alert/metric_limits.hpp"
 #include "model/cluster_view.hpp"
 
 namespace etcdmon::alert {
 
-/// `view` is complete except for its conclusion. `lead`: see choose_lead().
+/// `view` is complete except for its conclusion. `lead`: see choose_lead(). What has not
+/// changed since `previous` is taken from there; nullptr: there is no earlier view.
 model::Conclusion conclude(const model::ClusterView& view, RankedView ranked,
-                           std::optional<model::Lead> lead);
+                           std::optional<model::Lead> lead,
+                           std::span<const MetricLimit> limits = {},
+                           const model::ClusterView* previous = nullptr);
 
 }  // namespace etcdmon::alert

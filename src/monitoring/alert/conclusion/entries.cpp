@@ -130,6 +130,7 @@ model::AlertEntries alert_entries(std::span<const Problem> ranked) {
   model::AlertEntries entries;
   for (std::size_t i = 0; i < ranked.size(); ++i) {
     auto& entry = entries[ranked[i].alert_id];
+    entry.place = i;
     if (!is_loss(ranked[i])) entry.problem_ended_at = ranked[i].until;
     if (leaders[i] == i) continue;
     entry.leader = ranked[leaders[i]].alert_id;

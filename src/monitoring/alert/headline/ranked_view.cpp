@@ -11,6 +11,7 @@
 #include "alert/maintenance/texts.hpp"
 #include "model/peer_finding.hpp"
 #include "model/service.hpp"
+#include "model/texts.hpp"
 
 namespace etcdmon::alert {
 
@@ -52,6 +53,11 @@ Headline not_known(const ClusterView& cluster) {
     out.impact = "A restored cluster is responding, but is not monitored yet.";
     return out;
   }
+  if (const auto& names = cluster.assessment.without_latency; !names.empty()) {
+    out.impact = fmt::format("The read latency of {} could not be measured in time.",
+                             model::join_names(names));
+    return out;
+  }
   const bool responds = std::ranges::any_of(
       cluster.assessment.members, &model::MemberState::responds, &model::MemberAssessment::state);
   const bool has_tried = std::ranges::any_of(seen.endpoints, &model::EndpointFacts::tried);
@@ -80,6 +86,11 @@ Headline not_known(const ClusterView& cluster) {
 }
 
 Headline healthy(const ClusterView& cluster) {
+  // No verdict reports an election that has only just begun.
+  if (const auto& judged = cluster.assessment; model::requests_wait(judged)) {
+    return describe(Problem{.kind = HeadlineKind::kElection,
+                            .since = judged.at.wall - (judged.at.steady - judged.service.since)});
+  }
   if (cluster.assessment.service.impact == Impact::kSlow)
     return {
         .text = "A member is slow.", .impact = std::string(kSomeAreSlow), .tone = Tone::kNotice};
@@ -120,9 +131,8 @@ std::optional<Headline> headline_without_problem(const ClusterView& cluster,
   // The alerts about a cluster that was replaced say nothing about its successor.
   const bool is_replaced = cluster.observation.membership.restored_as && !assessment.service.reads;
   // These problems prove that applications are affected, also if the quorum is not known.
-  const bool is_proven = assessment.service.reads ||
-                         leads_with(problems, HeadlineKind::kNoLeader) ||
-                         (assessment.healthy == false && model::requests_wait(assessment));
+  const bool is_proven = assessment.service.reads || model::requests_wait(assessment) ||
+                         leads_with(problems, HeadlineKind::kNoLeader);
   if (!assessment.healthy || is_replaced || !is_proven) return not_known(cluster);
   if (auto planned = planned_headline(cluster, problems)) return planned;
   // No measurement shows that what was lost is back.

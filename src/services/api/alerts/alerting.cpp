@@ -106,19 +106,24 @@ void write_list_heading(JsonWriter& out, const std::vector<std::string>& cluster
   rest::write_time(out, "timestamp", newest);
 }
 
-using AlertInView = std::pair<const model::Alert*, const model::ClusterView*>;
+struct AlertInView {
+  const model::Alert* alert = nullptr;
+  const model::ClusterView* view = nullptr;  ///< nullptr: the alert is about the monitor
+  std::size_t position = 0;                  ///< in the view
+};
 
 std::vector<AlertInView> most_severe_first(const std::vector<model::ClusterViewPtr>& views,
                                            const model::AlertList& about_monitor) {
   std::vector<AlertInView> all;
   for (const auto& view : views) {
-    for (const auto& alert : *view->alerts) all.emplace_back(alert.get(), view.get());
+    std::size_t position = 0;
+    for (const auto& alert : *view->alerts) all.push_back({alert.get(), view.get(), position++});
   }
-  for (const auto& alert : *about_monitor) all.emplace_back(alert.get(), nullptr);
+  for (const auto& alert : *about_monitor) all.push_back({.alert = alert.get()});
   // Those of one view are in this order already.
   if (views.size() > 1 || !about_monitor->empty())
     std::ranges::stable_sort(all, std::greater(),
-                             [](const AlertInView& one) { return one.first->severity; });
+                             [](const AlertInView& one) { return one.alert->severity; });
   return all;
 }
 
@@ -198,20 +203,17 @@ Task<Response> Alerting::list(const Request& request, const Caller& caller) cons
     if (auto view = views_.view(cluster)) views.push_back(std::move(view));
   }
   const HandlingWriter handling(service_, clock_.now().wall);
-  model::AlertEntries entries;
-  for (const auto& view : views)
-    entries.insert(view->conclusion.alerts.begin(), view->conclusion.alerts.end());
-  const auto add_handling = [&handling, &entries](JsonWriter& out, const model::Alert& alert) {
-    rest::write_entry(out, alert, entries);
-    handling.write(out, alert.id);
-  };
   JsonWriter out;
   out.begin_object();
   write_list_heading(out, clusters, views);
   out.key("alerts").begin_array();
   TimeSlice slice;
-  for (const auto& [alert, view] : most_severe_first(views, about_monitor)) {
-    rest::write_alert(out, *alert, view, add_handling);
+  for (const auto& one : most_severe_first(views, about_monitor)) {
+    const auto add_handling = [&handling, &one](JsonWriter& json, const model::Alert& alert) {
+      rest::write_entry(json, one.view, one.position);
+      handling.write(json, alert.id);
+    };
+    rest::write_alert(out, *one.alert, one.view, add_handling);
     if (!slice.is_over()) continue;
     co_await async::yield();
     slice = {};

@@ -11,8 +11,8 @@ namespace etcdmon::api {
 class HttpRouter;
 class RuleSource;
 
-/// The upper limits of the enabled rules, in the units of their metrics. The dashboard and `top`
-/// mark the values that exceed them.
+/// The upper limits of the enabled rules, in the units of their metrics. The dashboard draws
+/// them in its charts.
 std::string metric_limits_page(std::span<const alert::ActiveRule> rules);
 
 /// Lifetime: `rules` outlives the router.

@@ -54,9 +54,16 @@ std::string_view metric_of(std::string_view rule) {
   return chart ? name_of(chart->metric) : std::string_view();
 }
 
-void write_entry(JsonWriter& json, const model::Alert& alert, const model::AlertEntries& entries) {
-  const auto found = entries.find(alert.id);
-  const auto entry = found == entries.end() ? model::AlertEntry() : found->second;
+void write_entry(JsonWriter& json, const model::ClusterView* view, std::size_t position) {
+  model::AlertEntry entry;
+  std::optional<std::size_t> rank;
+  if (view != nullptr) {
+    const auto& conclusion = view->conclusion;
+    const auto found = conclusion.alerts.find(view->alerts->at(position)->id);
+    if (found != conclusion.alerts.end()) entry = found->second;
+    if (position < conclusion.alert_ranks->size()) rank = conclusion.alert_ranks->at(position);
+  }
+  json.member("rank", rank);
   json.member_or_null("folded_into", entry.leader).member("related", entry.related);
   write_time(json, "problem_ended_at", entry.problem_ended_at);
 }
@@ -108,11 +115,10 @@ std::string alerts_page(const model::ClusterView& view) {
   json.begin_object();
   write_heading(json, view);
   json.key("alerts").begin_array();
-  const auto add_entry = [&entries = view.conclusion.alerts](JsonWriter& out,
-                                                             const model::Alert& alert) {
-    write_entry(out, alert, entries);
-  };
-  for (const auto& alert : *view.alerts) write_alert(json, *alert, &view, std::ref(add_entry));
+  for (std::size_t i = 0; i < view.alerts->size(); ++i) {
+    write_alert(json, *view.alerts->at(i), &view,
+                [&view, i](JsonWriter& out, const model::Alert&) { write_entry(out, &view, i); });
+  }
   json.end_array().end_object();
   return json.take();
 }

@@ -1,6 +1,7 @@
 // api/rest/alerts.hpp: alerts as JSON.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <string>
@@ -21,8 +22,9 @@ std::string_view metric_of(std::string_view rule);
 /// Adds members to the object of an alert. May be empty.
 using MoreMembers = std::function<void(JsonWriter&, const model::Alert&)>;
 
-/// The members that say how a list shows the alert.
-void write_entry(JsonWriter& json, const model::Alert& alert, const model::AlertEntries& entries);
+/// The members that say how a list shows the alert at this position of the view. `view`: nullptr
+/// for an alert about the monitor.
+void write_entry(JsonWriter& json, const model::ClusterView* view, std::size_t position);
 
 /// `view` is the alert's cluster, from which some thresholds follow. Without it they are null.
 void write_alert(JsonWriter& json, const model::Alert& alert,

@@ -71,6 +71,12 @@ std::string_view role_of(const model::MemberFacts& facts, const model::MemberAss
   return judged.leader ? "leader" : "follower";
 }
 
+const model::MemberDisplay& display_of(const model::ClusterView& view, std::size_t member) {
+  static const model::MemberDisplay kNotEvaluated;
+  const auto& displays = view.conclusion.members;
+  return member < displays.size() ? displays[member] : kNotEvaluated;
+}
+
 std::string name_in(const model::ClusterView& view, MemberId id) {
   if (id.none()) return {};
   for (const auto& member : view.observation.members) {

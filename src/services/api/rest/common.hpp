@@ -39,6 +39,8 @@ std::string_view state_of(const model::ClusterView& view);
 std::string display_name(const model::MemberFacts& facts);
 /// "leader", "follower", "learner", "unstarted" or "unknown".
 std::string_view role_of(const model::MemberFacts& facts, const model::MemberAssessment& judged);
+/// Of the member at this position; unknown before the first evaluation.
+const model::MemberDisplay& display_of(const model::ClusterView& view, std::size_t member);
 /// The name of a member by id; empty if it is not in the view.
 std::string name_in(const model::ClusterView& view, MemberId id);
 

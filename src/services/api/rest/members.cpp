@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 
 #include "api/rest/common.hpp"
@@ -132,6 +133,22 @@ void write_judgement(JsonWriter& json, const Now& at, const MemberAssessment& ju
   json.member("restarts_15m", judged.restarts_15m);
 }
 
+void write_display(JsonWriter& json, WallTime now, const model::MemberDisplay& display) {
+  json.key("display").begin_object();
+  json.member("state", name_of(display.state)).member("tone", name_of(display.tone));
+  std::optional<double> age;
+  if (display.since) age = std::max(0.0, seconds(now - *display.since));
+  json.member("since_seconds", age);
+  if (display.problem)
+    write_headline(json, *display.problem);
+  else
+    json.key("headline").null();
+  json.member_or_null("lag_severity", display.lag ? name_of(*display.lag) : "");
+  json.member_or_null("certificate_severity",
+                      display.certificate ? name_of(*display.certificate) : "");
+  json.end_object();
+}
+
 void write_metrics_source(JsonWriter& json, const Now& at, const MemberFacts& facts) {
   std::optional<bool> ok;
   if (facts.scrape) ok = facts.scrape->ok();
@@ -145,10 +162,11 @@ void write_metrics_source(JsonWriter& json, const Now& at, const MemberFacts& fa
 }
 
 void write_member(JsonWriter& json, const Now& at, const MemberFacts& facts,
-                  const MemberAssessment& judged) {
+                  const MemberAssessment& judged, const model::MemberDisplay& display) {
   json.begin_object();
   write_identity(json, facts, judged);
   write_judgement(json, at, judged);
+  write_display(json, at.wall, display);
   write_status(json, facts);
   write_outcome(json, "last_pulse", at, facts.pulse);
   json.member("missed", facts.missed);
@@ -176,7 +194,8 @@ std::string members_page(const ClusterView& view) {
   json.member("member_count", members.size());
   json.key("members").begin_array();
   for (std::size_t i = 0; i < members.size(); ++i) {
-    write_member(json, view.observation.at, members[i], i < judged.size() ? judged[i] : kNotJudged);
+    write_member(json, view.observation.at, members[i], i < judged.size() ? judged[i] : kNotJudged,
+                 display_of(view, i));
   }
   json.end_array().end_object();
   return json.take();

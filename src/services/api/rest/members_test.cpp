@@ -19,7 +19,7 @@ json row(const model::ClusterView& view, std::size_t index) {
 }
 
 TEST(MembersPage, AHealthyMember) {
-  EXPECT_EQ(row(example_view(), 2), json::parse(R"json({
+  EXPECT_EQ(row(*shared(example_view()), 2), json::parse(R"json({
     "id": 10276657743932975437, "id_hex": "8e9e05c52164694d", "name": "infra1", "role": "leader",
     "voter": true, "endpoint": "http://127.0.0.1:2379", "client_urls": ["http://10.0.0.1:2379"],
     "peer_urls": ["http://10.0.0.1:2380"], "fallback": false, "fallback_reason": null,
@@ -30,6 +30,8 @@ TEST(MembersPage, AHealthyMember) {
     "raft_index": 1000, "raft_applied_index": 999, "revision": 321, "rtt_ms": 2.0, "errors": [],
     "last_pulse": {"ok": true, "at": "2025-10-11T12:44:59.999Z", "rtt_ms": 2.0, "error": null},
     "missed": 0, "state": "serving", "state_since": null, "responds": true,
+    "display": {"state": "reachable", "tone": "ok", "since_seconds": 1800.0, "headline": null,
+                "lag_severity": null, "certificate_severity": null},
     "link": {"state": "up", "since": "2025-10-11T11:45:00Z", "connects": 1, "failures": 0,
              "last_error": null},
     "reads": {"linearizable": null, "serializable": null}, "write_probe": null,

@@ -18,6 +18,16 @@ void write_values(JsonWriter& json, std::string_view name, const model::MetricVa
   json.end_object();
 }
 
+void write_exceeded(JsonWriter& json, const model::ExceededLimits& exceeded) {
+  json.key("exceeded_limits").begin_array();
+  for (const auto& limit : exceeded) {
+    json.begin_object().member("metric", name_of(limit.metric));
+    json.member("severity", name_of(limit.severity)).member("threshold", limit.threshold);
+    json.end_object();
+  }
+  json.end_array();
+}
+
 struct ProbeMetricSet {
   model::Metric samples, p95, p99;
 };
@@ -81,11 +91,12 @@ void write_rejected(JsonWriter& json, const ClusterView& view) {
 }
 
 void write_member(JsonWriter& json, const model::MemberFacts& facts,
-                  const model::MemberView& member) {
+                  const model::MemberView& member, const model::MemberDisplay& display) {
   json.begin_object();
   write_id(json, "id", facts.entry.id);
   json.member("name", display_name(facts));
   write_values(json, "metrics", model::values_in(model::Period::kNow, member));
+  write_exceeded(json, display.exceeded);
   json.key("sources").begin_object();
   json.member_or_null("server_read", member.read_latency_source);
   json.member_or_null("server_write", member.write_latency_source);
@@ -141,10 +152,11 @@ std::string current_metrics_page(const ClusterView& view) {
               {kProbeWriteSamples, kProbeWriteP95, kProbeWriteP99}, view.members);
   json.end_object();
   write_values(json, "totals", model::totals_in(model::Period::kNow, view));
+  write_exceeded(json, view.conclusion.exceeded);
   json.key("members").begin_array();
   const auto& members = view.observation.members;
   for (std::size_t i = 0; i < members.size() && i < view.members.size(); ++i) {
-    write_member(json, members[i], view.members[i]);
+    write_member(json, members[i], view.members[i], display_of(view, i));
   }
   json.end_array().end_object();
   return json.take();

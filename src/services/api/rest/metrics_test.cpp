@@ -55,6 +55,18 @@ TEST(CurrentMetricsPage, HasEveryMetricAndNullForUnknownValues) {
   EXPECT_TRUE(page["sources"]["write_latency"].is_null());
 }
 
+TEST(CurrentMetricsPage, HasTheExceededLimitsOfTheConclusion) {
+  auto view = *shared(example_view());
+  view.conclusion.members[1].exceeded = {
+      {model::Metric::kWalFsyncP99, model::Severity::kInfo, 0.01}};
+  view.conclusion.exceeded = {{model::Metric::kDbSize, model::Severity::kCritical, 75}};
+  const auto page = json::parse(current_metrics_page(view));
+  EXPECT_EQ(page["members"][0]["exceeded_limits"], json::array());
+  EXPECT_EQ(page["members"][1]["exceeded_limits"].dump(),
+            R"([{"metric":"wal_fsync_p99_seconds","severity":"info","threshold":0.01}])");
+  EXPECT_EQ(page["exceeded_limits"][0]["metric"], "db_size_bytes");
+}
+
 TEST(CurrentMetricsPage, ShowsNowWithItsWindow) {
   using model::Metric;
   auto view = example_view();

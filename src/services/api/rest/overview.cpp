@@ -37,6 +37,7 @@ void write_summary_times(JsonWriter& json, const ClusterView& view) {
   write_time(json, "worst_since", worst ? worst->since : WallTime{});
   write_time(json, "timestamp", view.observation.at.wall);
   write_headline(json, view.conclusion.headline);
+  json.member("urgency", view.conclusion.urgency);
 }
 
 void write_summary(JsonWriter& json, const std::string& name, const ClusterView& view) {

@@ -191,6 +191,7 @@ std::string status_page(const ClusterView& view) {
   write_verdicts(json, view);
   write_entries(json, view);
   write_lead(json, view.conclusion.lead);
+  json.member_or_null("incident_id", view.conclusion.first_incident);
   write_planned_work(json, view);
   write_forecasts(json, view);
   write_backup(json, view.backup);

@@ -323,6 +323,7 @@ TEST(ClustersPage, SaysHowBadItIsAndSinceWhen) {
     EXPECT_EQ(page["worst_since"], row.since);
     EXPECT_EQ(page["failures_tolerated"], 1);
     EXPECT_EQ(page["partition"], "none");
+    EXPECT_EQ(page["urgency"], shared(view)->conclusion.urgency);
   }
 }
 
@@ -346,7 +347,7 @@ TEST(AlertsPage, HasEveryField) {
   alert.pending_since = now().wall - 2min;
   alert.firing_since = now().wall - 1min;
   view.alerts = std::vector{std::make_shared<const model::Alert>(alert)};
-  const auto page = json::parse(alerts_page(view))["alerts"];
+  const auto page = json::parse(alerts_page(*shared(view)))["alerts"];
   EXPECT_EQ(page, json::parse(R"json([{
     "id": "0123456789abcdef", "cluster": "prod", "rule": "HighLatency", "subject": "",
     "severity": "critical", "state": "firing",
@@ -357,12 +358,14 @@ TEST(AlertsPage, HasEveryField) {
     "threshold": 0.1, "unit": "seconds", "metric": "probe_read_p50_seconds",
     "metric_threshold": 0.1, "labels": {"team": "ops"}, "runbook": "docs/runbooks/HighLatency.md",
     "incident_id": "0123456789abcdef-1760186580",
-    "maintenance_id": null, "folded_into": null, "related": 0, "problem_ended_at": null,
+    "maintenance_id": null, "rank": 0, "folded_into": null,
+    "related": 0, "problem_ended_at": null,
     "next": {"text": "Check the disk of infra1.", "host": "10.0.0.1", "command": "iostat -x 1 5",
              "where": "Run on 10.0.0.1", "then": null, "then_command": null,
              "touches": "nothing", "runbook": "docs/runbooks/HighLatency.md"},
     "pending_since": "2025-10-11T12:43:00Z", "firing_since": "2025-10-11T12:44:00Z",
     "resolved_at": null}])json"));
+  EXPECT_EQ(json::parse(status_page(*shared(view)))["incident_id"], alert.incident);
 }
 
 TEST(AlertsPage, GivesTheThresholdOfTheChart) {
