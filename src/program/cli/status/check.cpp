@@ -188,11 +188,12 @@ Task<> check_cluster(CheckedCluster& cluster, alert::Thresholds limits,
   co_await wait_for_next_view(monitor);
   co_await std::move(find_filling);
   auto& result = cluster.result;
-  result.view = *monitor.view();
-  const auto rules = monitor.rules();
-  result.unchecked = app::unchecked_rules(rules, result.view);
-  judge_limits(limits, rules, result);
-  require_latency(cluster.run.rules(), result);
+  take_view(*monitor.view(), monitor.rules(), limits, result);
+  if (auto names = missing_latencies(cluster.run.rules(), result); !names.empty()) {
+    monitor.doubt_health(std::move(names));
+    co_await wait_for_next_view(monitor);
+    take_view(*monitor.view(), monitor.rules(), limits, result);
+  }
 }
 
 // It is never destroyed, since calls may still be in progress when the process ends. That must

@@ -3,10 +3,7 @@
 #include <array>
 #include <string_view>
 
-#include <fmt/format.h>
-
 #include "cli/status/check_result.hpp"
-#include "model/texts.hpp"
 
 namespace etcdmon::cli {
 
@@ -34,6 +31,11 @@ std::optional<bool> exceeds_limit_of(std::string_view name, const LimitFacts& fa
   return false;
 }
 
+std::optional<bool> exceeds_latency(const LimitFacts& facts) {
+  if (!facts.result.view.assessment.without_latency.empty()) return std::nullopt;
+  return exceeds_limit_of("HighLatency", facts);
+}
+
 // Its rule warns before the limit is reached, and also about a smaller quota.
 std::optional<bool> exceeds_database_size(const LimitFacts& facts) {
   const auto size = facts.result.view.metrics.db_size;
@@ -55,10 +57,8 @@ struct LimitFlag {
   std::optional<bool> (*is_exceeded)(const LimitFacts& facts);
 };
 
-constexpr std::string_view kLatencyFlag = "max-latency-ms";
-
 constexpr auto kLimitFlags = std::to_array<LimitFlag>({
-    {kLatencyFlag, [](const LimitFacts& facts) { return exceeds_limit_of("HighLatency", facts); }},
+    {"max-latency-ms", &exceeds_latency},
     {"max-db-size-mb", &exceeds_database_size},
     {"min-available-nodes", &lacks_available_voters},
     {"max-leader-changes",
@@ -85,25 +85,19 @@ std::vector<GivenLimit> given_limits(const config::ParsedFlags& given) {
   return limits;
 }
 
-void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleStatus> rules,
-                  CheckResult& result) {
+void take_view(const model::ClusterView& view, std::span<const alert::RuleStatus> rules,
+               const alert::Thresholds& limits, CheckResult& result) {
+  result.view = view;
+  result.unchecked = app::unchecked_rules(rules, view);
   for (auto& limit : result.limits) {
     const auto flag = std::ranges::find(kLimitFlags, limit.flag, &LimitFlag::name);
     limit.is_exceeded = flag->is_exceeded({limits, rules, result});
   }
 }
 
-void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result) {
-  if (exit_code_of(result, std::nullopt) == Exit::kFailed) return;
-  result.without_latency = app::members_without_latency(rules, result.view);
-  if (result.without_latency.empty()) return;
-  result.view.assessment.healthy.reset();
-  result.view.conclusion.headline = {
-      .text = "Status unknown.",
-      .impact = fmt::format("The read latency of {} could not be measured in time.",
-                            model::join_names(result.without_latency))};
-  for (auto& limit : result.limits)
-    if (limit.flag == kLatencyFlag) limit.is_exceeded.reset();
+Words missing_latencies(std::span<const alert::ActiveRule> rules, const CheckResult& result) {
+  if (exit_code_of(result, std::nullopt) == Exit::kFailed) return {};
+  return app::members_without_latency(rules, result.view);
 }
 
 Exit exit_code_of(const CheckResult& result, std::optional<model::Severity> fail_on) {

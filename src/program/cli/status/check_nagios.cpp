@@ -35,12 +35,8 @@ void add_performance_data(const model::ClusterView& view, std::string_view prefi
 }  // namespace
 
 PluginState plugin_state_of(const CheckResult& result) {
-  const auto& conclusion = result.view.conclusion;
   // Also if health is unknown, as when all members are down: Nagios often ignores UNKNOWN.
-  const auto& worst = conclusion.worst_present;
-  if ((worst && worst->severity == model::Severity::kCritical) ||
-      conclusion.headline.tone == model::Tone::kCritical)
-    return PluginState::kCritical;
+  if (result.view.conclusion.is_critical) return PluginState::kCritical;
   const auto exit = exit_code_of(result, model::Severity::kWarning);
   if (exit == Exit::kUnknown) return PluginState::kUnknown;
   return exit == Exit::kOk ? PluginState::kOk : PluginState::kWarning;

@@ -233,12 +233,8 @@ std::string check_summary(const CheckResult& result) {
   const auto headline = headline_of_check(result);
   const auto worst = result.view.conclusion.worst_present.value_or(model::Worst{});
   Words sentences{headline_sentences(headline, result.view)};
-  // The headline is about applications, so a critical finding may be worse than what it says.
-  const bool leads = worst.severity == model::Severity::kCritical &&
-                     headline.tone != model::Tone::kCritical &&
-                     headline.tone != model::Tone::kUnknown;
   if (sentences.front().find(worst.summary) == std::string::npos)
-    sentences.insert(leads ? sentences.begin() : sentences.end(), printable_line(worst.summary));
+    sentences.push_back(printable_line(worst.summary));
   for (auto& sentence : exceeded_limit_sentences(result)) sentences.push_back(std::move(sentence));
   for (const auto& limit : result.limits)
     if (!limit.is_exceeded) sentences.push_back(fmt::format("Not checked: --{}.", limit.flag));

@@ -30,19 +30,19 @@ struct CheckResult {
   std::vector<app::UncheckedRule> unchecked{};
   std::vector<GivenLimit> limits{};
   std::vector<SilentServer> silent{};
-  Words without_latency{};  ///< the members whose read latency was not measured in time
   WallTime started{};
 };
 
 /// The limits among `given`, not checked yet.
 std::vector<GivenLimit> given_limits(const config::ParsedFlags& given);
-/// Decides `result.limits`. `limits`: their values; `rules`: as of the last step.
-void judge_limits(const alert::Thresholds& limits, std::span<const alert::RuleStatus> rules,
-                  CheckResult& result);
+/// Stores the view, and decides which rules were not checked and which limits are exceeded.
+/// `rules`: as of that view; `limits`: the values of `result.limits`.
+void take_view(const model::ClusterView& view, std::span<const alert::RuleStatus> rules,
+               const alert::Thresholds& limits, CheckResult& result);
 
-/// Makes the health unknown if the time was over before the read latency was measured, unless an
-/// exceeded limit has decided the result. Call it after judge_limits().
-void require_latency(std::span<const alert::ActiveRule> rules, CheckResult& result);
+/// The members whose read latency was not measured in time, so that the health is in doubt. Empty
+/// if an exceeded limit has decided the result.
+Words missing_latencies(std::span<const alert::ActiveRule> rules, const CheckResult& result);
 
 /// `fail_on`: the least severe alert that fails the check. If nothing fails it, but something that
 /// the command line asks for was not checked, the result is unknown.

@@ -39,12 +39,14 @@ struct CheckScene : alert::Scene {
     alert::Engine engine("prod", rules);
     app::SingleRun single(rules, now.steady);
     CheckResult result{.limits = given_limits(flags)};
-    auto& view = result.view;
+    model::ClusterView view;
+    Words without_latency;
     const auto step = [&] {
       assessment.at = now;
       static_cast<void>(engine.step(now, input()));
       view = {.cluster = "prod", .observation = seen, .assessment = assessment, .members = members};
       view.metrics.db_size = static_cast<std::uint64_t>(*members[0].values.get(Metric::kDbSize));
+      if (!without_latency.empty()) model::doubt_health(without_latency, view.assessment);
       view = alert::concluded(std::move(view), engine, input());
     };
     const auto deadline = now.steady + timeout;
@@ -54,9 +56,12 @@ struct CheckScene : alert::Scene {
     }
     engine.set_rules(single.final_rules(view));
     step();
-    result.unchecked = app::unchecked_rules(engine.status(), view);
-    judge_limits(thresholds, engine.status(), result);
-    require_latency(rules, result);
+    take_view(view, engine.status(), thresholds, result);
+    without_latency = missing_latencies(rules, result);
+    if (!without_latency.empty()) {
+      step();
+      take_view(view, engine.status(), thresholds, result);
+    }
     return result;
   }
 
@@ -144,6 +149,18 @@ constexpr auto kCheckResultCases = std::to_array<CheckCase>({
      "--max-latency-ms=1 is not met", 1, 1, 1},
     {"the latency is never measured", [](CheckScene& s) { s.discard_latency_of(1); },
      "could not be measured in time.", 2, 2, 2},
+    {"a limit on a latency that is never measured",
+     [](CheckScene& s) {
+       s.flags.values.push_back({"max-latency-ms", "100"});
+       s.discard_latency_of(1);
+     },
+     "Not checked: --max-latency-ms", 2, 2, 2},
+    {"an exceeded limit decides without the latency",
+     [](CheckScene& s) {
+       s.limit_size(9);
+       s.discard_latency_of(1);
+     },
+     "--max-db-size-mb=9 is not met", 1, 1, 1},
     {"reads are not allowed",
      [](CheckScene& s) {
        s.discard_latency_of(1);
@@ -258,6 +275,15 @@ TEST(CheckAsPlugin, HasTheStateAndExitCodeOfNagios) {
     EXPECT_EQ(exit_of(output.state), Exit{exit}) << output.line;
     EXPECT_THAT(output.line, testing::AllOf(testing::StartsWith(start), HasSubstr(part)));
   }
+}
+
+TEST(CheckAsPlugin, BeginsWithTheHeadlineOfAllOtherOutputs) {
+  CheckScene scene;
+  lose_members(scene, 1);
+  scene.thresholds.max_db_size = Bytes{1U << 20U};
+  const auto result = scene.run();
+  EXPECT_THAT(check_summary(result),
+              testing::StartsWith("prod: " + result.view.conclusion.headline.text));
 }
 
 TEST(CheckAsPlugin, NamesTheWorstClusterFirst) {
