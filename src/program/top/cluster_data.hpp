@@ -55,7 +55,7 @@ struct MemberRow {
   bool down = false;
   MemberValues values;
   std::vector<std::pair<std::string, std::string>> details;
-  /// The metrics that exceed a limit of the rules, with its severity; kNone: information.
+  /// The metrics, and "lag", that exceed a limit of the rules, with its severity; kNone: info.
   std::map<std::string, Tone, std::less<>> above_limit{};
 };
 
@@ -148,7 +148,7 @@ struct ClusterData {
   model::Advice next;
   std::vector<MemberRow> members;  ///< by name
   std::vector<PeerRow> peers;
-  std::vector<AlertRow> alerts;  ///< those of an incident together, its cause first
+  std::vector<AlertRow> alerts;  ///< in the order of their ranks
   std::vector<EventRow> events;  ///< the newest first
   IncidentStory incident{};
   Maintenance maintenance{};

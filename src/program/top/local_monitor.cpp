@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "api/alerts/metric_limits.hpp"
 #include "api/rest/pages.hpp"
 #include "app/cluster_monitor.hpp"
 #include "app/cluster_options.hpp"
@@ -42,11 +41,6 @@ class PublishedState {
   explicit PublishedState(std::vector<std::string> names)
       : names_(std::move(names)), views_(names_.size()), events_(names_.size(), json::array()) {}
 
-  /// In the order of the clusters, before other threads run.
-  void add_limits(std::span<const alert::ActiveRule> rules) {
-    limits_.push_back(json::parse(api::metric_limits_page(rules)));
-  }
-
   void set_view(std::size_t cluster, model::ClusterViewPtr view) {
     const std::scoped_lock lock(mutex_);
     views_[cluster] = std::move(view);
@@ -66,7 +60,6 @@ class PublishedState {
         static_cast<std::size_t>(std::ranges::find(names_, request.cluster) - names_.begin());
     if (request.page == "events" && index < names_.size()) return json{{"events", events_[index]}};
     lock.unlock();
-    if (request.page == "metrics/limits" && index < limits_.size()) return limits_[index];
     if (request.page == "clusters") return json::parse(api::rest::clusters_page(names_, views));
     const auto page = std::ranges::find(kViewPages, request.page, &ViewPage::name);
     if (page == kViewPages.end() || index >= names_.size())
@@ -78,7 +71,6 @@ class PublishedState {
 
  private:
   const std::vector<std::string> names_;
-  std::vector<json> limits_;
   mutable std::mutex mutex_;  ///< for the members below
   std::vector<model::ClusterViewPtr> views_;
   std::vector<json> events_;  ///< the newest first
@@ -141,7 +133,6 @@ Result<FetchPage> monitor_endpoints(const app::Settings& settings, const Logger&
     std::vector<std::string> warnings;
     ETCDMON_TRY(auto options, cluster_options(settings, cluster, warnings));
     options.collect.monitoring.write_probe = false;
-    local.state.add_limits(options.rules);
     local.clusters.push_back(std::make_unique<app::ClusterMonitor>(
         local.loop.get_executor(), local.resolver, local.schedule, std::move(options), logger));
   }

@@ -1,11 +1,11 @@
 // The members of a cluster, each with its state in one or two words.
 #include <algorithm>
 #include <array>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "top/selection.hpp"
 #include "top/source.hpp"
 #include "top/values.hpp"
 
@@ -15,80 +15,44 @@ namespace {
 
 using MetricValues = openapi::Map<openapi::Number>;
 
-struct StateWord {
+struct ShortWord {
   std::string_view key;
   std::string_view word;
-  Tone tone = Tone::kCritical;
 };
-constexpr std::array kCauseWords = std::to_array<StateWord>({{"refused", "refused"},
+constexpr std::array kCauseWords = std::to_array<ShortWord>({{"refused", "refused"},
                                                              {"timeout", "timeout"},
                                                              {"unreachable", "no route"},
                                                              {"dns", "no DNS"},
                                                              {"reset", "reset"},
                                                              {"goaway", "reset"},
                                                              {"tls", "bad TLS"}});
-constexpr std::array kReachWords =
-    std::to_array<StateWord>({{"suspect", "suspect", Tone::kWarning},
-                              {"hung", "hung"},
-                              {"backend_busy", "db busy", Tone::kWarning},
-                              {"defragmenting", "defrag", Tone::kNone},
-                              {"not_authorised", "denied", Tone::kWarning},
-                              {"mis_addressed", "wrong id", Tone::kWarning},
-                              {"unstarted", "unstarted", Tone::kWarning},
-                              {"unknown", "unknown", Tone::kUnknown}});
+// The other states are shown by their names.
+constexpr std::array kStateWords = std::to_array<ShortWord>({{"", "unknown"},
+                                                             {"out_of_reach", "no path"},
+                                                             {"backend_busy", "db busy"},
+                                                             {"defragmenting", "defrag"},
+                                                             {"not_authorised", "denied"},
+                                                             {"mis_addressed", "wrong id"},
+                                                             {"cut_off", "cut off"},
+                                                             {"no_leader", "no leader"},
+                                                             {"over_quota", "over quota"}});
 
-// The reach would only show the symptom of these states.
-constexpr std::array kStateWords =
-    std::to_array<StateWord>({{"starting", "starting", Tone::kWarning},
-                              {"out_of_reach", "no path", Tone::kWarning},
-                              {"unknown", "unknown", Tone::kUnknown}});
-
-template <std::size_t N>
-const StateWord* word_of(const std::array<StateWord, N>& words, std::string_view key) {
-  const auto found = std::ranges::find(words, key, &StateWord::key);
-  return found == words.end() ? nullptr : &*found;
+std::string short_word(std::span<const ShortWord> words, std::string_view key,
+                       std::string_view otherwise) {
+  const auto found = std::ranges::find(words, key, &ShortWord::key);
+  return std::string(found == words.end() ? otherwise : found->word);
 }
 
-bool is_cut_off(const openapi::ClusterStatus& status, const std::string& name) {
-  return std::ranges::count(status.partition.cut_off, name) > 0;
+std::string state_word(const openapi::Member& member) {
+  const auto& state = member.display.state;
+  return state == "unreachable" ? short_word(kCauseWords, member.cause, state)
+                                : short_word(kStateWords, state, state);
 }
 
-void describe_state(const Pages& pages, const openapi::Member& member, const MetricValues& metrics,
-                    MemberRow& row) {
-  const auto& reach = member.reach;
-  const auto& now = pages.status.timestamp;
-  const auto& state = member.state;
-  // A member may serve for a day over one connection, and then be cut off or unhealthy.
-  if (reach != "reachable")
-    row.state_since = member.since_seconds;
-  else if (state != "serving" && member.state_since && now)
-    row.state_since = std::chrono::duration<double>(*now - *member.state_since).count();
-  const auto say = [&row](std::string_view word, Tone tone) {
-    row.state = word;
-    row.tone = tone;
-  };
-  if (const auto* const known = word_of(kStateWords, state);
-      known != nullptr && reach != "mis_addressed")
-    return say(known->word, known->tone);
-  if (reach == "unreachable") {
-    const auto* const cause = word_of(kCauseWords, member.cause);
-    return say(cause == nullptr ? "down" : cause->word, Tone::kCritical);
-  }
-  if (const auto* const known = word_of(kReachWords, reach)) return say(known->word, known->tone);
-  if (is_cut_off(pages.status, row.name)) return say("cut off", Tone::kWarning);
-  if (pages.status.has_leader == false) {
-    // The time is that of its state, not that of the lost leader.
-    row.state_since.reset();
-    return say("no leader", Tone::kWarning);
-  }
-  if (state == "slow" || state == "failing") return say(state, Tone::kWarning);
-  if (member.healthy == false) return say("unhealthy", Tone::kWarning);
-  const auto started = metrics["process_start_time_seconds"];
-  row.state_since = member.since_seconds;
-  if (!started || !now) return say("reachable", Tone::kGood);
-  const std::chrono::duration<double> since_epoch = now->time_since_epoch();
-  row.state_since = since_epoch.count() - *started;
-  say("up", Tone::kGood);
+// A member's notice, such as a defragmentation, is not a fault.
+Tone tone_of_member(const openapi::MemberDisplay& display) {
+  const auto tone = model::parse_tone(display.tone);
+  return tone == model::Tone::kNotice ? Tone::kNone : tone_of(tone);
 }
 
 MemberValues values_of(const openapi::Member& member, const MetricValues& metrics, bool down,
@@ -106,25 +70,19 @@ MemberValues values_of(const openapi::Member& member, const MetricValues& metric
   return out;
 }
 
-std::map<std::string, Tone, std::less<>> exceeded_limits(const openapi::MetricLimits& limits,
-                                                         const MetricValues& metrics) {
+std::map<std::string, Tone, std::less<>> limit_marks(const openapi::Member& member,
+                                                     const openapi::MemberMetrics& measured) {
   std::map<std::string, Tone, std::less<>> out;
-  for (const auto& limit : limits.limits) {
-    const auto& metric = limit.metric;
-    const auto& share_of = limit.share_of;
-    const auto value = metrics[metric];
-    const auto& above = limit.above;
-    const auto whole = share_of.empty() ? std::optional(1.0) : metrics[share_of];
-    if (!value || !above || !whole || *value <= *above * *whole) continue;
-    const auto tone = tone_of_severity(limit.severity);
-    auto& worst = out.try_emplace(metric, tone).first->second;
-    if (rank_of_tone(tone) < rank_of_tone(worst)) worst = tone;
-  }
+  for (const auto& limit : measured.exceeded_limits)
+    out.emplace(limit.metric, tone_of_severity(limit.severity));
+  if (const auto& lag = member.display.lag_severity; !lag.empty())
+    out.emplace("lag", tone_of_severity(lag));
   return out;
 }
 
 std::vector<std::pair<std::string, std::string>> details_of(const openapi::Member& member,
-                                                            const MetricValues& metrics) {
+                                                            const MetricValues& metrics,
+                                                            WallTime now) {
   std::vector<std::pair<std::string, std::string>> out;
   const auto add = [&out](const char* name, std::string text) {
     out.emplace_back(name, text.empty() ? std::string(kUnknownValue) : std::move(text));
@@ -135,6 +93,7 @@ std::vector<std::pair<std::string, std::string>> details_of(const openapi::Membe
   add("endpoint", member.endpoint);
   add("client URLs", fmt::to_string(fmt::join(member.client_urls, " ")));
   add("peer URLs", fmt::to_string(fmt::join(member.peer_urls, " ")));
+  if (const auto& headline = member.display.headline) add("alert", headline_at(headline, now).text);
   add("reason", member.reason);
   add("last error", member.last_error);
   add("raft term", count(member.raft_term));
@@ -154,10 +113,10 @@ std::vector<std::pair<std::string, std::string>> details_of(const openapi::Membe
   return out;
 }
 
-const MetricValues& metrics_of(const Pages& pages, const std::string& id) {
-  static const MetricValues kNone;
+const openapi::MemberMetrics& metrics_of(const Pages& pages, const std::string& id) {
+  static const openapi::MemberMetrics kNone{};
   for (const auto& member : pages.metrics.members) {
-    if (member.id_hex == id) return member.metrics;
+    if (member.id_hex == id) return member;
   }
   return kNone;
 }
@@ -181,12 +140,15 @@ std::vector<MemberRow> member_rows(const Pages& pages) {
                   .name = member.name,
                   .role = member.role,
                   .version = member.version,
+                  .tone = tone_of_member(member.display),
+                  .state = state_word(member),
+                  .state_since = member.display.since_seconds,
                   .down = is_down(member) || member.responds == false};
-    const auto& metrics = metrics_of(pages, row.id);
-    describe_state(pages, member, metrics, row);
+    const auto& measured = metrics_of(pages, row.id);
+    const auto& metrics = measured.metrics;
     row.values = values_of(member, metrics, row.down, read_latency_metric(pages.metrics));
-    if (!row.down) row.above_limit = exceeded_limits(pages.limits, metrics);
-    row.details = details_of(member, metrics);
+    if (!row.down) row.above_limit = limit_marks(member, measured);
+    row.details = details_of(member, metrics, pages.status.timestamp.value_or(WallTime{}));
     // Nothing is known of a member that has not answered yet.
     if (row.id.empty()) row.id = row.name;
     out.push_back(std::move(row));

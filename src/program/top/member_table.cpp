@@ -66,7 +66,7 @@ constexpr std::array kTableColumns = std::to_array<TableColumn>({
        return percent_text(row.values.db_size, row.values.db_quota);
      }},
     {"LAG", 6, 2, true, 6,
-     [](const MemberRow& row, const CellForm&) { return number_text(row.values.lag, "{:.0f}"); }},
+     [](const MemberRow& row, const CellForm&) { return number_text(row.values.lag, "{:.0f}"); }, "lag"},
     {"READ", 4, 2, true, 4,
      [](const MemberRow& row, const CellForm&) { return milliseconds_text(row.values.read); },
      // The limit is on the median, and no higher percentile is below that.

@@ -21,21 +21,6 @@ constexpr std::chrono::seconds kLateAfter{75};  // clusters are evaluated every 
 constexpr std::chrono::seconds kShortestHistoryInterval{10};
 constexpr std::chrono::hours kKeepOwnHistory{24};
 
-// The id of the worst one; of several, the newest. Empty: there is none.
-std::string open_incident(const openapi::Incidents& incidents) {
-  constexpr std::array<std::string_view, 3> kSeverities{"info", "warning", "critical"};
-  std::string id;
-  std::ptrdiff_t worst = -1;
-  for (const auto& incident : incidents.incidents) {
-    const auto severity = std::ranges::find(kSeverities, incident.severity);
-    const auto rank = severity - kSeverities.begin();
-    if (incident.ended_at || rank <= worst) continue;
-    worst = rank;
-    id = incident.id;
-  }
-  return id;
-}
-
 double seconds_of(SteadyTime::duration duration) {
   return std::chrono::duration<double>(duration).count();
 }
@@ -92,13 +77,12 @@ Result<Pages> Poller::request_pages(const Choice& choice) {
   request(pages.leader, "cluster/leader");
   request(pages.peers, "cluster/peers");
   request(pages.metrics, "metrics/current");
-  request(pages.limits, "metrics/limits");
   request(pages.alerts, "alerts");
   if (!pages.alerts.alerts.empty()) {
     pages.acknowledgements = optional_page<openapi::Acknowledgements>({.page = "alerts/acks"});
     request(pages.incidents, "incidents");
   }
-  if (const auto id = open_incident(pages.incidents); !id.empty())
+  if (const auto& id = pages.status.incident_id; !id.empty())
     pages.incident = optional_page<openapi::IncidentStory>({.page = "incidents/" + id});
   request(pages.maintenance, "maintenance");
   pages.events = optional_page<openapi::Events>(

@@ -2,26 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include <fmt/format.h>
 
 #include "openapi/rejected_requests.hpp"
-#include "top/selection.hpp"
 #include "top/values.hpp"
 
 namespace etcdmon::top {
 
 namespace {
-
-Tone tone_of(model::Tone tone) {
-  constexpr std::array kTones{Tone::kGood, Tone::kWarning, Tone::kWarning, Tone::kCritical,
-                              Tone::kUnknown};
-  return kTones.at(static_cast<std::size_t>(tone));
-}
 
 Quorum quorum_of(const Pages& pages, const std::vector<MemberRow>& members) {
   const auto& voters = pages.status.voters;
@@ -205,11 +196,12 @@ std::vector<AlertRow> alert_rows(const Pages& pages) {
   std::map<std::string, std::string> acknowledged;
   for (const auto& each : pages.acknowledgements.acknowledgements)
     acknowledged[each.alert_id] = each.by;
-  std::set<std::string> causes;
-  for (const auto& incident : pages.incidents.incidents) causes.insert(incident.cause);
+  std::vector<const openapi::ListedAlert*> ranked;
+  for (const auto& alert : pages.alerts.alerts) ranked.push_back(&alert);
+  std::ranges::stable_sort(ranked, {}, &openapi::ListedAlert::rank);
   std::vector<AlertRow> out;
-  std::map<std::string, std::size_t> incidents;  // in the order of their first alert
-  for (const auto& alert : pages.alerts.alerts) {
+  for (const auto* const listed : ranked) {
+    const auto& alert = *listed;
     AlertRow row{
         .id = alert.id,
         .incident = alert.incident_id,
@@ -226,13 +218,8 @@ std::vector<AlertRow> alert_rows(const Pages& pages) {
         .next = advice_in(alert.next)};
     row.acknowledged_by = acknowledged[row.id];
     if (row.pending || row.is_planned || alert.problem_ended_at) row.tone = Tone::kNone;
-    incidents.emplace(row.incident.empty() ? row.id : row.incident, incidents.size());
     out.push_back(std::move(row));
   }
-  std::ranges::stable_sort(out, {}, [&](const AlertRow& row) {
-    const auto incident = incidents[row.incident.empty() ? row.id : row.incident];
-    return std::tuple(row.pending, row.is_planned, incident, !causes.contains(row.id));
-  });
   return out;
 }
 
@@ -266,18 +253,6 @@ std::vector<EventRow> event_rows(const openapi::Events& events) {
     out.push_back(std::move(row));
   }
   return out;
-}
-
-// With the times in its texts.
-model::Headline headline_at(const openapi::Headline& found, WallTime now) {
-  model::Headline headline{.text = found.text,
-                           .impact = found.impact,
-                           .tone = model::parse_tone(found.tone),
-                           .since = found.since,
-                           .until = found.until};
-  headline.text = with_times(headline.text, headline, now);
-  headline.impact = with_times(headline.impact, headline, now);
-  return headline;
 }
 
 std::string handling_of(const openapi::IncidentStory& incident) {
@@ -384,22 +359,24 @@ model::Headline headline_in(const auto& cluster) {
   return headline_at(found, cluster.timestamp.value_or(WallTime{}));
 }
 
-// As in the dashboard: the worst first, then the clusters that can lose the fewest members, then
-// the oldest problem.
-std::tuple<int, double, WallTime> urgency_of(const openapi::ClusterSummary& cluster,
-                                             const model::Headline& headline) {
-  constexpr std::array kOrder{model::Tone::kCritical, model::Tone::kUnknown, model::Tone::kWarning,
-                              model::Tone::kNotice, model::Tone::kOk};
-  const auto place = std::ranges::find(kOrder, headline.tone) - kOrder.begin();
-  if (headline.tone == model::Tone::kOk) return {static_cast<int>(place), 0, WallTime{}};
-  constexpr double kUnknownSpare = std::numeric_limits<double>::infinity();
-  const double spare = cluster.has_quorum == false
-                           ? -1
-                           : openapi::Number(cluster.failures_tolerated).value_or(kUnknownSpare);
-  return {static_cast<int>(place), spare, headline.since.value_or(WallTime{})};
+}  // namespace
+
+Tone tone_of(model::Tone tone) {
+  constexpr std::array kTones{Tone::kGood, Tone::kWarning, Tone::kWarning, Tone::kCritical,
+                              Tone::kUnknown};
+  return kTones.at(static_cast<std::size_t>(tone));
 }
 
-}  // namespace
+model::Headline headline_at(const openapi::Headline& found, WallTime now) {
+  model::Headline headline{.text = found.text,
+                           .impact = found.impact,
+                           .tone = model::parse_tone(found.tone),
+                           .since = found.since,
+                           .until = found.until};
+  headline.text = with_times(headline.text, headline, now);
+  headline.impact = with_times(headline.impact, headline, now);
+  return headline;
+}
 
 Tone tone_of_severity(const std::string& severity) {
   if (severity == "critical") return Tone::kCritical;
@@ -429,12 +406,15 @@ ClusterData cluster_data(const Pages& pages) {
 }
 
 std::vector<ClusterRow> cluster_rows(const openapi::Clusters& clusters) {
-  struct Ranked {
-    ClusterRow row;
-    std::tuple<int, double, WallTime> urgency;
-  };
-  std::vector<Ranked> rows;
-  for (const auto& cluster : clusters.clusters) {
+  std::vector<const openapi::ClusterSummary*> ranked;
+  for (const auto& cluster : clusters.clusters) ranked.push_back(&cluster);
+  std::ranges::stable_sort(ranked, [](const auto* one, const auto* other) {
+    if (one->urgency != other->urgency) return one->urgency > other->urgency;
+    return is_before_by_name(one->name, other->name);
+  });
+  std::vector<ClusterRow> out;
+  for (const auto* const summary : ranked) {
+    const auto& cluster = *summary;
     const auto& up = cluster.available;
     const auto& voters = cluster.member_count;
     const auto headline = headline_in(cluster);
@@ -444,14 +424,8 @@ std::vector<ClusterRow> cluster_rows(const openapi::Clusters& clusters) {
                    .version = cluster.version_max};
     if (up && voters && cluster.state != "unknown")
       row.quorum = {.voters = static_cast<int>(*voters), .up = static_cast<int>(*up)};
-    rows.push_back({std::move(row), urgency_of(cluster, headline)});
+    out.push_back(std::move(row));
   }
-  std::ranges::stable_sort(rows, [](const Ranked& one, const Ranked& other) {
-    if (one.urgency != other.urgency) return one.urgency < other.urgency;
-    return is_before_by_name(one.row.name, other.row.name);
-  });
-  std::vector<ClusterRow> out;
-  for (auto& one : rows) out.push_back(std::move(one.row));
   return out;
 }
 

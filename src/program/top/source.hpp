@@ -10,8 +10,13 @@ namespace etcdmon::top {
 
 ClusterData cluster_data(const Pages& pages);
 
-/// The clusters with problems come first.
+/// In the order of the monitor's `urgency`, then by name.
 std::vector<ClusterRow> cluster_rows(const openapi::Clusters& clusters);
+
+Tone tone_of(model::Tone tone);
+
+/// With the times in its texts.
+model::Headline headline_at(const openapi::Headline& found, WallTime now);
 
 /// kNone for information.
 Tone tone_of_severity(const std::string& severity);

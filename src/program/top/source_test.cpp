@@ -39,24 +39,6 @@ TEST(ClusterFacts, DoNotTakeUnknownAlertsForNone) {
   EXPECT_EQ(cluster_data(pages).facts.alarms, "no alarms");
 }
 
-TEST(ClusterData, DoesNotShowTheAgeOfAConnectionAsThatOfAFault) {
-  Pages pages;
-  pages.status =
-      json::parse(R"({"timestamp": "2026-01-05T12:00:00Z", "partition": {"cut_off": ["m1"]}})");
-  for (const auto& [state, age] :
-       {std::pair("failing", std::optional(20.0)), std::pair("serving", std::optional<double>())}) {
-    pages.members = json{{"members",
-                          {{{"name", "m1"},
-                            {"reach", "reachable"},
-                            {"since_seconds", 86400},
-                            {"state", state},
-                            {"state_since", "2026-01-05T11:59:40Z"}}}}};
-    const auto row = cluster_data(pages).members.at(0);
-    EXPECT_EQ(row.state, "cut off");
-    EXPECT_EQ(row.state_since, age) << state;
-  }
-}
-
 TEST(ClusterData, HasWhatHasEndedInThePastTense) {
   testing_scenes::use_utc();
   Pages pages;
@@ -125,23 +107,25 @@ TEST(ClusterData, HasTheHeadlineOfTheMonitor) {
   EXPECT_EQ(rows[0].tone, Tone::kCritical);
 }
 
-TEST(ClusterRows, HaveThoseFirstThatCanLoseTheFewestMembers) {
-  const auto cluster = [](const char* name, const char* tone, int spare, bool has_quorum = true) {
-    return nlohmann::json{{"name", name},
-                          {"has_quorum", has_quorum},
-                          {"failures_tolerated", spare},
-                          {"headline", {{"text", ""}, {"impact", ""}, {"tone", tone}}}};
+TEST(ClusterRows, FollowTheUrgencyOfTheMonitorAndThenTheNames) {
+  const auto cluster = [](const char* name, int urgency) {
+    return nlohmann::json{{"name", name}, {"urgency", urgency}};
   };
-  const auto rows =
-      cluster_rows(json{{"clusters",
-                         {cluster("well-10", "ok", 2), cluster("well-9", "ok", 0),
-                          cluster("certificate", "notice", 0), cluster("slow", "warning", 1),
-                          cluster("at-risk", "warning", 0), cluster("silent", "unknown", 1),
-                          cluster("full", "critical", 0), cluster("lost", "critical", 0, false)}}});
+  const auto rows = cluster_rows(json{
+      {"clusters",
+       {cluster("well-10", -3), cluster("well-9", -3), cluster("silent", 0), cluster("lost", 7)}}});
   std::vector<std::string> names;
   for (const auto& row : rows) names.push_back(row.name);
-  EXPECT_THAT(names, testing::ElementsAre("lost", "full", "silent", "at-risk", "slow",
-                                          "certificate", "well-9", "well-10"));
+  EXPECT_THAT(names, testing::ElementsAre("lost", "silent", "well-9", "well-10"));
+}
+
+TEST(AlertRows, FollowTheRanksOfTheMonitor) {
+  Pages pages;
+  pages.alerts = json::parse(R"({"alerts": [{"id": "c", "severity": "critical", "rank": 2},
+    {"id": "a", "severity": "warning", "rank": 0}, {"id": "b", "severity": "info", "rank": 1}]})");
+  std::string ids;
+  for (const auto& row : cluster_data(pages).alerts) ids += row.id;
+  EXPECT_EQ(ids, "abc");
 }
 
 TEST(MonitorsOfTheFleet, AreNamedIfThereAreSeveral) {
@@ -229,45 +213,39 @@ TEST(MaintenanceOfTheCluster, IsTheOneThatHasNotEnded) {
   EXPECT_EQ(found.steps[0].text, "Wait until m1 has caught up.");
 }
 
-TEST(MemberRows, AreNotGreenWithoutALeader) {
-  Pages pages;
-  pages.members = json{{"members", {{{"name", "m1"}, {"reach", "reachable"}}}}};
-  for (const auto& [has_leader, state, tone] : {std::tuple(true, "reachable", Tone::kGood),
-                                                std::tuple(false, "no leader", Tone::kWarning)}) {
-    pages.status = json{{"has_leader", has_leader}};
-    EXPECT_EQ(member_rows(pages).at(0).state, state);
-    EXPECT_EQ(member_rows(pages).at(0).tone, tone);
-  }
-}
-
-TEST(MemberRows, ShowTheStateBeforeTheReach) {
-  for (const auto& [state, word] :
-       {std::pair("out_of_reach", "no path"), {"starting", "starting"}, {"down", "hung"}}) {
-    Pages pages;
-    pages.members = json{{"members", {{{"state", state}, {"reach", "hung"}}}}};
-    EXPECT_EQ(member_rows(pages).at(0).state, word);
-  }
-}
-
-TEST(MemberRows, HaveTheWorstLimitThatEachMetricExceeds) {
-  Pages pages;
-  pages.members = json::parse(R"({"members": [{"id_hex": "1", "reach": "reachable"}]})");
-  pages.limits = json::parse(R"({"limits": [
-      {"metric": "fsync", "severity": "critical", "above": 1, "share_of": null},
-      {"metric": "fsync", "severity": "info", "above": 0.01, "share_of": null},
-      {"metric": "size", "severity": "warning", "above": 0.75, "share_of": "quota"}]})");
+TEST(MemberRows, HaveShortWordsForTheDisplayedState) {
   const struct {
-    const char* metrics;
-    decltype(MemberRow::above_limit) above;
-  } table[] = {{R"({"fsync": 0.01, "size": 75, "quota": 100})", {}},
-               {R"({"fsync": null, "size": 80, "quota": null})", {}},
-               {R"({"fsync": 0.02})", {{"fsync", Tone::kNone}}},
-               {R"({"fsync": 2, "size": 80, "quota": 100})",
-                {{"fsync", Tone::kCritical}, {"size", Tone::kWarning}}}};
-  for (const auto& [metrics, above] : table) {
-    pages.metrics = json{{"members", {{{"id_hex", "1"}, {"metrics", json::parse(metrics)}}}}};
-    EXPECT_EQ(member_rows(pages).at(0).above_limit, above) << metrics;
+    const char* state;
+    const char* tone;
+    const char* word;
+    Tone shown;
+  } table[] = {{"up", "ok", "up", Tone::kGood},
+               {"no_leader", "warning", "no leader", Tone::kWarning},
+               {"out_of_reach", "warning", "no path", Tone::kWarning},
+               {"unreachable", "critical", "refused", Tone::kCritical},
+               {"defragmenting", "notice", "defrag", Tone::kNone},
+               {"alerting", "critical", "alerting", Tone::kCritical},
+               {"", "", "unknown", Tone::kUnknown}};
+  for (const auto& [state, tone, word, shown] : table) {
+    const json display{{"state", state}, {"tone", tone}, {"since_seconds", 20}};
+    Pages pages;
+    pages.members = json{{"members", {{{"cause", "refused"}, {"display", display}}}}};
+    const auto row = member_rows(pages).at(0);
+    EXPECT_EQ(row.state, word);
+    EXPECT_EQ(row.tone, shown) << state;
+    EXPECT_EQ(row.state_since, 20.0);
   }
+}
+
+TEST(MemberRows, MarkTheLimitsThatTheMonitorReportsAsExceeded) {
+  Pages pages;
+  pages.members =
+      json::parse(R"({"members": [{"id_hex": "1", "display": {"lag_severity": "warning"}}]})");
+  pages.metrics = json::parse(R"({"members": [{"id_hex": "1", "exceeded_limits": [
+      {"metric": "fsync", "severity": "critical"}, {"metric": "size", "severity": "info"}]}]})");
+  const decltype(MemberRow::above_limit) marks{
+      {"fsync", Tone::kCritical}, {"lag", Tone::kWarning}, {"size", Tone::kNone}};
+  EXPECT_EQ(member_rows(pages).at(0).above_limit, marks);
 }
 
 TEST(ClusterData, HasNoBackticksInSentences) {

@@ -16,7 +16,6 @@ struct Pages {
   openapi::Leader leader;
   openapi::Peers peers;
   openapi::CurrentMetrics metrics;
-  openapi::MetricLimits limits;  ///< of the metrics
   openapi::Alerts alerts;
   openapi::Acknowledgements acknowledgements;
   openapi::Incidents incidents;
