@@ -232,12 +232,16 @@ function acknowledge(id, { by, comment = null }) {
 
 /** With what only the list of a cluster's alerts has. */
 const listed = (each) =>
-  alerts(each).map((alert) => ({
+  alerts(each).map((alert, rank) => ({
     ...alert,
     muted_by: null,
     acknowledgement: acknowledgements.get(alert.id) ?? null,
     notified: ["PagerDuty", "Slack"],
+    rank,
   }));
+
+/** The kinds of clusters, the least urgent first. */
+const BY_URGENCY = ["healthy", "expiring", "slow", "split", "unknown", "down", "lost"];
 
 function summary(each) {
   const found = verdicts(each);
@@ -264,6 +268,7 @@ function summary(each) {
     partition: each.kind === "split" ? "split" : "none",
     worst: found[0]?.summary ?? null,
     worst_severity: (each.kind === "down" ? "critical" : found[0]?.severity) ?? null,
+    urgency: 100 * BY_URGENCY.indexOf(each.kind) - (each.kind === "down" ? each.members.length : 0),
     timestamp: ago(0),
   };
 }
@@ -337,6 +342,7 @@ function status(each) {
       text: detail || summary,
     })),
     ended: null,
+    incident_id: each.kind === "healthy" ? null : incidentId(each.name),
     backup: {
       state: "known",
       last: ago(3 * HOUR),
@@ -360,6 +366,23 @@ function status(each) {
     },
     next: nextStep(each),
   };
+}
+
+function display(each, member) {
+  const of = (state, tone, seconds, problem = null) => ({
+    state,
+    tone,
+    since_seconds: seconds,
+    headline: problem,
+    lag_severity: null,
+    certificate_severity: each.kind === "expiring" && member === each.members.at(-1) ? "warning" : null,
+  });
+  const lasted = secondsSince(ago(each.since));
+  if (member.down) return of("unreachable", "critical", lasted);
+  if (member.cut) return of("cut_off", "warning", lasted);
+  if (each.kind === "lost") return of("no_leader", "warning", null);
+  if (each.kind === "slow" && member.name === "infra2") return of("alerting", "warning", lasted, headline(each));
+  return of("up", "ok", 41 * 86_400);
 }
 
 function members(each) {
@@ -388,6 +411,7 @@ function members(each) {
     healthy: !member.down,
     lag: member.down ? null : member.cut ? 61_204 : 0,
     restarts_15m: 0,
+    display: display(each, member),
     version: "3.6.12",
     storage_version: "3.6.0",
     db_size: [3.28e9, 3.3e9, 2.57e9][index % 3],
@@ -487,6 +511,8 @@ function current(each) {
     ...(isStopped ? { write_requests_per_second: 6, read_requests_per_second: 92, probe_read_p99_seconds: null } : {}),
     process_start_time_seconds: time() / 1000 - 41 * 86_400,
   };
+  const exceeded =
+    each.name === "edge-012" ? [{ metric: "wal_fsync_p99_seconds", severity: "warning", threshold: 0.002 }] : [];
   return {
     timestamp: ago(0),
     cluster: each.name,
@@ -515,11 +541,13 @@ function current(each) {
     windows: { rates_seconds: 30, quantiles_seconds: 60, probes_seconds: 60 },
     failing,
     totals: values,
+    exceeded_limits: exceeded,
     members: each.members.map((member) => ({
       id: 1,
       id_hex: member.id_hex,
       name: member.name,
       metrics: values,
+      exceeded_limits: exceeded,
       failing,
       sources: {},
       scrapes: 1,

@@ -120,6 +120,15 @@ test("a hidden informational alert is counted, and its link shows it", async () 
   await page.getByRole("button", { name: "Hide informational alerts" }).waitFor();
 });
 
+test("only current values are marked as above a limit", async () => {
+  await open<CurrentMetrics>("edge-012", "metrics/current", () => {});
+  await page.locator(".strips .above").first().waitFor();
+  await open<CurrentMetrics>(`edge-012?at=${new Date().toISOString()}`, "metrics/current", () => {});
+  await page.getByRole("button", { name: /^[\d.]+.* ms fsync/ }).waitFor();
+  await page.getByText("warning threshold 2 ms").first().waitFor({ state: "attached" });
+  expect(await page.locator(".above").count()).toBe(0);
+});
+
 test.each([
   [6, "down", "lost"],
   [3, "up, but out of reach", "unreached"],

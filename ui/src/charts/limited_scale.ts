@@ -24,10 +24,8 @@ export function useLimitedScale(
   const all = useLimits(cluster);
   return useMemo(() => {
     const largest = largestOf(lines.map((line) => line.points));
-    const thresholds = thresholdsOf(all, metric);
-    const limits = limitsIn(thresholds, largest, factor);
+    const limits = limitsIn(thresholdsOf(all, metric), largest, factor);
     return {
-      thresholds,
       limits,
       scale: scaleOf(
         largest,

@@ -1,6 +1,6 @@
 // The number next to a chart.
 import type { Chart } from "../charts/metrics";
-import { exceeded, type thresholdsOf } from "../judge/limits";
+import type { Threshold } from "../judge/limits";
 import { UNKNOWN } from "../text/units";
 import { AboveLimit } from "./above_limit";
 
@@ -8,11 +8,12 @@ interface Props {
   chart: Chart;
   /** In the unit of the API. */
   value: number | "failing" | null;
-  thresholds: ReturnType<typeof thresholdsOf>;
+  /** The limit that the value exceeds. */
+  limit: Threshold | undefined;
 }
 
-export function ChartValue({ chart, value, thresholds }: Props) {
+export function ChartValue({ chart, value, limit }: Props) {
   if (value === null) return UNKNOWN;
   if (value === "failing") return <span className="crit">failing</span>;
-  return <AboveLimit limit={exceeded(thresholds, value)}>{chart.text(value * chart.factor)}</AboveLimit>;
+  return <AboveLimit limit={limit}>{chart.text(value * chart.factor)}</AboveLimit>;
 }

@@ -1,13 +1,11 @@
 // One row for each member.
 import { memo } from "react";
 import { address } from "../address";
-import { useLimits } from "../data/cluster";
-import type { Alert, CurrentMetrics, Member, MetricLimit } from "../data/types";
+import type { CurrentMetrics, Member, Severity } from "../data/types";
 import { databaseOf } from "../judge/current";
 import { probeQuantileOf, type Quantile } from "../judge/latency";
 import { exceededBy } from "../judge/limits";
 import { byName, memberState, nameOf } from "../judge/member";
-import { bySeverity } from "../judge/severity";
 import { integer, milliseconds, number, size, UNKNOWN } from "../text/units";
 import { withWindow } from "../text/window";
 import { AboveLimit } from "./above_limit";
@@ -21,10 +19,7 @@ interface Props {
   cluster: string;
   members: readonly Member[];
   metrics: CurrentMetrics | undefined;
-  cut: ReadonlyMap<string, number | null>;
-  hasLeader: boolean | undefined;
-  /** Undefined: not known. */
-  alerts: readonly Alert[] | undefined;
+  alertsAreKnown: boolean;
   now: number;
 }
 
@@ -92,49 +87,37 @@ export const NoMembers = () => (
   </table>
 );
 
-export const MemberTable = memo(function MemberTable({ members, cut, ...common }: Props) {
-  const limits = useLimits(common.cluster);
+export const MemberTable = memo(function MemberTable({ members, ...common }: Props) {
   const [quota, ...otherQuotas] = new Set(members.flatMap((member) => member.db_quota ?? []));
   return (
     <table className="members">
       <Head quota={otherQuotas.length > 0 ? "differs" : quota} metrics={common.metrics} />
       <tbody>
         {byName(members).map((member) => (
-          <Row key={member.id_hex ?? member.name} {...common} {...{ member, limits }} cutFor={cut.get(member.name)} />
+          <Row key={member.id_hex ?? member.name} {...common} member={member} />
         ))}
       </tbody>
     </table>
   );
 });
 
-type RowProps = Omit<Props, "members" | "cut"> & {
-  member: Member;
-  cutFor: number | null | undefined;
-  limits: readonly MetricLimit[];
-};
+type RowProps = Omit<Props, "members"> & { member: Member };
 
-/** For values that are no metric: the limit of the worst pending or firing alert of these rules. */
-function alerted(alerts: readonly Alert[] | undefined, rules: RegExp, member: string) {
-  const [worst] = (alerts ?? [])
-    .filter(
-      ({ rule, subject, problem_ended_at: ended }) =>
-        !ended && rules.test(rule) && `${subject} `.startsWith(`${member} `),
-    )
-    .sort(bySeverity);
-  return worst && { severity: worst.severity, text: `${worst.severity} threshold` };
-}
+/** For values that are not metrics. */
+const alerted = (severity: Severity | null) => (severity ? { severity, text: `${severity} threshold` } : undefined);
 
-function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits }: RowProps) {
-  const values = metrics?.members.find((each) => each.id_hex === member.id_hex)?.metrics ?? {};
-  const state = memberState(member, { cutFor, hasLeader, startedAt: values.process_start_time_seconds, alerts }, now);
+function Row({ cluster, member, metrics, alertsAreKnown, now }: RowProps) {
+  const measured = metrics?.members.find((each) => each.id_hex === member.id_hex);
+  const values = measured?.metrics ?? {};
+  const state = memberState(member, alertsAreKnown, now);
   const stateText = <Figures text={state.text} />;
   const days = member.certificates.map((each) => each.days_left);
   const name = nameOf(member);
   const database = databaseOf(member, values);
-  const above = (metric: string) => exceededBy(limits, metric, values);
+  const above = (metric: string) => exceededBy(measured, metric);
   const latency = (metric: string) => [milliseconds(values[metric]), above(metric)] as const;
   const numbers = [
-    [integer(member.lag), alerted(alerts, /^(RevisionStall|LearnerLagging)$/, name)],
+    [integer(member.lag), alerted(member.display.lag_severity)],
     // The limit is on the median, and no higher percentile is below that.
     [milliseconds(values[readsOf(metrics).metric]), above("probe_read_p50_seconds")],
     latency("wal_fsync_p99_seconds"),
@@ -168,7 +151,7 @@ function Row({ cluster, member, metrics, cutFor, hasLeader, alerts, now, limits 
         </td>
       ))}
       <td className="num">
-        <AboveLimit limit={alerted(alerts, /^CertificateExpir/, name)}>
+        <AboveLimit limit={alerted(member.display.certificate_severity)}>
           {days.length > 0 ? Math.floor(Math.min(...days)) : UNKNOWN}
         </AboveLimit>
       </td>

@@ -14,6 +14,7 @@ export type Peers = Schemas["Peers"];
 export type Peer = Schemas["Peer"];
 export type WhatIf = Schemas["WhatIf"];
 export type CurrentMetrics = Schemas["CurrentMetrics"];
+export type ExceededLimit = Schemas["ExceededLimit"];
 export type MetricLimit = Schemas["MetricLimit"];
 export type MetricHistory = Schemas["MetricHistory"];
 export type Acknowledgements = Schemas["Acknowledgements"];
@@ -49,7 +50,7 @@ type NewInAlerts = "next" | "incident_id" | "metric" | "metric_threshold" | "uni
 /** What only the list of a cluster's alerts has. */
 type Listed = Pick<
   Schemas["ListedAlert"],
-  "acknowledgement" | "muted_by" | "notified" | "folded_into" | "problem_ended_at"
+  "acknowledgement" | "muted_by" | "notified" | "folded_into" | "problem_ended_at" | "rank"
 >;
 export type Alert = Omit<Schemas["Alert"], NewInAlerts> & {
   next?: Advice | null;

@@ -1,8 +1,6 @@
-// All clusters, those that need attention first.
+// All clusters, in the order of the monitor's urgency or by name.
 import type { ClusterSummary, Headline } from "../data/types";
 import { UNKNOWN } from "../text/units";
-
-const ORDER: Record<Headline["tone"], number> = { critical: 0, unknown: 1, warning: 2, notice: 3, ok: 4 };
 
 /** Classes that colour the quorum bar. */
 export const CONDITIONS: Record<Headline["tone"], string> = {
@@ -22,23 +20,9 @@ export function versionOf({ version_min: least, version_max: most }: ClusterSumm
   return least === most ? least : `${least} – ${most}`;
 }
 
-/** How many more members may fail; less than 0 without quorum. */
-function spareOf({ has_quorum: hasQuorum, failures_tolerated: spare }: ClusterSummary): number {
-  if (hasQuorum === false) return -1;
-  return spare ?? Number.POSITIVE_INFINITY;
-}
-
 const byName = (a: ClusterSummary, b: ClusterSummary) => a.name.localeCompare(b.name, "en", { numeric: true });
-
-function byUrgency(a: ClusterSummary, b: ClusterSummary): number {
-  const order = ORDER[a.headline.tone] - ORDER[b.headline.tone];
-  if (order !== 0 || a.headline.tone === "ok") return order;
-  const [spare, other] = [spareOf(a), spareOf(b)];
-  if (spare !== other) return spare < other ? -1 : 1;
-  return (a.headline.since ?? "").localeCompare(b.headline.since ?? "");
-}
 
 export type Order = "worst" | "name";
 
 export const fleetOf = (clusters: readonly ClusterSummary[], order: Order = "worst"): ClusterSummary[] =>
-  [...clusters].sort((a, b) => (order === "worst" && byUrgency(a, b)) || byName(a, b));
+  [...clusters].sort((a, b) => (order === "worst" && b.urgency - a.urgency) || byName(a, b));

@@ -3,7 +3,6 @@ import type { Fault, Resource } from "../data/resources";
 import type { Alerts, ClusterStatus, ClusterSummary, Headline } from "../data/types";
 import { parse, secondsSince, since, utc } from "../text/time";
 import { UNKNOWN } from "../text/units";
-import { bySeverity, seriousOf } from "./severity";
 
 export const unknown = (text: string, impact: string, since: string | null = null): Headline => ({
   text,
@@ -44,11 +43,7 @@ export function headlineOf(
     return unknown("Status unknown.", "etcd-monitor has not checked the cluster since {since}.", timestamp);
   if (headline.tone !== "ok" && headline.tone !== "notice") return headline;
   if (alerts.problem) return unknown("Status unknown.", "The alerts could not be loaded.");
-  if (!alerts.data) return loading(status.cluster);
-  // The server has judged all alerts that are older than this.
-  const newer = seriousOf(alerts.data.alerts).filter((alert) => (parse(alert.firing_since) ?? 0) > timeOf(newest));
-  const [worst] = newer.sort(bySeverity);
-  return headline.tone === "ok" && worst ? worst.headline : headline;
+  return alerts.data ? headline : loading(status.cluster);
 }
 
 export interface Words {

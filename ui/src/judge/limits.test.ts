@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { MetricLimit } from "../data/types";
+import type { ExceededLimit, MetricLimit } from "../data/types";
 import { amountText, exceededBy, thresholdsOf, toDraw } from "./limits";
 
 const FSYNC = "wal_fsync_p99_seconds";
@@ -10,15 +10,16 @@ const LIMITS: MetricLimit[] = [
 ];
 
 test.each([
-  [FSYNC, { [FSYNC]: 0.01 }, undefined],
-  [FSYNC, { [FSYNC]: null }, undefined],
-  [FSYNC, { [FSYNC]: 0.02 }, "threshold 10 ms"],
-  [FSYNC, { [FSYNC]: 0.64 }, "warning threshold 500 ms"],
-  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: 2e9 }, "critical threshold 1.70 GB"],
-  ["db_size_bytes", { db_size_bytes: 1.8e9, db_quota_bytes: null }, undefined],
-  ["cpu_cores", { cpu_cores: 64 }, undefined],
-])("%s of %j exceeds: %s", (metric, values, text) => {
-  expect(exceededBy(LIMITS, metric, values)?.text).toBe(text);
+  [FSYNC, "threshold 10 ms"],
+  ["db_size_bytes", "critical threshold 1.70 GB"],
+  ["cpu_cores", undefined],
+])("%s is marked with: %s", (metric, text) => {
+  const exceeded: ExceededLimit[] = [
+    { metric: FSYNC, severity: "info", threshold: 0.01 },
+    { metric: "db_size_bytes", severity: "critical", threshold: 1.7e9 },
+  ];
+  expect(exceededBy({ exceeded_limits: exceeded }, metric)?.text).toBe(text);
+  expect(exceededBy(undefined, metric)).toBeUndefined();
 });
 
 test.each([

@@ -1,7 +1,6 @@
-// Values against the limits of the monitor's alert rules.
-import type { CurrentMetrics, MetricLimit, Severity } from "../data/types";
+// The limits of the monitor's alert rules, in words and as lines of charts.
+import type { CurrentMetrics, ExceededLimit, MetricLimit, Severity } from "../data/types";
 import { digits, size } from "../text/units";
-import { bySeverity } from "./severity";
 
 export type Values = Partial<CurrentMetrics["totals"]>;
 
@@ -23,28 +22,30 @@ export function amountText(metric: string, value: number): string {
   return metric.endsWith("_bytes") ? size(value) : String(short(value));
 }
 
-/** The lowest first. `values`: of the same member, for limits that are a share of another metric. */
-export function thresholdsOf(limits: readonly MetricLimit[], metric: string, values: Values = {}): Threshold[] {
-  return limits
-    .flatMap(({ metric: name, severity, above, share_of: share }) => {
-      const whole = share === null ? 1 : values[share];
-      if (name !== metric || whole == null) return [];
-      const kind = severity === "info" ? "threshold" : `${severity} threshold`;
-      return [{ at: above * whole, severity, text: `${kind} ${amountText(metric, above * whole)}` }];
-    })
-    .sort((a, b) => a.at - b.at);
+function thresholdOf(metric: string, severity: Severity, at: number): Threshold {
+  const kind = severity === "info" ? "threshold" : `${severity} threshold`;
+  return { at, severity, text: `${kind} ${amountText(metric, at)}` };
 }
 
-/** The most severe one that the value exceeds. */
-export const exceeded = (thresholds: readonly Threshold[], value: number | null | undefined): Threshold | undefined =>
-  thresholds.filter(({ at }) => value != null && value > at).sort(bySeverity)[0];
+/** For a chart, the lowest first. Without the limits that are a share of another metric. */
+export const thresholdsOf = (limits: readonly MetricLimit[], metric: string): Threshold[] =>
+  limits
+    .filter((limit) => limit.metric === metric && limit.share_of === null)
+    .map(({ severity, above }) => thresholdOf(metric, severity, above))
+    .sort((a, b) => a.at - b.at);
 
-export const exceededBy = (limits: readonly MetricLimit[], metric: string, values: Values): Threshold | undefined =>
-  exceeded(thresholdsOf(limits, metric, values), values[metric]);
+/** The current values of a member or of the cluster. The history does not record the limits, so past values have none. */
+export type Measured = { exceeded_limits: readonly ExceededLimit[] } | undefined;
+
+/** The limit that the monitor reports as exceeded by this metric. */
+export function exceededBy(measured: Measured, metric: string): Threshold | undefined {
+  const limit = measured?.exceeded_limits.find((each) => each.metric === metric);
+  return limit && thresholdOf(metric, limit.severity, limit.threshold);
+}
 
 // A limit far above the values would flatten their line.
 const NEAR = 10;
 
-/** A chart has room for one line: the limit that is exceeded, else the lowest one if it is near. */
+/** A chart has room for one line: the highest limit below its values, else the lowest one if it is near. */
 export const toDraw = (thresholds: readonly Threshold[], largest: number): Threshold | undefined =>
-  exceeded(thresholds, largest) ?? thresholds.find(({ at }) => at <= largest * NEAR);
+  thresholds.findLast(({ at }) => at < largest) ?? thresholds.find(({ at }) => at <= largest * NEAR);

@@ -1,9 +1,7 @@
-// A member's state in words.
-import type { Alert, ClusterStatus, Member } from "../data/types";
-import { secondsSince } from "../text/time";
+// The words for the state that the monitor has decided for a member.
+import type { Member } from "../data/types";
 import { age, UNKNOWN } from "../text/units";
 import { wordsOf } from "./headline";
-import { bySeverity, seriousOf } from "./severity";
 
 export type Tone = "ok" | "warn" | "crit" | "info" | "unknown";
 
@@ -26,22 +24,42 @@ const CAUSES: Record<string, string> = {
   tls: "TLS handshake failed",
 };
 
-const REACHES: Partial<Record<Member["reach"], [Tone, string]>> = {
-  suspect: ["warn", "missed a health check"],
-  hung: ["crit", "hung"],
-  backend_busy: ["warn", "database busy"],
-  defragmenting: ["info", "defragmenting"],
-  not_authorised: ["warn", "access denied"],
-  mis_addressed: ["warn", "wrong member at this address"],
-  unstarted: ["warn", "never started"],
-  unknown: ["unknown", "unknown"],
+type Display = Member["display"];
+
+const WORDS: Record<Display["state"], string> = {
+  unknown: "unknown",
+  starting: "starting",
+  out_of_reach: "up, but out of reach",
+  unreachable: "unreachable",
+  suspect: "missed a health check",
+  hung: "hung",
+  backend_busy: "database busy",
+  defragmenting: "defragmenting",
+  not_authorised: "access denied",
+  mis_addressed: "wrong member at this address",
+  unstarted: "never started",
+  cut_off: "cut off from the leader",
+  no_leader: "up, but no leader",
+  slow: "slow",
+  failing: "failing",
+  unhealthy: "unhealthy",
+  over_quota: "over its quota",
+  alerting: "up",
+  recovered: "up",
+  up: "up",
+  reachable: "reachable",
 };
 
-/** The members that are cut off from the leader, and for how many seconds. */
-export function cutOff(status: ClusterStatus | undefined): ReadonlyMap<string, number | null> {
-  const seconds = status?.verdicts.find((verdict) => verdict.check === "Partition")?.since_seconds ?? null;
-  return new Map(status?.partition.cut_off.map((name) => [name, seconds]));
-}
+/** The states that read as "up for 3 d". */
+const LASTING: Partial<Record<Display["state"], string>> = { up: "up", reachable: "reachable", cut_off: "cut off" };
+
+const TONES: Record<Display["tone"], Tone> = {
+  ok: "ok",
+  notice: "info",
+  warning: "warn",
+  critical: "crit",
+  unknown: "unknown",
+};
 
 export function isDown(member: Member): boolean {
   return member.state === "down";
@@ -57,59 +75,25 @@ const PREDICATES: Partial<Record<Member["state"], string>> = {
 /** What follows the name of a member that does not serve requests, or may not. */
 export const predicateOf = (member: Member): string | undefined => PREDICATES[member.state];
 
-/** What the monitor knows about a member besides its own answers. */
-export interface MemberContext {
-  /** For how many seconds it is cut off from the leader; undefined if it is not. */
-  cutFor: number | null | undefined;
-  /** The cluster has a leader; undefined if that is not known. */
-  hasLeader?: boolean | undefined;
-  /** Start of its process, in seconds since 1970. */
-  startedAt: number | null | undefined;
-  /** Those of its cluster; undefined if they are not known. */
-  alerts: readonly Alert[] | undefined;
+const withAge = (text: string, seconds: number | null) => (seconds === null ? text : `${text}, ${age(seconds)}`);
+
+/** The state without the headline of its alert. */
+export function stateText({ display: { state, since_seconds: seconds, headline }, cause }: Member): string {
+  const words = (state === "unreachable" && CAUSES[cause ?? ""]) || WORDS[state];
+  // The age is that of the alert's problem.
+  if (headline) return words;
+  return LASTING[state] && seconds !== null ? `${LASTING[state]} for ${age(seconds)}` : withAge(words, seconds);
 }
 
-/** Only a member that is up, and that no alert concerns, looks well. */
-export function memberState(member: Member, context: MemberContext, now: number): MemberState {
-  const { cutFor, hasLeader, startedAt, alerts } = context;
-  const lasted = member.since_seconds === null ? "" : `, ${age(member.since_seconds)}`;
-  if (member.state === "starting") return { tone: "warn", text: "starting", fault: true };
-  if (member.state === "out_of_reach") return { tone: "warn", text: `up, but out of reach${lasted}`, fault: true };
-  if (member.reach === "unreachable") {
-    const tone = member.state === "unknown" ? "unknown" : "crit";
-    return { tone, text: `${CAUSES[member.cause ?? ""] ?? "unreachable"}${lasted}`, fault: tone === "crit" };
-  }
-  const known = REACHES[member.reach];
-  if (known) return { tone: known[0], text: known[1] + lasted, fault: known[0] !== "info" && known[0] !== "unknown" };
-  if (cutFor !== undefined) {
-    return {
-      tone: "warn",
-      text: cutFor === null ? "cut off from the leader" : `cut off for ${age(cutFor)}`,
-      fault: true,
-    };
-  }
-  if (hasLeader === false) return { tone: "warn", text: "up, but no leader", fault: true };
-  const [worst] = seriousOf(alerts ?? [])
-    .filter((alert) => alert.subject === member.name)
-    .sort(bySeverity);
-  if (worst) {
-    const text = `${wordsOf(worst.headline, now).text.replace(/\.$/, "")}, ${age(secondsSince(worst.firing_since, now))}`;
-    return { tone: worst.severity === "critical" ? "crit" : "warn", text, fault: true };
-  }
-  if (member.state === "unknown") return { tone: "unknown", text: "unknown", fault: false };
-  if (member.state !== "serving") return { tone: "warn", text: member.state, fault: true };
-  if (member.healthy === false) return { tone: "warn", text: "unhealthy", fault: true };
-  // etcd raises its alarm only on the member that received the rejected write.
-  if (member.db_quota && (member.db_size ?? 0) > member.db_quota)
-    return { tone: "warn", text: "over its quota", fault: true };
-  const [ended] = (alerts ?? [])
-    .filter((alert) => alert.subject === member.name && alert.problem_ended_at)
-    .filter((alert) => alert.state === "firing" && alert.severity !== "info")
-    .sort(bySeverity);
-  if (ended) return { tone: "ok", text: `up. ${wordsOf(ended.headline, now).text}`, fault: false, isPast: true };
-  const up = startedAt ? now / 1000 - startedAt : member.since_seconds;
-  const text = startedAt ? `up for ${age(up)}` : `reachable for ${age(up)}`;
-  return { tone: alerts ? "ok" : "unknown", text, fault: false };
+/** While the page cannot load the alerts, its data may be stale, so no member looks healthy. */
+export function memberState(member: Member, alertsAreKnown: boolean, now: number): MemberState {
+  const { display } = member;
+  const tone = display.tone === "ok" && !alertsAreKnown ? "unknown" : TONES[display.tone];
+  const fault = tone === "warn" || tone === "crit";
+  if (!display.headline) return { tone, fault, text: stateText(member) };
+  const { text } = wordsOf(display.headline, now);
+  if (display.state === "recovered") return { tone, fault, text: `up. ${text}`, isPast: true };
+  return { tone, fault, text: withAge(text.replace(/\.$/, ""), display.since_seconds) };
 }
 
 /** A member that never started has no name. */

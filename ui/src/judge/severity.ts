@@ -1,4 +1,4 @@
-// Which alerts need an operator, and which of them first.
+// Filters and column orders on what the monitor says about its alerts.
 import type { Alert, ClusterStatus, Headline, Severity } from "../data/types";
 
 const RANKS: Record<Severity, number> = { info: 0, warning: 1, critical: 2 };

@@ -73,6 +73,14 @@ export function memberOf(name: string, changes: Partial<Member> = {}): Member {
     cause: null,
     since_seconds: 60,
     healthy: true,
+    display: {
+      state: "up",
+      tone: "ok",
+      since_seconds: 60,
+      headline: null,
+      lag_severity: null,
+      certificate_severity: null,
+    },
     certificates: [],
     ...changes,
   } as Member;

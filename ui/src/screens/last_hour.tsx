@@ -15,7 +15,7 @@ import { ROLE_LEGEND, ROLE_METRICS, RoleStrip } from "../components/role_strip";
 import { UnusualText } from "../components/unusual";
 import { useUnusualOf, useUnusualValues } from "../data/anomalies";
 import { query } from "../data/client";
-import { useEvents, useLimits } from "../data/cluster";
+import { useEvents } from "../data/cluster";
 import { HOUR, type Series, timesOf, useFittedWindow, useHistory } from "../data/history";
 import { MINUTE, useNow } from "../data/page";
 import type { CurrentMetrics, UnusualValue } from "../data/types";
@@ -205,10 +205,7 @@ export const LastHour = memo(function LastHour({ cluster, members, metrics, end 
   });
   const { length } = window;
   const range = useMemo(() => ({ from: now - length, to: now }), [now, length]);
-  const limits = useLimits(cluster);
-  const marked = (metric: string, text: string) => (
-    <AboveLimit limit={exceededBy(limits, metric, totals)}>{text}</AboveLimit>
-  );
+  const marked = (metric: string, text: string) => <AboveLimit limit={exceededBy(metrics, metric)}>{text}</AboveLimit>;
   const { failing, windows } = metrics ?? {};
   const read = quantileOf("probe_read", [totals]);
   const isMedian = read.name === "median";

@@ -21,22 +21,22 @@ import { ROLE_METRICS, RoleStrip } from "../components/role_strip";
 import { RuleTag } from "../components/rule_tag";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
-import { useAlerts, useCurrentMetrics, useEvents, useLimits, useMembers, usePeers, useStatus } from "../data/cluster";
+import { useAlerts, useCurrentMetrics, useEvents, useMembers, usePeers, useStatus } from "../data/cluster";
 import { HOUR, useFittedWindow, useHistory, type Window } from "../data/history";
 import { useNow } from "../data/page";
-import type { CurrentMetrics, Member, Members, MetricLimit, Peers } from "../data/types";
+import type { CurrentMetrics, Member, Members, Peers } from "../data/types";
 import { currentOf, databaseOf } from "../judge/current";
 import { MARKED, type Mark, marksOf } from "../judge/events";
 import { probeQuantileOf } from "../judge/latency";
-import { exceededBy } from "../judge/limits";
-import { byName, cutOff, memberState, nameOf, predicateOf } from "../judge/member";
+import { exceededBy, type Threshold } from "../judge/limits";
+import { byName, memberState, nameOf, predicateOf, stateText } from "../judge/member";
 import { sentence } from "../text/sentence";
 import { date, secondsSince, since } from "../text/time";
 import { age, count, digits, integer, percent, size, UNKNOWN } from "../text/units";
 import { type Windows, windowText } from "../text/window";
 
 type Pair = [string, ReactNode];
-type Values = CurrentMetrics["totals"];
+type Measured = CurrentMetrics["members"][number];
 type Answer = Member["last_pulse"];
 
 function Pairs({ title, pairs }: { title: string; pairs: Pair[] }) {
@@ -72,17 +72,16 @@ function linkText(member: Member, peers: Peers | undefined): string {
 
 function Details({
   member,
-  values,
-  limits,
+  measured,
   peers,
   now,
 }: {
   member: Member;
-  values: Values;
-  limits: readonly MetricLimit[];
+  measured: Measured | undefined;
   peers: Peers | undefined;
   now: number;
 }) {
+  const values = measured?.metrics ?? {};
   const database = databaseOf(member, values);
   const unused = database.size !== null && database.used !== null ? database.size - database.used : null;
   const growth = values.db_growth_bytes_per_second;
@@ -121,7 +120,7 @@ function Details({
             "File size",
             <>
               <DatabaseBar {...database} />
-              <AboveLimit limit={exceededBy(limits, "db_size_bytes", values)}>{size(database.size)}</AboveLimit> of{" "}
+              <AboveLimit limit={exceededBy(measured, "db_size_bytes")}>{size(database.size)}</AboveLimit> of{" "}
               {size(database.quota, 2)}
             </>,
           ],
@@ -149,7 +148,7 @@ function Details({
           [
             "File descriptors",
             <>
-              <AboveLimit limit={exceededBy(limits, "open_fds", values)}>{integer(values.open_fds)}</AboveLimit> of{" "}
+              <AboveLimit limit={exceededBy(measured, "open_fds")}>{integer(values.open_fds)}</AboveLimit> of{" "}
               {integer(values.max_fds)}
             </>,
           ],
@@ -184,10 +183,11 @@ interface StripProps {
   marks: readonly Mark[];
   chart: Chart;
   value: ReturnType<typeof currentOf>;
+  limit: Threshold | undefined;
   windows: Windows | undefined;
 }
 
-function Strip({ chart, value, cluster, id, name, range, marks, window, windows }: StripProps) {
+function Strip({ chart, value, limit, cluster, id, name, range, marks, window, windows }: StripProps) {
   const history = useHistory(cluster, chart.metric, window, null, GROUP);
   const lines = useMemo(() => {
     const scaled = [...history.members].map(([member, points]) => ({
@@ -199,14 +199,14 @@ function Strip({ chart, value, cluster, id, name, range, marks, window, windows 
     return scaled.sort((a, b) => b.tone.length - a.tone.length);
   }, [history, id, name, chart]);
   const own = useMemo(() => lines.filter((line) => line.tone === ""), [lines]);
-  const { scale, limits, thresholds } = useLimitedScale(cluster, chart, lines);
+  const { scale, limits } = useLimitedScale(cluster, chart, lines);
   return (
     <>
       <div>
         <ChartName name={chart.name} unit={chart.unit} lines={own} text={chart.text}>
           <b>{chart.name}</b>
           <span className="muted">
-            <ChartValue {...{ chart, value, thresholds }} /> {typeof value === "number" && chart.unit}
+            <ChartValue {...{ chart, value, limit }} /> {typeof value === "number" && chart.unit}
           </span>
           <span className="muted window">{typeof value === "number" && windowText(chart.metric, windows)}</span>
         </ChartName>
@@ -251,6 +251,7 @@ function Charts({
             {...common}
             {...{ chart, window, range, marks }}
             value={currentOf(chart.metric, measured)}
+            limit={exceededBy(measured, chart.metric)}
             windows={metrics?.windows}
           />
         ))}
@@ -268,7 +269,6 @@ function Content({ members, id }: { members: Members; id: string }) {
   const { cluster } = members;
   const now = useNow();
   const metrics = useCurrentMetrics(cluster).data;
-  const limits = useLimits(cluster);
   const peers = usePeers(cluster).data;
   const status = useStatus(cluster).data;
   const answer = useAlerts(cluster);
@@ -276,19 +276,8 @@ function Content({ members, id }: { members: Members; id: string }) {
   const member = members.members.find((each) => each.id_hex === id || each.name === id);
   usePageTitle(`${member?.name ?? id} · ${cluster}`);
   if (!member) return <p className="section">Member {id} not found in this cluster.</p>;
-  const cut = cutOff(status);
-  const valuesOf = (each: Member) => metrics?.members.find((row) => row.id_hex === each.id_hex)?.metrics ?? {};
-  const stateOf = (each: Member, known = alerts) =>
-    memberState(
-      each,
-      {
-        cutFor: cut.get(each.name),
-        hasLeader: status?.has_leader,
-        startedAt: valuesOf(each).process_start_time_seconds,
-        alerts: known,
-      },
-      now,
-    );
+  const measured = metrics?.members.find((each) => each.id_hex === member.id_hex);
+  const stateOf = (each: Member) => memberState(each, alerts !== undefined, now);
   const state = stateOf(member);
   const finding = status?.verdicts.find(
     ({ member_id_hex: subject, subject: name, severity }) =>
@@ -299,7 +288,7 @@ function Content({ members, id }: { members: Members; id: string }) {
     (alert) => alert.state === "firing" && alert.severity !== "info" && !alert.problem_ended_at,
   );
   // The heading names the finding, so the line below it does not repeat its alert.
-  const { text: condition } = finding ? stateOf(member, []) : state;
+  const condition = finding ? stateText(member) : state.text;
   const role =
     member.role === "leader"
       ? "is the leader"
@@ -346,7 +335,7 @@ function Content({ members, id }: { members: Members; id: string }) {
         </nav>
       </div>
       <div className="sheet">
-        <Details member={member} values={valuesOf(member)} limits={limits} peers={peers} now={now} />
+        <Details member={member} measured={measured} peers={peers} now={now} />
         <Charts cluster={cluster} id={member.id_hex ?? ""} name={nameOf(member)} metrics={metrics} />
       </div>
     </>

@@ -31,12 +31,11 @@ import type { Resource } from "../data/resources";
 import type { ClusterStatus, Member, Peers } from "../data/types";
 import { NOTABLE } from "../judge/events";
 import { headlineOf, outOfDate, pageTitle } from "../judge/headline";
-import { cutOff } from "../judge/member";
 import { isStillPending, seriousOf } from "../judge/severity";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { LastHour } from "./last_hour";
-import { incidentOf, Why } from "./overview/why";
+import { Why } from "./overview/why";
 import { PastOverview } from "./past_overview";
 
 const NO_MEMBERS: Member[] = [];
@@ -124,13 +123,13 @@ function Content({ status }: { status: ClusterStatus }) {
   const areKnown = alerts.data !== undefined && !alerts.problem;
   const summary = useClusters().data?.clusters.find((each) => each.name === cluster);
   const headline = live ? headlineOf(status, summary, alerts, now) : outOfDate(fault);
-  const cut = useMemo(() => cutOff(status), [status]);
-  const quorum = quorumOf(status, members.filter((member) => member.voter && cut.has(member.name)).length);
+  const cut = status.partition.cut_off;
+  const quorum = quorumOf(status, members.filter((member) => member.voter && cut.includes(member.name)).length);
   usePageTitle(pageTitle(status, headline, now), quorum, headline.tone);
   const facts = { status, members: answer.data?.members, leader, metrics, now };
-  const isSplit = cut.size > 0;
+  const isSplit = cut.length > 0;
   const isPending = isStillPending(status.next, listed);
-  const incident = isPending ? null : incidentOf(serious);
+  const incident = isPending || serious.length === 0 ? null : status.incident_id;
   const people = isPending && serious.length > 0 ? STILL_PENDING : peopleText(serious);
   const links = <Links {...{ peers, members, status }} />;
   return (
@@ -167,13 +166,7 @@ function Content({ status }: { status: ClusterStatus }) {
       <Facts {...facts} />
       <section className="section">
         <Block of={answer} name="The members" quiet unknown={(problem) => (problem ? null : <NoMembers />)}>
-          {() => (
-            <MemberTable
-              {...{ cluster, members, metrics, cut, now }}
-              hasLeader={status.has_leader}
-              alerts={areKnown ? listed : undefined}
-            />
-          )}
+          {() => <MemberTable {...{ cluster, members, metrics, now }} alertsAreKnown={areKnown} />}
         </Block>
         <InfoAlerts cluster={cluster} alerts={listed} />
       </section>

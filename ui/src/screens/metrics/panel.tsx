@@ -17,7 +17,7 @@ import { type Histories, NO_SERIES } from "../../data/history";
 import type { CurrentMetrics, MetricLimit, UnusualValue } from "../../data/types";
 import { currentOf } from "../../judge/current";
 import type { Mark } from "../../judge/events";
-import { thresholdsOf, toDraw } from "../../judge/limits";
+import { exceededBy, thresholdsOf, toDraw } from "../../judge/limits";
 import { size as sizeText, UNKNOWN } from "../../text/units";
 import { windowText } from "../../text/window";
 import { type Drawing, type DrawnLine, drawingOf, stacked } from "./drawing";
@@ -66,14 +66,14 @@ function quotaLine(quota: number | null, largest: number): Limit[] {
 }
 
 function Legend({ drawing, shared, more }: { drawing: Drawing; shared: Shared; more: string }) {
-  const { cluster, current, cursor, range, hidden, toggle } = shared;
+  const { current, cursor, range, hidden, toggle } = shared;
   const { part, lines, gap } = drawing;
-  const limits = useLimits(cluster);
-  const shownValue = ({ metric, member, points }: DrawnLine) => {
-    if (current && metric) {
-      const total = { metrics: current.totals, failing: current.failing };
-      return currentOf(metric, member === null ? total : current.members.find((each) => each.id_hex === member));
-    }
+  const total = current && { ...current, metrics: current.totals };
+  const measuredOf = ({ member }: DrawnLine) =>
+    member === null ? total : current?.members.find((each) => each.id_hex === member);
+  const shownValue = (line: DrawnLine) => {
+    const { metric, points } = line;
+    if (current && metric) return currentOf(metric, measuredOf(line));
     const value = valueAt(points, cursor ?? range.to, gap);
     return value === null ? null : value / part.factor;
   };
@@ -89,7 +89,7 @@ function Legend({ drawing, shared, more }: { drawing: Drawing; shared: Shared; m
             <ChartValue
               chart={part}
               value={values[index] ?? null}
-              thresholds={thresholdsOf(limits, line.metric ?? "")}
+              limit={exceededBy(measuredOf(line), line.metric ?? "")}
             />
           </b>
         </button>

@@ -4,7 +4,6 @@ import { Problems } from "../../components/problems";
 import { Works } from "../../components/works";
 import { useIncidentSummary } from "../../data/incidents";
 import type { Alert, ClusterStatus, Member } from "../../data/types";
-import { openIncidents } from "../../judge/incidents";
 import { currentCause } from "../../text/incident";
 import { Cause } from "../incident/cause";
 
@@ -17,10 +16,6 @@ interface Props {
   /** The links between members while the network splits the cluster. */
   links: ReactNode;
 }
-
-/** The worst incident of these alerts. */
-export const incidentOf = (alerts: readonly Alert[]): string | null =>
-  openIncidents(alerts, [])[0]?.alerts.find((alert) => alert.incident_id)?.incident_id ?? null;
 
 export function Why({ status, members, alerts, incident, links }: Props) {
   const story = useIncidentSummary(incident).data;
