@@ -95,7 +95,9 @@ std::optional<MemberDisplay> display_without_service(const ClusterView& view,
                                                     : member.state.since;
     return MemberDisplay{DisplayedState::kCutOff, Tone::kWarning, wall_time_in(view, since)};
   }
-  if (!judged.leader.leader) return MemberDisplay{DisplayedState::kNoLeader, Tone::kWarning};
+  // A read may succeed before the answers to Status name the new leader.
+  if (judged.leader.disputed || (!judged.leader.leader && judged.service.reads != true))
+    return MemberDisplay{DisplayedState::kNoLeader, Tone::kWarning};
   return std::nullopt;
 }
 

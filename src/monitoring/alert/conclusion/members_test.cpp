@@ -106,8 +106,10 @@ TEST(MemberDisplay, IsTheMostTellingState) {
       {"unhealthy", [](ClusterState& c) { c.view.assessment.members[0].healthy = false; },
        "warning: unhealthy"},
       {"full without an alarm", [](ClusterState& c) { c.has_size(101); }, "warning: over_quota"},
-      {"no leader", [](ClusterState& c) { c.view.assessment.leader.leader.reset(); },
+      {"no leader", [](ClusterState& c) { c.loses_quorum().view.assessment.leader.leader.reset(); },
        "warning: no_leader"},
+      {"a read has proven that there is a new leader",
+       [](ClusterState& c) { c.view.assessment.leader.leader.reset(); }, "ok: up 86400"},
       {"cut off",
        [](ClusterState& c) {
          c.view.assessment.partition.cut_off = {"infra1"};
