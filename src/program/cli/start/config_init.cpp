@@ -1,4 +1,4 @@
-// `config init`: tests the connection flags, and writes them to a short configuration.
+// `config init`: tests the connection flags, and writes them to a new or an existing configuration.
 #include "cli/start/config_init.hpp"
 
 #include <algorithm>
@@ -15,6 +15,9 @@
 #include "alert/rules/distance.hpp"
 #include "base/printable_text.hpp"
 #include "base/shell_word.hpp"
+#include "cli/start/cluster_list.hpp"
+#include "cli/start/etcdctl_variables.hpp"
+#include "cli/start/existing_config.hpp"
 #include "cli/status/check.hpp"
 #include "cli/target/census.hpp"
 #include "cli/target/inspection.hpp"
@@ -56,60 +59,6 @@ constexpr std::string_view kChannelExample = R"(# alerts:
 #     webhook_url: https://hooks.slack.com/services/...
 )";
 
-std::string flag_else_variable(const config::ParsedFlags& flags, const char* flag,
-                               const config::Environment& environment, const char* variable) {
-  if (const auto* const value = flags.last(flag)) return *value;
-  const auto found = environment.find(variable);
-  return found == environment.end() ? std::string() : found->second;
-}
-
-struct EtcdctlSetting {
-  const char* flag;
-  const char* variable;    ///< without ETCDCTL_ or ETCD_MONITOR_
-  std::string_view group;  ///< the settings of a group must come from the same source
-};
-
-constexpr auto kEtcdctlSettings = std::to_array<EtcdctlSetting>({
-    {"endpoints", "ENDPOINTS", "cluster"},
-    {"discovery-srv", "DISCOVERY_SRV", "cluster"},
-    {"discovery-srv-name", "DISCOVERY_SRV_NAME", "service"},
-    {"cacert", "CACERT", "trust"},
-    {"insecure-skip-tls-verify", "INSECURE_SKIP_TLS_VERIFY", "trust"},
-    {"cert", "CERT", "certificate"},
-    {"key", "KEY", "certificate"},
-    {"user", "USER", "login"},
-    {"password", "PASSWORD", "login"},
-});
-
-// Flags for the ETCDCTL_* variables that the monitor's own flags and variables do not override.
-std::vector<std::string> import_etcdctl_variables(const config::ParsedFlags& flags,
-                                                  const config::Environment& environment) {
-  const auto own = [&](const char* flag, const char* variable) {
-    return flag_else_variable(flags, flag, environment,
-                              fmt::format("ETCD_MONITOR_{}", variable).c_str());
-  };
-  const bool has_password_file = !own("password-file", "PASSWORD_FILE").empty();
-  const auto is_overridden = [&](std::string_view group) {
-    return std::ranges::any_of(kEtcdctlSettings, [&](const EtcdctlSetting& each) {
-      return each.group == group && !own(each.flag, each.variable).empty();
-    });
-  };
-  // The credentials of one cluster must not be sent to another.
-  if (is_overridden("cluster")) return {};
-  std::vector<std::string> words;
-  std::vector<std::string> names;
-  for (const auto& [flag, variable, group] : kEtcdctlSettings) {
-    const auto found = environment.find(fmt::format("ETCDCTL_{}", variable));
-    if (found == environment.end() || found->second.empty() || is_overridden(group) ||
-        (group == "login" && has_password_file))
-      continue;
-    words.push_back(fmt::format("--{}={}", flag, found->second));
-    names.push_back(found->first);
-  }
-  if (!names.empty()) print_warning("using {}", fmt::join(names, ", "));
-  return words;
-}
-
 struct InitOptions : PrintOptions {
   struct ChannelFlag : TextFlag {
     ChannelFlag(Options& owner, const SimpleChannel& simple)
@@ -128,7 +77,8 @@ struct InitOptions : PrintOptions {
   TextFlag privileged_password_file{*this,
                                     {"privileged-password-file", "file",
                                      "File that contains the password of --privileged-user."}};
-  Switch force{*this, "force", "Write the file even if it exists, or if the test fails."};
+  Switch force{*this, "force",
+               "Replace the whole file if it exists, and write it even if the test fails."};
   std::list<ChannelFlag> channels;
 
   InitOptions() {
@@ -275,17 +225,16 @@ model::ClusterViewPtr observe_tested_cluster(const app::Settings& settings) {
   return inspect_cluster(settings, settings.clusters.front(), stop, warnings).value_or(nullptr);
 }
 
-// Lines with a higher latency limit if the members are far apart; otherwise empty.
-std::string thresholds_for_distance(const app::Settings& settings, const model::ClusterView& view) {
+// A higher latency limit if the members are far apart.
+std::optional<app::Milliseconds> latency_limit_for_distance(const app::Settings& settings,
+                                                            const model::ClusterViewPtr& view) {
   const auto usual = settings.monitoring.thresholds.max_latency;
-  const auto limit = alert::limit_for_distance(view.assessment, usual);
   // etcd's round trips are a mean since its start, which a past overload may have raised.
   const auto is_slow = [usual](const model::MemberFacts& member) {
     return member.linearizable_read && member.linearizable_read->rtt() > usual / 2;
   };
-  if (!limit || std::ranges::none_of(view.observation.members, is_slow)) return {};
-  return fmt::format("  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
-                     limit->count());
+  if (!view || std::ranges::none_of(view->observation.members, is_slow)) return std::nullopt;
+  return alert::limit_for_distance(view->assessment, usual);
 }
 
 // `wanted`: with what was found on this host. `in_file`: what the file implies without the section.
@@ -295,7 +244,10 @@ std::string initial_monitoring_section(const app::Settings& wanted, const app::S
   const auto timeout = wanted.monitoring.election_timeout;
   if (timeout != in_file.monitoring.election_timeout)
     lines = fmt::format("  election_timeout: {}\n", format_duration(timeout));
-  if (view) lines += thresholds_for_distance(in_file, *view);
+  if (const auto limit = latency_limit_for_distance(in_file, view)) {
+    lines += fmt::format("  thresholds:\n    max_latency: {}ms  # the members are far apart\n",
+                         limit->count());
+  }
   return lines.empty() ? lines : "monitoring:\n" + lines;
 }
 
@@ -379,18 +331,6 @@ Result<void> write_private_file(const std::string& path, const std::string& text
                Cause::kLocal};
 }
 
-// A list or a section of the file may have more entries than `wanted`.
-bool includes_settings(const config::Node& present, const config::Node& wanted,
-                       std::string_view ignored_key) {
-  if (!ignored_key.empty() && wanted.key == ignored_key) return true;
-  if (wanted.children.empty()) return present.text == wanted.text;
-  return std::ranges::all_of(wanted.children, [&](const config::Node& each) {
-    return std::ranges::any_of(present.children, [&](const config::Node& other) {
-      return other.key == each.key && includes_settings(other, each, ignored_key);
-    });
-  });
-}
-
 Result<void> refuse_to_replace(const std::string& path, const std::string& text,
                                const InitOptions& options) {
   std::error_code ignored;
@@ -398,22 +338,33 @@ Result<void> refuse_to_replace(const std::string& path, const std::string& text,
   if (!exists(existing)) return {};
   if (!is_regular_file(existing)) return command_error("--config: {} is not a regular file", path);
   if (options.force) return {};
-  const auto present = config::parse_yaml(config::read_file(path).value_or(""));
+  const auto content = config::read_file(path).value_or("");
+  const auto present = config::parse_yaml(content);
   const auto wanted = config::parse_yaml(text);
   // The file has the members that were found through the default endpoint.
   const std::string_view found = options.start.loaded.has_default_endpoint ? "endpoints" : "";
   if (present && wanted && includes_settings(*present, *wanted, found))
     return command_error("{} already has these settings, and was not changed", path);
   return command_error(
-      "{} exists; use --force to replace it, or --config=FILE to write a different file", path);
+      "{} exists; use --force to replace the whole file, {}or --config=FILE to write a different "
+      "file",
+      path,
+      cluster_names_in(content).empty() ? "" : "a new --cluster-name to add a cluster to it, ");
+}
+
+// Only the file's owner can read it, so the next commands need sudo if this one did.
+const char* program_as_typed() {
+  return os::variable("SUDO_USER").empty() ? "etcd-monitor" : "sudo etcd-monitor";
+}
+
+std::string config_flag_for(const std::string& path) {
+  return path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
 }
 
 void print_steps_after_init(const std::string& path, const config::Node& channels,
                             bool takes_backups) {
-  const auto flag = path == app::kDefaultConfigFile ? "" : " --config=" + shell_word(path);
-  // Only the file's owner can read it.
-  const auto* const program =
-      os::variable("SUDO_USER").empty() ? "etcd-monitor" : "sudo etcd-monitor";
+  const auto flag = config_flag_for(path);
+  const auto* const program = program_as_typed();
   fmt::print("\nWrote {}. ", path);
   if (channels.children.empty()) {
     fmt::print(
@@ -432,13 +383,109 @@ void print_steps_after_init(const std::string& path, const config::Node& channel
   fmt::print("Then check that everything works:\n    {} doctor{}\n", program, flag);
 }
 
-void warn_about_failing_backups(const app::Settings& settings, bool lacks_root) {
-  if (settings.backup.directory.empty() || !lacks_root) return;
+void warn_about_failing_backups(std::string_view fix) {
   // This warning must be the last line, also in a pipe.
   std::fflush(stdout);
-  print_warning(
-      "every backup will fail without a login that has the root role: run this command again "
-      "with --force, --privileged-user=NAME and --privileged-password-file=FILE");
+  print_warning("every backup will fail without a login that has the root role: {}", fix);
+}
+
+struct TestedConnection {
+  bool works = false;
+  bool lacks_root = false;
+  model::ClusterViewPtr view{};
+};
+
+// Tests the only cluster of `settings`. If it works, `cluster` gets the endpoints of all members.
+Result<TestedConnection> test_connection(const InitOptions& options, const app::Settings& settings,
+                                         app::ClusterSettings& cluster) {
+  report_local_member(options);
+  if (const auto ports = reject_peer_ports(settings.clusters.front()); !ports) {
+    if (!options.force) return ports.error();
+    print_error(ports.error());
+  }
+  const auto tested = check_permissions(settings, kCheckTimeout, options.output.is_json());
+  if (!tested) print_error(tested.error());
+  TestedConnection result{.works = tested && tested->exit == Exit::kOk,
+                          .lacks_root = tested && tested->lacks_root};
+  if (!result.works) return result;
+  result.view = observe_tested_cluster(settings);
+  if (result.view) warn_about_hidden_metrics(cluster, *result.view);
+  cluster.endpoints = endpoints_of_all_members(options, settings.clusters.front());
+  return result;
+}
+
+// The file at `path`, if it has other clusters and the user has named a new one.
+std::optional<ExistingConfig> config_to_extend(const InitOptions& options,
+                                               const std::string& path) {
+  const auto& environment = options.start.request.environment;
+  const auto name =
+      flag_else_variable(options.given, "cluster-name", environment, "ETCD_MONITOR_CLUSTER_NAME");
+  std::error_code ignored;
+  if (options.force || name.empty() || !std::filesystem::is_regular_file(path, ignored))
+    return std::nullopt;
+  auto text = config::read_file(path).value_or("");
+  const auto names = cluster_names_in(text);
+  if (names.empty() || std::ranges::count(names, name) > 0) return std::nullopt;
+  return ExistingConfig(path, std::move(text), environment);
+}
+
+// A flag for all clusters may only repeat what the file has.
+Result<void> refuse_shared_settings(const InitOptions& options, const ExistingConfig& file) {
+  auto wanted = config::Node::map();
+  add_monitor_sections(options.settings(), wanted);
+  if (auto channels = initial_channels(options); !channels.children.empty())
+    wanted.set("alerts", std::move(channels));
+  for (const auto& section : wanted.children) {
+    if (file.includes(section)) continue;
+    for (const auto& flag : options.given.values) {
+      const bool is_channel = section.key == "alerts" && section.find(flag.name) != nullptr;
+      if (!is_channel && !flag.name.starts_with(section.key + "-")) continue;
+      return usage_error(
+          "--{} applies to all clusters; leave it out to add this one, and edit `{}` in {} instead",
+          flag.name, section.key, file.path());
+    }
+  }
+  return {};
+}
+
+void print_steps_after_adding(const ExistingConfig& file, const std::string& name) {
+  fmt::print("\nAdded {} to {}.\n", name, file.path());
+  if (const auto& others = file.settings().clusters; others.size() == 1) {
+    fmt::print(
+        "Commands for one cluster now need its name: --cluster={0} (ctl: --cluster-name={0}).\n",
+        others.front().name);
+  }
+  if (file.path() == app::kServiceConfigFile)
+    fmt::print("Apply the change:\n    {} service apply\n", program_as_typed());
+  else
+    fmt::print("Restart the monitor to apply the change.\n");
+  fmt::print("Then check that everything works:\n    {} doctor{}\n", program_as_typed(),
+             config_flag_for(file.path()));
+}
+
+Result<Exit> add_cluster_to_config(const InitOptions& options, const ExistingConfig& file,
+                                   app::ClusterSettings cluster) {
+  if (const auto shared = refuse_shared_settings(options, file); !shared) return shared.error();
+  ETCDMON_TRY(auto settings, file.settings_with(initial_cluster_section(options, cluster)));
+  settings.clusters.erase(settings.clusters.begin(), std::prev(settings.clusters.end()));
+  ETCDMON_TRY(const auto tested, test_connection(options, settings, cluster));
+  // --force is no way out here: it would remove the other clusters.
+  if (!tested.works) return command_error("the test failed, so {} was not changed", file.path());
+  cluster.thresholds.max_latency = latency_limit_for_distance(settings, tested.view);
+  if (const auto added = file.add(initial_cluster_section(options, cluster)); !added)
+    return added.error();
+  if (!options.output.is_json()) print_steps_after_adding(file, cluster.name);
+  const auto shared = settings.monitoring.election_timeout;
+  const auto longest = std::max(file.settings().monitoring.election_timeout,
+                                options.settings().monitoring.election_timeout);
+  if (shared < longest && longest != app::MonitoringSettings().election_timeout) {
+    print_warning(
+        "all clusters share `monitoring.election_timeout`, which is {}, but one of them uses {}",
+        format_duration(shared), format_duration(longest));
+  }
+  if (tested.lacks_root && settings.backup.is_configured())
+    warn_about_failing_backups(fmt::format("add `privileged` to {} in the file", cluster.name));
+  return Exit::kOk;
 }
 
 Result<Exit> write_initial_configuration(const InitOptions& options) {
@@ -458,30 +505,24 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
     print_issues(loaded.issues);
     return Exit::kUsage;
   }
+  if (const auto file = config_to_extend(options, path))
+    return add_cluster_to_config(options, *file, std::move(cluster));
   if (const auto free = refuse_to_replace(path, text, options); !free) return free.error();
-  report_local_member(options);
-  if (const auto ports = reject_peer_ports(loaded.settings.clusters.front()); !ports) {
-    if (!options.force) return ports.error();
-    print_error(ports.error());
-  }
-  const auto tested = check_permissions(loaded.settings, kCheckTimeout, options.output.is_json());
-  if (!tested) print_error(tested.error());
-  const bool works = tested && tested->exit == Exit::kOk;
-  if (!works && !options.force) {
+  ETCDMON_TRY(const auto tested, test_connection(options, loaded.settings, cluster));
+  if (!tested.works && !options.force) {
     return command_error("the test failed, so {} was not written; --force writes it anyway", path);
   }
-  const auto view = works ? observe_tested_cluster(loaded.settings) : nullptr;
-  if (view) warn_about_hidden_metrics(cluster, *view);
-  if (works) {
-    cluster.endpoints = endpoints_of_all_members(options, loaded.settings.clusters.front());
-    text = initial_configuration(options, cluster, channels);
-  }
+  text = initial_configuration(options, cluster, channels);
   const auto written = write_private_file(
-      path, text + initial_monitoring_section(options.settings(), loaded.settings, view));
+      path, text + initial_monitoring_section(options.settings(), loaded.settings, tested.view));
   if (!written) return written.error();
   if (!options.output.is_json())
     print_steps_after_init(path, channels, loaded.settings.backup.is_configured());
-  warn_about_failing_backups(loaded.settings, tested && tested->lacks_root);
+  if (tested.lacks_root && !loaded.settings.backup.directory.empty()) {
+    warn_about_failing_backups(
+        "run this command again with --force, --privileged-user=NAME and "
+        "--privileged-password-file=FILE");
+  }
   return Exit::kOk;
 }
 
@@ -490,12 +531,13 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
 Command config_init_command() {
   return {
       .name = "init",
-      .summary = "test the connection flags, and write a short configuration with a channel",
+      .summary = "test the connection flags, and write a configuration or add a cluster to it",
       .action = write_initial_configuration,
       .about =
           "Tests the connection to etcd, then writes the settings and all members that it can "
           "reach to ./config.yaml, or to --config. The file is readable only by its owner. Channel "
-          "flags also accept @FILE, which keeps the secret in that file.\n\nWithout --endpoints, "
+          "flags also accept @FILE, which keeps the secret in that file.\n\nIf the file exists, a "
+          "new --cluster-name adds that cluster to it.\n\nWithout --endpoints, "
           "it uses the ETCDCTL_* variables, or else the etcd of kubeadm, Kubespray, k3s or RKE2 on "
           "this host, which requires root.\n\nExit code 0: written; 1: the test failed, or the "
           "file "
