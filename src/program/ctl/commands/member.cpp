@@ -14,6 +14,7 @@
 #include "ctl/changes/change_plans.hpp"
 #include "ctl/commands/arguments.hpp"
 #include "ctl/commands/commands.hpp"
+#include "ctl/commands/member_argument.hpp"
 #include "ctl/context/command_context.hpp"
 #include "ctl/text/words.hpp"
 #include "etcd/maintenance.hpp"
@@ -24,9 +25,11 @@ namespace etcdmon::ctl {
 
 namespace {
 
-Parsed<MemberId> member_argument(const Request& request) {
-  if (request.arguments.size() != 1) return misuse("member ID is not provided");
-  return parse_member(request.arguments[0]);
+Task<Parsed<MemberId>> member_argument(CommandContext& context, const Request& request) {
+  if (request.arguments.size() != 1) co_return misuse("member ID is not provided");
+  const auto& text = request.arguments[0];
+  auto as_id = parse_member(text);
+  co_return co_await resolve_member(context, text, std::move(as_id));
 }
 
 // Returns etcd's error message for an invalid peer URL, or an empty string. Checked here because
@@ -154,7 +157,7 @@ Task<Exit> run_member_add(CommandContext& context, const Request& request, Print
 }
 
 Task<Exit> run_member_remove(CommandContext& context, const Request& request, Printer& printer) {
-  const auto id = member_argument(request);
+  const auto id = co_await member_argument(context, request);
   if (!id) co_return id.error();
   const auto state = co_await read_cluster_state(context);
   if (!state) co_return failed(state.error());
@@ -167,7 +170,7 @@ Task<Exit> run_member_remove(CommandContext& context, const Request& request, Pr
 }
 
 Task<Exit> run_member_update(CommandContext& context, const Request& request, Printer& printer) {
-  const auto id = member_argument(request);
+  const auto id = co_await member_argument(context, request);
   if (!id) co_return id.error();
   auto urls = parse_peer_urls(request);
   if (!urls) co_return std::move(urls).error();
@@ -178,7 +181,7 @@ Task<Exit> run_member_update(CommandContext& context, const Request& request, Pr
 }
 
 Task<Exit> run_member_promote(CommandContext& context, const Request& request, Printer& printer) {
-  const auto id = member_argument(request);
+  const auto id = co_await member_argument(context, request);
   if (!id) co_return id.error();
   // With authentication, older releases do not answer if a follower has to forward the request.
   auto* connection = &context.cluster();
@@ -194,7 +197,8 @@ Task<Exit> run_move_leader(CommandContext& context, const Request& request, Prin
   if (request.arguments.size() != 1)
     co_return bad_arguments("move-leader command needs 1 argument");
   const auto& text = request.arguments[0];
-  const auto target = parse_id(text);
+  auto as_id = parse_id(text);
+  const auto target = co_await resolve_member(context, text, std::move(as_id));
   if (!target) co_return target.error();
   const auto leader = co_await find_leader(context);
   if (!leader && leader.error().code == ErrorCode::kNotFound)
