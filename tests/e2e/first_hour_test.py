@@ -168,6 +168,7 @@ class Secured(Terminal):
         for line in ('status  # "default"', 'check --all  # "3 of 3 voting members available"', "check --down=m2", "alerts list",
                      'bundle  # "no secrets, keys or values"'):
             self.type(f"etcd-monitor {line}")
+        self.assertRegex(self.type("etcd-monitor certificates"), r"36\d days +default +client url +m1,m2,m3 +O=server +CN=etcd-ca")
         configuration = self.folder / "config.yaml"
         self.assertEqual(configuration.stat().st_mode & 0o777, 0o600)
         self.assertNotIn("planted-password", configuration.read_text())

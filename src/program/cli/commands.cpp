@@ -9,7 +9,7 @@ const std::vector<CommandFamily>& command_families() {
       {"Get started",
        {demo_command(), config_command(), run_command(), service_command(), doctor_command(),
         open_command(), login_command(), logout_command()}},
-      {"Check status", {status_command(), top_command(), check_command()}},
+      {"Check status", {status_command(), top_command(), check_command(), certificates_command()}},
       {"Respond to alerts",
        {incident_command(), alerts_command(), silence_command(), rules_command()}},
       {"Find the cause",

@@ -22,6 +22,7 @@ Command logout_command();
 Command status_command();
 Command top_command();
 Command check_command();
+Command certificates_command();
 
 // alerts/
 Command incident_command();
