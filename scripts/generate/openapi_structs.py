@@ -14,7 +14,7 @@ ANSWERS = """
     Acknowledgements AlertHistory AlertStory Alerts Anomalies Backups Channels ClusterStatus Clusters Configuration CreatedSilence
     CurrentMetrics DeadLetters Deliveries Events Explanation Health HistoryStatus IncidentStory Incidents KeyUsage Leader LoginLink
     MaintenanceList MaintenancePlan Me Members MetricHistory Monitors Peers Permissions Problem RepairPlans RepairStop
-    Repairs Rules Setup Silences Trial WriteHistory""".split()
+    Repairs Rules Setup Silences Trial WhatIf WriteHistory""".split()
 
 # Texts that are parsed, compared or copied, and so keep their line breaks and control characters.
 VERBATIM = {"Configuration.text", "KeyUsagePrefix.prefix", "KeyUsagePrefix.resource", "ListedAlert.labels", "MaintenanceStep.command",

@@ -17,6 +17,7 @@
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
 #include "cli/commands.hpp"
+#include "cli/status/check_down.hpp"
 #include "cli/status/check_hosts.hpp"
 #include "cli/status/check_result.hpp"
 #include "cli/status/follow_up.hpp"
@@ -33,12 +34,6 @@ namespace {
 
 using nlohmann::json;
 using std::chrono::steady_clock;
-
-Result<Words> names_of_members(const std::string& text) {
-  auto names = config::split_list(text);
-  if (names.empty()) return usage_error("is empty; specify the members, for example --down=m2,m3");
-  return names;
-}
 
 // A pod is known by its name in DNS, which has its namespace in the third place.
 Result<Words> names_of_hosts(const std::string& text) {
@@ -71,11 +66,11 @@ struct CheckHealthOptions : CheckOptions {
   Switch quiet{*this, "quiet",
                "Print the result only if the exit code is not 0, so that cron sends mail only "
                "about problems."};
-  Flag<Words> down{*this,
-                   {"down", "members",
-                    "Print what would still work if these members were down (names or ids, "
-                    "separated by commas)."},
-                   names_of_members};
+  DownFlag down{*this};
+  // Only for the help: with this flag, check_through_monitor() runs.
+  TextFlag server{*this,
+                  {"server", "URL",
+                   "With --down: ask this monitor, with the --token and TLS flags of `status`."}};
   Flag<model::Severity> fail_on{*this,
                                 {"fail-on", "severity",
                                  "Also exit with code 1 if an alert of this severity or higher "
@@ -244,26 +239,19 @@ void print_one_or_all(const json& all) {
   if (!all.empty()) fmt::print("{}\n", (all.size() == 1 ? all[0] : all).dump(2));
 }
 
-Exit print_outlooks(const std::vector<const CheckResult*>& results, const Words& down,
-                    const OutputFlag& output) {
-  auto code = Exit::kOk;
-  json all = json::array();
-  for (const auto* const result : results) {
-    const auto outlook = print_outlook(result->view, down, output.is_json());
-    code = std::max(code, outlook.exit);
-    if (!outlook.json.empty()) all.push_back(json::parse(outlook.json));
-  }
-  if (output.is_json()) print_one_or_all(all);
-  return code;
+std::vector<const model::ClusterView*> checked_views(
+    const std::vector<const CheckResult*>& results) {
+  std::vector<const model::ClusterView*> views;
+  for (const auto* const result : results) views.push_back(&result->view);
+  return views;
 }
 
 // Without a monitor, `status` runs this check.
 std::string last_lines_of_check(const std::vector<const CheckResult*>& results,
                                 const CheckOptions& options) {
   if (options.command != "status") return "For more, ask a running monitor: etcd-monitor status\n";
-  std::vector<const model::ClusterView*> views;
-  for (const auto* const result : results) views.push_back(&result->view);
-  return follow_up_text(choose_follow_up(views, *invocations_of_check(options.start)));
+  return follow_up_text(
+      choose_follow_up(checked_views(results), *invocations_of_check(options.start)));
 }
 
 Exit print_check_results(const std::vector<const CheckResult*>& results,
@@ -321,7 +309,8 @@ Result<Exit> check_clusters(const app::Settings& settings, const CheckOptions& o
   std::vector<const CheckResult*> results;
   for (const auto& cluster : checked.clusters) results.push_back(&cluster.result);
   if (!request.down.empty())
-    return options.with_unchecked_limits(print_outlooks(results, request.down, options.output));
+    return options.with_unchecked_limits(
+        print_outlooks(checked_views(results), request.down, options.output));
   return print_check_results(results, request, options);
 }
 
@@ -435,7 +424,8 @@ Command check_command() {
           "command line is exceeded, or --fail-on found an alert; 2: unknown, or such a limit\n"
           "was not checked.",
       .details =
-          "With --down, 0 means that writes would work.\n"
+          "With --down, 0 means that writes would work. Clusters without those members are left "
+          "out.\n"
           "With -o nagios: 0 OK, 1 WARNING (such as one lost member), 2 CRITICAL (such as lost\n"
           "quorum), 3 UNKNOWN (also for invalid flags).\n"
           "With --hosts, 0 means that all members serve requests.\n"
@@ -450,6 +440,7 @@ Command check_command() {
           "  etcd-monitor check --hosts --endpoints=etcd1:2379,etcd2:2379,etcd3:2379\n"
           "  etcd-monitor check --hosts --distribution=statefulset --host=milvus/etcd-0\n"
           "  etcd-monitor check --endpoints=localhost:2379 --max-latency-ms=50 --quiet\n"
+          "  etcd-monitor check --server=https://monitor.example.com:8080 --down=m2\n"
           "  etcd-monitor check upgrade --endpoints=localhost:2379 --to=3.6\n"
           "  etcd-monitor check permissions --endpoints=localhost:2379 --user=monitor "
           "--password-file=/run/secret\n",
@@ -464,6 +455,7 @@ Command check_command() {
             "backup, then check",
             check_restored_cluster},
            check_upgrade_command()},
+      .variant = check_through_monitor,
       .on_error = Exit::kUnknown,
       .skips_destructors = true};
   for (auto& each : command.subcommands) {

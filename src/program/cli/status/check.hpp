@@ -62,16 +62,6 @@ Result<TestedPermissions> check_permissions(const app::Settings& settings, Durat
 
 Command check_upgrade_command();
 
-/// The answer of `check --down=m2,m3` for one cluster: what would still work if these members were
-/// down.
-struct PrintedOutlook {
-  Exit exit = Exit::kOk;  ///< kFailed: writes would not work
-  std::string json;       ///< the API's page; empty: `exit` is kUnknown, and the error was printed
-};
-/// Prints the answer, unless the output is JSON.
-PrintedOutlook print_outlook(const model::ClusterView& view, const std::vector<std::string>& down,
-                             bool json_output);
-
 /// A member or a configured endpoint whose answers do not arrive.
 struct SilentServer {
   std::string name{};
