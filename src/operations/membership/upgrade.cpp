@@ -36,7 +36,7 @@ bool enters_minor(const UpgradeFacts& facts, int minor) {
 
 model::ClusterTraits traits_of(const UpgradeFacts& facts) {
   auto traits = model::traits_of(facts.view.observation);
-  traits.uses_authentication = facts.uses_authentication;
+  traits.uses_authentication = facts.uses_authentication.value_or(traits.uses_authentication);
   return traits;
 }
 
@@ -327,7 +327,14 @@ void check_v2_data(const UpgradeFacts& facts, UpgradeIssues& issues) {
 void check_authentication(const UpgradeFacts& facts, UpgradeIssues& issues) {
   const auto members = members_by_release(facts.view);
   const bool from_3_4 = !members.empty() && members.begin()->first.minor == 4;
-  if (!from_3_4 || !facts.uses_authentication) return;
+  if (!from_3_4 || facts.target.minor == 4 || facts.uses_authentication == false) return;
+  if (!facts.uses_authentication.has_value()) {
+    issues.push_back({Consequence::kEndangers,
+                      "It is unknown whether authentication is enabled. If it is, 3.4 and 3.5 "
+                      "members cannot run in the same cluster.",
+                      "Run this check again when the cluster has a quorum.", upgrade_guide(5)});
+    return;
+  }
   issues.push_back(
       {Consequence::kBlocks,
        "With authentication enabled, 3.4 and 3.5 members cannot run in the same cluster.",

@@ -24,7 +24,7 @@ struct UpgradeFacts {
   const model::ClusterView& view;
   Release target{};
   std::vector<MemberSettings> settings{};
-  bool uses_authentication = false;
+  std::optional<bool> uses_authentication{};  ///< nullopt: unknown
   std::optional<WallTime> last_backup{};
   /// The members in the database, from a snapshot; nullopt: unknown.
   std::optional<std::vector<model::MemberEntry>> stored_members{};

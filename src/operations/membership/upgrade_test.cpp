@@ -39,7 +39,7 @@ struct Cluster {
   model::ClusterView view = running("3.5.33");
   const char* target = "3.6.14";
   std::vector<MemberSettings> settings{};
-  bool uses_authentication = false;
+  std::optional<bool> uses_authentication = false;
   std::optional<WallTime> last_backup = kToday - 1h;
   std::optional<std::vector<model::MemberEntry>> stored{std::vector<model::MemberEntry>{}};
 
@@ -212,6 +212,20 @@ INSTANTIATE_TEST_SUITE_P(
                       c.uses_authentication = true;
                     },
                     "blocks: With authentication enabled, 3.4 and 3.5 members cannot run"},
+        UpgradeCase{"AuthenticationWithin3_4",
+                    [](Cluster& c) {
+                      c.view = running("3.4.44");
+                      c.target = "3.4.45";
+                      c.uses_authentication = true;
+                    },
+                    ""},
+        UpgradeCase{"UnknownAuthenticationOf3_4",
+                    [](Cluster& c) {
+                      c.view = running("3.4.45");
+                      c.target = "3.5.33";
+                      c.uses_authentication.reset();
+                    },
+                    "endangers: It is unknown whether authentication is enabled."},
         UpgradeCase{"NoBackup", [](Cluster& c) { c.last_backup.reset(); },
                     "endangers: There is no known backup."},
         UpgradeCase{"OldBackup", [](Cluster& c) { c.last_backup = kToday - 72h; },

@@ -16,6 +16,7 @@
 #include "cli/cluster/backup/backup.hpp"
 #include "cli/command/command.hpp"
 #include "cli/status/check.hpp"
+#include "cli/target/authentication.hpp"
 #include "cli/target/inspection.hpp"
 #include "membership/member_settings.hpp"
 #include "snapshot/files/database.hpp"
@@ -151,7 +152,7 @@ Result<UpgradeReport> inspect_upgrade(const app::Settings& settings,
       {.view = *view,
        .target = target,
        .settings = std::move(members),
-       .uses_authentication = view->observation.auth_required || !cluster.user.empty(),
+       .uses_authentication = is_authentication_enabled(cluster, *view, *options.timeout),
        .last_backup = snapshot.taken,
        .stored_members = std::move(snapshot.members)});
   return report;
