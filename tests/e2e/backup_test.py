@@ -264,7 +264,7 @@ class BadDays(BackupCase):
         self.cluster.ctl("put", "a", "1")
         newest = self.backup_json("now", "--no-verify")
         (self.backups / f"{newest['name']}.json").write_text("{")
-        for code, *arguments in ((0, "list"), (0, "verify"), (0, "restore-plan"), (0, "fetch", f"--output={self.folder / 'copy.db'}"),
+        for code, *arguments in ((0, "list"), (0, "verify"), (0, "restore-plan"), (0, "fetch", f"--file={self.folder / 'copy.db'}"),
                                  (1, "extract", f"--rev={newest['revision']}", f"--file={self.folder / 'extracted.db'}")):
             with self.subTest(arguments[0]):
                 done = self.backup(*arguments)
@@ -528,7 +528,7 @@ class Compression(BackupCase):
         self.assertEqual(made["verification"]["state"], "restored")
         self.assertLess((self.backups / f"{made['name']}.zst").stat().st_size, made["bytes"] / 10)
         self.assert_the_plan_unpacks(made)
-        self.assertEqual(self.backup("fetch", f"--output={self.folder}/fetched").returncode, 0)
+        self.assertEqual(self.backup("fetch", f"--file={self.folder}/fetched").returncode, 0)
         self.assertEqual(hashlib.sha256((self.folder / "fetched").read_bytes()).hexdigest(), made["sha256"])
 
     def ctl(self, *arguments: str) -> str:
@@ -589,7 +589,7 @@ class Compression(BackupCase):
         fetched = self.folder / "fetched.db"
         fetch = [MONITOR, "backup", "fetch", f"--config={self.config}", others / "new.zip"]
         for code in (0, 2):  # the second time, the file exists
-            done = subprocess.run([*fetch, f"--output={fetched}"], capture_output=True, timeout=60)
+            done = subprocess.run([*fetch, f"--file={fetched}"], capture_output=True, timeout=60)
             self.assertEqual((done.returncode, done.stdout), (code, b""), done.stderr)
             self.assertEqual((fetched.read_bytes(), fetched.stat().st_mode & 0o777), (saved.read_bytes(), 0o600))
         get = [MONITOR, "ctl", "get", "", "--prefix", f"--file={saved}"]

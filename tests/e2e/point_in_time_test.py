@@ -275,7 +275,7 @@ class OneVerdict(ChangeLogCase):
         self.monitor.stop()
         self.config.write_text(self.config.read_text().replace('"1s"', '"1h"'))
         self.start_monitor()
-        for command in (["extract", "--at=latest", "--output=latest.db", "-o", "json"], ["restore-plan", "--at=latest", "-o", "json"]):
+        for command in (["extract", "--at=latest", "--file=latest.db", "-o", "json"], ["restore-plan", "--at=latest", "-o", "json"]):
             def has_newest() -> bool:
                 (self.folder / "latest.db").unlink(missing_ok=True)
                 revision = self.etcd.put("newest")

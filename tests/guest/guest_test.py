@@ -195,7 +195,7 @@ class Recipe(GuestCase):
         self.reboot(boot)
         self.assertNotEqual(self.expect_working_service(), first)
         self.type("systemctl is-active etcd-monitor-renew.timer")
-        self.type(f"etcd-monitor backup fetch {first} --output=first.db; etcd-monitor ctl --file=first.db get /kept", prints="(?m)^value$")
+        self.type(f"etcd-monitor backup fetch {first} --file=first.db; etcd-monitor ctl --file=first.db get /kept", prints="(?m)^value$")
         self.type(f"sed -i '/^storage:/,+1d' {CONFIG}; etcd-monitor state check; test ! -e data", prints="/var/lib/etcd-monitor/state.db")
         self.update_old_recipe()
         self.expect_named_failures()

@@ -148,7 +148,7 @@ class Hosts(Recipe, unittest.TestCase):
         self.assertNotIn("cannot read the metrics", output)
         self.monitor = "ETCD_MONITOR_CONFIG=/etc/etcd-monitor/config.yaml etcd-monitor"
         self.assertIn("sees 3 of 3 members", output)
-        self.expect_message_and_backup(output, "etcd-monitor backup fetch --output=prod.db")
+        self.expect_message_and_backup(output, "etcd-monitor backup fetch --file=prod.db")
         self.assertEqual(self.type("find /var/lib/etcd-monitor -user root"), "", "the service must own all its files")
         return json.loads(self.type(f"{self.monitor} config show -o json"))
 

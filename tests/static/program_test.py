@@ -172,7 +172,7 @@ class MainJobs:
         else:
             self.start_monitor()
             self.expect("a backup, which a child process takes", lambda: list(self.root.glob("backups/default/*.json")))
-        self.command("backup", "fetch", "--output=fetched.db")
+        self.command("backup", "fetch", "--file=fetched.db")
         self.assertIn("saved", self.command("ctl", "get", "a", "--file=fetched.db"))
 
     def test_time_zones(self):

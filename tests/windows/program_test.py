@@ -166,7 +166,7 @@ class Monitor(WindowsCase):
         self.press_ctrl_c(monitor)
         self.assertIn("not supported on Windows", self.command("backup", "now"))
         self.assert_private(*folder.iterdir())
-        self.command("backup", "fetch", "--output=fetched.db")
+        self.command("backup", "fetch", "--file=fetched.db")
         self.assertIn("saved", self.command("ctl", "get", "a", r"--file=.\fetched.db"))
         self.assertIn("snapshot restore", self.command("backup", "restore-plan"))
 

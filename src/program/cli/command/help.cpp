@@ -39,12 +39,12 @@ bool is_shared_flag(const config::FlagSpec& flag) {
   });
 }
 
-// Each flag is shown under the name that all commands have for it. `all`: the command's flags.
-FlagSpecs with_common_names(FlagSpecs flags, const FlagSpecs& all, HelpLength length) {
+// Each flag is shown under the name that all commands have for it.
+FlagSpecs with_common_names(FlagSpecs flags, HelpLength length) {
   const bool is_full = length == HelpLength::kFull;
   for (auto& flag : flags) {
     if (flag.name == "w") {
-      flag.name = has_flag(all, "output") ? "format, -o" : "output, -o";
+      flag.name = "output, -o";
       if (is_full) flag.doc += " Also -w, --write-out.";
     } else if (flag.name == "reason" && flag.value == "text") {
       flag.name = "comment";
@@ -182,10 +182,9 @@ std::string pointers_to_more_help(const CommandPath& path, const FlagSpecs& omit
 }
 
 FlagSpecs unshared_flags(const Command& command) {
-  const auto all = command.action.make_options()->flags();
-  auto own = all;
+  auto own = command.action.make_options()->flags();
   std::erase_if(own, is_shared_flag);
-  return with_common_names(std::move(own), all, HelpLength::kFull);
+  return with_common_names(std::move(own), HelpLength::kFull);
 }
 
 // "Shared flags: Server, --api-port.": a group is named if the command takes all of it.
@@ -222,7 +221,7 @@ std::string short_help(const CommandPath& path) {
   return join_help_sections(
       {usage_of(path), description_of(command), list_subcommands(command, kShort),
        help_prose(noted_command(path).notes), examples_of(path, kShort),
-       help_section("Flags", flag_list(with_common_names(shown, all, kShort), kShort)),
+       help_section("Flags", flag_list(with_common_names(shown, kShort), kShort)),
        pointers_to_more_help(path, omitted)});
 }
 
@@ -234,7 +233,7 @@ std::string full_help(const CommandPath& path) {
   return join_help_sections({usage_of(path), description_of(command), aliases_of(command),
                              list_subcommands(command, kFull), help_prose(noted.notes),
                              help_prose(noted.details), examples_of(path, kFull),
-                             config::flag_help(with_common_names(flags, flags, kFull))});
+                             config::flag_help(with_common_names(flags, kFull))});
 }
 
 std::string reference_entry(const CommandPath& path) {

@@ -53,7 +53,7 @@ std::vector<config::FlagSpec> Options::flags() const {
 Words Options::main_flags() const {
   Words names;
   for (const auto& flag : own_flags())
-    if (flag.group != kServerFlags && flag.group != kOtherSpellings) names.push_back(flag.name);
+    if (flag.group != kServerFlags) names.push_back(flag.name);
   for (const auto& flag : settings_flags())
     if (uses(flag.name)) names.push_back(flag.name);
   return names;

@@ -76,8 +76,6 @@ class Options {
 
 /// The group of the flags with which commands reach the monitor.
 inline constexpr const char* kServerFlags = "Server";
-/// The group of released flags that do the same as another flag of the command.
-inline constexpr const char* kOtherSpellings = "Other spellings";
 
 inline constexpr const char* kAllSettings = "*";
 /// For Options::adjust(): keeps the loader from reading a configuration file.

@@ -77,7 +77,7 @@ TEST(Help, HasEveryFlagInTheFullHelpAndInTheReference) {
     const auto options = path.back()->action.make_options();
     const auto flags = options->flags();
     for (const auto& flag : flags) {
-      const auto text = flag.name == "w" ? std::string(", -o <") : "--" + flag.name;
+      const auto text = flag.name == "w" ? std::string("--output, -o <") : "--" + flag.name;
       EXPECT_NE(full.find(text), std::string::npos) << text;
       EXPECT_NE(listed.find(text), std::string::npos) << text;
     }

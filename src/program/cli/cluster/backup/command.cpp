@@ -94,29 +94,26 @@ Result<Exit> check_through_server(const MonitorClient& monitor,
   return check_backups_of_monitor(monitor, options, *options.max_age);
 }
 
-// In other commands, and in earlier releases, --output takes a format.
-bool names_a_file(const std::string& output) {
-  return !output.empty() && output != "simple" && output != "json" && output != "-";
+// A value of --output that is not a format is most likely a path.
+void point_to_file_flag(Issues& issues) {
+  for (auto& issue : issues)
+    if (issue.origin.source == "--w") issue.message += "; to write a file, use --file";
 }
 
 struct FetchOptions : BackupOptions {
-  TextFlag path{*this,
-                {"output", "path",
+  TextFlag file{*this,
+                {"file", "path",
                  "The file to create, instead of writing to standard output. Use it in "
                  "PowerShell, whose redirection can damage the snapshot."},
                 nonempty_text};
-  TextFlag file{
-      *this, {"file", "path", "The same as --output.", "", "", kOtherSpellings}, nonempty_text};
 
   void check(Issues& issues) override {
     BackupOptions::check(issues);
-    if (file.is_given() && names_a_file(path.text()))
-      issues.push_back(file.issue("cannot be used with --output"));
+    point_to_file_flag(issues);
   }
 
   void add_to(BackupRequest& request) const override {
-    if (names_a_file(path.text())) request.file = path.text();
-    if (file.is_given() && file.text() != "-") request.file = file.text();
+    if (file.text() != "-") request.file = file.text();
   }
 };
 
@@ -193,14 +190,11 @@ struct ExtractOptions : PointOptions {
                  "The snapshot to create. Default: CLUSTER-TIME-rREVISION.db in the current "
                  "directory."},
                 nonempty_text};
-  TextFlag path{
-      *this, {"output", "path", "The same as --file.", "", "", kOtherSpellings}, nonempty_text};
 
   void check(Issues& issues) override {
     PointOptions::check(issues);
-    if (file.is_given() && names_a_file(path.text()))
-      issues.push_back(file.issue("cannot be used with --output"));
-    if (path.text() == "-") issues.push_back(path.issue("needs the path of a file"));
+    point_to_file_flag(issues);
+    if (file.text() == "-") issues.push_back(file.issue("needs the path of a file"));
     if (!has_point())
       issues.push_back(
           at.issue("specify the state to extract with --at=TIME, --at=latest or --rev=REVISION"));
@@ -208,8 +202,7 @@ struct ExtractOptions : PointOptions {
 
   void add_to(BackupRequest& request) const override {
     PointOptions::add_to(request);
-    request.file = names_a_file(path.text()) ? path.text() : file.text();
-    request.json = request.json || path.text() == "json";
+    request.file = file.text();
     request.plan.given = given.values;
   }
 };
@@ -381,7 +374,7 @@ Command backup_command() {
           "--at=2026-12-20T03:12:00Z --file=prod.db\n"
           "  etcd-monitor backup extract --backup-directory=/var/backups/etcd --cluster-name=prod "
           "--rev=48211\n"
-          "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --output=prod.db\n",
+          "  etcd-monitor backup fetch --config=/etc/etcd-monitor/config.yaml --file=prod.db\n",
       .subcommands = {
           backup_list_command(),
           backup_check_command(),

@@ -48,10 +48,9 @@ Result<Exit> extract_one(const BackupRequest& request, backup::Job& job,
   backup::ExtractOrder order{*request.point, request.backup, directory.empty() ? "." : directory,
                              request.file};
   backup::LatestState latest;
-  const backup::Wording wording{
-      repeat_command(request, job.cluster(), {}, {"at"}).text,
-      [](WallTime time) { return exact_time(time); },
-      repeat_command(request, job.cluster(), {}, {"at", "file", "output"}).text};
+  const backup::Wording wording{repeat_command(request, job.cluster(), {}, {"at"}).text,
+                                [](WallTime time) { return exact_time(time); },
+                                repeat_command(request, job.cluster(), {}, {"at", "file"}).text};
   if (request.point->is_latest) {
     ETCDMON_TRY(latest, backup::resolve_latest(archive, catalogue, wording, order));
   }
@@ -148,11 +147,11 @@ Result<Exit> fetch_backup(const BackupRequest& request) {
   if (request.file.empty() && os::is_terminal(os::kStdout)) {
     return usage_error(
         "`fetch` writes a snapshot to standard output. Redirect it to a file, and do not use -t "
-        "with kubectl or docker; or name a file with --output.");
+        "with kubectl or docker; or name a file with --file.");
   }
   if (request.file.empty()) os::make_redirected_output_private();
   if (!request.file.empty() && os::file_status(request.file))
-    return usage_error("{} already exists: name another file with --output", request.file);
+    return usage_error("{} already exists: name another file with --file", request.file);
   // A path only has to be unpacked, whatever the clusters are.
   const app::ClusterSettings none{.name = "fetch"};
   auto one = request;
