@@ -17,6 +17,7 @@ from typing import Dict, List, NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from harness import Http, Program, etcds, free_port, wait_for  # noqa: E402
+from harness.certificates import NEW_KEY, Authority, openssl  # noqa: E402
 
 MONITOR = sys.argv.pop(1)
 ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d"
@@ -60,6 +61,7 @@ TABLE: Dict[str, Row] = {
     "bench *": Row(cluster=True, runs=False),
     "bench compare": Row("a.json b.json", runs=False),
     "bundle": Row(cluster=True, runs=False),
+    "certificates": Row(cluster=True),
     "check": Row(cluster=True),
     "check *": Row(cluster=True, runs=False),
     "completion": Row(no_json="prints a shell script"),
@@ -245,7 +247,7 @@ class Case(unittest.TestCase):
             if row.no_json:
                 continue
             with self.subTest(path):
-                self.assertRegex(self.output(f"{path} --help"), r"--(output|format), -o")
+                self.assertRegex(self.output(f"{path} --help"), "--output, -o")
                 self.assertRegex(self.error(f"{line} -o nonsense"), r"(?<![\w-])-o: .*nonsense")
                 if not row.runs:
                     continue
@@ -275,6 +277,10 @@ class Case(unittest.TestCase):
                 ("repair approve 5f3b", 1, "`etcd-monitor repair list`"), ("incident show ffffff", 1, "no incident"),
                 ("report --file=week.pdf", 2, "--file: cannot write a .pdf file"), ("report -o html --file=A.DOCX", 2, ".docx"),
                 ("report --output=week.html", 2, "to write a file, use --file"),
+                ("backup fetch --output=prod.db", 2, "to write a file, use --file"),
+                ("backup extract --rev=2 --output=prod.db", 2, "to write a file, use --file"),
+                ("backup extract --rev=2 --file=-", 2, "--file: needs the path of a file"),
+                ("check --server=a", 2, "--server: requires --down"), ("check --down=m1 --server=a --endpoints=b", 2, "either"),
                 ("status now", 2, "unexpected argument"), ("status --server=a --endpoints=b", 2, "either")]:
             with self.subTest(line):
                 self.assertIn(message, error := self.error(line, code))
@@ -356,6 +362,74 @@ class Case(unittest.TestCase):
             self.output(f"config init --config=new.yaml --force {flags}", ETCDCTL_ENDPOINTS=prod, ETCDCTL_USER="ann:exported")
             text = (self.folder / "new.yaml").read_text()
             self.assertEqual([word for word in present + absent if word in text], present, flags)
+
+    def test_config_init_adds_a_cluster_and_keeps_the_file(self):
+        prod, full, path = self.urls["prod"], self.urls["full"], self.folder / "two.yaml"
+        before = f"# ours\nclusters:\n  - name: prod  # the first\n    endpoints: [{prod}]\n\n# the end\n"
+        path.write_text(before)
+        path.chmod(0o644)
+        (self.folder / "link.yaml").symlink_to(path)
+        init = "config init --config=link.yaml"
+        new = f"--cluster-name=full --endpoints={full}"
+        for flags, code, message in (
+                (f"--endpoints={full}", 1, "a new --cluster-name to add"), (f"--cluster-name=prod --endpoints={full}", 1, "exists"),
+                (f"--cluster-name=again --endpoints={prod}", 1, "in the cluster prod"),
+                (f"--cluster-name=dead --endpoints=127.0.0.1:{free_port()}", 1, "the test failed, so link.yaml was not changed\n"),
+                (f"{new} --ntfy=topic", 2, "--ntfy applies to all clusters"), (f"{new} --user=ann:secret", 1, "use --password-file")):
+            with self.subTest(flags):
+                self.assertIn(message, self.error(f"{init} {flags}", code))
+                self.assertEqual(path.read_text(), before)
+        self.assertRegex(self.output(f"{init} {new}"), r"(?s)Maintenance.Status +allowed.*Added full to link.yaml")
+        self.assertEqual(path.read_text(), before.replace("\n\n", f'\n  - name: full\n    endpoints:\n      - "{full}"\n\n'))
+        self.assertEqual((path.stat().st_mode & 0o777, list(self.folder.glob("link.yaml.*"))), (0o644, []))
+        self.assertIn("already has these settings", self.error(f"{init} {new}", 1))
+        self.assertIn(full, self.output("ctl --config=link.yaml --cluster-name=full endpoint status"))
+        path.write_text(before + "nonsense: 1\n")
+        self.assertIn("link.yaml is invalid", self.error(f"{init} {new}"))
+
+    def test_check_down_answers_for_the_cluster_that_has_the_member(self):
+        member = self.api.json("/api/v1/cluster/members?cluster=prod")["members"][0]["id_hex"]
+        server = f"--server=127.0.0.1:{json.loads(self.config.read_text())['api']['port']}"
+        direct, served = (self.run_line(f"check --down={member} {flags}") for flags in ("", server))
+        self.assertEqual((direct.returncode, direct.stderr), (1, ""))
+        self.assertIn("Without m1, prod cannot accept writes", direct.stdout)
+        self.assertEqual((served.returncode, served.stderr, served.stdout), (1, "", direct.stdout))
+        self.assertEqual([each["cluster"] for each in json.loads(self.output(f"check --down=m1 {server} -o json", 1))], ["prod", "full"])
+        self.assertIn('prod: no member "m9"', self.error(f"check --down=m1,m9 {server}"))
+        self.assertIn("cannot reach the monitor", self.error(f"check --down=m1 --server=127.0.0.1:{free_port()}"))
+
+    def test_check_upgrade_asks_etcd_whether_authentication_is_enabled(self):
+        version = next((each for each in etcds.installed() if each.minor == "3.4"), None)
+        if version is None:
+            self.skipTest("needs etcd 3.4")
+        (folder := self.folder / "old").mkdir()
+        authority = Authority.create(folder)
+        authority.issue(folder / "server")
+        openssl("req", "-x509", *NEW_KEY, "-keyout", folder / "root.key", "-out", folder / "root.crt", "-subj", "/CN=root",
+                "-CA", authority.certificate, "-CAkey", authority.key, "-addext", "basicConstraints=CA:FALSE")
+        tls = {"server_cert": f"{folder}/server.crt", "server_key": f"{folder}/server.key"}
+        flags = ["--client-cert-auth", f"--trusted-ca-file={authority.certificate}", "--bcrypt-cost=4"]
+        with etcds.Cluster(version, folder, members=1, tls=tls, flags=flags) as cluster:
+            connection = f"--endpoints={cluster.urls} --cacert=old/ca.crt --cert=old/root.crt --key=old/root.key"
+            for is_enabled in (False, True):
+                # Without --user, etcd takes the user from the certificate.
+                for login in ("", "--user=root:secret"):
+                    text = self.output(f"check upgrade --to=3.5 {connection} {login}", 1, ETCD_MONITOR_CONFIG="")
+                    self.assertEqual(re.findall(r"authentication (?:is )?enabled", text), ["authentication enabled"] * is_enabled, text)
+                for line in () if is_enabled else ("user add root:secret", "user grant-role root root", "auth enable"):
+                    self.output(f"ctl {connection} {line}")
+
+    def test_ctl_takes_the_name_of_a_member(self):
+        (self.folder / "named").mkdir()
+        with etcds.Cluster(etcds.versions()[-1], self.folder / "named") as cluster:
+            ctl, leader = f"ctl --endpoints={cluster.urls}", cluster.leader()
+            name = next(each for each in cluster.names if each != leader)
+            member = cluster.member_id(name)
+            self.assertIn(f"to {member}", self.output(f"{ctl} move-leader {name}"))
+            self.assertIn(member, self.output(f"{ctl} member remove {name} --dry-run"))
+            self.assertIn("learner", self.error(f"{ctl} member promote {name}", 1))
+            self.assertRegex(self.error(f"{ctl} member remove m9", 128), r'No member is named "m9".* m1\b.*\nError: bad member ID arg')
+            self.assertIn(f"{member} updated", self.output(f"{ctl} member update {name} --peer-urls=http://127.0.0.1:{free_port()}"))
 
     def test_config_check_warns_about_a_retired_teams_connector(self):
         for host, warns in (("example.webhook.office.com", True), ("workflow.example.com", False)):
