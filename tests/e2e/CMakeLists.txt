@@ -146,7 +146,7 @@ foreach(part Demo Secured)
 endforeach()
 
 # Every backup is restored, also on clusters whose members are all lost.
-foreach(part Restore Failures Encryption Compression BadDays Proof)
+foreach(part Restore Failures Renamed Encryption Compression BadDays Proof)
   add_test(NAME Backups.${part} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/backup_test.py $<TARGET_FILE:etcd-monitor> ${part})
   set_tests_properties(Backups.${part} PROPERTIES LABELS e2e TIMEOUT 300 PROCESSORS 2)
 endforeach()

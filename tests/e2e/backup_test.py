@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""backup_test.py ETCD_MONITOR Restore|Failures|BadDays|Encryption|Compression|Proof [TEST...]: backups of real clusters, restored as an operator would."""
+"""backup_test.py ETCD_MONITOR Restore|Failures|Renamed|BadDays|Encryption|Compression|Proof [TEST...]: backups of real clusters, restored as an operator would."""
 
 import base64
 import hashlib
@@ -201,6 +201,30 @@ class Failures(BackupCase):
         self.assertRegex(state_after_start("firing")["summary"], r"^The last 2 backups of prod failed: .*\.unfinished")
         (self.backups / ".unfinished").unlink()
         state_after_start(None)
+
+
+class Renamed(BackupCase):
+    def test_old_backups_are_recognised_and_taken_over(self) -> None:
+        self.start_cluster(1)
+        self.ctl("put", "order", "paid")
+        old = self.backup_json("now")["name"]
+        self.config.write_text(self.config.read_text().replace('"prod"', '"live"'))
+        self.ctl("del", "order")
+        self.assertIn("If the cluster was renamed from prod", self.backup("now", "-w=json").stderr)
+
+        listed = self.backup("list")
+        self.assertIn(f"{self.backups} has 1 earlier backup with this cluster's ID", listed.stderr)
+        record = self.backups / f"{old}.json"
+        original = record.read_text()
+        record.write_text(original.replace(json.loads(original)["cluster_id"], "1234abcd"))
+        self.assertEqual(self.backup("list").stderr, "")
+        record.write_text(original)
+
+        subprocess.run(["sh", "-c", listed.stderr.splitlines()[-1]], check=True)
+        self.assertEqual(self.backup("list").stderr, "")
+        self.assertEqual(self.names()[1:], [old])
+        restored = self.backup_json("verify", old)
+        self.assertEqual((restored["verification"]["state"], restored["keys"]), ("restored", 1))
 
 
 class BadDays(BackupCase):
@@ -721,7 +745,8 @@ class Proof(BackupCase):
 def load_tests(loader: unittest.TestLoader, _: Any, __: Any) -> unittest.TestSuite:
     """Every test on every installed version of etcd."""
     suite = unittest.TestSuite()
-    chosen = {"Restore": Restore, "Failures": Failures, "BadDays": BadDays, "Encryption": Encryption, "Compression": Compression, "Proof": Proof}[SUITE]
+    chosen = {"Restore": Restore, "Failures": Failures, "Renamed": Renamed,
+              "BadDays": BadDays, "Encryption": Encryption, "Compression": Compression, "Proof": Proof}[SUITE]
     for version in etcds.versions():
         suite.addTests(loader.loadTestsFromTestCase(
             type(f"Etcd{version.minor.replace('.', '_')}", (chosen,), {"version": version})))

@@ -170,7 +170,8 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
   for (const auto& chain : CaptureDirectory(job.options()).read_chains())
     if (chain.cluster == record.cluster_id) record.chain = chain;
   ETCDMON_TRY(const auto file, pack_backup(archive, order, work, target ? *target : work, record));
-  if (const auto earlier = archive.list_backups()) correct_time(record, *earlier);
+  const auto earlier = archive.list_backups();
+  if (earlier) correct_time(record, *earlier);
   if (const auto added = archive.add(record, file); !added) return added.error();
   auto deletion = delete_expired(archive, SystemClock{}.now().wall, read_uptime());
   if (!deletion)
@@ -181,7 +182,7 @@ Result<MadeBackup> make_and_store(Archive& archive, const BackupOrder& order) {
     if (auto replaced = replace_old_backup(archive, record))
       deletion->names.push_back(*std::move(replaced));
   }
-  return MadeBackup{std::move(record), *std::move(deletion)};
+  return MadeBackup{std::move(record), *std::move(deletion), earlier && earlier->empty()};
 }
 
 }  // namespace

@@ -24,6 +24,7 @@ struct BackupOrder {
 struct MadeBackup {
   BackupRecord record{};
   Deletion deletion{};
+  bool is_first = false;  ///< the folder had no backup
 };
 
 /// Receives, compresses, verifies, encrypts and stores a snapshot. After an error, nothing is

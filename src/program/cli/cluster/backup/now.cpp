@@ -7,6 +7,7 @@
 #include "backup/restore_needs.hpp"
 #include "base/units.hpp"
 #include "cli/cluster/backup/backup.hpp"
+#include "cli/cluster/backup/stored_clusters.hpp"
 #include "cli/target/chosen_cluster.hpp"
 #include "cli/target/inspection.hpp"
 #include "cli/target/v2_store.hpp"
@@ -76,7 +77,8 @@ Result<Exit> back_up(const BackupRequest& request, backup::Job& job,
       .find_sources = [&] { return find_snapshot_sources(job, request.settings, cluster); },
       .has_v2_data = std::bind_front(serves_v2_data, cluster)};
   ETCDMON_TRY(const auto made, backup::make_backup(archive, order));
-  const auto& [record, deletion] = made;
+  const auto& [record, deletion, is_first] = made;
+  if (is_first) warn_about_former_names(archive, {&record, 1}, request.settings, request.json);
   if (!deletion.warning.empty()) job.warn(deletion.warning);
   if (record.lacks_v2_data.value_or(false)) job.warn(std::string(backup::kLacksV2Data));
   if (archive.keeps_deleted()) job.warn(std::string(backup::kKeepsDeleted));

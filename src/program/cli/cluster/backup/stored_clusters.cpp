@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "backup/archive.hpp"
+#include "backup/former_names.hpp"
 #include "base/printable_text.hpp"
 #include "cli/target/target.hpp"
 
@@ -47,6 +47,19 @@ void name_stored_clusters(backup::Job& job) {
   fmt::print(stderr,
              "This location has backups of other clusters: {}. --cluster-name selects one.\n",
              printable_line(fmt::format("{}", fmt::join(*stored, ", "))));
+}
+
+void warn_about_former_names(const backup::Archive& archive,
+                             std::span<const backup::BackupRecord> own,
+                             const app::Settings& settings, bool as_one_line) {
+  std::vector<std::string> configured;
+  for (const auto& cluster : settings.clusters) configured.push_back(cluster.name);
+  for (const auto& former : backup::find_former_names(archive, own, configured)) {
+    auto text = backup::describe_former_name(former, archive);
+    if (const auto command = backup::takeover_command(former, archive); !command.empty())
+      text += (as_one_line ? ": " : ":\n  ") + command;
+    archive.job().warn(text);
+  }
 }
 
 }  // namespace etcdmon::cli

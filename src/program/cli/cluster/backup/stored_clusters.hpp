@@ -2,11 +2,12 @@
 // After a disaster, the location may be all that the user knows.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
 #include "app/load_settings.hpp"
-#include "backup/job.hpp"
+#include "backup/archive.hpp"
 
 namespace etcdmon::cli {
 
@@ -25,5 +26,11 @@ Result<std::string> choose_stored_cluster(const std::vector<std::string>& stored
 
 /// If the job's cluster has no backup, says on standard error which clusters have some.
 void name_stored_clusters(backup::Job& job);
+
+/// Warns about the backups that the cluster with `own` backups has left under a former name, and
+/// says how to take them over. `as_one_line`: for the monitor, which logs each line by itself.
+void warn_about_former_names(const backup::Archive& archive,
+                             std::span<const backup::BackupRecord> own,
+                             const app::Settings& settings, bool as_one_line);
 
 }  // namespace etcdmon::cli

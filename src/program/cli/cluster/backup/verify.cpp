@@ -147,6 +147,8 @@ Result<Exit> list_one(const BackupRequest& request, backup::Job& job, const app:
   print_backups(page, now);
   if (page.backups.empty()) name_stored_clusters(job);
   if (const auto log = to_text(page.changes); !log.empty()) fmt::print("\n{}", log);
+  // Not with JSON, which the monitor asks for all day: the search reads every folder.
+  warn_about_former_names(archive, page.backups, request.settings, false);
   return Exit::kOk;
 }
 
