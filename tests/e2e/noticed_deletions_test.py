@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Dict, List
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from harness import MonitorCase  # noqa: E402
+from harness import MonitorCase, Receiver  # noqa: E402
 from harness.certificates import Authority  # noqa: E402
 
 MONITOR = Path(sys.argv.pop(1)).resolve()
@@ -240,6 +240,33 @@ class Objects(DeletionCase):
 
         api_server.kill()
         self.wait("the end of all watches", lambda: self.watchers(leader) + self.watchers(other) == 0)
+
+    def test_a_route_sends_the_command_that_restores_a_namespace(self) -> None:
+        webhook = self.enterContext(Receiver())
+        self.start_cluster(members=1)
+        for name in ("default", "shop", "ci-1"):
+            self.put_object(f"/registry/namespaces/{name}")
+        self.ctl("put", "/registry/configmaps/shop/prices", "paid")
+        api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
+        self.addCleanup(api_server.kill)
+        api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
+        self.configure(monitoring={"metrics_interval": "1s"},
+                       alerts={"webhook": {"enabled": True, "url": webhook.url},
+                               "routing": {"routes": [{"match": ["rule=NamespaceDeleted", "subject!~ci-.*"], "channels": ["webhook"]}]}})
+        self.start_monitor()
+        self.wait("two more watches", lambda: self.watchers("m1") == 22)
+
+        self.ctl("del", "/registry/namespaces/ci-1")
+        self.put_object("/registry/namespaces/shop", deletionTimestamp="2026-01-01T00:00:00Z")
+        self.ctl("del", "/registry/configmaps/shop/prices")
+        self.ctl("del", "/registry/namespaces/shop")
+        self.wait("the message", lambda: "NamespaceDeleted" in webhook.rules())
+        sent = [alert for request in webhook.requests for alert in request.body["alerts"]]
+        self.assertEqual([(alert["summary"], alert["severity"]) for alert in sent], [("The namespace shop was deleted from prod.", "info")])
+        self.assertEqual(self.api("cluster/status")["headline"]["text"], "Healthy.")
+        self.type(sent[0]["next"]["command"] + " --yes")
+        self.assertEqual(self.ctl("get", "/registry/configmaps/shop/prices", "--print-value-only").strip(), "paid")
+        self.assertNotIn("deletionTimestamp", self.ctl("get", "/registry/namespaces/shop"))
 
 
 if __name__ == "__main__":

@@ -105,6 +105,17 @@ TEST(RuleWaits, ForCriticalNeedsACriticalAlert) {
   EXPECT_TRUE(with_limit.check().empty());
 }
 
+TEST(WrittenLimit, IsReadAsItIsShown) {
+  using Codec = config::Codec<WrittenLimit>;
+  for (const auto* text : {"off", "95%", "10ms", "0.1/s", "1000", "36h"}) {
+    const auto limit = Codec::parse(config::Node::plain(text));
+    ASSERT_TRUE(limit) << text;
+    EXPECT_EQ(Codec::parse(Codec::to_node(*limit)), *limit) << text;
+  }
+  for (const auto* text : {"", "-1", "5 apples", "%", "1e999"})
+    EXPECT_FALSE(Codec::parse(config::Node::plain(text))) << text;
+}
+
 TEST(WrittenLimit, SuggestsThePointUnlessTheCommaMayGroupDigits) {
   const auto error_for = [](const char* text) {
     const auto limit = config::Codec<WrittenLimit>::parse(config::Node::plain(text));

@@ -13,6 +13,7 @@
 #include "alert/routing/channel_news.hpp"
 #include "alert/routing/cluster_alerts.hpp"
 #include "alert/routing/ended_outages.hpp"
+#include "alert/routing/route_filter.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
 
@@ -166,7 +167,7 @@ ChannelNews GroupStepper::news_for(const std::string& channel) const {
                         (is_escalated() && has_channel(route_.escalate_to, channel));
   const ChannelView view{.channel = channel,
                          .in_route = in_route,
-                         .filter = options_.filter_of(channel),
+                         .filter = filter_on(route_, channel, options_),
                          .dedup_window = options_.dedup_window,
                          .now = now_,
                          .elsewhere = escalates_ ? nullptr : elsewhere_};

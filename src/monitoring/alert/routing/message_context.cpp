@@ -4,6 +4,7 @@
 
 #include "alert/headline/headline.hpp"
 #include "alert/routing/notification_router.hpp"
+#include "alert/routing/route_filter.hpp"
 #include "alert/rule.hpp"
 
 namespace etcdmon::alert {
@@ -96,7 +97,7 @@ bool NotificationRouter::is_sent_to(const NotificationGroup& group,
                                     const model::Notification& message) const {
   const auto& route = route_named(group.route);
   return std::ranges::count(route.channels, message.channel) > 0 &&
-         options_.filter_of(message.channel).accepts_firing(alert.severity) &&
+         filter_on(route, message.channel, options_).accepts_firing(alert.severity) &&
          muted_by_route(route, message.created_at).empty() &&
          !is_muted_by_user(alert.labels, message.created_at);
 }

@@ -10,6 +10,7 @@
 #include "alert/engine_state.hpp"
 #include "alert/headline/headline.hpp"
 #include "alert/headline/problem.hpp"
+#include "alert/routing/route_filter.hpp"
 #include "alert/rule.hpp"
 #include "alert/rules/ended.hpp"
 #include "base/units.hpp"
@@ -147,7 +148,7 @@ void NotificationRouter::leave_group(FiringAlert& firing, const std::set<std::st
     const auto& route = route_named(groups_.at(new_key).route);
     auto& entry = groups_.at(new_key).entries.at(id);
     for (const auto& channel : route.channels) {
-      if (!options_.filter_of(channel).accepts_firing(firing.alert.severity)) continue;
+      if (!filter_on(route, channel, options_).accepts_firing(firing.alert.severity)) continue;
       left.handed_to.push_back(channel);
       const auto sent = left.sent.find(channel);
       if (sent == left.sent.end() || !sent->second.is_known() ||

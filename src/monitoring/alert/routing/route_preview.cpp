@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "alert/routing/route_filter.hpp"
+
 namespace etcdmon::alert {
 
 namespace {
@@ -26,7 +28,7 @@ RoutePreview preview_of(const RoutingOptions& options, const Route& route, Sever
   RoutePreview preview{.route = route.name, .muted_by = muting_times(options, route, at)};
   for (const auto& matcher : route.matchers) preview.matchers.push_back(matcher.text());
   for (const auto& channel : route.channels) {
-    const auto filter = options.filter_of(channel);
+    const auto filter = filter_on(route, channel, options);
     if (!filter.enabled) continue;
     (filter.accepts_firing(severity) ? preview.channels : preview.too_low_for).push_back(channel);
   }

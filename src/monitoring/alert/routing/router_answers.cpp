@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "alert/routing/notification_router.hpp"
+#include "alert/routing/route_filter.hpp"
 
 namespace etcdmon::alert {
 
@@ -88,7 +89,7 @@ AlertRouting NotificationRouter::routing_of(std::string_view alert_id, WallTime 
     auto channels = route.channels;
     if (group.escalated) std::ranges::copy(route.escalate_to, std::back_inserter(channels));
     for (auto& channel : channels) {
-      if (!options_.filter_of(channel).accepts_firing(alert.severity)) continue;
+      if (!filter_on(route, channel, options_).accepts_firing(alert.severity)) continue;
       routing.targets.push_back({.channel = std::move(channel),
                                  .group = group.single_alert ? *alert.labels : group.labels,
                                  .muted_by = muting_times(options_, route, at)});

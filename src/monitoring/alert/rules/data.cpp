@@ -172,6 +172,21 @@ std::vector<Rule> data_rules() {
        .chart = only(model::Metric::kKeys),
        .relations = {.cause = kNoCause},
        .gap = Gap::kHistory},
+      {.name = kNamespaceDeleted,
+       .help = "A Kubernetes namespace was deleted.",
+       .tuning = after(0s, 60s),
+       .meaning = {.headline = "A namespace has been deleted.",
+                   .impact = "Kubernetes removes the applications in it.",
+                   .past = {"A namespace was deleted.",
+                            "Kubernetes removed the applications in it."}},
+       // The daily digest has only this text.
+       .ended = {Condition::kNone,
+                 "The deletion of the namespace {subject} from {cluster} is no longer reported. "
+                 "`etcd-monitor ctl deletions` shows how to undo it."},
+       .next = without_command("If this was an accident, `etcd-monitor ctl deletions` shows what "
+                               "can be restored."),
+       .relations = {.cause = kNoCause},
+       .gap = Gap::kHistory},
       {.check = model::Check::kAlarmNospace,
        .help = "etcd raised NOSPACE: writes are refused.",
        .tuning = after(0s, 30s),

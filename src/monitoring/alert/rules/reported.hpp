@@ -22,6 +22,8 @@ inline constexpr std::string_view kErrorBudget = "ErrorBudget";
 inline constexpr std::string_view kKeysDeleted = "KeysDeleted";
 /// At most one finding: the last expiry, whose value the rule compares with its limits.
 inline constexpr std::string_view kLeasesExpired = "LeasesExpired";
+/// Its subject is the namespace.
+inline constexpr std::string_view kNamespaceDeleted = "NamespaceDeleted";
 /// Its subject is the prefix: "/registry/pods/".
 inline constexpr std::string_view kPrefixGrowth = "PrefixGrowth";
 /// The subject of these is the cluster.

@@ -252,6 +252,14 @@ const std::vector<Case> kHealth = {
     {"ClusterWasRestored", "DataRolledBack", [](Scene& s) { roll_back(s, kWarn); }, kWarn, 1s},
     {"ALossIsNoRestore", "DataRolledBack", [](Scene& s) { roll_back(s, kCrit); }, kSilent},
     {"NoKeysAreDeleted", "KeysDeleted", [](Scene&) {}, kSilent},
+    {"NoNamespaceIsDeleted", "NamespaceDeleted", [](Scene&) {}, kSilent},
+    {"ANamespaceIsDeleted", "NamespaceDeleted",
+     [](Scene& s) {
+       s.reported["NamespaceDeleted"] = {{.subject = "shop",
+                                          .severity = model::Severity::kInfo,
+                                          .summary = "The namespace shop was deleted from prod."}};
+     },
+     model::Severity::kInfo, 1s},
     {"ChangesAreStored", "ChangeLogStalled", [](Scene&) {}, kSilent},
     {"ChangesAreNotStored", "ChangeLogStalled",
      [](Scene& s) {
@@ -583,17 +591,6 @@ TEST(DeadRule, SaysWhichRulesSeeNothingOnceAMemberHasHadPages) {
   for (auto& member : scene.seen.members) member.scrape->error = Error{};
   dead_rules(seen, findings);
   EXPECT_TRUE(findings.empty()) << "without answers no rule can be judged";
-}
-
-TEST(WrittenLimit, IsReadAsItIsShown) {
-  using Codec = config::Codec<WrittenLimit>;
-  for (const auto* text : {"off", "95%", "10ms", "0.1/s", "1000", "36h"}) {
-    const auto limit = Codec::parse(config::Node::plain(text));
-    ASSERT_TRUE(limit) << text;
-    EXPECT_EQ(Codec::parse(Codec::to_node(*limit)), *limit) << text;
-  }
-  for (const auto* text : {"", "-1", "5 apples", "%", "1e999"})
-    EXPECT_FALSE(Codec::parse(config::Node::plain(text))) << text;
 }
 
 }  // namespace

@@ -133,6 +133,14 @@ const std::vector<TextCase> kTextCases = {
      },
      [](Scene& s) { s.reported.clear(); }, "The backups of prod cannot be verified.",
      "Verification of the backups of prod is no longer blocked. It was blocked for 30 min."},
+    {"NamespaceDeleted",
+     [](Scene& s) {
+       s.reported["NamespaceDeleted"] = {
+           {.subject = "infra", .summary = "The namespace infra was deleted from prod."}};
+     },
+     [](Scene& s) { s.reported.clear(); }, "The namespace infra was deleted from prod.",
+     "The deletion of the namespace infra from prod is no longer reported. `etcd-monitor ctl "
+     "deletions` shows how to undo it."},
     {"ChangeLogShort",
      [](Scene& s) { s.reported["ChangeLogShort"] = {{.summary = "The log of prod lacks room."}}; },
      [](Scene& s) { s.reported.clear(); }, "The log of prod lacks room.",

@@ -71,9 +71,10 @@ void Deletions::publish(const model::Event& event) {
   parts_.events.publish(event);
 }
 
-void Deletions::set_findings(const std::string& cluster, std::vector<alert::Finding> findings) {
+void Deletions::set_findings(const std::string& cluster, std::string_view rule,
+                             std::vector<alert::Finding> findings) {
   if (auto* const monitor = parts_.clusters.find(cluster))
-    monitor->set_findings(alert::kKeysDeleted, std::move(findings));
+    monitor->set_findings(rule, std::move(findings));
 }
 
 }  // namespace etcdmon::app

@@ -44,7 +44,8 @@ class Deletions final : private recovery::DeletionHost {
   bool start_backup(const std::string& cluster, backup::Reason reason) override;
   model::Advice ctl(const std::string& cluster, const std::string& arguments) const override;
   void publish(const model::Event& event) override;
-  void set_findings(const std::string& cluster, std::vector<alert::Finding> findings) override;
+  void set_findings(const std::string& cluster, std::string_view rule,
+                    std::vector<alert::Finding> findings) override;
 
   Parts parts_;
   recovery::DeletionTracker tracker_;

@@ -22,6 +22,7 @@ struct NoticedDeletion {
   /// etcd no longer has `intact_revision`.
   bool is_compacted = false;
   bool was_saved = false;  ///< its backup is not taken again after it has expired
+  bool is_over = false;    ///< its alert has ended
 
   // Only of a mass deletion.
   std::int64_t keys = 0;
@@ -30,9 +31,9 @@ struct NoticedDeletion {
   double percent = 0;                   ///< the value of the rule KeysDeleted
   std::vector<std::string> prefixes{};  ///< that lost the most keys; empty: unknown
   bool has_other_prefixes = false;
-  bool is_over = false;  ///< its alert has ended
 
   bool is_mass() const { return target.empty(); }
+  bool is_of_namespace() const { return target.starts_with("namespace/"); }
   std::int64_t lasting_before() const { return keys_before - transient_before; }
   bool operator==(const NoticedDeletion&) const = default;
 };

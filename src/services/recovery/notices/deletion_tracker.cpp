@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/rules/reported.hpp"
 #include "async/task.hpp"
 #include "backup/mass_deletion.hpp"
 #include "base/key_prefix.hpp"
@@ -310,7 +311,7 @@ void DeletionTracker::add(const model::ClusterView& view) {
   cluster.followed_at = now;
   follow_recovery(cluster);
   back_up(cluster);
-  update_alert(cluster);
+  update_alerts(cluster);
   save(cluster);
 }
 
@@ -383,7 +384,7 @@ void DeletionTracker::record(Cluster& cluster, const NoticedDeletion& deletion) 
   if (!cluster.log.add(deletion)) return;
   parts_.host.store_changes(cluster.name);
   back_up(cluster);
-  update_alert(cluster);
+  update_alerts(cluster);
   // Everyone who may see the cluster can read its events, so only the log has the names.
   publish(cluster, deletion, summary_of(deletion, cluster.name, Names::kHidden));
   parts_.logger.info("deletion noticed",
@@ -445,15 +446,21 @@ void DeletionTracker::follow_recovery(Cluster& cluster) {
   }
 }
 
-void DeletionTracker::update_alert(Cluster& cluster) {
+void DeletionTracker::update_alerts(Cluster& cluster) {
   const auto now = SystemClock{}.now().wall;
-  std::vector<alert::Finding> findings;
   for (auto& deletion : cluster.log.deletions) {
-    if (!deletion.is_mass() || deletion.is_over) continue;
-    if (alert_ends(deletion, cluster.counts.keys(), now)) {
+    if (!deletion.is_over && alert_ends(deletion, cluster.counts.keys(), now))
       cluster.is_changed = deletion.is_over = true;
-      continue;
-    }
+  }
+  parts_.host.set_findings(cluster.name, alert::kKeysDeleted, find_mass_deletion(cluster));
+  parts_.host.set_findings(cluster.name, alert::kNamespaceDeleted,
+                           find_deleted_namespaces(cluster));
+}
+
+std::vector<alert::Finding> DeletionTracker::find_mass_deletion(const Cluster& cluster) const {
+  std::vector<alert::Finding> findings;
+  for (const auto& deletion : cluster.log.deletions) {
+    if (!deletion.is_mass() || deletion.is_over) continue;
     auto finding = finding_of(deletion, cluster.name);
     finding.detail += " " + recovery(cluster, deletion).text;
     if (!findings.empty()) {
@@ -463,7 +470,32 @@ void DeletionTracker::update_alert(Cluster& cluster) {
     finding.next = parts_.host.ctl(cluster.name, ctl_arguments(deletion));
     findings = {std::move(finding)};
   }
-  parts_.host.set_findings(cluster.name, std::move(findings));
+  return findings;
+}
+
+std::vector<alert::Finding> DeletionTracker::find_deleted_namespaces(const Cluster& cluster) const {
+  std::vector<alert::Finding> findings;
+  for (const auto& deletion : cluster.log.deletions) {
+    if (!deletion.is_of_namespace() || deletion.is_over) continue;
+    auto finding = finding_of(deletion, cluster.name);
+    finding.detail += " " + recovery(cluster, deletion).text;
+    auto& next = finding.next.emplace(parts_.host.ctl(cluster.name, ctl_arguments(deletion)));
+    next.text = fmt::format(
+        "If this was an accident, restore the namespace with its objects. The command asks before "
+        "it writes.{}{}",
+        next.text.empty() ? "" : " ", next.text);
+    next.touches = "the deleted objects only";
+    std::erase_if(findings, [&](const auto& older) { return older.subject == finding.subject; });
+    findings.push_back(std::move(finding));
+  }
+  if (findings.size() < 2) return findings;
+  // A message about several alerts has the step of only one.
+  const auto list = parts_.host.ctl(cluster.name, "deletions").command;
+  for (auto& finding : findings) {
+    finding.next->then = "For the other deleted namespaces, list their commands:";
+    finding.next->then_command = list;
+  }
+  return findings;
 }
 
 void DeletionTracker::save(Cluster& cluster) {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/task.hpp"
@@ -37,7 +38,8 @@ class DeletionHost {
   /// The host and the command to run `ctl` with these arguments.
   virtual model::Advice ctl(const std::string& cluster, const std::string& arguments) const = 0;
   virtual void publish(const model::Event& event) = 0;
-  virtual void set_findings(const std::string& cluster, std::vector<alert::Finding> findings) = 0;
+  virtual void set_findings(const std::string& cluster, std::string_view rule,
+                            std::vector<alert::Finding> findings) = 0;
 };
 
 /// A cluster has neither a task nor a connection here, unless it serves Kubernetes or its number of
@@ -82,7 +84,9 @@ class DeletionTracker final : public interfaces::DeletionSource {
   /// Notes which deletions were saved or compacted, and forgets old ones.
   void follow_recovery(Cluster& cluster);
   void publish(const Cluster& cluster, const NoticedDeletion& deletion, std::string text);
-  void update_alert(Cluster& cluster);
+  void update_alerts(Cluster& cluster);
+  std::vector<alert::Finding> find_mass_deletion(const Cluster& cluster) const;
+  std::vector<alert::Finding> find_deleted_namespaces(const Cluster& cluster) const;
   void save(Cluster& cluster);
   Recovery recovery(const Cluster& cluster, const NoticedDeletion& deletion) const;
 

@@ -96,6 +96,10 @@ std::string why_not_saved(const NoticedDeletion& deletion, const DeletionLog& lo
   return {};
 }
 
+std::string name_in(const std::string& target) {
+  return printable_line(target.substr(target.find('/') + 1));
+}
+
 }  // namespace
 
 const BackupRecord* backup_of(const NoticedDeletion& deletion,
@@ -182,8 +186,7 @@ std::string summary_of(const NoticedDeletion& deletion, std::string_view cluster
     const auto* const kind =
         target.starts_with("crd/") ? "custom resource definition" : "namespace";
     if (names == Names::kHidden) return fmt::format("A {} was deleted from {}.", kind, cluster);
-    return fmt::format("The {} {} was deleted from {}.", kind,
-                       printable_line(target.substr(target.find('/') + 1)), cluster);
+    return fmt::format("The {} {} was deleted from {}.", kind, name_in(target), cluster);
   }
   std::string where;
   if (names == Names::kShown && !deletion.prefixes.empty()) {
@@ -203,10 +206,17 @@ std::string ctl_arguments(const NoticedDeletion& deletion) {
 }
 
 bool alert_ends(const NoticedDeletion& deletion, std::int64_t keys, WallTime now) {
-  return std::chrono::abs(now - deletion.until) > 15min || keys >= deletion.keys_before;
+  return std::chrono::abs(now - deletion.until) > 15min ||
+         (deletion.is_mass() && keys >= deletion.keys_before);
 }
 
 alert::Finding finding_of(const NoticedDeletion& deletion, std::string_view cluster) {
+  if (!deletion.is_mass()) {
+    return {.subject = name_in(deletion.target),
+            .severity = model::Severity::kInfo,
+            .summary = summary_of(deletion, cluster, Names::kShown),
+            .detail = fmt::format("The deletion began at revision {}.", deletion.revision)};
+  }
   return {.summary = summary_of(deletion, cluster, Names::kShown),
           .detail = fmt::format("The number of keys fell between {} and {}.",
                                 to_rfc3339(deletion.from), to_rfc3339(deletion.until)),

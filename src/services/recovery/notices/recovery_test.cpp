@@ -103,6 +103,16 @@ TEST(Recovery, SavesOnceAndSaysWhatIsLeft) {
   }
 }
 
+TEST(Recovery, ANamespaceIsReportedFor15MinutesAtAnyNumberOfKeys) {
+  const NoticedDeletion deletion{.target = "namespace/shop", .until = kNow, .revision = 7};
+  EXPECT_FALSE(alert_ends(deletion, 500, kNow + 14min));
+  EXPECT_TRUE(alert_ends(deletion, 500, kNow + 16min));
+  const auto finding = finding_of(deletion, "prod");
+  EXPECT_EQ(finding.subject, "shop");
+  EXPECT_EQ(finding.severity, model::Severity::kInfo);
+  EXPECT_EQ(finding.summary, "The namespace shop was deleted from prod.");
+}
+
 TEST(Recovery, NamesStayText) {
   const NoticedDeletion deletion{.target = "namespace/a;b", .revision = 7};
   EXPECT_EQ(ctl_arguments(deletion), "undelete 'namespace/a;b' --deletion=7");
