@@ -1,0 +1,31 @@
+// recovery/notices/losses.hpp: finds out under which prefixes keys have disappeared.
+#pragma once
+
+#include <string>
+
+#include "async/task.hpp"
+#include "recovery/notices/deletion.hpp"
+
+namespace etcdmon::etcd {
+class ClusterConnection;
+}
+
+namespace etcdmon::recovery {
+
+struct LossQuery {
+  Fall fall{};
+  double limit = 0;  ///< percent; the prefixes of a smaller deletion are not needed
+  std::string benchmark_prefix{};
+  std::string kubernetes_root{};  ///< the API server's --etcd-prefix; empty: a usual one, if any
+};
+
+/// Compares the number of keys of each prefix before the fall with the present one.
+///
+/// First counts all keys and the short-lived Kubernetes resources, which settles most falls. Then
+/// it costs two local reads of the index for each of at most 200 prefixes, and ends after 8 s with
+/// what it has found. Outside Kubernetes, it also reads 500 names and 16 values of each prefix that
+/// lost keys, to see their leases. The member works for it half of the time at most. Errors: those
+/// of Kv::get; kOutOfRange: the revision before the fall was compacted.
+Task<Result<Losses>> read_losses(etcd::ClusterConnection& connection, LossQuery query);
+
+}  // namespace etcdmon::recovery
