@@ -384,8 +384,11 @@ class Case(unittest.TestCase):
         self.assertEqual((path.stat().st_mode & 0o777, list(self.folder.glob("link.yaml.*"))), (0o644, []))
         self.assertIn("already has these settings", self.error(f"{init} {new}", 1))
         self.assertIn(full, self.output("ctl --config=link.yaml --cluster-name=full endpoint status"))
-        path.write_text(before + "nonsense: 1\n")
-        self.assertIn("link.yaml is invalid", self.error(f"{init} {new}"))
+        for text, code, message in ((before + "nonsense: 1\n", 2, "link.yaml is invalid"), ("clusters:\n\t- name: a\n", 2, "tabs are not allowed"),
+                                    ("api: {port: 8081}\n", 1, "has no `clusters`")):
+            path.write_text(text)
+            self.assertIn(message, self.error(f"{init} {new}", code))
+            self.assertEqual(path.read_text(), text)
 
     def test_check_down_answers_for_the_cluster_that_has_the_member(self):
         member = self.api.json("/api/v1/cluster/members?cluster=prod")["members"][0]["id_hex"]

@@ -61,8 +61,7 @@ def demo(stage, reader):
     reader.type("mkdir bin; ln -s /usr/local/bin/etcd-monitor bin/")
     new_terminal = dict(terminal.environment)
     terminal.start("bin/etcd-monitor demo --max-latency-ms=5000", ready="Ctrl-C")
-    members = json.loads(reader.type("etcd-monitor demo ctl member list -w json"))["members"]
-    reader.type(f"etcd-monitor demo ctl move-leader {next(member['ID'] for member in members if member['name'] == 'm1'):x}")
+    reader.type("etcd-monitor demo ctl move-leader m1")
 
     reader.show(page, 'eval "$(bin/etcd-monitor demo env)"')
     reader.show(page, eventually("etcd-monitor status", r"(?s)Healthy.*m1 +leader"))
@@ -186,6 +185,11 @@ def setup(stage, reader):
     terminal.write(f"{folder}/rules_test.yml", test)
     reader.show("rules.md", f"etcd-monitor rules test {folder}/rules_test.yml")
     check_configurations(reader, terminal, public_key)
+
+    stage.start_other_cluster("staging1")
+    reader.show("production.md", f"etcd-monitor config init --config={CONFIG} --cluster-name=staging \\\n"
+                                 "    --endpoints=staging1:2379 --distribution=systemd")
+    reader.type("etcd-monitor config check && etcd-monitor ctl --cluster-name=staging endpoint health")
 
     # The stage has no bucket. The backup shows that the production configuration logs in with the root role.
     settings = yaml.safe_load(production)

@@ -157,6 +157,15 @@ class Stage:
             member.start()
         self.make_leader("etcd1")
 
+    def start_other_cluster(self, name):
+        """It has one member, with this name."""
+        host = Host(self.network, name, f"{PREFIX}.30")
+        self.network.dns.set(name, host.address)
+        host.install(*self.etcd.programs)
+        host.spawn("etcd", f"--name={name}", "--data-dir=/var/tmp/etcd", "--listen-client-urls=http://0.0.0.0:2379",
+                   f"--advertise-client-urls=http://{name}:2379", log="/var/log/etcd")
+        require(lambda: "ready to serve client requests" in host.file("/var/log/etcd").read_text(), 60, f"the start of {name}", pause=0.1)
+
     def etcdctl(self, arguments, stdin=None):
         endpoints = ",".join(f"{self.scheme}://{name}:2379" for name in NAMES)
         return self.terminal.run(f"etcdctl --endpoints={endpoints} {' '.join(self._access)} {arguments}", stdin=stdin)

@@ -24,7 +24,8 @@ using YamlLines = std::vector<std::string>;
 YamlLines yaml_lines_of(std::string_view text) {
   YamlLines lines;
   while (!text.empty()) {
-    const auto length = std::min(text.find('\n'), text.size() - 1) + 1;
+    auto length = std::min(text.find_first_of("\r\n"), text.size() - 1) + 1;
+    if (text.substr(length - 1).starts_with("\r\n")) ++length;
     lines.emplace_back(text.substr(0, length));
     text.remove_prefix(length);
   }
@@ -75,9 +76,9 @@ std::string with_block_entry(std::string_view text, const config::Node& present,
     for (auto line = std::next(first); line != end; ++line)
       if (line->starts_with(' ')) line->insert(0, "  ");
   }
-  const std::string_view newline = lines[key].ends_with("\r\n") ? "\r\n" : "\n";
+  const auto newline = lines[key].substr(lines[key].find_first_of("\r\n"));
   auto& last = *std::prev(end);
-  if (!last.ends_with('\n')) last += newline;
+  if (!last.ends_with('\n') && !last.ends_with('\r')) last += newline;
   auto entry = config::Node::list();
   entry.add(cluster);
   for (auto& line : yaml_lines_of(config::to_yaml(entry))) {

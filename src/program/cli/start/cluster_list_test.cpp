@@ -39,6 +39,8 @@ TEST(ClusterList, GetsAnEntryAndKeepsEverythingElse) {
        "\xEF\xBB\xBF"
        "clusters:\r\n  - name: a\r\n  - name: staging\r\n    endpoints:\r\n"
        "      - \"s1:2379\"\r\n"},
+      {"carriage returns", "clusters:\r  - name: a\r",
+       "clusters:\r  - name: a\r  - name: staging\r    endpoints:\r      - \"s1:2379\"\r"},
       {"a single section",
        "etcd:  # prod\n  # all three\n  endpoints:\n  - a\n\n  user: u  # etcd\napi: {}\n",
        "clusters:  # prod\n  # all three\n  - endpoints:\n    - a\n\n    user: u  # etcd\n" +

@@ -414,18 +414,25 @@ Result<TestedConnection> test_connection(const InitOptions& options, const app::
   return result;
 }
 
-// The file at `path`, if it has other clusters and the user has named a new one.
-std::optional<ExistingConfig> config_to_extend(const InitOptions& options,
-                                               const std::string& path) {
+// The file at `path`, if the user has named a cluster that it lacks. That includes an invalid file,
+// whose errors are more useful than the advice to replace it.
+Result<std::optional<ExistingConfig>> config_to_extend(const InitOptions& options,
+                                                       const std::string& path) {
   const auto& environment = options.start.request.environment;
   const auto name =
       flag_else_variable(options.given, "cluster-name", environment, "ETCD_MONITOR_CLUSTER_NAME");
   std::error_code ignored;
   if (options.force || name.empty() || !std::filesystem::is_regular_file(path, ignored))
     return std::nullopt;
-  auto text = config::read_file(path).value_or("");
+  ETCDMON_TRY(auto text, config::read_file(path));
   const auto names = cluster_names_in(text);
-  if (names.empty() || std::ranges::count(names, name) > 0) return std::nullopt;
+  if (std::ranges::count(names, name) > 0) return std::nullopt;
+  if (names.empty() && config::parse_yaml(text)) {
+    return command_error(
+        "{} exists, but has no `clusters` to which {} could be added; use --force to replace the "
+        "whole file, or --config=FILE to write a different file",
+        path, name);
+  }
   return ExistingConfig(path, std::move(text), environment);
 }
 
@@ -465,8 +472,8 @@ void print_steps_after_adding(const ExistingConfig& file, const std::string& nam
 
 Result<Exit> add_cluster_to_config(const InitOptions& options, const ExistingConfig& file,
                                    app::ClusterSettings cluster) {
-  if (const auto shared = refuse_shared_settings(options, file); !shared) return shared.error();
   ETCDMON_TRY(auto settings, file.settings_with(initial_cluster_section(options, cluster)));
+  if (const auto shared = refuse_shared_settings(options, file); !shared) return shared.error();
   settings.clusters.erase(settings.clusters.begin(), std::prev(settings.clusters.end()));
   ETCDMON_TRY(const auto tested, test_connection(options, settings, cluster));
   // --force is no way out here: it would remove the other clusters.
@@ -505,8 +512,8 @@ Result<Exit> write_initial_configuration(const InitOptions& options) {
     print_issues(loaded.issues);
     return Exit::kUsage;
   }
-  if (const auto file = config_to_extend(options, path))
-    return add_cluster_to_config(options, *file, std::move(cluster));
+  ETCDMON_TRY(const auto file, config_to_extend(options, path));
+  if (file) return add_cluster_to_config(options, *file, std::move(cluster));
   if (const auto free = refuse_to_replace(path, text, options); !free) return free.error();
   ETCDMON_TRY(const auto tested, test_connection(options, loaded.settings, cluster));
   if (!tested.works && !options.force) {
