@@ -225,6 +225,8 @@ class Renamed(BackupCase):
         self.assertEqual(self.names()[1:], [old])
         restored = self.backup_json("verify", old)
         self.assertEqual((restored["verification"]["state"], restored["keys"]), ("restored", 1))
+        read = subprocess.run([MONITOR, "ctl", f"--config={self.config}", f"--file={old}", "get", "order"], capture_output=True, text=True)
+        self.assertEqual(read.stdout, "order\npaid\n", read.stderr)
 
 
 class BadDays(BackupCase):

@@ -72,20 +72,21 @@ std::vector<FormerName> find_former_names(const Archive& archive, std::span<cons
   return found;
 }
 
-std::string describe_former_name(const FormerName& former, const Archive& archive) {
-  const bool is_one = former.backups == 1;
-  return printable_line(fmt::format(
-      "{} has {} earlier backup{} with this cluster's ID ({}), which restores and retention "
-      "ignore. If the cluster was renamed from {}, move the files *.db* from there to {}",
-      former.location, former.backups, is_one ? "" : "s", to_hex(former.id), former.name,
-      archive.location()));
-}
-
 // The change log stays behind: its chains are numbered within their folder.
-std::string takeover_command(const FormerName& former, const Archive& archive) {
-  if (!archive.is_local()) return {};
-  return printable_line(fmt::format("mv -n {}/*.db* {}/", shell_word(former.location),
-                                    shell_word(archive.location())));
+std::string describe_former_name(const FormerName& former, const Archive& archive,
+                                 bool as_one_line) {
+  const auto step =
+      archive.is_local()
+          ? fmt::format("mv -n {}/*.db* {}/", shell_word(former.location),
+                        shell_word(archive.location()))
+          : fmt::format("move the objects *.db* from there to {}", archive.location());
+  return fmt::format(
+      "{} has {} earlier backup{} with this cluster's ID ({}), which restores and retention "
+      "ignore.{}If the cluster was renamed from {}, take {} over once you no longer need the old "
+      "change log:{}{}",
+      printable_line(former.location), former.backups, former.backups == 1 ? "" : "s",
+      to_hex(former.id), as_one_line ? " " : "\n", printable_line(former.name),
+      former.backups == 1 ? "it" : "them", as_one_line ? " " : "\n  ", printable_line(step));
 }
 
 }  // namespace etcdmon::backup

@@ -28,9 +28,8 @@ bool is_same_cluster_earlier(std::span<const BackupRecord> other,
 std::vector<FormerName> find_former_names(const Archive& archive, std::span<const BackupRecord> own,
                                           std::span<const std::string> configured);
 
-/// What was found, and how to take it over. The text does not end with a full stop.
-std::string describe_former_name(const FormerName& former, const Archive& archive);
-/// The shell command for that. Empty: the backups are in a bucket.
-std::string takeover_command(const FormerName& former, const Archive& archive);
+/// What was found, and how to take it over. For a directory, the text ends with the command.
+std::string describe_former_name(const FormerName& former, const Archive& archive,
+                                 bool as_one_line);
 
 }  // namespace etcdmon::backup

@@ -141,9 +141,10 @@ Result<snapshot::MappedFile> map_named_backup(const BackupLookup& lookup, const 
                               : "no backups are configured: specify the monitor's "
                                 "configuration with --config");
   }
-  ETCDMON_TRY(const auto clusters, lookup.stored_clusters_in(loaded));
+  ETCDMON_TRY(auto clusters, lookup.stored_clusters_in(loaded));
+  // A backup's name begins with that of its cluster, unless the cluster was renamed since.
+  std::ranges::partition(clusters, [&name](const auto& each) { return name.starts_with(each); });
   for (const auto& cluster : clusters) {
-    if (!name.starts_with(cluster)) continue;
     backup::Job job(job_for_ctl(loaded.settings, cluster));
     ETCDMON_TRY(auto archive, backup::Archive::open(job));
     ETCDMON_TRY(const auto backups, archive.list_backups());

@@ -54,12 +54,8 @@ void warn_about_former_names(const backup::Archive& archive,
                              const app::Settings& settings, bool as_one_line) {
   std::vector<std::string> configured;
   for (const auto& cluster : settings.clusters) configured.push_back(cluster.name);
-  for (const auto& former : backup::find_former_names(archive, own, configured)) {
-    auto text = backup::describe_former_name(former, archive);
-    if (const auto command = backup::takeover_command(former, archive); !command.empty())
-      text += (as_one_line ? ": " : ":\n  ") + command;
-    archive.job().warn(text);
-  }
+  for (const auto& former : backup::find_former_names(archive, own, configured))
+    archive.job().warn(backup::describe_former_name(former, archive, as_one_line));
 }
 
 }  // namespace etcdmon::cli
