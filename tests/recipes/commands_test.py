@@ -67,7 +67,7 @@ class Commands(recipes.Hosts):
             r"\$ALL": ",".join(self.urls), r"\$(?:ONE|THAT_ONE|GOOD|BAD|KEEP|OTHER|A|B|MEMBER_URL)\b": url,
             r"(?:\$MEMBER_PEER_URL|(?<=--peer-urls=)(?:URL|https?://[A-Z_]+:2380))": "http://127.0.0.1:2390",
             r"(member update .*=)\S+": rf"\g<1>{url.replace('https', 'http').replace(':2379', ':2380')}",
-            r"(?<=member add )(?:\$MEMBER|NAME)": "new", r"\$?\b(?:\w+_)?(?:MEMBER|LEARNER)_ID\b|\$MEMBER\b": member,
+            r"(?<=member add )(?:\$MEMBER|NAME)": "new", r"\$?\b(?:\w+_)?(?:MEMBER|LEARNER)_ID\b|\$MEMBER\b|\b(?:OTHER|GOOD)_MEMBER\b": member,
             r"(?<=grant-role )NAME": "monitor", r" --user=root": " --user=root:of-root", "RELEASE": "3.7.0", r"\bPREFIX\b": "/kept",
             r"(?<=timetolive )ID": "1", r"(?<=--file=)\S+\.db|\./db": "./saved.db", r"(?<=--duration=)\d+s": "1s",
             r"(?<=--physical )\d+": str(max(each["Status"]["header"]["revision"] for each in status)),

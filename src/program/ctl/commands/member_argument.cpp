@@ -49,6 +49,7 @@ Task<Parsed<MemberId>> resolve_member(CommandContext& context, const std::string
   auto found = match_member(members, text, std::move(as_id));
   // The error stays that of etcdctl.
   if (!found && std::ranges::count(names, text) == 0) {
+    std::ranges::sort(names);
     Terminal::note(printable_line(fmt::format("No member is named {}. The members are: {}",
                                               go_quoted(text), fmt::join(names, ", "))));
   }
