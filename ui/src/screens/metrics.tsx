@@ -193,7 +193,7 @@ function Comparison({ compared, ...props }: ChartsProps & { compared: readonly C
 
 export function Metrics({ cluster }: { cluster: string }) {
   const { parameters } = useView();
-  const isChosen = ["from", "to", "range"].some((name) => parameters.has(name));
+  const isChosen = ["from", "to"].some((name) => parameters.has(name));
   const fitted = useFittedWindow(isChosen ? null : cluster, { length: HOUR, end: null }, MEMBER_METRICS).length;
   const ranges = useMemo(() => rangesIn(parameters, fitted), [parameters, fitted]);
   const { window, other } = ranges;

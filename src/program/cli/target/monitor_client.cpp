@@ -10,6 +10,7 @@
 
 #include "async/run_on.hpp"
 #include "base/printable_text.hpp"
+#include "base/url.hpp"
 #include "net/endpoint.hpp"
 #include "net/percent_encoding.hpp"
 #include "openapi/answers.hpp"
@@ -121,7 +122,7 @@ Result<net::HttpReply> MonitorClient::send_to(const MonitorAddress& address,
   // `api.anonymous_role` applies in full under an IP address, but not under the name in the
   // monitor's certificate.
   if (!address.tls.server_name.empty())
-    request.headers.emplace_back("Host", address.url.substr(address.url.find("://") + 3));
+    request.headers.emplace_back("Host", std::string(split_url(address.url).address));
   if (!address.token.empty())
     request.headers.emplace_back("Authorization", Secret("Bearer " + address.token.reveal()));
   return run_on(loop,

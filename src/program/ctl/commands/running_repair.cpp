@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/printable_text.hpp"
+#include "base/url.hpp"
 #include "config/secret_text.hpp"
 #include "etcd/defragmentation.hpp"
 #include "net/http_client.hpp"
@@ -33,8 +34,8 @@ bool has_member(const json& repair, const etcd::ClusterState& state) {
 }
 
 // The same as for the commands that ask the monitor: `etcd-monitor repair list`.
-net::HttpRequest request_to(std::string server) {
-  if (server.find("://") == std::string::npos) server.insert(0, "http://");
+net::HttpRequest request_to(std::string_view address) {
+  auto server = with_scheme(address);
   while (server.ends_with('/')) server.pop_back();
   net::HttpRequest request{.method = "GET",
                            .url = Secret(server + "/api/v1/repairs"),
@@ -45,11 +46,11 @@ net::HttpRequest request_to(std::string server) {
   return request;
 }
 
-Task<Result<std::string>> ask_monitor(CommandContext& context, std::string server) {
+Task<Result<std::string>> ask_monitor(CommandContext& context, const std::string& server) {
   try {
     net::OutboundTransport outbound(context.executor());
     net::HttpClient http(outbound);
-    auto reply = co_await http.send(request_to(std::move(server)), context.deadline());
+    auto reply = co_await http.send(request_to(server), context.deadline());
     if (!reply) co_return std::move(reply).error();
     if (reply->status == 200) co_return std::move(reply->body);
     co_return Error{ErrorCode::kInternal, fmt::format("HTTP status {}", reply->status)};

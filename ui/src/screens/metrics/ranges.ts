@@ -58,7 +58,7 @@ function lengthText(length: number): string {
 }
 
 /** Parameters of the address; null removes one. */
-export type Parameters = Record<"from" | "to" | "vs" | "range" | "compare", string | null>;
+export type Parameters = Record<"from" | "to" | "vs", string | null>;
 
 /** `fixed`: at any time, the link shows the same. */
 export function parametersOf({ window, other }: Ranges, now: number, fixed = false): Parameters {
@@ -66,8 +66,6 @@ export function parametersOf({ window, other }: Ranges, now: number, fixed = fal
   const { from, to } = rangeOf(window, now);
   const start = other && ("start" in other ? other.start : from - other.back);
   return {
-    range: null,
-    compare: null,
     from: isLive ? lengthText(window.length) : timeText(from),
     to: isLive ? null : timeText(to),
     vs: start === null ? null : isLive && "back" in (other ?? {}) ? lengthText(from - start) : timeText(start),
