@@ -43,7 +43,7 @@ std::string list_of_commands() {
     text += fmt::format("{}:\n", family.job);
     for (const auto& command : family.commands)
       if (!command.summary.empty())
-        text += fmt::format("  {:<12} {}\n", command.name, command.summary);
+        text += fmt::format("  {:<13} {}\n", command.name, command.summary);
     text += "\n";
   }
   text += kProgramExamples;

@@ -158,7 +158,7 @@ nlohmann::json CertificateTable::document() const {
 
 Command certificates_command() {
   return {.name = "certificates",
-          .summary = "print all certificates that the monitor has seen, with their expiry",
+          .summary = "list the certificates that the monitor has seen, by expiry",
           .action = on_monitor(list_certificates),
           .aliases = {"certs"},
           .about =
