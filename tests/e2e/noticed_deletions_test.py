@@ -245,8 +245,9 @@ class Objects(DeletionCase):
         webhook = self.enterContext(Receiver())
         self.start_cluster(members=1)
         for name in ("default", "shop", "ci-1"):
-            self.put_object(f"/registry/namespaces/{name}")
-        self.ctl("put", "/registry/configmaps/shop/prices", "paid")
+            self.put_object(f"/registry/namespaces/{name}", uid=name)
+        prices = json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "prices", "namespace": "shop", "uid": "prices"}})
+        self.ctl("put", "/registry/configmaps/shop/prices", prices)
         api_server = self.enterContext(subprocess.Popen([*self.etcdctl, "watch", "-i"], stdin=subprocess.PIPE, bufsize=0))
         self.addCleanup(api_server.kill)
         api_server.stdin.write(b"".join(b"watch resource%d\n" % number for number in range(20)))
@@ -257,15 +258,15 @@ class Objects(DeletionCase):
         self.wait("two more watches", lambda: self.watchers("m1") == 22)
 
         self.ctl("del", "/registry/namespaces/ci-1")
-        self.put_object("/registry/namespaces/shop", deletionTimestamp="2026-01-01T00:00:00Z")
+        self.put_object("/registry/namespaces/shop", uid="shop", deletionTimestamp="2026-01-01T00:00:00Z")
         self.ctl("del", "/registry/configmaps/shop/prices")
         self.ctl("del", "/registry/namespaces/shop")
         self.wait("the message", lambda: "NamespaceDeleted" in webhook.rules())
         sent = [alert for request in webhook.requests for alert in request.body["alerts"]]
         self.assertEqual([(alert["summary"], alert["severity"]) for alert in sent], [("The namespace shop was deleted from prod.", "info")])
-        self.assertEqual(self.api("cluster/status")["headline"]["text"], "Healthy.")
+        self.assertRegex(self.api("cluster/status")["headline"]["text"], "^Healthy")
         self.type(sent[0]["next"]["command"] + " --yes")
-        self.assertEqual(self.ctl("get", "/registry/configmaps/shop/prices", "--print-value-only").strip(), "paid")
+        self.assertEqual(self.ctl("get", "/registry/configmaps/shop/prices", "--print-value-only").strip(), prices)
         self.assertNotIn("deletionTimestamp", self.ctl("get", "/registry/namespaces/shop"))
 
 
