@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "backup/mass_deletion.hpp"
+#include "base/key_grouping.hpp"
 #include "base/key_prefix.hpp"
 #include "etcd/kv.hpp"
 #include "recovery/notices/kubernetes_root.hpp"
@@ -124,25 +125,17 @@ class LossReader {
     });
   }
 
-  // Empty: not a key of Kubernetes.
-  std::string_view resource_of(std::string_view key) const {
-    const auto& root = query_.kubernetes_root;
-    if (root.empty() || !key.starts_with(root)) return kubernetes_prefix(key);
-    const auto usual = kUsualRoots.front();
-    const auto moved = std::string(usual).append(key.substr(root.size()));
-    return key.substr(0, kubernetes_prefix(moved).size() - usual.size() + root.size());
-  }
-
   std::string prefix_of(std::string_view key) {
     if (is_of_benchmark(key)) return query_.benchmark_prefix;
     key = key.substr(0, kMaxPrefixBytes);
-    if (const auto resource = resource_of(key); !resource.empty()) return std::string(resource);
+    if (const auto resource = grouping_.resource_of(key); !resource.empty())
+      return std::string(resource);
     std::string top(path_prefix(key, "", 1));
     // The prefix "/" would include all other prefixes.
     if (top.size() < 2) return std::string(key.substr(0, top.size() + 3));
     if (++siblings_[top] > kMaxSiblings) return top;
     // A key directly below the root of Kubernetes must not hide the resources after it.
-    return std::string(top == "/registry/" ? key : path_prefix(key, "", 2));
+    return std::string(top == "/registry/" ? key : grouping_.group_of(key));
   }
 
   // Those among the first keys of `range` that have disappeared, in order.
@@ -188,7 +181,7 @@ class LossReader {
     std::int64_t transient = 0;
     if (is_of_benchmark(prefix)) {
       transient = lost;
-    } else if (resource_of(range.key).empty()) {
+    } else if (grouping_.resource_of(range.key).empty()) {
       transient = co_await count_leased(range, lost);
     }
     losses_.transient += transient;
@@ -202,6 +195,7 @@ class LossReader {
 
   etcd::Kv kv_;
   LossQuery query_;
+  KeyGrouping grouping_{.depth = 2, .by_resource = true, .kubernetes_root = query_.kubernetes_root};
   std::vector<std::string> roots_;  // under which Kubernetes may store its objects
   std::int64_t before_;
   std::int64_t after_ = 0;
