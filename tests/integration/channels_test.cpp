@@ -264,7 +264,8 @@ TEST_F(ChannelTest, AProgramReadsAlertsFromItsInputAndReturnsAnExitCode) {
        }) {
     SCOPED_TRACE(row.script);
     const auto run_it = [&](notify::ChannelOptions& options, const std::string& /*url*/) {
-      options.exec.command = {"/bin/sh", "-c", row.script, dir.file("alerts.json")};
+      options.exec.command = {Secret("/bin/sh"), Secret("-c"), Secret(row.script),
+                              Secret(dir.file("alerts.json"))};
     };
     make({.name = "exec", .point_at = run_it}, {});
     const auto outcome = send(notify::test::firing(), row.timeout);

@@ -22,9 +22,22 @@ std::string dotted(const std::string& path, std::string_view key) {
   return path.empty() ? std::string(key) : fmt::format("{}.{}", path, key);
 }
 
-Node redacted(Node node) {
-  if (!node.text.empty()) node = Node::text_of(std::string(kRedacted));
-  for (auto& child : node.children) child = redacted(std::move(child));
+// A URL that is not a secret as a whole may still have a login: "https://user:password@host/".
+std::string without_password(std::string text) {
+  constexpr std::string_view kScheme = "://";
+  const auto scheme = text.find(kScheme);
+  if (scheme == std::string::npos) return text;
+  const auto user = scheme + kScheme.size();
+  const auto colon = text.find(':', user);
+  const auto at = text.rfind('@', text.find_first_of("/?#", user));
+  if (at != std::string::npos && colon < at) text.replace(colon + 1, at - colon - 1, kRedacted);
+  return text;
+}
+
+Node redacted(const Field& field, Node node) {
+  if (field.secret && !node.text.empty()) return Node::text_of(std::string(kRedacted));
+  node.text = without_password(std::move(node.text));
+  for (auto& child : node.children) child = redacted(field, std::move(child));
   return node;
 }
 
@@ -36,8 +49,7 @@ std::string one_line(const Field& field, const Node& node) {
       items.push_back(fmt::format("{}: {}", item.key, item.text));
     return fmt::format("{{{}}}", fmt::join(items, ", "));
   }
-  if (node.kind != Kind::kList)
-    return field.secret && !node.text.empty() ? std::string(kRedacted) : node.text;
+  if (node.kind != Kind::kList) return redacted(field, node).text;
   std::vector<std::string> items;
   for (const auto& item : node.children) items.push_back(one_line(field, item));
   return fmt::format("[{}]", fmt::join(items, ", "));
@@ -50,7 +62,7 @@ Node non_default(const Schema& schema, const void* options, const void* defaults
     if (field.nested == nullptr) {
       auto value = field.to_node(options);
       if (value == field.to_node(defaults)) continue;
-      map.set(field.name, field.secret ? redacted(std::move(value)) : std::move(value));
+      map.set(field.name, redacted(field, std::move(value)));
     } else if (field.shape == Shape::kSection) {
       auto section =
           non_default(field.nested(), field.section(options, 0), field.section(defaults, 0));
@@ -341,9 +353,8 @@ Node dump(const Schema& schema, const void* options, Secrets secrets) {
     switch (field.shape) {
       case Shape::kValue:
       case Shape::kValues:
-        map.set(field.name, field.secret && secrets == Secrets::kHidden
-                                ? redacted(field.to_node(options))
-                                : field.to_node(options));
+        map.set(field.name, secrets == Secrets::kHidden ? redacted(field, field.to_node(options))
+                                                        : field.to_node(options));
         break;
       case Shape::kSection:
         map.set(field.name, dump(field.nested(), field.section(options, 0), secrets));

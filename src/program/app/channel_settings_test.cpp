@@ -78,6 +78,26 @@ TEST(NamedChannels, SecretsComeFromFilesAndAreRedacted) {
   EXPECT_THAT(config::diff(loaded.settings, again.settings), IsEmpty());
 }
 
+TEST(NamedChannels, ArgumentsBodiesAndLoginsOfUrlsAreNeverPrinted) {
+  for (const auto* channel :
+       {"exec: {{enabled: true, command: [page, --token={}]}}",
+        "channels: [{{name: a, type: exec, command: [page, {}]}}]",
+        "alertmanager: {{enabled: true, urls: ['http://a:9093/@', 'http://ann:{}@b:9093/']}}",
+        "webhook: {{enabled: true, url: 'http://a/', body: '{{\"token\": \"{}\"}}'}}"}) {
+    const auto with = [channel](std::string_view token) {
+      return load_channels("alerts:\n  " + fmt::format(fmt::runtime(channel), token));
+    };
+    const auto loaded = with("s3cret");
+    ASSERT_EQ(to_string(loaded.issues), "") << channel;
+    const auto reloaded = config::diff(loaded.settings, with("s3cret2").settings).at(0);
+    for (const auto& text :
+         {to_yaml(config::dump(loaded.settings)),
+          to_yaml(config::dump_non_default(loaded.settings)), reloaded.before, reloaded.after}) {
+      EXPECT_THAT(text, Not(HasSubstr("s3cret"))) << channel;
+    }
+  }
+}
+
 TEST(NamedChannels, EachTakesEveryOptionOfItsType) {
   const auto sections = config::dump(AlertSettings{});
   for (const auto& type : notify::registry()) {

@@ -222,7 +222,7 @@ std::vector<std::string> service_errors(const Settings& settings) {
   for (const auto& channel : settings.alerts.enabled_channels()) {
     const auto& command = channel.options->exec.command;
     if (channel.type->name == "exec" && !command.empty())
-      errors.add(channel.key + ".command", check_program(command.front()));
+      errors.add(channel.key + ".command", check_program(command.front().reveal()));
   }
   return errors.take();
 }

@@ -14,7 +14,7 @@ namespace {
 
 constexpr int kExecDataError = 65;  // EX_DATAERR of sysexits.h
 
-config::ValueError exec_command_error(const std::string& word) {
+config::ValueError exec_command_error(const Secret& word) {
   return word.empty() ? config::ValueError("must not be empty") : std::nullopt;
 }
 
@@ -24,7 +24,8 @@ class Exec final : public Channel {
       : options_(std::move(options)), dependencies_(dependencies) {}
 
   Task<Outcome> send(model::Notification notification, Deadline deadline) override {
-    async::Subprocess::Options program{.argv = options_.command};
+    async::Subprocess::Options program;
+    for (const auto& word : options_.command) program.argv.push_back(word.reveal());
     // These may hold the monitor's secrets.
     program.unset = {"ETCD_MONITOR_*"};
     program.environment = {{"ETCDMON_STATUS", std::string(name_of(notification.status))},
@@ -36,7 +37,7 @@ class Exec final : public Channel {
     if (ran->status.ok()) co_return outcome;
     outcome.kind =
         ran->status.code == kExecDataError ? Outcome::Kind::kRejected : Outcome::Kind::kRetry;
-    outcome.why = fmt::format("{}: {}", options_.command.front(), to_string(ran->status));
+    outcome.why = fmt::format("{}: {}", options_.command.front().reveal(), to_string(ran->status));
     if (const auto output = one_line(ran->err); !output.empty()) outcome.why += ": " + output;
     co_return outcome;
   }

@@ -2,16 +2,16 @@
 #pragma once
 
 #include <memory>
-#include <string>
 #include <vector>
 
+#include "base/secret.hpp"
 #include "notify/channel.hpp"
 #include "notify/common_options.hpp"
 
 namespace etcdmon::notify {
 
 struct ExecOptions : CommonOptions {
-  std::vector<std::string> command;
+  std::vector<Secret> command;  ///< any argument may hold a token
 
   static const config::Schema& schema();
   std::vector<config::ValidationError> check() const;

@@ -11,7 +11,7 @@ TEST(Exec, NeedsACommandWhenEnabled) {
   options.enabled = true;
   ASSERT_EQ(options.check().size(), 1U);
   EXPECT_EQ(options.check().front().key, "command");
-  options.command = {"/usr/local/bin/page"};
+  options.command = {Secret("/usr/local/bin/page")};
   EXPECT_TRUE(options.check().empty());
 }
 

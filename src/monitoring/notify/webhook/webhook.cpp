@@ -152,8 +152,9 @@ Notification example_notification() {
 
 ValueError body_error(const WebhookOptions& options) {
   const auto type = content_type(options.headers);
-  const auto filled = fill_template(
-      options.body, notification_json(example_notification(), "https://example.com"), type);
+  const auto filled =
+      fill_template(options.body.reveal(),
+                    notification_json(example_notification(), "https://example.com"), type);
   if (!kHasTemplates) return filled.error().message;
   if (!filled) return "is not a valid template: " + filled.error().message;
   if (type.find("json") == std::string::npos || Json::accept(*filled)) return std::nullopt;
@@ -169,7 +170,7 @@ std::string body_of(const WebhookOptions& options, const Notification& notificat
                : webhook_body(notification, external_url);
   }
   // check() has tested the template.
-  return fill_template(options.body, notification_json(notification, external_url),
+  return fill_template(options.body.reveal(), notification_json(notification, external_url),
                        content_type(options.headers))
       .value_or(std::string());
 }

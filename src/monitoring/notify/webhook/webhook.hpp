@@ -18,7 +18,8 @@ enum class WebhookFormat : std::uint8_t { kEtcdMonitor, kAlertmanager };
 struct WebhookOptions : CommonOptions {
   Secret url;
   WebhookFormat format = WebhookFormat::kEtcdMonitor;
-  std::string body;             ///< Mustache template to use instead of `format`; empty: none
+  /// Mustache template to use instead of `format`; empty: none. Some services take a token in it.
+  Secret body;
   std::vector<Secret> headers;  ///< "Name: value"
   std::string username;
   Secret password;

@@ -136,8 +136,8 @@ TEST(Template, NestedSectionsDoNotMultiplyTheText) {
 
 TEST(Webhook, CustomBodyIsTestedWithTheConfiguration) {
   WebhookOptions options;
-  options.body =
-      R"([{{#alerts}}{"rule": "{{rule}}", "s": "{{summary}}"}{{^last}},{{/last}}{{/alerts}}])";
+  options.body = Secret(
+      R"([{{#alerts}}{"rule": "{{rule}}", "s": "{{summary}}"}{{^last}},{{/last}}{{/alerts}}])");
   if (!kHasTemplates) {
     ASSERT_EQ(options.check().size(), 1U);
     EXPECT_TRUE(options.check().front().message.starts_with("needs the Mustache library"));
@@ -145,7 +145,7 @@ TEST(Webhook, CustomBodyIsTestedWithTheConfiguration) {
   }
   EXPECT_TRUE(options.check().empty());
   for (const auto* bad : {R"({"text": {{title}}})", "{{#alerts}}", "summary={{title}}"}) {
-    options.body = bad;
+    options.body = Secret(bad);
     ASSERT_EQ(options.check().size(), 1U) << bad;
     EXPECT_EQ(options.check().front().key, "body");
   }
