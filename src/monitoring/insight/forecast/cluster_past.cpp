@@ -22,6 +22,8 @@ constexpr Duration kOldestLast = std::chrono::minutes(10);
 constexpr Duration kRecentSizes = std::chrono::seconds(30);
 // A file grows in steps, so a shorter time does not show a rate.
 constexpr Duration kShortestGrowth = std::chrono::seconds(5);
+// etcd refuses the write that would exceed the quota, so a full database can be a little smaller.
+constexpr double kFullShare = 0.98;
 
 // A member's points: those of a metric, and the first of each process.
 const store::MetricsSeries* series_of(const store::MetricsResult& stored, MemberId id) {
@@ -118,14 +120,41 @@ void ClusterPast::add(const model::ClusterView& view) {
 
 void ClusterPast::add_older(const StoredPast& stored) {
   using P = store::MetricsPoint;
+  const auto full_at = is_full_ ? std::nullopt : last_full(stored.db_size);
+  const auto since_repair = [full_at](std::vector<Point> points) {
+    std::erase_if(points, [full_at](const Point& point) { return point.at <= full_at; });
+    return points;
+  };
   for (auto& [id, member] : members_) {
-    member.db_size.add_older(points_of(stored.db_size, id, &P::max));
-    member.db_size_in_use.add_older(points_of(stored.db_size_in_use, id, &P::max));
-    member.disk_used.add_older(points_of(stored.disk_free, id, &P::min, -1));
+    member.db_size.add_older(since_repair(points_of(stored.db_size, id, &P::max)));
+    member.db_size_in_use.add_older(since_repair(points_of(stored.db_size_in_use, id, &P::max)));
+    member.disk_used.add_older(since_repair(points_of(stored.disk_free, id, &P::min, -1)));
     auto files = points_of(stored.open_fds, id, &P::max);
     mark_restarts(files, stored.start_time, id);
     member.open_fds.add_older(files);
   }
+}
+
+std::optional<WallTime> ClusterPast::last_full(const store::MetricsResult& sizes) const {
+  std::optional<WallTime> last;
+  for (const auto& [id, member] : members_) {
+    const auto quota = member.latest.get(Metric::kDbQuota).value_or(0);
+    // A database that is still that large was not repaired, and may not be full yet.
+    if (quota <= 0 || member.latest.get(Metric::kDbSize) >= kFullShare * quota) continue;
+    for (const auto& point : points_of(sizes, id, &store::MetricsPoint::max)) {
+      if (point.value >= kFullShare * quota && point.at > last) last = point.at;
+    }
+  }
+  return last;
+}
+
+bool ClusterPast::forget_if_repaired(const model::ClusterView& view) {
+  const bool is_full = std::ranges::count(view.assessment.verdicts, model::Check::kAlarmNospace,
+                                          &model::Verdict::check) > 0;
+  if (!std::exchange(is_full_, is_full) || is_full) return false;
+  for (auto& [id, member] : members_)
+    member.db_size = member.db_size_in_use = member.disk_used = {};
+  return true;
 }
 
 bool ClusterPast::is_current(const PastValues& past) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,8 +27,12 @@ class ClusterPast {
  public:
   /// Forgets members that are no longer in the view.
   void add(const model::ClusterView& view);
-  /// Once, after the first view. Ignores members that are not in it.
+  /// Once, after the first view. Ignores members that are not in it, and sizes from before the
+  /// repair of a full database.
   void add_older(const StoredPast& stored);
+  /// Each view. When a full database has been repaired, forgets the sizes that led to it, and
+  /// returns true: earlier forecasts of the database and its disk no longer hold.
+  bool forget_if_repaired(const model::ClusterView& view);
 
   std::vector<MemberId> members() const;
   model::Forecasts forecast(MemberId id) const;
@@ -45,9 +50,12 @@ class ClusterPast {
   /// Not if the member has stopped answering, or if the clock was set back: the dates would be
   /// too early or too late.
   bool is_current(const series::forecast::PastValues& past) const;
+  /// The last stored hour in which a database was at its quota.
+  std::optional<WallTime> last_full(const store::MetricsResult& sizes) const;
 
   std::map<MemberId, MemberPast> members_;
   WallTime at_{};  ///< of the last view
+  bool is_full_ = false;
 };
 
 /// The size of a cluster's largest database during the last half minute. A forecast is made once a

@@ -1,5 +1,6 @@
 #include "insight/forecast/cluster_past.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <gtest/gtest.h>
@@ -92,6 +93,33 @@ TEST(ClusterPast, DoesNotContinueABurstThatWasCompacted) {
     const bool is_soon = full && full->earliest && *full->earliest < kNow + minutes * 1min + 4h;
     EXPECT_EQ(is_soon, !is_compacted) << minutes;
   }
+}
+
+TEST(ClusterPast, ForgetsTheGrowthThatFilledARepairedDatabase) {
+  // Quiet for three hours, full within ten minutes, and repaired five minutes later.
+  constexpr int kRepaired = 195;
+  ClusterPast past;
+  for (int minute = 0; minute <= kRepaired + 20; ++minute) {
+    const double size = minute < kRepaired ? 1e6 + 6.6e6 * std::clamp(minute - 180, 0, 10) : 1e6;
+    auto view =
+        view_at(kNow + minute * 1min,
+                {{Metric::kDbSize, size}, {Metric::kDbSizeInUse, size}, {Metric::kDbQuota, 67e6}});
+    if (size > 66e6) view.assessment.verdicts.emplace_back().check = model::Check::kAlarmNospace;
+    EXPECT_EQ(past.forget_if_repaired(view), minute == kRepaired) << minute;
+    past.add(view);
+    const auto full = past.forecast(MemberId{1}).db_full;
+    EXPECT_FALSE(minute >= kRepaired && full && full->earliest) << minute;
+  }
+  EXPECT_TRUE(past.forecast(MemberId{1}).db_full);
+}
+
+TEST(ClusterPast, IgnoresTheStoredSizesBeforeARepair) {
+  ClusterPast past;
+  past.add(view_at(kNow, {{Metric::kDbSize, 10}, {Metric::kDbQuota, 400}}));
+  past.add_older({.db_size = stored([](int hour) { return hour <= 400 ? 1.0 * hour : 10; })});
+  const auto full = past.forecast(MemberId{1}).db_full.value();
+  EXPECT_FALSE(full.earliest);
+  EXPECT_LT(full.based_on, 80h);
 }
 
 TEST(ClusterPast, ForecastsNothingForAMemberThatStoppedAnswering) {

@@ -162,6 +162,10 @@ Task<> Forecasts::stop() {
 void Forecasts::add(const model::ClusterView& view) {
   auto& cluster = clusters_[view.cluster];
   const auto& at = view.assessment.at;
+  if (cluster.past.forget_if_repaired(view)) {
+    cluster.from_past.db_full.reset();
+    cluster.from_past.disk_full.reset();
+  }
   cluster.recent.add(view);
   publish(view.cluster, cluster);
   if (at.steady < cluster.next_at || view.members.empty()) return;
