@@ -330,7 +330,6 @@ void DeliveryWorker::record_health(LaneState& lane, const Outcome& outcome) {
   if (first) health.failing_since = now;
   if (outcome.kind == Outcome::Kind::kRejected) {
     lane.dead->add();
-    ++health.dead;
     health.broken = true;
     logger_.error("a notification was rejected: it is kept as a dead letter",
                   {{"channel", name}, {"why", outcome.why}});

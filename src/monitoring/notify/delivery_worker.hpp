@@ -34,7 +34,9 @@ struct ChannelHealth {
   std::optional<WallTime> last_delivered;
   std::uint64_t delivered = 0;
   std::uint64_t failed = 0;  ///< attempts
-  std::uint64_t dead = 0;    ///< messages that this process gave up
+  /// Messages in the outbox, also from before a restart. ChannelDelivery counts them.
+  std::uint64_t waiting = 0;
+  std::uint64_t dead = 0;
   /// Outcome::refused of the newest attempt: the channel works for its other recipients.
   std::vector<std::string> refused{};
 };

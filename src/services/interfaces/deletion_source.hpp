@@ -31,6 +31,8 @@ class DeletionSource {
 
   /// The newest first.
   virtual std::vector<ListedDeletion> deletions(const std::string& cluster) const = 0;
+  /// The command that also finds the deletions that were too small to be noticed.
+  virtual std::string search_command(const std::string& cluster) const = 0;
 };
 
 }  // namespace etcdmon::interfaces

@@ -94,6 +94,17 @@ Task<> ChannelDelivery::reload(DeliveryOptions options) {
   start_worker(known);
 }
 
+std::vector<ChannelHealth> ChannelDelivery::health() const {
+  auto channels = worker_->health();
+  for (auto& health : channels) {
+    const auto queue = queues_.find(health.channel);
+    if (queue == queues_.end()) continue;
+    health.waiting = queue->second.waiting;
+    health.dead = queue->second.dead;
+  }
+  return channels;
+}
+
 Task<> ChannelDelivery::count_waiting() {
   while (true) {
     auto counts = co_await parts_.outbox.counts();
@@ -122,6 +133,7 @@ Task<> ChannelDelivery::drain_former_pagers(std::vector<store::QueueCount>& coun
 void ChannelDelivery::report(const std::vector<store::QueueCount>& counts) {
   std::map<std::string, store::QueueCount> queues;
   for (const auto& count : counts) queues.emplace(count.channel, count);
+  queues_ = queues;
   for (const auto& channel : enabled_names(options_.channels)) {
     const auto count = std::exchange(queues[channel], {});
     const metrics::Labels labels = {{"channel", channel}};

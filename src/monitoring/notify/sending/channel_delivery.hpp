@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -55,7 +56,7 @@ class ChannelDelivery {
 
   /// New notifications are in the outbox.
   void wake() { worker_->wake(); }
-  std::vector<ChannelHealth> health() const { return worker_->health(); }
+  std::vector<ChannelHealth> health() const;
   /// `cluster` is named in the message. Errors: kUnavailable: another test is running; those of
   /// ChannelList::find_channel() and notify::send_test_message().
   Task<Result<TestMessageResult>> send_test_message(std::string channel, std::string cluster);
@@ -75,6 +76,7 @@ class ChannelDelivery {
   net::Mailer mail_;
   FormerPagers former_pagers_;
   std::unique_ptr<DeliveryWorker> worker_;
+  std::map<std::string, store::QueueCount> queues_;  ///< by channel, as last counted
   std::set<std::string> stranded_;  ///< channels that are gone, and whose queue has been logged
   bool testing_ = false;
   async::TaskScope scope_;

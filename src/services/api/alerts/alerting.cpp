@@ -340,7 +340,7 @@ Response Alerting::channels() const {
     out.member_or_null("last_error", health.last_error);
     rest::write_time(out, "last_delivered", health.last_delivered);
     out.member("delivered", health.delivered).member("failed_attempts", health.failed);
-    out.member("dead_letters", health.dead).end_object();
+    out.member("waiting", health.waiting).member("dead_letters", health.dead).end_object();
   }
   out.end_array().key("state_db");
   if (const auto failure = views_.monitor().write_failure) {

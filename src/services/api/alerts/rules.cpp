@@ -40,6 +40,16 @@ std::optional<double> threshold_of(const RuleStatus& status) {
   return std::nullopt;
 }
 
+// That of a warning, unless the rule has thresholds only for other severities.
+std::chrono::seconds usual_wait(const alert::Tuning& tuning) {
+  const auto warning = static_cast<std::size_t>(model::Severity::kWarning);
+  if (tuning.limits[warning]) return tuning.wait[warning];
+  for (std::size_t severity = 0; severity < tuning.limits.size(); ++severity) {
+    if (tuning.limits[severity]) return tuning.wait[severity];
+  }
+  return tuning.wait[warning];
+}
+
 void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& status) {
   const auto& [rule, tuning, user, tag] = *status.rule;
   out.begin_object().member("cluster", cluster).member("name", rule->name);
@@ -50,8 +60,7 @@ void write_rule(JsonWriter& out, const std::string& cluster, const RuleStatus& s
   } else {
     out.member("help", rule->help);
   }
-  const auto warning = static_cast<std::size_t>(model::Severity::kWarning);
-  write_seconds(out, "for_seconds", tuning.wait[warning]);
+  write_seconds(out, "for_seconds", usual_wait(tuning));
   const auto critical = static_cast<std::size_t>(model::Severity::kCritical);
   if (user || (rule->measures() && !tuning.limits[critical]))
     out.key("for_critical_seconds").null();

@@ -85,6 +85,22 @@ TEST_F(RulesTest, ShowsTheLimitThatFollowsFromTheCluster) {
             json::parse(R"({"info": null, "warning": null, "critical": 3})"));
 }
 
+TEST_F(RulesTest, ShowsTheWaitOfASeverityThatTheRuleUses) {
+  using std::chrono::seconds;
+  const struct {
+    alert::Limits limits;
+    int wait;
+  } rows[] = {{{65.0, 75.0, 85.0}, 20},
+              {{std::nullopt, std::nullopt, 85.0}, 30},
+              {{65.0, std::nullopt, std::nullopt}, 10}};
+  auto& tuning = two_.active[0].tuning;
+  tuning.wait = {seconds(10), seconds(20), seconds(30)};
+  for (const auto& [limits, wait] : rows) {
+    tuning.limits = limits;
+    EXPECT_EQ(json::parse(ask("").body)["rules"][0]["for_seconds"], wait);
+  }
+}
+
 TEST_F(RulesTest, SelectsOneCluster) {
   EXPECT_EQ(json::parse(ask("?cluster=test").body)["rules"], json::array());
   EXPECT_EQ(ask("?cluster=elsewhere").status, 404);

@@ -9,7 +9,8 @@ namespace {
 
 std::string deletions_json(const std::string& cluster, const DeletionSource& source) {
   JsonWriter out;
-  out.begin_object().member("cluster", cluster).key("deletions").begin_array();
+  out.begin_object().member("cluster", cluster);
+  out.member("search_command", source.search_command(cluster)).key("deletions").begin_array();
   for (const auto& each : source.deletions(cluster)) {
     out.begin_object();
     rest::write_time(out, "at", each.at);

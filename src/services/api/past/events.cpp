@@ -159,6 +159,17 @@ Task<> Events::add_audit_entries(const store::EventQuery& query, store::EventPag
   page.missing = std::move(missing);
 }
 
+Task<> Events::remove_repeats(store::EventQuery query, store::EventPage& page) const {
+  if (page.next != 0) {
+    query.before = page.next;
+    query.limit = kDefaultEvents;
+    auto older = co_await log_.events(std::move(query));
+    std::ranges::move(older.events, std::back_inserter(page.events));
+  }
+  page.events = insight::distinct_events(std::move(page.events));
+  std::erase_if(page.events, [&page](const auto& event) { return event.id < page.next; });
+}
+
 Task<Response> Events::answer(const Request& request, const Caller& caller) {
   auto query = read(request);
   if (!query) co_return refusal(request, query.error());
@@ -179,7 +190,7 @@ Task<Response> Events::answer(const Request& request, const Caller& caller) {
       query->clusters.empty() && query->limit > 0 && caller.may(auth::Action::kAdmin, "");
   auto page = co_await log_.events(*query);
   if (with_audit) co_await add_audit_entries(*query, page);
-  if (*distinct) page.events = insight::distinct_events(std::move(page.events));
+  if (*distinct) co_await remove_repeats(*query, page);
   Response response;
   response.headers.push_back({"Cache-Control", "no-cache"});
   if (*csv) {

@@ -37,6 +37,8 @@ class Events {
   std::string as_json(const store::EventPage& page) const;
   /// Adds the entries of the audit log that match the query.
   Task<> add_audit_entries(const store::EventQuery& query, store::EventPage& page) const;
+  /// Removes the events that repeat an earlier one, also if that is on the next page.
+  Task<> remove_repeats(store::EventQuery query, store::EventPage& page) const;
 
   store::HistoryStore& log_;
   ReadAudit read_audit_;

@@ -122,6 +122,16 @@ TEST_F(EventsTest, WritesAllFields) {
   EXPECT_EQ(page["missing"], nullptr);
 }
 
+TEST_F(EventsTest, ADistinctEventIsNotRepeatedOnAnotherPage) {
+  note("alarm_raised", "prod", 20s);
+  note("alarm_raised", "prod", 10s);
+  const std::string query = "?type=alarm_raised&distinct=true&limit=1";
+  const auto first = json::parse(ask(query).body);
+  EXPECT_EQ(first["events"], json::array());
+  EXPECT_THAT(types(query + "&cursor=" + first["next_cursor"].get<std::string>()),
+              ElementsAre("alarm_raised"));
+}
+
 TEST_F(EventsTest, PagesAreComplete) {
   std::vector<std::string> all;
   std::string cursor;

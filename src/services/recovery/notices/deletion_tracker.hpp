@@ -70,6 +70,9 @@ class DeletionTracker final : public interfaces::DeletionSource {
   void add(const model::ClusterView& view);
 
   std::vector<interfaces::ListedDeletion> deletions(const std::string& name) const override;
+  std::string search_command(const std::string& name) const override {
+    return parts_.host.ctl(name, "deletions").command;
+  }
 
  private:
   struct Cluster;
