@@ -1,5 +1,5 @@
 // Chooses the screen for the address.
-import { useEffect } from "react";
+import { useEffect, useRef } from "react";
 import { address, go, useView, type View } from "./address";
 import { Bar, PublicBar } from "./components/bar";
 import { Block, Loading } from "./components/block";
@@ -110,6 +110,15 @@ function Screen({ view, clusters }: { view: View; clusters: ClusterSummary[] }) 
   );
 }
 
+/** The cluster of the bar. A page that is about neither one cluster nor all of them keeps that of the page before. */
+function useChosenCluster(view: View, shown: string | null, clusters: readonly ClusterSummary[] = []): string | null {
+  const chosen = useRef(shown);
+  const keepsChoice = view.id !== null || view.page === "settings" || view.page === "audit";
+  const exists = clusters.some((each) => each.name === chosen.current);
+  if (shown !== null || !keepsChoice || !exists) chosen.current = shown;
+  return chosen.current;
+}
+
 function Dashboard({ view }: { view: View }) {
   useEffect(followVisibility, []);
   const clusters = useClusters();
@@ -127,14 +136,15 @@ function Dashboard({ view }: { view: View }) {
   const isCluster = clusters.data?.clusters.some((each) => each.name === named) ?? true;
   const shown = view.cluster ?? (isCluster ? named : null) ?? single;
   const isStart = view.cluster === null && view.page === "overview";
-  useShortcuts(shown);
+  const chosen = useChosenCluster(view, shown, clusters.data?.clusters);
+  useShortcuts(chosen);
   // With one cluster, its overview is the start page.
   useEffect(() => {
     if (isStart && single !== null) go(address(single), true);
   }, [isStart, single]);
   return (
     <div className={live ? "page" : "page stale"}>
-      <Bar shown={shown} />
+      <Bar shown={chosen} />
       <Notice />
       <main>
         <Boundary key={location.pathname}>

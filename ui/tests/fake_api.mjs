@@ -733,7 +733,11 @@ function deletions(each) {
     recovery: `The deleted values are saved in backup ${each.name}-3h.db.`,
     command: `etcd-monitor ctl --cluster-name=${each.name} undelete namespace/${name} --deletion=${48_210_000 - index}`,
   });
-  return { cluster: each.name, deletions: each.name === "prod-eu" ? ["shop", "ci-1", "ci-2", "ci-3"].map(of) : [] };
+  return {
+    cluster: each.name,
+    search_command: `etcd-monitor ctl --cluster-name=${each.name} deletions`,
+    deletions: each.name === "prod-eu" ? ["shop", "ci-1", "ci-2", "ci-3"].map(of) : [],
+  };
 }
 
 function changeLog(each) {

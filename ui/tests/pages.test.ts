@@ -1,7 +1,7 @@
 // What the pages behind the Overview show first, and what they show on request.
 import { expect, test } from "vitest";
 import type { Backups } from "../src/data/types";
-import { changeAnswers, fakePages } from "./fake_pages";
+import { changeAnswers, expectUsable, fakePages } from "./fake_pages";
 
 const open = fakePages();
 
@@ -50,6 +50,25 @@ test("Backups begins with the backups, and its commands wrap only at spaces", as
     expect(lines.length).toBeGreaterThan(1);
     expect(lines.map((line) => line.trim()).join(" "), `${width} pixels`).toBe(command);
   }
+  await page.context().close();
+});
+
+test("a restore is not called read-only", async () => {
+  const { page } = await open("/ui/c/prod-eu/backups?restore");
+  const label = page.getByText("Plan a restore of the whole cluster to the latest state");
+  expect(await label.innerText()).toContain("replaces all of its data");
+  expect(await label.innerText()).not.toContain("read-only");
+  await page.context().close();
+});
+
+test("the error output of a benchmark is below its heading", async () => {
+  const error = "etcd-monitor: bench: rpc error\n  at line 2";
+  const { page } = await open("/ui/c/prod-eu/benchmark/6", (page) =>
+    changeAnswers(page, "/api/v1/performance/benchmark/6", () => ({ state: "failed", error, result: null })),
+  );
+  expect(await page.locator("pre").innerText()).toBe(error);
+  expect(await page.locator("h1").innerText()).not.toContain("rpc error");
+  await expectUsable(page, "failed-benchmark");
   await page.context().close();
 });
 

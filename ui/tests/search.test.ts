@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EtcdCluster, Monitor } from "../dev/cluster.mjs";
-import { openTab, pageUrl, startBrowser } from "./browser";
+import { openTab, pageUrl, saveScreenshot, startBrowser } from "./browser";
 import { expectUsable } from "./fake_pages";
 
 let browser: Browser;
@@ -66,8 +66,17 @@ test("the contents stand beside the page, and fold away on a phone", async () =>
   await expectUsable(page, "contents");
   expect(await contents.isVisible()).toBe(false);
   await page.getByRole("button", { name: "Contents" }).click();
+  await expect.poll(async () => (await current.boundingBox())?.y).toBeLessThan(880);
+  await saveScreenshot(page, "contents-unfolded");
+  await page.getByRole("link", { name: "Guide", exact: true }).click();
+  await contents.getByRole("link", { name: "Recovery" }).waitFor();
+  await page.getByRole("link", { name: "Runbooks", exact: true }).first().click();
   await contents.getByRole("link", { name: "QuorumLost" }).click();
   await page.getByRole("heading", { name: "QuorumLost" }).waitFor();
+  await page.getByRole("button", { name: "Contents" }).click();
+  await page.getByLabel("Search the manual").fill("runbook NoLeader");
+  expect(await page.locator(".results a").first().getAttribute("href")).toBe("/docs/runbooks/NoLeader.md");
+  expect(await contents.isVisible()).toBe(false);
   expect(errors()).toEqual([]);
   await page.context().close();
 });

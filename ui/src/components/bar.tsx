@@ -62,12 +62,13 @@ function useUrgentAlerts() {
 
 function Pages({ shown }: { shown: string | null }) {
   const { page: current } = useView();
+  const { may } = useRights();
   const { urgent, problem } = useUrgentAlerts();
   const own = urgent.filter((alert) => shown === null || alert.cluster === shown);
   const pages = PAGES.filter((each) => shown !== null || !each.onlyCluster);
   const more = [
     ...pages.flatMap(({ page, text, width }) => (width ? [{ href: address(shown, page), text, width }] : [])),
-    { href: address(null, "audit"), text: "Audit log", width: "never" },
+    ...(may("admin") ? [{ href: address(null, "audit"), text: "Audit log", width: "never" }] : []),
     { href: manualAddress(GUIDE, { cluster: shown }), text: "Manual", width: "never" },
     { href: address(null, "settings"), text: "Settings", width: "wide" },
   ];

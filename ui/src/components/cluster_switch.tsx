@@ -1,6 +1,7 @@
 // The arrow behind the cluster's name: opens the same page of another cluster.
 import { type FormEvent, useRef, useState } from "react";
 import { address, go, type View } from "../address";
+import { query } from "../data/client";
 import { MINUTE, useNow } from "../data/page";
 import { useAlertsAreKnown } from "../data/stream";
 import type { ClusterSummary } from "../data/types";
@@ -21,7 +22,8 @@ interface Props {
 
 /** A member, an alert or a benchmark belongs to one cluster only. */
 function addressIn(cluster: string, page: View["page"]): string {
-  return address(cluster, ["members", "settings", "audit", "manual", "unknown"].includes(page) ? "overview" : page);
+  if (["members", "settings", "audit", "manual", "unknown"].includes(page)) return address(cluster);
+  return query(address(cluster, page), { tab: new URLSearchParams(location.search).get("tab") });
 }
 
 function Choices({ clusters, shown, page, close }: Props & { close: () => void }) {

@@ -1,9 +1,8 @@
 // Below charts: that the monitor does not store their history, and which setting changes that.
-import { useResource } from "../data/page";
-import type { HistoryStatus } from "../data/types";
+import { useHistoryStatus } from "../data/history";
 
 export function HistoryNote() {
-  const status = useResource<HistoryStatus>("/api/v1/history", { every: 300_000, urgent: true }).data;
+  const status = useHistoryStatus();
   if (status?.kept === false) {
     return (
       <p className="note page-note">

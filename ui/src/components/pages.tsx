@@ -1,7 +1,9 @@
-// Long lists: the first page is live, further ones are added on request.
-import { useEffect, useState } from "react";
-import { Problem, query, read, send } from "../data/client";
+// Long lists: "Show more" makes them longer, and all of their rows stay live.
+import { useRef, useState } from "react";
+import { query } from "../data/client";
 import { useResource } from "../data/page";
+import type { Topic } from "../data/resources";
+import { sendForRows } from "../data/rows";
 import { Loading, Unreadable } from "./block";
 
 type Answer<T> = Record<string, T[] | string | null>;
@@ -11,35 +13,32 @@ export interface Pages<T> {
   rows: T[];
   loaded: boolean;
   problem: Error | undefined;
-  more: (() => Promise<void>) | undefined;
+  more: (() => void) | undefined;
 }
 
 const NONE: never[] = [];
+const STEP = 100;
+const TOPICS: readonly Topic[] = ["event", "alert"];
 
 /** `list`: the field of the answer that holds the rows. */
-export function usePages<T>(path: string, list: string, parameters: Parameters): Pages<T> {
-  const first = query(path, parameters);
-  const { data, problem } = useResource<Answer<T>>(first, { every: 30_000, topics: ["event", "alert"] });
-  const [older, setOlder] = useState<{ of: string; rows: T[]; next: string | null }>();
-  const [failure, setFailure] = useState<Error>();
-  const added = older?.of === first ? older : undefined;
-  useEffect(() => setFailure(undefined), [first]);
-  const next = added ? added.next : ((data?.next_cursor as string | null | undefined) ?? null);
-  const more = async () => {
-    try {
-      const answer = await read<Answer<T>>(await send(query(path, { ...parameters, cursor: next })));
-      // The first page is kept as it is now: new rows would push its last ones out.
-      const before = added?.rows ?? (data?.[list] as T[]);
-      setOlder({ of: first, rows: [...before, ...(answer[list] as T[])], next: answer.next_cursor as string | null });
-    } catch (error) {
-      setFailure(error instanceof Problem ? error : new Error("etcd-monitor did not respond"));
-    }
-  };
+export function usePages<T>(path: string, list: string, parameters: Parameters, topics = TOPICS): Pages<T> {
+  const name = query(path, parameters);
+  const [wanted, setWanted] = useState({ of: name, limit: STEP });
+  const limit = wanted.of === name ? wanted.limit : STEP;
+  const { data, problem } = useResource<Answer<T>>(query(path, { ...parameters, limit }), {
+    every: 30_000,
+    topics,
+    send: (address) => sendForRows(address, list),
+  });
+  // The shorter list stays until the longer one has arrived.
+  const last = useRef<{ of: string; limit: number; data: Answer<T> }>();
+  if (data) last.current = { of: name, limit, data };
+  const shown = last.current?.of === name ? last.current : undefined;
   return {
-    rows: added?.rows ?? (data?.[list] as T[] | undefined) ?? NONE,
-    loaded: data !== undefined,
-    problem: failure ?? problem,
-    more: next === null ? undefined : more,
+    rows: (shown?.data[list] as T[] | undefined) ?? NONE,
+    loaded: shown !== undefined,
+    problem,
+    more: shown?.data.next_cursor ? () => setWanted({ of: name, limit: shown.limit + STEP }) : undefined,
   };
 }
 
@@ -48,7 +47,7 @@ export function MoreButton<T>({ pages, empty }: { pages: Pages<T>; empty: string
     <>
       <Unreadable problem={pages.problem} />
       {!pages.loaded && !pages.problem && <Loading />}
-      {pages.loaded && !pages.problem && pages.rows.length === 0 && <p className="section">{empty}</p>}
+      {pages.loaded && !pages.problem && pages.rows.length === 0 && !pages.more && <p className="section">{empty}</p>}
       {pages.more && (
         <p className="actions">
           <button type="button" onClick={pages.more}>

@@ -67,6 +67,7 @@ export const useAlertStory = (id: string | null) =>
   });
 export const useAcknowledgements = () =>
   useResource<Acknowledgements>("/api/v1/alerts/acks", { every: 30_000, topics: ["alert", "event"] });
+/** Channels serve all clusters, so a role for some of them may not read these. */
 export const useChannels = () => useResource<Channels>("/api/v1/alerts/channels", { every: 15_000 });
 
 /** A repair that runs is followed step by step. */
@@ -83,7 +84,8 @@ export function useRepairs(): Resource<Repairs> {
 
 export const useMonitors = () => useResource<Monitors>("/api/v1/monitors", { every: 20_000, topics: ["alert"] });
 /** The effective configuration; only for users who may read it. */
-export const useConfiguration = (allowed: boolean) => useResource<Configuration>(allowed ? "/api/v1/config" : null, {});
+export const useConfiguration = (allowed: boolean) =>
+  useResource<Configuration>(allowed ? "/api/v1/config" : null, { every: 30_000, topics: ["event"] });
 export const useMe = () => useResource<Me>(ME, { every: 300_000 });
 
 export function useEvents(parameters: Record<string, string | number | null>) {

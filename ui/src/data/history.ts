@@ -6,6 +6,7 @@ import { Problem, query } from "./client";
 import { serverClock } from "./clock";
 import { useCurrentMetrics } from "./cluster";
 import { useNow, useResource } from "./page";
+import { useRights } from "./rights";
 import type { CurrentMetrics, HistoryStatus, MetricHistory } from "./types";
 
 export const HOUR = 3_600_000;
@@ -142,11 +143,18 @@ const batchOf = (group: readonly string[], index: number) =>
 const batchIndex = (group: readonly string[], metric: string) =>
   Math.floor(group.indexOf(metric) / MAX_METRICS_PER_REQUEST);
 
+const useStorage = (isAsked: boolean) =>
+  useResource<HistoryStatus>(isAsked ? "/api/v1/history" : null, { every: 300_000, urgent: true });
+
+/** Undefined: not known, as for a role that is limited to some clusters. */
+export const useHistoryStatus = (): HistoryStatus | undefined => useStorage(useRights().may("read")).data;
+
 /** Whether the monitor keeps a history; undefined: not known yet. */
 function useIsKept(): boolean | undefined {
-  const { data, problem } = useResource<HistoryStatus>("/api/v1/history", { every: 300_000, urgent: true });
+  const { known, may } = useRights();
+  const { data, problem } = useStorage(may("read"));
   // Who may not ask may still read the history.
-  return problem ? true : data?.kept;
+  return problem || (known && !may("read")) ? true : data?.kept;
 }
 
 /** The metrics of one request. */

@@ -15,6 +15,8 @@ export interface Options {
   urgent?: boolean;
   /** The public part of the page is enough. */
   isPublic?: boolean;
+  /** For an answer that may take several requests. */
+  send?: (path: string) => Promise<Response>;
 }
 
 export interface Resource<T> {
@@ -245,7 +247,8 @@ export class Resources {
     if (!urgent) await this.turn();
     entry.sent = this.now();
     try {
-      const response = await send(entry.path, entry.etag ? { headers: { "If-None-Match": entry.etag } } : {});
+      const request = entry.options.send ?? send;
+      const response = await request(entry.path, entry.etag ? { headers: { "If-None-Match": entry.etag } } : {});
       // After a session has ended, some routes answer with fewer fields than the screens need.
       if (!entry.options.isPublic && response.headers.get("etag")?.includes('"public-'))
         throw new Problem(401, "You are not logged in.");

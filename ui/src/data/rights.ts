@@ -7,7 +7,9 @@ export type Action = "read" | "alert" | "operate" | "keys" | "admin";
 export interface Rights {
   /** False until the server has said who the user is. */
   known: boolean;
+  /** Without a cluster: on all of them, which pages about the monitor itself require. */
   may(action: Action, cluster?: string | null): boolean;
+  maySomewhere(action: Action): boolean;
   /** Why a control is missing. */
   why(action: Action): string;
   name: string | null;
@@ -37,6 +39,7 @@ export function useRights(): Rights {
   return {
     known: me !== undefined,
     may,
+    maySomewhere: (action) => may(action) || (me?.clusters ?? []).some((each) => each.may.includes(action)),
     why: (action) => reasonFor(me, action),
     name,
     namesAuthor: name !== null && me?.how !== "link",

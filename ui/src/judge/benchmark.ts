@@ -68,8 +68,7 @@ export function toneOf(run: BenchmarkSummary): Tone {
 /** "Writes are slower than before." and what supports it. */
 export function headlineOf(run: Run): [string, string] {
   if (run.state === "running") return ["A benchmark is running.", run.progress?.phase ?? ""];
-  if (run.state !== "finished")
-    return [`The benchmark ${run.state === "failed" ? "failed" : `was ${run.state}`}.`, run.error ?? ""];
+  if (run.state !== "finished") return [`The benchmark ${run.state === "failed" ? "failed" : `was ${run.state}`}.`, ""];
   const worse = run.comparison?.values.find((value) => value.verdict === "worse");
   if (worse) {
     const change = `${worse.name} went from ${digits(worse.before)} to ${digits(worse.after)} ${worse.unit}.`;

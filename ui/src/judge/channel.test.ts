@@ -8,6 +8,8 @@ test.each<[Partial<Channel>, string, string]>([
   [{}, "unknown", "No alerts sent to slack yet."],
   [{ last_delivered: AT }, "ok", "All channels are working."],
   [{ last_delivered: AT, failing_since: AT }, "crit", "Delivery to slack is failing."],
+  [{ dead_letters: 2 }, "warn", "Messages to slack were not delivered."],
+  [{ dead_letters: 2, last_delivered: AT }, "warn", "Messages to slack were not delivered."],
   [{ broken: true }, "crit", "Delivery to slack is failing."],
 ])("a channel with %j is %s", (changes, tone, summary) => {
   const channel = { channel: "slack", broken: false, failing_since: null, last_delivered: null, ...changes } as Channel;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PrefixHistory } from "../data/types";
-import { countState, excludedText, largestText, type PrefixRow, sorted } from "./prefixes";
+import { changedKeysText, countState, excludedText, largestText, type PrefixRow, sorted } from "./prefixes";
 
 const rowOf = (name: string, bytes: number, growth: number | null): PrefixRow => ({
   key: name,
@@ -50,4 +50,15 @@ test.each<[Partial<PrefixHistory>, string, number | null, boolean]>([
 test("the size with old revisions is given only if it is known", () => {
   expect(excludedText({ db_size_in_use: 69e6, db_size: 70e6 })).toContain("uses 69.0 MB with old revisions");
   expect(excludedText(undefined)).toBe("Sizes exclude old revisions and free pages.");
+});
+
+test.each([
+  [{}, 850, "The cluster now has 150 fewer keys."],
+  [{}, 1001, "The cluster now has 1 more key."],
+  [{}, 1000, ""],
+  [{}, null, ""],
+  [{ under: "/shop/" }, 850, ""],
+  [{ outdated: "the title says why" }, 10, ""],
+])("a count of 1000 keys with %j, and %j keys now", (changes, present, text) => {
+  expect(changedKeysText({ keys: 1000, under: "", outdated: null, ...changes }, present)).toBe(text);
 });

@@ -1,7 +1,7 @@
 // How much each prefix takes and how fast it grows, from the monitor's own measurements or from a reading of etcd.
 import type { CurrentMetrics, Prefixes, PrefixHistory } from "../data/types";
 import { parse, since } from "../text/time";
-import { integer, percent, size, UNKNOWN } from "../text/units";
+import { count, integer, percent, size, UNKNOWN } from "../text/units";
 
 export interface PrefixRow {
   key: string;
@@ -91,6 +91,15 @@ export function largestText({ rows, bytes }: Pick<PrefixUse, "rows" | "bytes">):
   return largest.prefix === null
     ? `The largest group is “${largest.name}”, with ${share}`
     : `${largest.name} holds ${share}`;
+}
+
+/** How the number of keys has changed since they were counted. `present`: of the whole cluster. */
+export function changedKeysText(
+  { keys, under, outdated }: Pick<PrefixHistory, "keys" | "under" | "outdated">,
+  present: number | null | undefined,
+): string {
+  if (outdated || under || keys === null || present == null || present === keys) return "";
+  return `The cluster now has ${count(Math.abs(present - keys), present < keys ? "fewer key" : "more key")}.`;
 }
 
 /** Why the database is larger than the sum of its keys. etcd does not report the size of old revisions alone. */

@@ -24,6 +24,8 @@ import { Silences } from "./alerts/silences";
 
 const NO_ALERTS: readonly Alert[] = [];
 
+const NO_CHANNELS = "Channels serve all clusters, so only a role for all clusters can see them.";
+
 const TABS = [
   { value: "now", text: "Active" },
   { value: "history", text: "History" },
@@ -53,13 +55,13 @@ interface Draft {
 
 export function Alerts({ cluster }: { cluster: string | null }) {
   const { parameters } = useView();
-  const { may } = useRights();
+  const { known, may } = useRights();
   const tab = parameters.get("tab") ?? "now";
   const answer = useListedAlerts(cluster);
   const alerts = answer.data ?? NO_ALERTS;
   const clusters = useClusters().data?.clusters.map((each) => each.name) ?? [];
-  const ruleAnswer = useRules(cluster ?? clusters[0] ?? null);
-  const rules = ruleAnswer.data?.rules ?? [];
+  // For all clusters, the first one supplies the names and usual waits of the rules.
+  const rules = useRules(cluster ?? clusters[0] ?? null).data?.rules ?? [];
   const [draft, setDraft] = useState<Draft>();
   const members = useMembers(draft ? cluster : null).data?.members ?? [];
   // Some rules have no data on a healthy cluster, and say why.
@@ -79,7 +81,7 @@ export function Alerts({ cluster }: { cluster: string | null }) {
       <div className="tools">
         <Pick
           label="List"
-          choices={TABS}
+          choices={TABS.filter(({ value }) => value !== "channels" || may("read"))}
           value={tab}
           onPick={(value) => setParameters({ tab: value === "now" ? null : value })}
         />
@@ -88,8 +90,10 @@ export function Alerts({ cluster }: { cluster: string | null }) {
             New silence
           </button>
         )}
-        {withoutData > 0 && <span className="second">{count(withoutData, "rule")} without data</span>}
-        <span className="push">{tab !== "channels" && <ChannelState />}</span>
+        {withoutData > 0 && (cluster !== null || clusters.length === 1) && (
+          <span className="second">{count(withoutData, "rule")} without data</span>
+        )}
+        <span className="push">{tab !== "channels" && may("read") && <ChannelState />}</span>
       </div>
       {(tab === "now" || tab === "silences") && <ReadOnly action="alert" cluster={cluster} />}
       <div className={draft ? "with-aside" : undefined}>
@@ -106,9 +110,9 @@ export function Alerts({ cluster }: { cluster: string | null }) {
             </Block>
           )}
           {tab === "history" && <AlertHistory cluster={cluster} />}
-          {tab === "rules" && <Block of={ruleAnswer}>{() => <Rules rules={rules} alerts={alerts} />}</Block>}
+          {tab === "rules" && <Rules clusters={cluster === null ? clusters : [cluster]} alerts={alerts} />}
           {tab === "silences" && <Silences />}
-          {tab === "channels" && <Channels />}
+          {tab === "channels" && (may("read") ? <Channels /> : known && <p className="section">{NO_CHANNELS}</p>)}
         </div>
         {draft && (
           <SilenceForm

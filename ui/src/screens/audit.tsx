@@ -32,7 +32,7 @@ function Result({ entry: { what, target, status, why } }: { entry: AuditEntry })
 
 function Entries({ who }: { who: string | null }) {
   const now = useNow(MINUTE);
-  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { who, limit: 100 });
+  const pages = usePages<AuditEntry>("/api/v1/audit", "entries", { who });
   return (
     <>
       <table className="audit">

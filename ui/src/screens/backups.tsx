@@ -143,15 +143,19 @@ function BackUpNow({ page: { cluster, location, activity } }: { page: Backups })
 
 const FIRST_DELETIONS = 3;
 
+/** The browser looks for the fragment before the section is drawn. */
+function scrollIfLinked(section: HTMLElement | null): void {
+  if (section && location.hash === `#${section.id}`) section.scrollIntoView();
+}
+
 function DeletionList({ cluster, now }: { cluster: string; now: number }) {
   const path = query("/api/v1/kv/deletions", { cluster });
   const { data, problem } = useResource<Deletions>(path, { every: 30_000, topics: ["event"] });
   const [showsAll, setShowsAll] = useState(false);
   if (!data) return <Unreadable problem={problem} name="The deletions" />;
-  if (data.deletions.length === 0) return null;
   const shown = showsAll ? data.deletions : data.deletions.slice(0, FIRST_DELETIONS);
   return (
-    <section className="section half">
+    <section id="deletions" ref={scrollIfLinked} className="section half">
       <h2>Deletions</h2>
       {shown.map((deletion) => (
         <div key={`${deletion.revision} ${deletion.target}`}>
@@ -170,6 +174,16 @@ function DeletionList({ cluster, now }: { cluster: string; now: number }) {
         <button type="button" onClick={() => setShowsAll(true)}>
           Show all {data.deletions.length} deletions
         </button>
+      )}
+      {/* The active monitor of a fleet may be a release without this command. */}
+      {data.search_command && (
+        <>
+          <p className="second">
+            The monitor lists only mass deletions, and those of Kubernetes namespaces and CRDs. To find any other
+            deletion and its undo command, run this on the monitor’s host:
+          </p>
+          <Command text={data.search_command} />
+        </>
       )}
     </section>
   );

@@ -122,6 +122,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
           )}
         </div>
       </div>
+      {run.error && <pre>{run.error}</pre>}
       {run.state === "running" && <Running run={run} />}
       <div className="pane">
         <section>

@@ -45,7 +45,7 @@ export function EventsScreen({ cluster }: { cluster: string | null }) {
   // A link may also name the types of the API.
   const kind = KINDS.find((each) => each.value === type) ?? { types: type };
   const distinct = type === "notable" ? "true" : null;
-  const pages = usePages<Event>("/api/v1/events", "events", { cluster, type: kind.types, distinct, limit: 100 });
+  const pages = usePages<Event>("/api/v1/events", "events", { cluster, type: kind.types, distinct });
   const before = parameters.get("before");
   const ended = useEndedAlerts(cluster);
   // The other lists are the log itself, with each step of an alert as it was written.

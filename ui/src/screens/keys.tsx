@@ -1,10 +1,8 @@
 // Keys of a cluster, and how much each prefix takes.
 import { type FormEvent, useMemo, useState } from "react";
 import { address, setParameters, useView } from "../address";
-import { Block } from "../components/block";
 import { Figures } from "../components/figures";
 import { Link } from "../components/link";
-import { Moment } from "../components/moment";
 import { MoreButton, usePages } from "../components/pages";
 import { Path } from "../components/path";
 import { Pick } from "../components/pick";
@@ -14,64 +12,29 @@ import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { WritesSection } from "../components/writes/writes";
 import { Problem, query } from "../data/client";
-import { useCurrentMetrics } from "../data/cluster";
 import { HOUR, rangeOf, timesOf, useFittedWindow } from "../data/history";
-import { MINUTE, useNow, useResource } from "../data/page";
+import { useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
-import type { Key, Keys, Prefixes, PrefixHistory } from "../data/types";
+import type { Key, Prefixes, PrefixHistory } from "../data/types";
 import { useWrites } from "../data/writes";
-import { excludedText, largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
+import { largestText, measured, type PrefixUse, read, sorted } from "../judge/prefixes";
 import { printable } from "../text/names";
 import { sentence } from "../text/sentence";
-import { count, duration, size, UNKNOWN } from "../text/units";
+import { count, size, UNKNOWN } from "../text/units";
 import { COUNT_PATH, Count } from "./keys/count";
 import { growthText, PrefixTable } from "./keys/prefixes";
+import { READ_PATH, Source } from "./keys/source";
+import { Value } from "./keys/value";
 import { LENGTHS } from "./metrics/ranges";
 
 const nameOf = (key: Key) => key.key ?? `base64:${key.key_base64 ?? UNKNOWN}`;
-function Value({ cluster, name, onClose }: { cluster: string; name: string; onClose: () => void }) {
-  const answer = useResource<Keys>(query("/api/v1/kv", { cluster, key: name }), {});
-  return (
-    <aside className="aside" aria-label="Value">
-      <h2>
-        <code>
-          <Path text={name} />
-        </code>
-      </h2>
-      <Block of={answer}>
-        {({ keys: [key] }) =>
-          key ? (
-            <>
-              <p className="second">
-                {size(key.size_bytes)}, version {key.version}, revision {key.mod_revision}, created at revision{" "}
-                {key.create_revision}
-              </p>
-              <pre>
-                {key.redacted
-                  ? "The value is redacted."
-                  : (key.value ?? (key.object ? JSON.stringify(key.object, null, 2) : `base64:${key.value_base64}`))}
-              </pre>
-            </>
-          ) : (
-            <p className="second">This key was deleted.</p>
-          )
-        }
-      </Block>
-      <button type="button" onClick={onClose}>
-        Close
-      </button>
-    </aside>
-  );
-}
 
 function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
-  const pages = usePages<Key>("/api/v1/kv", "keys", { cluster, prefix, keys_only: "true", limit: 100 });
+  const pages = usePages<Key>("/api/v1/kv", "keys", { cluster, prefix, keys_only: "true" }, []);
   const [open, setOpen] = useState<string>();
-  if (pages.problem || pages.rows.length === 0)
-    return <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />;
   return (
-    <div className={open === undefined ? "section" : "with-aside section"}>
-      <div>
+    <div className="section">
+      {pages.rows.length > 0 && (
         <table className="key-list">
           <thead>
             <tr>
@@ -102,8 +65,8 @@ function Content({ cluster, prefix }: { cluster: string; prefix: string }) {
             )}
           </Rows>
         </table>
-        <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />
-      </div>
+      )}
+      <MoreButton pages={pages} empty={prefix ? "No keys match this prefix." : "The cluster has no keys."} />
       {open !== undefined && <Value key={open} cluster={cluster} name={open} onClose={() => setOpen(undefined)} />}
     </div>
   );
@@ -148,38 +111,9 @@ function usePrefixes(cluster: string, under: string, from: string, { counts, key
   const isMeasured = history.data !== undefined && history.data.measured_at !== null;
   // Reading all keys is expensive, so a lost connection does not cause it.
   const isMissing = under !== "" || history.problem instanceof Problem || (history.data && !isMeasured);
-  const now = useResource<Prefixes>(
-    mayRead && isMissing ? query("/api/v1/kv/prefixes", { cluster, under }) : null,
-    {},
-  ).data;
+  const now = useResource<Prefixes>(mayRead && isMissing ? query(READ_PATH, { cluster, under }) : null, {}).data;
   const use = isMeasured && history.data ? measured(history.data) : now && read(now);
   return { use, now, history: history.data };
-}
-
-interface SourceProps {
-  cluster: string;
-  history: PrefixHistory | undefined;
-  answer: Prefixes | undefined;
-}
-
-function Source({ cluster, history, answer }: SourceProps) {
-  const now = useNow(MINUTE);
-  const excluded = excludedText(useCurrentMetrics(cluster).data);
-  if (answer) {
-    const from = answer.read_from ? `, read from ${answer.read_from}` : "";
-    return (
-      <p className="second">
-        At revision {answer.revision}
-        {from} in {duration(answer.took_seconds)}. {excluded}
-      </p>
-    );
-  }
-  return (
-    <p className="second">
-      {history?.outdated ? <b>Outdated: counted at</b> : "Counted at"}{" "}
-      <Moment at={history?.measured_at ?? null} now={now} />. {excluded}
-    </p>
-  );
 }
 
 /** Of the history of writes, in milliseconds. */
@@ -241,7 +175,8 @@ export function KeysScreen({ cluster }: { cluster: string }) {
             </span>
           </h1>
           <p>
-            <Prose text={access.text} />
+            <Prose text={access.text} />{" "}
+            {access.counts && <Link href={`${address(cluster, "backups")}#deletions`}>Find and undo a deletion</Link>}
           </p>
           {prefix && !may && (
             <p>
@@ -282,8 +217,8 @@ export function KeysScreen({ cluster }: { cluster: string }) {
                 onPick={(value) => setParameters({ from: value }, true)}
               />
             )}
-            <Source cluster={cluster} history={history} answer={now} />
           </div>
+          <Source cluster={cluster} history={history} answer={now} />
         </PrefixTable>
       )}
       <RecentWrites cluster={cluster} prefix={prefix} length={length} />

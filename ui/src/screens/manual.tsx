@@ -1,5 +1,5 @@
 // A page of the manual, or the results of a search, beside the table of contents.
-import { useEffect, useState } from "react";
+import { useEffect } from "react";
 import { GUIDE, manualAddress, type Subject, setParameters, type View } from "../address";
 import { Loading, Unreadable } from "../components/block";
 import { Fold } from "../components/fold";
@@ -103,7 +103,7 @@ function SearchField({ typed }: { typed: string }) {
       data-key="/"
       maxLength={MAX_QUERY}
       value={typed}
-      onChange={(event) => setParameters({ q: event.target.value || null }, typed !== "")}
+      onChange={(event) => setParameters({ q: event.target.value || null, contents: null }, typed !== "")}
     />
   );
 }
@@ -122,7 +122,8 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
   const tokens = isLoading ? undefined : data;
   const typed = view.parameters.get("q")?.slice(0, MAX_QUERY) ?? "";
   const query = typed.trim();
-  const [showsContents, setShowsContents] = useState(false);
+  // In the address, so that a link to a page or a section folds the contents away.
+  const showsContents = view.parameters.has("contents");
   const title = tokens?.find((token) => token.type === "heading");
   usePageTitle(`${title ? plainText([title]) : "Manual"} · etcd-monitor`);
   // The browser looks for the fragment before the page is drawn.
@@ -133,10 +134,10 @@ export function ManualScreen({ view, isPublic }: { view: View; isPublic: boolean
     <div className="manual">
       <aside className={showsContents ? "open" : undefined}>
         <SearchField typed={typed} />
-        <Fold open={showsContents} onToggle={() => setShowsContents(!showsContents)}>
+        <Fold open={showsContents} onToggle={() => setParameters({ contents: showsContents ? null : "" }, true)}>
           Contents
         </Fold>
-        <Contents {...{ file, tokens, subject }} />
+        <Contents isUnfolded={showsContents} {...{ file, tokens, subject }} />
       </aside>
       {query ? (
         <Results query={query} subject={subject} />

@@ -9,6 +9,7 @@ import { setShortcutsOff, shortcutsAreOff } from "../components/shortcuts";
 import { Sign } from "../components/sign";
 import { usePageTitle } from "../components/title";
 import { useConfiguration, useMe } from "../data/cluster";
+import { useHistoryStatus } from "../data/history";
 import { loginAddress, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
@@ -24,7 +25,7 @@ function historyText({ kept, type, in: place }: HistoryStatus): string {
 
 function Monitor() {
   const health = useResource<Health>("/health", { every: 10_000 });
-  const history = useResource<HistoryStatus>("/api/v1/history", { every: 30_000 }).data;
+  const history = useHistoryStatus();
   return (
     <section>
       <h2>This monitor</h2>
@@ -170,16 +171,19 @@ function Configuration() {
 }
 
 export function Settings() {
+  const { may } = useRights();
   usePageTitle("Settings · etcd-monitor");
   return (
     <>
       <div className="title">
         <h1>Settings</h1>
-        <div className="push">
-          <Link className="button" href={address(null, "audit")}>
-            Audit log
-          </Link>
-        </div>
+        {may("admin") && (
+          <div className="push">
+            <Link className="button" href={address(null, "audit")}>
+              Audit log
+            </Link>
+          </div>
+        )}
       </div>
       <div className="columns section">
         <Monitor />
@@ -190,10 +194,12 @@ export function Settings() {
         </div>
       </div>
       <Monitors />
-      <section className="section">
-        <h2>Notifications</h2>
-        <Channels />
-      </section>
+      {may("read") && (
+        <section className="section">
+          <h2>Notifications</h2>
+          <Channels />
+        </section>
+      )}
       <Configuration />
     </>
   );

@@ -37,3 +37,16 @@ test("an excerpt has whole words around the match", () => {
   expect(before).toMatch(/^… (before ){9}$/);
   expect(after).toMatch(/^( after)+ …$/);
 });
+
+test.each(["runbook QuorumLost", "QuorumLost runbook", "Runbook for quorumlost"])(
+  "%j finds that runbook first",
+  (query) => {
+    const pages = {
+      "guide/alerts.md": "# Alerts\n## Runbooks\nEach alert has a runbook, such as the runbook for QuorumLost.",
+      "runbooks/NoLeader.md": "# NoLeader\nSee the runbook QuorumLost.",
+      "runbooks/QuorumLost.md": "# QuorumLost\nMost members are down.",
+    };
+    const all = Object.entries(pages).flatMap(([file, text]) => sectionsOf(file, tokensOf(text)));
+    expect(search(all, query)[0]?.file).toBe("runbooks/QuorumLost.md");
+  },
+);

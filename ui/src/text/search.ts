@@ -49,11 +49,16 @@ export function termsOf(query: string): string[] {
   return (terms.length > 0 ? terms : words).map((word) => word.replace(/^([a-z]{4,}?)(ing|ed|es|e|s)$/, "$1"));
 }
 
+/** A runbook does not call itself one, so in runbooks that word is not looked for. */
+const withoutKind = (query: string) => query.replace(/(^|\s)runbooks?(\s+(for|of))?(?=\s|$)/gi, "").trim() || query;
+
+const askedBy = (query: string) => ({ terms: termsOf(query), phrase: query.trim().toLowerCase() });
+
 /** The sections that have all terms. Matches in titles count most, then the whole query, then repeated matches. */
 export function search(sections: readonly Section[], query: string): Section[] {
-  const terms = termsOf(query);
-  const phrase = query.trim().toLowerCase();
+  const [inRunbooks, elsewhere] = [askedBy(withoutKind(query)), askedBy(query)];
   const scored = sections.flatMap((section) => {
+    const { terms, phrase } = section.file.startsWith("runbooks/") ? inRunbooks : elsewhere;
     const [page = "", heading = "", text = ""] = [section.page, section.heading, section.text].map((part) =>
       part.toLowerCase(),
     );

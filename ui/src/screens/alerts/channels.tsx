@@ -51,12 +51,21 @@ function Row({ channel, now }: { channel: Channel; now: number }) {
       <td className="wrap">
         <Prose text={text} />
       </td>
-      <td>
+      <td data-label="Last delivered">
         <Moment at={channel.last_delivered} now={now} />
       </td>
-      <td className="num">{integer(channel.delivered)}</td>
-      <td className="num">{integer(channel.failed_attempts)}</td>
-      <td className="num">{integer(channel.dead_letters)}</td>
+      <td className="num" data-label="Delivered">
+        {integer(channel.delivered)}
+      </td>
+      <td className="num" data-label="Failed attempts">
+        {integer(channel.failed_attempts)}
+      </td>
+      <td className="num" data-label="Waiting">
+        {integer(channel.waiting)}
+      </td>
+      <td className="num" data-label="Undelivered">
+        {integer(channel.dead_letters)}
+      </td>
       <td className="num wrap">
         <TestButton channel={channel.channel} />
       </td>
@@ -87,6 +96,7 @@ export function Channels() {
                   <th>Last delivered</th>
                   <th className="num">Delivered</th>
                   <th className="num">Failed attempts</th>
+                  <th className="num">Waiting</th>
                   <th className="num">Undelivered</th>
                   <th />
                 </tr>

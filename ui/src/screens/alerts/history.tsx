@@ -26,7 +26,7 @@ function Subjects({ alerts }: { alerts: readonly Alert[] }) {
 
 export function AlertHistory({ cluster }: { cluster: string | null }) {
   const now = useNow(MINUTE);
-  const pages = usePages<Change>("/api/v1/alerts/history", "history", { cluster, limit: 100 });
+  const pages = usePages<Change>("/api/v1/alerts/history", "history", { cluster });
   const rows = useMemo(() => foldChanges(pages.rows), [pages.rows]);
   return (
     <>

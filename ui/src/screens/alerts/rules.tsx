@@ -1,6 +1,7 @@
 // Every rule with its last value and its limits.
 import { useState } from "react";
 import { runbookAddress } from "../../address";
+import { Block } from "../../components/block";
 import { Prose } from "../../components/prose";
 import { RuleName } from "../../components/rule_name";
 import { Sign, toneOf as toneOfSeverity } from "../../components/sign";
@@ -8,15 +9,18 @@ import { query } from "../../data/client";
 import { useResource } from "../../data/page";
 import type { Alert, Rules as Answer, Rule } from "../../data/types";
 import type { Tone } from "../../judge/member";
+import { groupRules, type RuleGroup, worstValue } from "../../judge/rules";
 import { bySeverity } from "../../judge/severity";
 import { valueText } from "../../judge/values";
-import { age, UNKNOWN } from "../../text/units";
+import { age, list, UNKNOWN } from "../../text/units";
+
+const PATH = "/api/v1/rules";
+const LIVE = { every: 30_000, topics: ["alert"] } as const;
+// The rules of one cluster are about 50 kB, and each alert requests them again.
+const MOST_CLUSTERS = 30;
 
 export const useRules = (cluster: string | null) =>
-  useResource<Answer>(cluster === null ? null : query("/api/v1/rules", { cluster }), {
-    every: 30_000,
-    topics: ["alert"],
-  });
+  useResource<Answer>(cluster === null ? null : query(PATH, { cluster }), LIVE);
 
 function toneOf(rule: Rule, alerts: readonly Alert[]): Tone {
   if (rule.fault) return "crit";
@@ -43,7 +47,48 @@ const whyOf = (rule: Rule) =>
   (rule.no_data_because ? `No data: ${rule.no_data_because}.` : null) ??
   (rule.missing.length > 0 ? `No data: ${rule.missing.join(", ")}` : (rule.help ?? rule.expr ?? ""));
 
-export function Rules({ rules, alerts }: { rules: readonly Rule[]; alerts: readonly Alert[] }) {
+const waitText = (seconds: number) => (seconds === 0 ? "immediately" : age(seconds));
+
+function waitsOf({ for_seconds: usual, for_critical_seconds: critical }: Rule): string {
+  return critical == null || critical === usual
+    ? waitText(usual)
+    : `${waitText(usual)}, critical ${waitText(critical)}`;
+}
+
+interface Props {
+  /** The chosen cluster, or all of them. */
+  clusters: readonly string[];
+  alerts: readonly Alert[];
+}
+
+function Row({ group, clusters, alerts }: Props & { group: RuleGroup }) {
+  const [rule] = group;
+  const cluster = group.length === 1 ? rule.cluster : null;
+  const isEverywhere = group.length === clusters.length;
+  const value = worstValue(group);
+  return (
+    <tr>
+      <td>
+        <Sign tone={toneOf(rule, alerts)} />
+        <a href={rule.kind === "built_in" ? runbookAddress(rule.name, { cluster }) : undefined}>
+          <RuleName name={rule.name} />
+        </a>
+      </td>
+      <td className={isEverywhere ? undefined : "wrap"}>
+        {rule.state}
+        {!isEverywhere && ` in ${list(group.map((each) => each.cluster))}`}
+      </td>
+      <td className="num">{value === null ? UNKNOWN : valueText(value, rule.unit)}</td>
+      <td>{limitsOf(rule)}</td>
+      <td className="num">{waitsOf(rule)}</td>
+      <td className="wrap second">
+        {rule.expr && whyOf(rule) === rule.expr ? <code>{rule.expr}</code> : <Prose text={whyOf(rule)} />}
+      </td>
+    </tr>
+  );
+}
+
+function Table({ rules, ...props }: Props & { rules: readonly Rule[] }) {
   const [text, setText] = useState("");
   const found = rules.filter((rule) => rule.name.toLowerCase().includes(text.toLowerCase()));
   return (
@@ -72,25 +117,19 @@ export function Rules({ rules, alerts }: { rules: readonly Rule[]; alerts: reado
           </tr>
         </thead>
         <tbody>
-          {found.map((rule) => (
-            <tr key={`${rule.cluster} ${rule.name}`}>
-              <td>
-                <Sign tone={toneOf(rule, alerts)} />
-                <a href={rule.kind === "built_in" ? runbookAddress(rule.name, { cluster: rule.cluster }) : undefined}>
-                  <RuleName name={rule.name} />
-                </a>
-              </td>
-              <td>{rule.state}</td>
-              <td className="num">{rule.value === null ? UNKNOWN : valueText(rule.value, rule.unit)}</td>
-              <td>{limitsOf(rule)}</td>
-              <td className="num">{rule.for_seconds === 0 ? "immediately" : age(rule.for_seconds)}</td>
-              <td className="wrap second">
-                {rule.expr && whyOf(rule) === rule.expr ? <code>{rule.expr}</code> : <Prose text={whyOf(rule)} />}
-              </td>
-            </tr>
+          {groupRules(found).map((group) => (
+            <Row key={`${group[0].cluster} ${group[0].name}`} group={group} {...props} />
           ))}
         </tbody>
       </table>
     </>
   );
+}
+
+export function Rules({ clusters, alerts }: Props) {
+  const areTooMany = clusters.length > MOST_CLUSTERS;
+  const path = query(PATH, { cluster: clusters.length === 1 ? clusters[0] : null });
+  const answer = useResource<Answer>(areTooMany ? null : path, LIVE);
+  if (areTooMany) return <p className="section">Choose one of the {clusters.length} clusters to see its rules.</p>;
+  return <Block of={answer}>{({ rules }) => <Table {...{ rules, clusters, alerts }} />}</Block>;
 }

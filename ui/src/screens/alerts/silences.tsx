@@ -10,7 +10,7 @@ import { since } from "../../text/time";
 import { UNKNOWN } from "../../text/units";
 
 function Row({ silence, now }: { silence: Silence; now: number }) {
-  const { may } = useRights();
+  const { maySomewhere } = useRights();
   const [problem, setProblem] = useState<Error>();
   const end = () =>
     change("DELETE", `/api/v1/silences/${encodeURIComponent(silence.id)}`)
@@ -35,7 +35,7 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
       <td>{silence.created_by ?? UNKNOWN}</td>
       <td className="wrap">{silence.comment ?? ""}</td>
       <td className="num">
-        {silence.state !== "expired" && may("alert") && (
+        {silence.state !== "expired" && maySomewhere("alert") && (
           <button type="button" className="plain" onClick={end}>
             End silence
           </button>

@@ -7,10 +7,12 @@ import type { Backups } from "../../data/types";
 import { doubtAbout, latestTime, type Period, periodsOf, withValues } from "../../judge/change_log";
 import { fieldText, fieldTime, zone } from "../../text/time";
 
+const EFFECT = "The command only writes the plan. Running that plan stops etcd and replaces all of its data:";
+
 const PURPOSES = {
   get: "Read the key as it was (read-only):",
   revert: "Undo the changes to this key or prefix since then. The command shows its plan before it writes:",
-  restore: "Plan a restore of the whole cluster to that time (read-only):",
+  restore: `Plan a restore of the whole cluster to that time. ${EFFECT}`,
 };
 
 interface Props {
@@ -66,7 +68,7 @@ export function Restore({ page }: { page: Backups }) {
         <h2>
           Restore <small>run these commands on the monitor’s host</small>
         </h2>
-        <p className="second">Plan a restore of the whole cluster to the latest state that is stored (read-only):</p>
+        <p className="second">Plan a restore of the whole cluster to the latest state that is stored. {EFFECT}</p>
         {command && <Command text={command} />}
         {commands && periods.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
       </div>

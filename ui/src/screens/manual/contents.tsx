@@ -53,8 +53,13 @@ function Pages({ folder, ...open }: Props & { folder: string }) {
   ));
 }
 
-export function Contents(open: Props) {
+/** `isUnfolded`: on a phone, where it stays so while the reader changes the book. */
+export function Contents({ isUnfolded, ...open }: Props & { isUnfolded: boolean }) {
   const book = BOOKS.find(({ folder }) => open.file.startsWith(`${folder}/`)) ?? BOOKS[0];
+  const bookAddress = (folder: string) => {
+    const readme = manualAddress(readmeOf(folder), open.subject);
+    return isUnfolded ? `${readme}${readme.includes("?") ? "&" : "?"}contents` : readme;
+  };
   return (
     <>
       <div className="pick">
@@ -62,14 +67,15 @@ export function Contents(open: Props) {
           <Link
             key={folder}
             className="button"
-            href={manualAddress(readmeOf(folder), open.subject)}
+            href={bookAddress(folder)}
             aria-current={open.file.startsWith(`${folder}/`) ? "true" : undefined}
           >
             {title}
           </Link>
         ))}
       </div>
-      <nav aria-label="Contents">
+      {/* A hidden list cannot scroll to the open page, so it is drawn again. */}
+      <nav key={String(isUnfolded)} aria-label="Contents">
         <Pages folder={book.folder} {...open} />
       </nav>
     </>
