@@ -4,7 +4,7 @@
 
 #include "alert/advice/testing/advised_cluster.hpp"
 #include "alert/headline/headline.hpp"
-#include "alert/maintenance/progress.hpp"
+#include "alert/maintenance/next_stop.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
 #include "base/testing/patterns.hpp"

@@ -9,6 +9,7 @@
 #include "alert/headline/headline.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
+#include "alert/maintenance/next_stop.hpp"
 #include "alert/maintenance/progress.hpp"
 #include "alert/maintenance/steps.hpp"
 #include "alert/maintenance/texts.hpp"
@@ -22,7 +23,6 @@ namespace {
 using namespace std::chrono_literals;
 using model::Check;
 using model::Reach;
-using model::Severity;
 using model::StopObstacle;
 using State = model::MaintainedMember::State;
 
@@ -100,7 +100,7 @@ struct Work {
   }
   void find(Check check, std::string subject = {}) {
     view.assessment.verdicts.push_back({.check = check,
-                                        .severity = Severity::kCritical,
+                                        .severity = model::Severity::kCritical,
                                         .member = {},
                                         .subject = std::move(subject),
                                         .summary = "It is wrong.",

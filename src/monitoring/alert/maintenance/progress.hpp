@@ -1,9 +1,7 @@
 // alert/maintenance/progress.hpp: follows planned work: which members were stopped, are back and
-// have caught up, and whether the next one may be stopped now. Pure.
+// have caught up. Pure.
 #pragma once
 
-#include <chrono>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,16 +11,6 @@
 #include "model/maintenance.hpp"
 
 namespace etcdmon::alert {
-
-/// Whether the member answers, has a leader, and lacks at most a few entries. `index`: in
-/// Assessment::members.
-bool has_caught_up(const model::ClusterView& view, std::size_t index);
-
-/// `members`: those of the maintenance, in the order of the work, with their present states.
-/// `other_work`: what else changes the cluster now: "a repair runs"; empty: nothing.
-model::NextStop find_next_stop(const model::ClusterView& view,
-                               std::span<const model::MaintainedMember> members,
-                               std::string_view other_work);
 
 /// The members that are to be stopped, in the order of the work. `names`: names or ids; empty: all
 /// members. Errors: kUnavailable: the members are not known yet; kInvalidArgument: no such member.
