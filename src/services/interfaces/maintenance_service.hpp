@@ -30,9 +30,10 @@ class MaintenanceService {
   /// What start() would do. Errors: kInvalidArgument: an unknown member, or a time in the past;
   /// kUnavailable: the members are not known yet.
   virtual Result<model::Maintenance> plan(const NewMaintenance& wanted) const = 0;
-  /// Errors: those of plan(); kFailedPrecondition: the cluster has one that has not ended.
+  /// Errors: those of plan(); kFailedPrecondition: it overlaps another one of the cluster.
   virtual Result<model::Maintenance> start(const NewMaintenance& wanted) = 0;
-  /// Errors, here and below: kNotFound; kFailedPrecondition: it has ended.
+  /// Errors, here and below: kNotFound; kFailedPrecondition: it has ended, or would overlap
+  /// another.
   virtual Result<model::Maintenance> extend(std::string_view id, WallTime until) = 0;
   virtual Result<model::Maintenance> end(std::string_view id, std::string by) = 0;
 };

@@ -11,8 +11,10 @@
 namespace etcdmon::maintenance {
 
 struct MaintenanceRecord {
-  std::vector<model::Maintenance> all{};  ///< the newest last
-  std::string members_silence{};          ///< ids; empty: none
+  /// Those that have ended, then the others. The last one is running or starts next, and the other
+  /// fields are about it.
+  std::vector<model::Maintenance> all{};
+  std::string members_silence{};  ///< ids; empty: none
   std::string cluster_silence{};
   bool is_announced = false;  ///< the event about the start of the last one was published
 };

@@ -19,7 +19,7 @@ using model::Maintenance;
 namespace {
 
 constexpr std::string_view kRecordPrefix = "maintenance/";
-constexpr std::size_t kMostEnded = 20;
+constexpr std::size_t kMostKept = 20;
 constexpr std::size_t kMostUnsent = 200;
 // A forgotten maintenance must not hide alerts for weeks.
 constexpr std::chrono::hours kLongest{7 * 24};
@@ -32,6 +32,30 @@ Result<void> check_end(WallTime starts_at, WallTime until, WallTime now) {
   if (until <= now) return wrong("the maintenance has already ended");
   if (until - starts_at > kLongest) return wrong("a maintenance can last at most 7 days");
   return {};
+}
+
+// Two at the same time could each declare it safe to stop another member.
+Result<void> check_overlap(const std::vector<Maintenance>& all, const Maintenance& wanted,
+                           WallTime now) {
+  for (const auto& other : all) {
+    if (other.id == wanted.id || other.ended_at || other.until <= wanted.starts_at ||
+        wanted.until <= other.starts_at)
+      continue;
+    const auto what = other.is_running(now)
+                          ? fmt::format("until {}: end or extend it", to_rfc3339(other.until))
+                          : fmt::format("from {} until {}: choose other times, or cancel it",
+                                        to_rfc3339(other.starts_at), to_rfc3339(other.until));
+    return Error{ErrorCode::kFailedPrecondition,
+                 fmt::format("{} already has a maintenance by {} {}; its id is {}", other.cluster,
+                             other.by, what, other.id)};
+  }
+  return {};
+}
+
+// The cluster's present state says nothing about a later time.
+model::NextStop not_started() {
+  return {.obstacle = model::StopObstacle::kNotKnown,
+          .reason = "The maintenance has not started yet."};
 }
 
 std::string with_reason(std::string text, const std::string& reason) {
@@ -47,6 +71,9 @@ Result<void> Maintenances::load() {
     ETCDMON_TRY(auto saved, parse_maintenance(record.body));
     auto& cluster = clusters_[record.key.substr(kRecordPrefix.size())];
     cluster.all = std::move(saved.all);
+    for (auto& each : cluster.all) {
+      if (parts_.clock.now().wall < each.starts_at) each.next = not_started();
+    }
     cluster.members.id = std::move(saved.members_silence);
     cluster.cluster.id = std::move(saved.cluster_silence);
     cluster.saved = record.body;
@@ -59,20 +86,28 @@ Maintenance* Maintenances::current_of(Cluster& cluster) {
   return cluster.all.empty() || cluster.all.back().ended_at ? nullptr : &cluster.all.back();
 }
 
+void Maintenances::arrange(Cluster& cluster) {
+  auto& all = cluster.all;
+  const auto open = std::ranges::stable_partition(
+      all, [](const Maintenance& each) { return each.ended_at.has_value(); });
+  std::ranges::sort(open, std::greater(), &Maintenance::starts_at);
+}
+
 model::MaintenancePtr Maintenances::running(const std::string& cluster) {
   const auto found = clusters_.find(cluster);
-  const auto* const current = found == clusters_.end() ? nullptr : current_of(found->second);
-  const auto now = clock_.now().wall;
-  if (current == nullptr || now < current->starts_at) return nullptr;
-  if (now < current->until) return std::make_shared<const Maintenance>(*current);
-  finish(cluster, found->second, {});
-  return nullptr;
+  if (found == clusters_.end()) return nullptr;
+  finish_expired(found->second);
+  const auto* const current = current_of(found->second);
+  if (current == nullptr || !current->is_running(parts_.clock.now().wall)) return nullptr;
+  return std::make_shared<const Maintenance>(*current);
 }
 
 void Maintenances::update(const model::ClusterView& view) {
   if (!view.maintenance) return;
   auto& [name, cluster] = *clusters_.find(view.cluster);
-  auto* const current = &(cluster.all.back() = *view.maintenance);
+  auto* const current = current_of(cluster);
+  if (current == nullptr || current->id != view.maintenance->id) return;
+  *current = *view.maintenance;
   if (!cluster.is_announced) {
     cluster.is_announced = true;
     // It may have been planned long ago.
@@ -121,7 +156,7 @@ std::vector<Maintenance> Maintenances::maintenance() const {
 }
 
 Result<Maintenance> Maintenances::plan(const interfaces::NewMaintenance& wanted) const {
-  const auto now = clock_.now().wall;
+  const auto now = parts_.clock.now().wall;
   if (auto checked = check_end(wanted.starts_at, wanted.until, now); !checked)
     return std::move(checked).error();
   const auto view = parts_.views.view(wanted.cluster);
@@ -136,6 +171,10 @@ Result<Maintenance> Maintenances::plan(const interfaces::NewMaintenance& wanted)
                       .until = wanted.until,
                       .by = wanted.by,
                       .reason = wanted.reason};
+  if (now < planned.starts_at) {
+    planned.next = not_started();
+    return planned;
+  }
   alert::follow(*view, parts_.repair_in_progress(wanted.cluster), planned);
   if (const auto* const access = parts_.access(wanted.cluster))
     planned.steps = alert::planned_steps(*view, planned, *access);
@@ -144,68 +183,94 @@ Result<Maintenance> Maintenances::plan(const interfaces::NewMaintenance& wanted)
 
 Result<Maintenance> Maintenances::start(const interfaces::NewMaintenance& wanted) {
   ETCDMON_TRY(auto planned, plan(wanted));
+  const auto now = parts_.clock.now().wall;
   auto& cluster = clusters_[wanted.cluster];
-  if (const auto* const other = current_of(cluster))
-    return Error{
-        ErrorCode::kFailedPrecondition,
-        fmt::format("{} already has a maintenance by {} until {}: end or extend it; its id is {}",
-                    wanted.cluster, other->by, to_rfc3339(other->until), other->id)};
-  planned.id = alert::fingerprint(wanted.cluster, to_rfc3339(clock_.now().wall), wanted.by);
+  finish_expired(cluster);
+  if (auto checked = check_overlap(cluster.all, planned, now); !checked)
+    return std::move(checked).error();
+  if (cluster.all.size() >= kMostKept) {
+    if (!cluster.all.front().ended_at)
+      return Error{ErrorCode::kFailedPrecondition,
+                   fmt::format("{} already has {} maintenances scheduled: cancel one first",
+                               wanted.cluster, kMostKept)};
+    cluster.all.erase(cluster.all.begin());
+  }
+  planned.id =
+      alert::fingerprint(wanted.cluster, to_rfc3339(now) + to_rfc3339(wanted.starts_at), wanted.by);
   cluster.all.push_back(planned);
-  if (cluster.all.size() > kMostEnded) cluster.all.erase(cluster.all.begin());
-  cluster.members = {};
-  cluster.cluster = {};
-  cluster.is_announced = false;
+  arrange(cluster);
+  if (cluster.all.back().id == planned.id) reset_progress(cluster);
   // Alerts that the work causes may fire before the next view.
-  if (planned.is_running(clock_.now().wall)) set_mutes(planned, cluster);
+  if (planned.is_running(now)) set_mutes(planned, cluster);
   save(wanted.cluster, cluster);
   return planned;
 }
 
-Result<std::pair<std::string, Maintenances::Cluster*>> Maintenances::find(std::string_view id) {
+Result<Maintenance*> Maintenances::find(std::string_view id) {
   for (auto& [name, cluster] : clusters_) {
-    if (std::ranges::find(cluster.all, id, &Maintenance::id) == cluster.all.end()) continue;
-    const auto* const current = current_of(cluster);
-    if (current != nullptr && current->id == id) return std::pair(name, &cluster);
+    const auto found = std::ranges::find(cluster.all, id, &Maintenance::id);
+    if (found == cluster.all.end()) continue;
+    if (!found->ended_at) return &*found;
     return Error{ErrorCode::kFailedPrecondition, fmt::format("the maintenance {} has ended", id)};
   }
   return Error{ErrorCode::kNotFound, fmt::format("there is no maintenance \"{}\"", id)};
 }
 
 Result<Maintenance> Maintenances::extend(std::string_view id, WallTime until) {
-  ETCDMON_TRY(const auto found, find(id));
-  auto& current = *current_of(*found.second);
-  if (auto checked = check_end(current.starts_at, until, clock_.now().wall); !checked)
+  ETCDMON_TRY(auto* const found, find(id));
+  const auto now = parts_.clock.now().wall;
+  auto& cluster = clusters_.at(found->cluster);
+  auto extended = *found;
+  extended.until = until;
+  if (auto checked = check_end(extended.starts_at, until, now); !checked)
     return std::move(checked).error();
-  current.until = until;
-  if (current.is_running(clock_.now().wall)) set_mutes(current, *found.second);
-  save(found.first, *found.second);
-  return current;
+  if (auto checked = check_overlap(cluster.all, extended, now); !checked)
+    return std::move(checked).error();
+  found->until = until;
+  if (extended.is_running(now)) set_mutes(extended, cluster);
+  save(extended.cluster, cluster);
+  return extended;
 }
 
 Result<Maintenance> Maintenances::end(std::string_view id, std::string by) {
-  ETCDMON_TRY(const auto found, find(id));
-  finish(found.first, *found.second, std::move(by));
-  return found.second->all.back();
+  ETCDMON_TRY(auto* const found, find(id));
+  return finish(*found, std::move(by));
 }
 
-void Maintenances::finish(const std::string& name, Cluster& cluster, std::string by) {
-  auto& current = *current_of(cluster);
-  const auto now = clock_.now().wall;
-  current.ended_at = std::min(now, current.until);
-  current.ended_by = std::move(by);
-  end_mute(cluster.members);
-  end_mute(cluster.cluster);
-  save(name, cluster);
-  if (now < current.starts_at) return;
-  publish(EventKind::kMaintenanceEnded, current,
-          current.ended_by.empty()
-              ? fmt::format("The maintenance of {} has ended.", name)
-              : fmt::format("The maintenance of {} was ended by {}.", name, current.ended_by));
+Maintenance Maintenances::finish(Maintenance& maintenance, std::string by) {
+  auto& cluster = clusters_.at(maintenance.cluster);
+  const auto now = parts_.clock.now().wall;
+  if (&maintenance == current_of(cluster)) reset_progress(cluster);
+  maintenance.ended_at = std::min(now, maintenance.until);
+  maintenance.ended_by = std::move(by);
+  auto ended = maintenance;
+  arrange(cluster);
+  save(ended.cluster, cluster);
+  if (now < ended.starts_at) return ended;
+  publish(EventKind::kMaintenanceEnded, ended,
+          ended.ended_by.empty() ? fmt::format("The maintenance of {} has ended.", ended.cluster)
+                                 : fmt::format("The maintenance of {} was ended by {}.",
+                                               ended.cluster, ended.ended_by));
+  return ended;
+}
+
+void Maintenances::finish_expired(Cluster& cluster) {
+  while (auto* const current = current_of(cluster)) {
+    if (parts_.clock.now().wall < current->until) return;
+    finish(*current, {});
+  }
+}
+
+void Maintenances::reset_progress(Cluster& cluster) {
+  for (auto* const mute : {&cluster.members, &cluster.cluster}) {
+    end_mute(*mute);
+    mute->id.clear();
+  }
+  cluster.is_announced = false;
 }
 
 void Maintenances::set_mutes(const Maintenance& maintenance, Cluster& cluster) {
-  auto expected = alert::expected_alerts(maintenance, clock_.now().wall);
+  auto expected = alert::expected_alerts(maintenance, parts_.clock.now().wall);
   set_mute(maintenance, std::move(expected.of_members), cluster.members);
   set_mute(maintenance, std::move(expected.of_cluster), cluster.cluster);
 }
@@ -255,7 +320,7 @@ void Maintenances::publish(EventKind kind, const Maintenance& maintenance, std::
                   .cluster = maintenance.cluster,
                   .subject = maintenance.cluster,
                   .text = std::move(text),
-                  .at = clock_.now().wall});
+                  .at = parts_.clock.now().wall});
 }
 
 }  // namespace etcdmon::maintenance

@@ -25,6 +25,8 @@
 
 namespace etcdmon::maintenance {
 
+/// The maintenances of a cluster do not overlap, so at most one of them is running.
+///
 /// Threads:  the loop only.
 /// Lifetime: the parts outlive it.
 class Maintenances final : public interfaces::MaintenanceService {
@@ -34,6 +36,7 @@ class Maintenances final : public interfaces::MaintenanceService {
     interfaces::AlertService& alerts;
     store::StateStore& store;
     store::StateWriter& writer;
+    const Clock& clock;
     /// How the configuration reaches a cluster, for the commands of the steps. Null: it was
     /// removed.
     std::function<const alert::EtcdAccess*(const std::string& cluster)> access;
@@ -72,18 +75,24 @@ class Maintenances final : public interfaces::MaintenanceService {
     std::string present{};  ///< what it mutes now, and until when; empty: nothing
   };
   struct Cluster {
-    std::vector<model::Maintenance> all{};  ///< the newest last; only that may not have ended
+    std::vector<model::Maintenance> all{};  ///< in the order of MaintenanceRecord::all
     Mute members{};
     Mute cluster{};
     std::string saved{};  ///< the record in state.db
     bool is_announced = false;
   };
 
-  /// The one that has not ended; nullptr: none.
+  /// The one that is running or starts next; nullptr: none.
   static model::Maintenance* current_of(Cluster& cluster);
+  /// Restores the order of `cluster.all` after one was added or has ended.
+  static void arrange(Cluster& cluster);
   /// Errors: kNotFound; kFailedPrecondition: it has ended.
-  Result<std::pair<std::string, Cluster*>> find(std::string_view id);
-  void finish(const std::string& name, Cluster& cluster, std::string by);
+  Result<model::Maintenance*> find(std::string_view id);
+  /// Returns the result, because `maintenance` is moved to another place in its cluster.
+  model::Maintenance finish(model::Maintenance& maintenance, std::string by);
+  void finish_expired(Cluster& cluster);
+  /// Ends the silences and forgets the announcement, when another maintenance becomes the current.
+  void reset_progress(Cluster& cluster);
   void set_mutes(const model::Maintenance& maintenance, Cluster& cluster);
   void set_mute(const model::Maintenance& maintenance, std::vector<promql::LabelMatcher> matchers,
                 Mute& mute);
@@ -92,7 +101,6 @@ class Maintenances final : public interfaces::MaintenanceService {
   void publish(model::EventKind kind, const model::Maintenance& maintenance, std::string text);
 
   Parts parts_;
-  SystemClock clock_;
   std::map<std::string, Cluster, std::less<>> clusters_{};
 };
 

@@ -174,18 +174,30 @@ void end_silences_of(RecordTable& table, json& maintenances, WallTime now) {
   }
 }
 
-// A cluster has only one maintenance that has not ended, which is the last one in its record. Of
-// two, the one that starts later remains.
-void keep_one_open(json::array_t& all, WallTime now) {
-  const auto order = [now](const json& each) {
-    const bool is_open = each.at("ended_at").is_null() && written_time(each.at("until")) > now;
-    return std::pair(is_open, written_time(each.at("starts_at")));
+// The maintenances of a cluster do not overlap: of two that do, the one that starts later remains.
+// The last one in the record is the one that is running or starts next.
+void arrange_maintenances(json::array_t& all, WallTime now) {
+  const auto is_open = [now](const json& each) {
+    return each.at("ended_at").is_null() && written_time(each.at("until")) > now;
+  };
+  const auto order = [&is_open](const json& each) {
+    const auto start = written_time(each.at("starts_at")).time_since_epoch();
+    return is_open(each) ? std::pair(true, -start) : std::pair(false, start);
   };
   std::ranges::stable_sort(all, {}, order);
+  auto next_start = WallTime::max();
+  for (auto& each : all) {
+    if (!is_open(each)) continue;
+    if (written_time(each.at("until")) > next_start)
+      each["ended_at"] = to_rfc3339(now);
+    else
+      next_start = written_time(each.at("starts_at"));
+  }
+  std::ranges::stable_sort(all, {}, order);
   for (std::size_t i = 0; i + 1 < all.size(); ++i)
-    if (all[i].at("ended_at").is_null())
-      all[i]["ended_at"] = to_rfc3339(std::min(now, written_time(all[i].at("until"))));
-  if (all.size() > kMostMaintenances) all.erase(all.begin());
+    if (!is_open(all[i]) && all[i].at("ended_at").is_null())
+      all[i]["ended_at"] = all[i].at("until");
+  if (all.size() > kMostMaintenances && !is_open(all.front())) all.erase(all.begin());
 }
 
 bool write_maintenance(RecordTable& table, const std::string& value, WallTime now) {
@@ -206,7 +218,7 @@ bool write_maintenance(RecordTable& table, const std::string& value, WallTime no
   } else {
     return false;
   }
-  keep_one_open(all, now);
+  arrange_maintenances(all, now);
   if (all == before) return false;
   const bool is_other = before.empty() || before.back().at("id") != all.back().at("id");
   if (is_other) record["announced"] = false;

@@ -59,6 +59,10 @@ std::optional<Headline> headline_of(const model::NextStop& next) {
 }
 
 Headline headline_of(const Maintenance& maintenance, WallTime now) {
+  if (maintenance.ended_at && *maintenance.ended_at < maintenance.starts_at)
+    return {.text = "Maintenance was cancelled.",
+            .impact = "No alerts were suppressed.",
+            .tone = Tone::kOk};
   if (maintenance.ended_at || now >= maintenance.until)
     return {.text = "Maintenance has ended.",
             .impact = describe_pause(maintenance),

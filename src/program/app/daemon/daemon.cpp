@@ -193,12 +193,14 @@ Result<void> Daemon::start_backups() {
 }
 
 Result<void> Daemon::load_maintenances() {
+  static const SystemClock kClock;
   workers_.maintenances =
       std::make_unique<maintenance::Maintenances>(maintenance::Maintenances::Parts{
           .views = *clusters_,
           .alerts = *notifications_,
           .store = state_->store(),
           .writer = state_->writer(),
+          .clock = kClock,
           .access = [this](const std::string& cluster) { return clusters_->access(cluster); },
           .repair_in_progress =
               [this](const std::string& cluster) { return access_->repair_in_progress(cluster); },

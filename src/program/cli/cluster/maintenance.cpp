@@ -169,14 +169,21 @@ Result<std::string> chosen_name(const MonitorClient& monitor, const MaintenanceO
   return names[only];
 }
 
-// The one that has not ended, or else the last one; false: there was none.
+bool is_open(const openapi::Maintenance& maintenance) {
+  return maintenance && maintenance.state != "ended";
+}
+
+// The one that is running, or else the next one, or else the last one; false: there is none.
 Result<openapi::Maintenance> find_maintenance(const MonitorClient& monitor,
                                               const std::string& cluster) {
   const auto path = fmt::format("{}?cluster={}", kMaintenancePath, url_escape(cluster));
   ETCDMON_TRY(const auto answer, monitor.get<openapi::MaintenanceList>(path));
-  for (const auto& each : answer.maintenance)
-    if (each.state != "ended") return each;
-  return answer.maintenance.empty() ? openapi::Maintenance() : answer.maintenance.front();
+  // The list begins with the latest start.
+  const auto& all = answer.maintenance;
+  if (const auto open = std::find_if(all.rbegin(), all.rend(), is_open); open != all.rend())
+    return *open;
+  const auto last = std::ranges::max_element(all, {}, &openapi::Maintenance::ended_at);
+  return last == all.end() ? openapi::Maintenance() : *last;
 }
 
 std::string path_of_maintenance(const openapi::Maintenance& maintenance) {
@@ -303,8 +310,9 @@ Result<Exit> wait_and_print(const MonitorClient& monitor, const WaitOptions& opt
                            : exit;
 }
 
-bool is_open(const openapi::Maintenance& maintenance) {
-  return maintenance && maintenance.state != "ended";
+// A script that ends its maintenance twice must not cancel one that someone else has scheduled.
+bool is_running(const openapi::Maintenance& maintenance) {
+  return maintenance && maintenance.state == "running";
 }
 
 Error no_maintenance(const std::string& cluster) {
@@ -339,7 +347,7 @@ Result<Exit> show_maintenance(const MonitorClient& monitor, const WaitAfterOptio
 Result<Exit> extend_maintenance(const MonitorClient& monitor, const ExtendOptions& options) {
   ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
   ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
-  if (!is_open(found)) return no_maintenance(cluster);
+  if (!is_running(found)) return no_maintenance(cluster);
   const auto until = found.until.value_or(WallTime()) + *options.length;
   ETCDMON_TRY(const auto answer, monitor.patch<openapi::Maintenance>(
                                      path_of_maintenance(found), {{"until", to_rfc3339(until)}}));
@@ -349,7 +357,7 @@ Result<Exit> extend_maintenance(const MonitorClient& monitor, const ExtendOption
 Result<Exit> end_maintenance(const MonitorClient& monitor, const WaitAfterOptions& options) {
   ETCDMON_TRY(const auto cluster, chosen_name(monitor, options));
   ETCDMON_TRY(const auto found, find_maintenance(monitor, cluster));
-  if (!is_open(found)) {
+  if (!is_running(found)) {
     print_error(no_maintenance(cluster));
     return Exit::kOk;  // scripts may end it twice
   }

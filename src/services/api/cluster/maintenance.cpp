@@ -117,9 +117,11 @@ std::vector<alert::Silence> silences_for(const Maintenance& maintenance, WallTim
 
 // Maintenance often is the fix for an alert, so alerts are a warning and not an obstacle.
 void write_start_judgement(JsonWriter& json, const model::Maintenance& planned,
-                           const model::ClusterView* view) {
+                           const model::ClusterView* view, WallTime now) {
   json.key("judgement").begin_object();
-  if (!planned.next.is_safe())
+  if (now < planned.starts_at)
+    json.member("tone", "unknown").member("text", "Safety is checked when it starts.");
+  else if (!planned.next.is_safe())
     json.member("tone", "warning").member("text", "Not safe to start now.");
   else if (view != nullptr && alert::count_serious_alerts(*view) > 0)
     json.member("tone", "warning")
@@ -223,7 +225,7 @@ Task<Response> MaintenanceEndpoints::show_plan(const Request& request,
   JsonWriter out;
   out.begin_object();
   rest::write_maintenance(out, *planned, view.get(), now);
-  write_start_judgement(out, *planned, view.get());
+  write_start_judgement(out, *planned, view.get(), now);
   write_outlooks(out, *planned, view.get());
   out.member("notifications_7d", effect->notifications).member("critical_7d", effect->critical);
   out.end_object();
