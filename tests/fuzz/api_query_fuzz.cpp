@@ -70,7 +70,7 @@ struct Desk final : api::AlertService,
   Result<void> request_backup(const std::string&) override { return none(); }
   std::string page(const std::string&, WallTime) const override { return "{}"; }
   std::vector<notify::ChannelHealth> channels() const override { return {}; }
-  Task<Result<notify::TestMessageResult>> send_test_message(std::string) override {
+  Task<Result<notify::TestMessageResult>> send_test_message(std::string, Deadline) override {
     co_return none();
   }
   Task<Result<std::vector<store::DeadLetter>>> dead_letters(std::size_t limit) override {
@@ -85,6 +85,7 @@ struct Desk final : api::AlertService,
     return Error{ErrorCode::kAlreadyExists, "another one is running"};
   }
   std::vector<const api::BenchmarkRun*> runs() const override { return {}; }
+  Task<Result<api::BenchmarkRun>> find_recorded(std::string) override { co_return none(); }
   void cancel(std::string_view) override {}
 
   alert::NotificationRouter alerts{alert::RoutingOptions()};

@@ -127,6 +127,27 @@ std::vector<const BenchmarkRun*> BenchmarkProcessRunner::runs() const {
   return all;
 }
 
+Task<Result<BenchmarkRun>> BenchmarkProcessRunner::find_recorded(std::string id) {
+  const Error unknown{ErrorCode::kNotFound, "no such benchmark"};
+  // A search reads every stored result, so it is made only for an id that was given out.
+  const auto number = leading_integer<std::uint64_t>(id).value_or(0);
+  if (number == 0 || number > last_id_) co_return unknown;
+  store::EventQuery query{.types = {std::string(store::kBenchmarkEnded)},
+                          .limit = kListedRuns,
+                          .max_detail = 2 * kMaxStoredBenchmark};
+  while (query.before != 0) {
+    const auto page = co_await parts_.history.events(query);
+    for (const auto& event : page.events) {
+      auto run = parse_benchmark(event);
+      if (run && run->id == id) co_return run;
+      co_await async::yield();
+    }
+    if (!page.missing.empty()) co_return Error{ErrorCode::kUnavailable, page.missing};
+    query.before = page.next;
+  }
+  co_return unknown;
+}
+
 void BenchmarkProcessRunner::cancel(std::string_view id) {
   for (const auto& child : children_) {
     if (child->run.id != id || child->run.state != RunState::kRunning || child->cancelled) continue;

@@ -43,6 +43,7 @@ class BenchmarkProcessRunner final : public BenchmarkRunner {
 
   Result<std::string> start(BenchmarkParameters parameters) override;
   std::vector<const BenchmarkRun*> runs() const override;
+  Task<Result<BenchmarkRun>> find_recorded(std::string id) override;
   void cancel(std::string_view id) override;
   /// Cancels the running benchmark and waits until it has cleaned up.
   Task<> stop();

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "async/task.hpp"
 #include "base/clock.hpp"
 #include "base/result.hpp"
 
@@ -54,6 +55,9 @@ class BenchmarkRunner {
   virtual Result<std::string> start(BenchmarkParameters parameters) = 0;
   /// The latest runs, newest last.
   virtual std::vector<const BenchmarkRun*> runs() const = 0;
+  /// A run that has ended, from the event log, which keeps more of them than runs(). Errors:
+  /// kNotFound; kUnavailable: the event log cannot be read.
+  virtual Task<Result<BenchmarkRun>> find_recorded(std::string id) = 0;
   /// Makes a running benchmark clean up and end. Has no effect on others.
   virtual void cancel(std::string_view id) = 0;
 };

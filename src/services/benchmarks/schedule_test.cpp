@@ -58,6 +58,9 @@ class BenchmarkRunnerFake final : public BenchmarkRunner {
     return std::string("1");
   }
   std::vector<const BenchmarkRun*> runs() const override { return {}; }
+  Task<Result<BenchmarkRun>> find_recorded(std::string /*id*/) override {
+    co_return Error{ErrorCode::kNotFound, "there is none"};
+  }
   void cancel(std::string_view /*id*/) override {}
 
   std::vector<BenchmarkParameters> orders;

@@ -17,6 +17,9 @@ using testing::SizeIs;
 struct FakeBenchmarks final : benchmarks::BenchmarkRunner {
   Result<std::string> start(benchmarks::BenchmarkParameters /*parameters*/) override { return {}; }
   std::vector<const benchmarks::BenchmarkRun*> runs() const override { return {&run}; }
+  Task<Result<benchmarks::BenchmarkRun>> find_recorded(std::string /*id*/) override {
+    co_return run;
+  }
   void cancel(std::string_view /*id*/) override {}
 
   benchmarks::BenchmarkRun run{.id = "1", .parameters = {.cluster = "prod"}};

@@ -136,6 +136,10 @@ net::Response not_found(const net::Request& request, std::string_view id) {
                       request.path);
 }
 
+net::Response not_loaded(const net::Request& request, std::string_view id, const Error& error) {
+  return error.code == ErrorCode::kNotFound ? not_found(request, id) : refusal(request, error);
+}
+
 }  // namespace
 
 void Benchmarks::add_to(HttpRouter& router) {
@@ -158,6 +162,14 @@ const BenchmarkRun* Benchmarks::find(std::string_view id, const Caller& caller) 
     if (run->id == id && caller.may_see(run->parameters.cluster)) return run;
   }
   return nullptr;
+}
+
+Task<Result<BenchmarkRun>> Benchmarks::load(std::string id, const Caller& caller) {
+  if (const auto* const listed = find(id, caller)) co_return *listed;
+  auto run = co_await runner_.find_recorded(std::move(id));
+  if (run && !caller.may_see(run->parameters.cluster))
+    co_return Error{ErrorCode::kNotFound, "no such benchmark"};
+  co_return run;
 }
 
 std::optional<net::Response> Benchmarks::choose_benchmark_cluster(const net::Request& request,
@@ -213,12 +225,12 @@ net::Response Benchmarks::list(const Caller& caller) const {
 
 Task<net::Response> Benchmarks::show(const net::Request& request, const Caller& caller,
                                      std::string_view id) {
-  const auto* const run = find(id, caller);
-  if (run == nullptr) co_return not_found(request, id);
+  const auto run = co_await load(std::string(id), caller);
+  if (!run) co_return not_loaded(request, id, run.error());
   const auto against = request.parameter("against");
   if (!against) co_return json_response(200, to_json(*run, true));
-  const auto* const before = find(*against, caller);
-  if (before == nullptr) co_return not_found(request, *against);
+  const auto before = co_await load(std::string(*against), caller);
+  if (!before) co_return not_loaded(request, *against, before.error());
   if (!comparisons_) comparisons_.emplace(kComparisonThreads);
   auto compared = *run;
   auto job = [was = *before, is = compared] { return benchmarks::compare_benchmarks(was, is); };

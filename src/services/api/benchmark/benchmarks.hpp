@@ -32,6 +32,8 @@ class Benchmarks {
   net::Response cancel(const net::Request& request, const Caller& caller, std::string_view id);
   /// Null: there is none that the caller may see.
   const BenchmarkRun* find(std::string_view id, const Caller& caller) const;
+  /// The same, also for older runs. Errors: those of BenchmarkRunner::find_recorded().
+  Task<Result<BenchmarkRun>> load(std::string id, const Caller& caller);
   std::optional<net::Response> choose_benchmark_cluster(const net::Request& request,
                                                         const Caller& caller,
                                                         std::string& name) const;

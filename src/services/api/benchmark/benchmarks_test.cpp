@@ -38,6 +38,10 @@ class FakeRunner final : public BenchmarkRunner {
     for (const auto& run : all) found.push_back(&run);
     return found;
   }
+  Task<Result<BenchmarkRun>> find_recorded(std::string id) override {
+    if (recorded && recorded->id != id) co_return Error{ErrorCode::kNotFound, "there is none"};
+    co_return recorded;
+  }
   void cancel(std::string_view id) override {
     for (auto& run : all) {
       if (run.id == id) run.state = BenchmarkRun::State::kCancelled;
@@ -45,6 +49,7 @@ class FakeRunner final : public BenchmarkRunner {
   }
 
   std::vector<BenchmarkRun> all;
+  Result<BenchmarkRun> recorded = BenchmarkRun{};
 };
 
 struct BenchmarksTest : testing::Test {
@@ -173,6 +178,23 @@ TEST_F(BenchmarksTest, ComparesWithTheChosenBenchmark) {
   EXPECT_EQ(refused.status, 400);
   EXPECT_THAT(refused.body, HasSubstr("benchmark 3 has no result: its state is failed"));
   EXPECT_EQ(ask("GET", "/api/v1/performance/benchmark/2?against=9").status, 404);
+}
+
+TEST_F(BenchmarksTest, ShowsARunThatOnlyTheEventLogHas) {
+  runner.recorded =
+      BenchmarkRun{.id = "7",
+                   .parameters = {.cluster = "prod", .workload = "mixed"},
+                   .state = BenchmarkRun::State::kFinished,
+                   .started = test::now().wall,
+                   .result = bench::report::json(bench::report::test::example_record())};
+  const std::string path = "/api/v1/performance/benchmark/7";
+  EXPECT_TRUE(json::parse(ask("GET", path).body)["result"].is_object());
+  EXPECT_TRUE(json::parse(ask("GET", path + "?against=7").body)["comparison"].is_object());
+  who = test::caller_on("test", {auth::Action::kRead});
+  source.set("test", nullptr);
+  EXPECT_EQ(ask("GET", path).status, 404);
+  runner.recorded = Error{ErrorCode::kUnavailable, "PostgreSQL is down"};
+  EXPECT_EQ(ask("GET", path).status, 503);
 }
 
 // The most that a benchmark can write, and the least.

@@ -52,11 +52,13 @@ store::EventLogEntry event_of(const store::AuditEntry& entry) {
   auto text = login ? fmt::format("login from {}", entry.remote)
                     : fmt::format("{} {}", entry.what, entry.target);
   if (refused) text += entry.why.empty() ? ": refused" : fmt::format(": refused, {}", entry.why);
+  const bool failed = !refused && !entry.why.empty();
+  if (failed) text += fmt::format(": failed, {}", entry.why);
   // The ids of events are their times, too.
   return {.id = entry.at.time_since_epoch().count(),
           .at = entry.at,
           .type = std::string(login ? kLogin : kAction),
-          .severity = refused ? model::Severity::kWarning : model::Severity::kInfo,
+          .severity = refused || failed ? model::Severity::kWarning : model::Severity::kInfo,
           .cluster = {},
           .member = {},
           .subject = entry.who,
@@ -113,6 +115,9 @@ Result<store::EventQuery> Events::read(const Request& request) const {
   if (auto known = check_types(query.types); !known) return std::move(known).error();
   ETCDMON_TRY(query.limit, limit_parameter(request, kDefaultEvents, kMaxEvents));
   ETCDMON_TRY(query.before, cursor_parameter(request, query.before));
+  // Even a benchmark of 30 s has a result above the usual limit. A page does not get larger.
+  if (query.types.size() == 1 && query.types.front() == store::kBenchmarkEnded)
+    query.max_detail = query.max_detail * kMaxEvents / query.limit;
   return query;
 }
 

@@ -147,6 +147,25 @@ TEST_F(EventsTest, PagesAreComplete) {
   EXPECT_THAT(all, ElementsAre("auth_required", "member_up", "leader_changed", "member_down"));
 }
 
+TEST_F(EventsTest, AListOfBenchmarksHasTheirWholeResults) {
+  const json result{{"seconds", std::string(100'000, 'x')}};
+  log.record(store::EventLogEntry{
+      .at = kLastEvent, .type = "benchmark_ended", .cluster = "prod", .detail = result.dump()});
+  EXPECT_EQ(json::parse(ask("?type=benchmark_ended&limit=20").body)["events"][0]["detail"], result);
+}
+
+TEST_F(EventsTest, AnActionThatFailedIsAWarning) {
+  audit = {{.at = kLastEvent - 90s,
+            .what = "POST",
+            .target = "/api/v1/alerts/test",
+            .status = 200,
+            .why = "not delivered"}};
+  const auto admin = test::caller_on("*", {auth::Action::kRead, auth::Action::kAdmin});
+  const auto event = json::parse(ask("?type=action", admin).body)["events"][0];
+  EXPECT_EQ(event["text"], "POST /api/v1/alerts/test: failed, not delivered");
+  EXPECT_EQ(event["severity"], "warning");
+}
+
 TEST_F(EventsTest, IncludesTheAuditLogForAdministrators) {
   audit = {
       {.at = kLastEvent - 150s, .who = "ann", .how = "password", .what = "login", .status = 200},
