@@ -52,6 +52,8 @@ struct Response {
   std::shared_ptr<BodyStream> stream;
   /// If set, the response has no body of its own; the texts of this sink follow.
   std::shared_ptr<EventSink> events;
+  /// For logs, and not sent: why the requested action failed although `status` reports a success.
+  std::string failure{};
 
   std::string_view bytes() const {
     return shared_body ? std::string_view(*shared_body) : std::string_view(body);

@@ -1,5 +1,6 @@
 #include "notify/test_message.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -39,7 +40,7 @@ model::Notification make_test_message(std::string_view channel, std::string_view
 Task<Result<TestMessageResult>> send_test_message(const ConfiguredChannel& tested,
                                                   std::string external_url,
                                                   net::OutboundTransport& outbound,
-                                                  model::Notification message) {
+                                                  model::Notification message, Deadline deadline) {
   std::vector<std::string> errors;
   for (const auto& error : tested.type->errors(*tested.options))
     errors.push_back(fmt::format("{}.{}: {}", tested.key, error.key, error.message));
@@ -57,7 +58,8 @@ Task<Result<TestMessageResult>> send_test_message(const ConfiguredChannel& teste
   const auto channel =
       tested.type->make(*tested.options, {http, mail, executor, clock, std::move(external_url)});
   const auto started = clock.now().steady;
-  result.outcome = co_await channel->send(std::move(message), started + common.timeout);
+  deadline = std::min<Deadline>(deadline, started + common.timeout);
+  result.outcome = co_await channel->send(std::move(message), deadline);
   result.took = std::chrono::ceil<std::chrono::milliseconds>(clock.now().steady - started);
   co_return result;
 }

@@ -29,12 +29,14 @@ model::Notification make_test_message(std::string_view channel, std::string_view
                                       WallTime now);
 
 /// Sends the message once, without the outbox and without retries, even if the channel is disabled.
-/// `external_url` is the monitor's own. The references must stay valid until it has ended.
+/// `external_url` is the monitor's own. `deadline` shortens the channel's timeout. The references
+/// must stay valid until it has ended.
 /// Errors: kInvalidArgument: options of the channel are missing. A message that the receiver did
 /// not accept is not an error.
 Task<Result<TestMessageResult>> send_test_message(const ConfiguredChannel& tested,
                                                   std::string external_url,
                                                   net::OutboundTransport& outbound,
-                                                  model::Notification message);
+                                                  model::Notification message,
+                                                  Deadline deadline = Deadline::max());
 
 }  // namespace etcdmon::notify

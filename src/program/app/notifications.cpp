@@ -273,8 +273,9 @@ Task<Result<std::vector<store::Attempt>>> Notifications::attempts(store::Attempt
   return parts_.state.store().attempts(std::move(query));
 }
 
-Task<Result<notify::TestMessageResult>> Notifications::send_test_message(std::string channel) {
-  return delivery_.send_test_message(std::move(channel), first_cluster_);
+Task<Result<notify::TestMessageResult>> Notifications::send_test_message(std::string channel,
+                                                                         Deadline deadline) {
+  return delivery_.send_test_message(std::move(channel), first_cluster_, deadline);
 }
 
 Task<Result<std::vector<store::DeadLetter>>> Notifications::dead_letters(std::size_t limit) {

@@ -82,7 +82,8 @@ class Notifications final : public interfaces::AlertService, public api::DeadLet
   Task<Result<store::AlertHistoryPage>> history(store::AlertHistoryQuery query) override;
   Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) override;
   std::vector<notify::ChannelHealth> channels() const override { return delivery_.health(); }
-  Task<Result<notify::TestMessageResult>> send_test_message(std::string channel) override;
+  Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
+                                                            Deadline deadline) override;
   Task<Result<std::vector<store::DeadLetter>>> dead_letters(std::size_t limit) override;
   Task<Result<void>> retry_dead_letter(std::string id) override;
   Task<Result<void>> drop_dead_letter(std::string id) override;

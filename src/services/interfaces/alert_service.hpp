@@ -7,6 +7,7 @@
 
 #include "alert/routing/notification_router.hpp"
 #include "async/task.hpp"
+#include "base/clock.hpp"
 #include "base/result.hpp"
 #include "notify/delivery_worker.hpp"
 #include "notify/test_message.hpp"
@@ -39,9 +40,11 @@ class AlertService {
   /// Attempts to deliver notifications, newest first.
   virtual Task<Result<std::vector<store::Attempt>>> attempts(store::AttemptQuery query) = 0;
   virtual std::vector<notify::ChannelHealth> channels() const = 0;
-  /// Sends a message through the channel and waits for the result.
+  /// Sends a message through the channel and waits for the result. At `deadline`, the channel has
+  /// timed out.
   /// Errors: kNotFound; kInvalidArgument: not configured; kUnavailable: another test is running.
-  virtual Task<Result<notify::TestMessageResult>> send_test_message(std::string channel) = 0;
+  virtual Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
+                                                                    Deadline deadline) = 0;
 };
 
 }  // namespace etcdmon::interfaces

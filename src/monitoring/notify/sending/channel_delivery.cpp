@@ -158,7 +158,8 @@ void ChannelDelivery::report(const std::vector<store::QueueCount>& counts) {
 }
 
 Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string channel,
-                                                                   std::string cluster) {
+                                                                   std::string cluster,
+                                                                   Deadline deadline) {
   // A reload may replace the options while the message is sent.
   const auto options = options_;
   const auto tested = options.channels.find_channel(channel);
@@ -171,7 +172,7 @@ Task<Result<TestMessageResult>> ChannelDelivery::send_test_message(std::string c
   testing_ = true;
   auto message = make_test_message(channel, cluster, clock_.now().wall);
   auto result = co_await notify::send_test_message(*tested, options.external_url, parts_.outbound,
-                                                   std::move(message));
+                                                   std::move(message), deadline);
   if (result && result->outcome.delivered()) worker_->note_delivered(channel);
   if (result && !result->outcome.delivered()) worker_->note_failed(channel, result->outcome);
   co_return result;

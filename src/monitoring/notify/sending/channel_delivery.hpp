@@ -59,7 +59,8 @@ class ChannelDelivery {
   std::vector<ChannelHealth> health() const;
   /// `cluster` is named in the message. Errors: kUnavailable: another test is running; those of
   /// ChannelList::find_channel() and notify::send_test_message().
-  Task<Result<TestMessageResult>> send_test_message(std::string channel, std::string cluster);
+  Task<Result<TestMessageResult>> send_test_message(std::string channel, std::string cluster,
+                                                    Deadline deadline);
 
  private:
   std::unique_ptr<DeliveryWorker> make_worker();

@@ -203,6 +203,7 @@ Task<Response> AccessControl::recorded(HttpRouter::Match match, const Request& r
   Record record(*this, request, caller);
   auto response = co_await confirmed(std::move(match), request, caller);
   record.set_status(response.status);
+  record.set_reason(response.failure.substr(0, kMaxRecordedText));
   co_return response;
 }
 

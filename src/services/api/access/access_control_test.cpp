@@ -336,6 +336,19 @@ TEST_F(AccessControlTest, DoesNotRecordDryRuns) {
   }
 }
 
+TEST_F(AccessControlTest, RecordsWhyAnActionFailedThatWasAnsweredWithSuccess) {
+  router_.add({"POST", "/test", Access::monitor(Action::kAdmin), ""}, [](const net::Request&) {
+    net::Response response;
+    response.failure = "not delivered";
+    return response;
+  });
+  lock();
+  for (const auto& [target, why] : {std::pair("/test", "not delivered"), std::pair("/all", "")}) {
+    EXPECT_EQ(ask("POST", target, as("admin")).status, 200);
+    EXPECT_EQ(audit_.back().why, why);
+  }
+}
+
 TEST_F(AccessControlTest, RecordsEveryKindOfRefusal) {
   lock();
   const net::HttpField revoked{"Authorization", "Bearer etcdmon_revoked"};

@@ -360,9 +360,15 @@ Task<Response> Alerting::send_test_message(const Request& request) {
   auto channel = body->text("channel");
   if (channel.empty()) body->fail("channel missing: set \"channel\": \"slack\"");
   if (const auto error = body->error()) co_return refusal(request, *error);
-  const auto result = co_await service_.send_test_message(std::move(channel));
+  // The channel must time out before the request does, which would blame the monitor.
+  constexpr std::chrono::milliseconds kTimeToRespond{500};
+  const auto result =
+      co_await service_.send_test_message(channel, request.deadline - kTimeToRespond);
   if (!result) co_return refusal(request, result.error());
-  co_return json_response(200, to_json(*result));
+  auto response = json_response(200, to_json(*result));
+  if (!result->outcome.delivered())
+    response.failure = fmt::format("not delivered to {}: {}", channel, result->outcome.why);
+  co_return response;
 }
 
 std::string to_json(const notify::TestMessageResult& result) {

@@ -177,6 +177,8 @@ TEST_F(AlertingTest, SendsATestMessage) {
                             "why": "no_team", "took_ms": 31,
                             "steps": [{"step": "connect", "ok": true, "took_ms": 1.5,
                                        "detail": "10.0.0.7:443"}]})"));
+  EXPECT_EQ(tried.failure, "not delivered to slack: no_team");
+  EXPECT_LT(service.test_deadline, net::Request().deadline) << "before the request times out";
   EXPECT_EQ(ask("POST", "/api/v1/alerts/test", R"({"channel": "pager"})").status, 404);
   EXPECT_EQ(ask("POST", "/api/v1/alerts/test", "{}").status, 400);
 }

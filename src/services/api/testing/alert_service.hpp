@@ -82,7 +82,9 @@ struct FakeAlertService final : AlertService {
     co_return attempts;
   }
   std::vector<notify::ChannelHealth> channels() const override { return {{.channel = "slack"}}; }
-  Task<Result<notify::TestMessageResult>> send_test_message(std::string channel) override {
+  Task<Result<notify::TestMessageResult>> send_test_message(std::string channel,
+                                                            Deadline deadline) override {
+    test_deadline = deadline;
     if (channel != "slack") co_return Error{ErrorCode::kNotFound, "there is no channel"};
     notify::TestMessageResult trial{
         .channel = channel, .message_id = "0a-1", .enabled = true, .took = 31ms};
@@ -123,6 +125,7 @@ struct FakeAlertService final : AlertService {
   std::vector<model::AlertEvent> past;  ///< replaces the default history
   std::vector<store::Attempt> sent;     ///< replaces the default attempts
   std::optional<Error> not_saved;
+  Deadline test_deadline{};
   store::AlertHistoryQuery asked;
   store::AttemptQuery attempts_asked;
 };
