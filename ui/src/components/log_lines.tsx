@@ -1,9 +1,10 @@
 // A field for lines of etcd's log, with what they mean.
-import { type FormEvent, useContext, useState } from "react";
+import { useContext, useState } from "react";
 import { manualAddress } from "../address";
 import { read, send } from "../data/client";
 import type { ExplainedLog, LogFinding, StartFinding } from "../data/types";
 import { count as counted, duration, integer, size } from "../text/units";
+import { ActionButton, useAction } from "./action";
 import { ProblemText } from "./block";
 import { Command } from "./command";
 import { Moment } from "./moment";
@@ -157,27 +158,21 @@ function leftOut({ lines, omitted_findings: omitted, omitted_critical_findings: 
 
 export function LogLines({ now }: { now: number }) {
   const [answer, setAnswer] = useState<ExplainedLog>();
-  const [problem, setProblem] = useState<Error>();
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const text = String(new FormData(event.currentTarget).get("lines"));
-    setProblem(undefined);
-    explain(text).then(setAnswer, setProblem);
-  };
+  const action = useAction((fields) => explain(String(fields.get("lines"))).then(setAnswer));
   return (
     <section className="explanation" aria-label="Explain a log">
-      <form onSubmit={submit}>
+      <form onSubmit={action.start}>
         <label>
           etcd log lines, or a client error message
           <textarea name="lines" rows={5} required spellCheck={false} />
         </label>
         <p className="actions">
-          <button className="first" type="submit">
+          <ActionButton action={action} className="first" type="submit">
             Explain
-          </button>
+          </ActionButton>
         </p>
       </form>
-      <ProblemText problem={problem} />
+      <ProblemText problem={action.problem} />
       <div aria-live="polite">
         {answer && (
           <>

@@ -1,5 +1,6 @@
 // A button, and the dialog that asks before something changes.
-import { type FormEvent, type ReactNode, useState } from "react";
+import { type ReactNode, useRef, useState } from "react";
+import { ActionButton, useAction } from "./action";
 import { ProblemText } from "./block";
 
 interface Props {
@@ -22,53 +23,40 @@ interface Props {
 
 const show = (dialog: HTMLDialogElement | null) => dialog?.showModal();
 
-export function Question({ text, title, effect, confirm, onConfirm, className, shortcut, children }: Props) {
+function Form({ title, effect, confirm, onConfirm, children }: Omit<Props, "text">) {
+  const form = useRef<HTMLFormElement>(null);
+  // The browser returns the focus to the button.
+  const close = () => form.current?.closest("dialog")?.close();
+  const action = useAction((fields) => onConfirm(fields).then(close));
+  return (
+    <form ref={form} onSubmit={action.start}>
+      <h2>{title}</h2>
+      <p className="second">{effect}</p>
+      {children}
+      <ProblemText problem={action.problem} />
+      <p className="actions">
+        <ActionButton action={action} type="submit" className="first">
+          {confirm}
+        </ActionButton>
+        <button type="button" className="plain" onClick={close}>
+          Cancel
+        </button>
+      </p>
+    </form>
+  );
+}
+
+export function Question({ text, className, shortcut, ...form }: Props) {
   // A list has hundreds of such buttons, so the dialog is part of the page only while it is open.
   const [open, setOpen] = useState(false);
-  const [isSending, setSending] = useState(false);
-  const [problem, setProblem] = useState<Error>();
-  const close = () => {
-    setOpen(false);
-    setProblem(undefined);
-  };
-  const send = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const dialog = event.currentTarget.closest("dialog");
-    setSending(true);
-    try {
-      await onConfirm(new FormData(event.currentTarget));
-      // The browser returns the focus to the button.
-      dialog?.close();
-    } catch (error) {
-      setProblem(error as Error);
-    }
-    setSending(false);
-  };
   return (
     <>
       <button type="button" className={className} data-key={shortcut} onClick={() => setOpen(true)}>
         {text}
       </button>
       {open && (
-        <dialog ref={show} aria-label={title} onClose={close}>
-          <form onSubmit={send}>
-            <h2>{title}</h2>
-            <p className="second">{effect}</p>
-            {children}
-            <ProblemText problem={problem} />
-            <p className="actions">
-              <button type="submit" className="first" disabled={isSending}>
-                {confirm}
-              </button>
-              <button
-                type="button"
-                className="plain"
-                onClick={(event) => event.currentTarget.closest("dialog")?.close()}
-              >
-                Cancel
-              </button>
-            </p>
-          </form>
+        <dialog ref={show} aria-label={form.title} onClose={() => setOpen(false)}>
+          <Form {...form} />
         </dialog>
       )}
     </>

@@ -35,9 +35,15 @@ export async function read<T>(response: Response): Promise<T> {
 }
 
 /** Sends a change. Fails with a message for the user: what the server did not accept, or that it did not answer. */
-export async function change<T>(method: "POST" | "PATCH" | "DELETE", path: string, body?: unknown): Promise<T> {
+export async function change<T>(
+  method: "POST" | "PATCH" | "DELETE",
+  path: string,
+  body?: unknown,
+  timeout = TIMEOUT,
+): Promise<T> {
   const response = await send(path, {
     method,
+    signal: AbortSignal.timeout(timeout),
     ...(body === undefined ? {} : { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
   }).catch(() => {
     throw new Error("etcd-monitor did not respond. Check whether the change was applied before you try again.");

@@ -1,6 +1,7 @@
 // Planned work: the list, one of them, and what a new one would do.
 import { useEffect, useState } from "react";
 import { change, query } from "./client";
+import { useStatus } from "./cluster";
 import { resources, useResource } from "./page";
 import type { Maintenance, MaintenancePlan } from "./types";
 
@@ -29,21 +30,31 @@ export interface PlanAnswer {
   problem: Error | undefined;
 }
 
-/** The effect of a maintenance before it starts; null: it is not asked for. */
+/** The effect of a maintenance before it starts, kept up to date; null: it is not asked for. */
 export function useMaintenancePlan(wanted: NewMaintenance | null): PlanAnswer {
   const [answer, setAnswer] = useState<PlanAnswer>({ plan: undefined, problem: undefined });
   const key = JSON.stringify(wanted);
+  // After a new headline, the plan is requested at once.
+  const headline = useStatus(wanted?.cluster ?? null).data?.headline.text;
   useEffect(() => {
     if (key === "null") return;
     let shown = true;
-    change<MaintenancePlan>("POST", `${PATH}?dry_run=true`, JSON.parse(key)).then(
-      (plan) => shown && setAnswer({ plan, problem: undefined }),
-      (problem) => shown && setAnswer({ plan: undefined, problem }),
-    );
+    let timer: ReturnType<typeof setTimeout>;
+    const ask = async () => {
+      const next = await change<MaintenancePlan>("POST", `${PATH}?dry_run=true`, JSON.parse(key)).then(
+        (plan) => ({ plan, problem: undefined }),
+        (problem) => ({ plan: undefined, problem }),
+      );
+      if (!shown) return;
+      setAnswer(next);
+      timer = setTimeout(ask, LIVE.every);
+    };
+    ask();
     return () => {
       shown = false;
+      clearTimeout(timer);
     };
-  }, [key]);
+  }, [key, headline]);
   return answer;
 }
 

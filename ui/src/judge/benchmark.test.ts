@@ -8,6 +8,7 @@ import {
   placeOf,
   type Result,
   type Run,
+  settingsOf,
   targetsOf,
 } from "./benchmark";
 
@@ -104,4 +105,12 @@ test.each([
 test("the headline leaves the P99 to its target", () => {
   const withTarget = run({ result: { ...result, targets: [{ name: "P99" }] } as Result });
   expect(headlineOf(withTarget).join(" ")).not.toContain("P99");
+});
+
+test.each<[string | null, Record<string, string>, Record<string, string>]>([
+  ["range", { ops: "50", value_size: "1KiB" }, { type: "range", ops: "50", value_size: "1KiB" }],
+  ["mixed", { rate: "200", prefix: "/scheduled/", clear_prefix: "true" }, { type: "mixed", rate: "200" }],
+  [null, { preset: "s" }, { preset: "s" }],
+])("a run of the type %s is repeated with all settings that the API takes", (type, settings, repeated) => {
+  expect(settingsOf({ type, settings })).toEqual(repeated);
 });

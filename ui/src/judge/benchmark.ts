@@ -57,6 +57,37 @@ export type Run = BenchmarkSummary & {
   result: Result | null;
 };
 
+/** As the API takes them, with the workload as `type`. */
+export type Settings = Record<string, string>;
+
+/** Those of `etcd-monitor bench` that the form offers. */
+export const WORKLOADS = ["write", "read", "mixed", "txn", "watch-latency", "lease-grant"];
+
+/** The keys are prepared and deleted at the rate of the run, so the default of 10,000 would add 100 s. */
+export const FIRST_SETTINGS: Settings = {
+  type: "write",
+  clients: "10",
+  duration: "30s",
+  rate: "200",
+  key_space: "1000",
+};
+
+// Scheduled runs and those of earlier releases have them, but a request to the API cannot.
+const NOT_REPEATED = ["prefix", "clear_prefix", "compact", "force"];
+
+/** What starts the same benchmark again. */
+export const settingsOf = ({ type, settings }: Pick<Run, "type" | "settings">): Settings => ({
+  ...(type ? { type } : {}),
+  ...Object.fromEntries(Object.entries(settings).filter(([name]) => !NOT_REPEATED.includes(name))),
+});
+
+/** "rate 200, key space 1000" */
+export const settingsText = (settings: Settings) =>
+  Object.entries(settings)
+    .filter(([name]) => !name.endsWith("prefix"))
+    .map(([name, value]) => `${name.replaceAll("_", " ")} ${value}`)
+    .join(", ");
+
 const VERDICTS: Record<string, Tone> = { better: "ok", "no difference": "ok", worse: "warn", "cannot say": "unknown" };
 
 export function toneOf(run: BenchmarkSummary): Tone {

@@ -21,11 +21,13 @@ const unnamed = ({ status }: AuditEntry) => (status !== null && status >= 400 ? 
 function Result({ entry: { what, target, status, why } }: { entry: AuditEntry }) {
   if (what === "POST" && status === 200 && WITH_DRY_RUN.includes(target)) return <span className="muted">dry run</span>;
   // Changes from the command line have no status.
-  if (status === null || status < 400) return <>succeeded</>;
+  const isAnswered = status === null || status < 400;
+  if (isAnswered && !why) return <>succeeded</>;
   return (
     <>
       <Sign tone="warn" />
-      {status < 500 ? "refused" : "failed"} ({status}){why && `: ${why}`}
+      {isAnswered ? "failed" : `${status < 500 ? "refused" : "failed"} (${status})`}
+      {why && `: ${why}`}
     </>
   );
 }

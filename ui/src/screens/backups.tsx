@@ -48,6 +48,7 @@ function Row({ backup, now }: { backup: BackupRecord; now: number }) {
       <td>{backup.member}</td>
       <td>
         <code>{backup.name}</code>
+        {backup.encryption && <div className="second">encrypted</div>}
         {backup.reason && <div className="second">after a {backup.reason.replace("_", " ")}</div>}
         {backup.for_change_log && <div className="second">for the change log</div>}
       </td>

@@ -1,6 +1,7 @@
 // Benchmarks: start one, follow it, and compare it with earlier ones.
-import { useMemo, useState } from "react";
+import { useMemo } from "react";
 import { useView } from "../address";
+import { ActionButton, useAction } from "../components/action";
 import { Block, ProblemText } from "../components/block";
 import { Moment } from "../components/moment";
 import { Sign } from "../components/sign";
@@ -9,7 +10,17 @@ import { change, query } from "../data/client";
 import { MINUTE, resources, useNow, useResource } from "../data/page";
 import { useRights } from "../data/rights";
 import { onMonitor } from "../data/root";
-import { baselineOf, countsOf, headlineOf, type Run, targetsOf, toneOf } from "../judge/benchmark";
+import {
+  baselineOf,
+  countsOf,
+  FIRST_SETTINGS,
+  headlineOf,
+  type Run,
+  settingsOf,
+  settingsText,
+  targetsOf,
+  toneOf,
+} from "../judge/benchmark";
 import { sentence } from "../text/sentence";
 import { parse, since } from "../text/time";
 import { age, digits, percent, UNKNOWN } from "../text/units";
@@ -22,12 +33,11 @@ const NO_RUNS: readonly Run[] = [];
 
 function Running({ run }: { run: Run }) {
   const { may } = useRights();
-  const [problem, setProblem] = useState<Error>();
   const { progress } = run;
-  const cancel = () =>
-    change("DELETE", `${BENCHMARKS}/${encodeURIComponent(run.id)}`)
-      .then(() => resources.refresh(BENCHMARKS))
-      .catch(setProblem);
+  const cancel = useAction(async () => {
+    await change("DELETE", `${BENCHMARKS}/${encodeURIComponent(run.id)}`);
+    resources.refresh(BENCHMARKS);
+  });
   return (
     <section className="section">
       <progress max={1} value={progress?.done ?? 0} aria-label="Progress" />
@@ -37,11 +47,11 @@ function Running({ run }: { run: Run }) {
           : "Preparing."}
       </p>
       {may("operate", run.cluster) && (
-        <button type="button" onClick={cancel}>
+        <ActionButton action={cancel} type="button">
           Cancel the benchmark
-        </button>
+        </ActionButton>
       )}
-      <ProblemText problem={problem} />
+      <ProblemText problem={cancel.problem} />
     </section>
   );
 }
@@ -91,10 +101,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
   const baseline = useMemo(() => baselineOf(run, earlier).flatMap((each) => each.result ?? []), [run, earlier]);
   const [title, rest] = headlineOf(run);
   const { result } = run;
-  const settings = Object.entries(run.settings)
-    .filter(([name]) => !name.endsWith("prefix"))
-    .map(([name, value]) => `${name.replaceAll("_", " ")} ${value}`);
-  const how = [`${run.type ?? "mixed"} on ${run.cluster}`, ...settings].join(", ");
+  const how = [`${run.type ?? "mixed"} on ${run.cluster}`, settingsText(run.settings)].filter(Boolean).join(", ");
   return (
     <>
       <div className="title">
@@ -109,11 +116,7 @@ function RunDetails({ run, cluster }: { run: Run; cluster: string | null }) {
           </p>
         </div>
         <div className="push">
-          <StartButton
-            cluster={cluster ?? run.cluster}
-            text="Run again"
-            settings={{ type: run.type ?? "write", ...run.settings }}
-          />
+          <StartButton cluster={run.cluster} text="Run again" settings={settingsOf(run)} />
           {result && <Against run={run} earlier={earlier} chosen={against?.id ?? null} />}
           {result && (
             <a className="button" href={onMonitor(`${BENCHMARKS}/${encodeURIComponent(run.id)}`)}>
@@ -156,7 +159,9 @@ function NoRun({ cluster }: { cluster: string | null }) {
           </h1>
           <p>A benchmark measures throughput and latency. It uses its own key prefix and cleans up afterwards.</p>
         </div>
-        <div className="push">{cluster && <StartButton cluster={cluster} text="Run a benchmark" settings={{}} />}</div>
+        <div className="push">
+          {cluster && <StartButton cluster={cluster} text="Run a benchmark" settings={FIRST_SETTINGS} />}
+        </div>
       </div>
       <section className="section">
         <EarlierRuns cluster={cluster} runs={earlier} />
@@ -170,10 +175,11 @@ export function Benchmark({ cluster, id }: { cluster: string | null; id: string 
   const runs = useBenchmarks();
   const own = runs.data?.benchmarks.filter((run) => cluster === null || run.cluster === cluster) ?? [];
   const newest = [...own].sort((a, b) => b.started_at.localeCompare(a.started_at))[0];
-  const shown = own.find((run) => run.id === id) ?? (id === null ? newest : undefined);
-  const running = shown?.state === "running";
+  // The list has only the latest runs.
+  const shown = id ?? newest?.id;
+  const running = own.some((run) => run.id === shown && run.state === "running");
   // Another path while it runs, so that the resource is requested more often.
-  const path = shown ? `${BENCHMARKS}/${encodeURIComponent(shown.id)}${running ? "?" : ""}` : null;
+  const path = shown ? `${BENCHMARKS}/${encodeURIComponent(shown)}${running ? "?" : ""}` : null;
   const run = useResource<Run>(path, { every: running ? 1000 : 0, topics: ["event"] });
   usePageTitle(`Benchmark${cluster ? ` · ${cluster}` : ""}`);
   if (!shown) return <Block of={runs}>{() => <NoRun cluster={cluster} />}</Block>;

@@ -1,4 +1,4 @@
-// Planned work: the one that runs, else a form for a new one, with the earlier ones below.
+// Planned work: the one that runs, else a form for a new one, with the scheduled and the earlier ones.
 import { address } from "../address";
 import { Block } from "../components/block";
 import { Link } from "../components/link";
@@ -72,12 +72,20 @@ function List({ rows, title, withCluster }: ListProps) {
 }
 
 function OfCluster({ cluster, rows }: { cluster: string; rows: readonly Maintenance[] }) {
-  const current = rows.find((work) => work.state === "running") ?? rows.find(isOpen);
-  const earlier = rows.filter((work) => work !== current);
+  const running = rows.find((work) => work.state === "running");
+  const planned = rows.filter((work) => work.state === "planned").reverse();
+  const scheduled = <List rows={planned} title="Scheduled maintenance" withCluster={false} />;
   return (
     <>
-      {current ? <RunningMaintenance work={current} /> : <ChooseMaintenance cluster={cluster} />}
-      <List rows={earlier} title="Past maintenance" withCluster={false} />
+      {running ? (
+        <>
+          <RunningMaintenance work={running} />
+          {scheduled}
+        </>
+      ) : (
+        <ChooseMaintenance cluster={cluster}>{scheduled}</ChooseMaintenance>
+      )}
+      <List rows={rows.filter((work) => !isOpen(work))} title="Past maintenance" withCluster={false} />
     </>
   );
 }

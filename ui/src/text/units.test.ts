@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { age, duration, exact, integer, list, longTime, milliseconds, percent, size } from "./units";
+import { age, duration, exact, integer, list, longTime, milliseconds, parseDuration, percent, size } from "./units";
 
 test.each([
   [size(2_570_000_000), "2.57 GB"],
@@ -38,4 +38,21 @@ test.each([
   [list(["a", "b", "c"]), "a, b and c"],
 ])("%s", (text, expected) => {
   expect(text).toBe(expected);
+});
+
+test.each([
+  ["30m", 1800],
+  ["1h30m", 5400],
+  [" 1 h 30 min ", 5400],
+  ["1.5d", 129_600],
+  ["2w", 1_209_600],
+  ["", undefined],
+  ["30", undefined],
+  ["0m", undefined],
+  ["-1h", undefined],
+  ["1,5h", undefined],
+  ["1 month", undefined],
+  ["99999999w", undefined],
+])("the duration %j has %s seconds", (text, seconds) => {
+  expect(parseDuration(text)).toBe(seconds);
 });

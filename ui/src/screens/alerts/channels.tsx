@@ -1,41 +1,42 @@
 // Whether each channel delivers, with a button that sends a test message.
 import { useState } from "react";
+import { ActionButton, useAction } from "../../components/action";
 import { Block, ProblemText } from "../../components/block";
 import { Moment } from "../../components/moment";
 import { Prose } from "../../components/prose";
 import { Sign } from "../../components/sign";
 import { change } from "../../data/client";
 import { useChannels } from "../../data/cluster";
-import { MINUTE, useNow } from "../../data/page";
+import { MINUTE, resources, useNow } from "../../data/page";
 import { useRights } from "../../data/rights";
 import type { Channel, Trial } from "../../data/types";
 import { channelState } from "../../judge/channel";
 import { integer } from "../../text/units";
 
+// The monitor answers when the channel has timed out, and a channel's timeout is at most 2 minutes.
+const TEST_TIMEOUT = 2 * MINUTE + 10_000;
+
 function TestButton({ channel }: { channel: string }) {
   const { may, why } = useRights();
   const [trial, setTrial] = useState<Trial>();
-  const [problem, setProblem] = useState<Error>();
-  const [busy, setBusy] = useState(false);
-  const test = async () => {
-    setBusy(true);
-    setProblem(undefined);
-    await change<Trial>("POST", "/api/v1/alerts/test", { channel }).then(setTrial).catch(setProblem);
-    setBusy(false);
-  };
+  const test = useAction(async () => {
+    setTrial(undefined);
+    setTrial(await change<Trial>("POST", "/api/v1/alerts/test", { channel }, TEST_TIMEOUT));
+    resources.refresh("/api/v1/alerts/channels");
+  });
   if (!may("alert")) return <span title={why("alert")}>—</span>;
   return (
     <>
       {trial && (
         <span role="status">
           <Sign tone={trial.delivered ? "ok" : "crit"} />
-          {trial.delivered ? `delivered in ${trial.took_ms} ms` : (trial.why ?? trial.result)}{" "}
+          {trial.delivered ? `delivered in ${trial.took_ms} ms` : `not delivered: ${trial.why ?? trial.result}`}{" "}
         </span>
       )}
-      <button type="button" onClick={test} disabled={busy}>
-        {busy ? "Sending" : "Send a test"}
-      </button>
-      <ProblemText problem={problem} />
+      <ActionButton action={test} type="button">
+        {test.isRunning ? "Sending" : "Send a test"}
+      </ActionButton>
+      <ProblemText problem={test.problem} />
     </>
   );
 }

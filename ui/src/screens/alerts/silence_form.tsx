@@ -1,6 +1,7 @@
 // A new silence, with the alerts and messages that it mutes.
-import { type FormEvent, type KeyboardEvent, useEffect, useState } from "react";
+import { type KeyboardEvent, useEffect, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
+import { ActionButton, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Pick } from "../../components/pick";
 import { change } from "../../data/client";
@@ -9,15 +10,10 @@ import { useRights } from "../../data/rights";
 import type { Alert, SilencePreview } from "../../data/types";
 import { type Label, withLabel } from "../../judge/silence";
 import { fieldText, fieldTime, since } from "../../text/time";
-import { count, UNKNOWN } from "../../text/units";
+import { count, exact, parseDuration, UNKNOWN } from "../../text/units";
 
 const PATH = "/api/v1/silences";
-const LENGTHS = [
-  { value: "1h", text: "1 h", hours: 1 },
-  { value: "4h", text: "4 h", hours: 4 },
-  { value: "24h", text: "1 d", hours: 24 },
-  { value: "168h", text: "7 d", hours: 168 },
-];
+const LENGTHS = ["30 min", "1 h", "4 h", "1 d", "7 d"].map((text) => ({ value: text, text }));
 
 interface Effect {
   preview: SilencePreview | undefined;
@@ -165,43 +161,43 @@ interface Props {
   onCreated?: (() => void) | undefined;
 }
 
+/** In a narrow window or beside a long list, the form is far from the button that opens it. */
+function reveal(form: HTMLFormElement | null): void {
+  if (!form) return;
+  form.focus({ preventScroll: true });
+  const { top } = form.getBoundingClientRect();
+  if (top < 0 || top > innerHeight / 2) form.scrollIntoView();
+}
+
 export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCreated }: Props) {
   const [matchers, setMatchers] = useState(initial);
   const [start, setStart] = useState(Number.NaN);
-  const [length, setLength] = useState("4h");
-  const [problem, setProblem] = useState<Error>();
+  const [length, setLength] = useState("4 h");
   const [asked, setAsked] = useState(false);
   const { namesAuthor } = useRights();
   const effect = useEffectOf(matchers);
   const now = useNow(MINUTE);
-  const chosen = LENGTHS.find((each) => each.value === length);
+  const seconds = parseDuration(length);
   const firing = alerts?.filter((each) => each.state === "firing");
   const isCritical = firing?.some((each) => each.severity === "critical" && effect.preview?.alerts.includes(each.id));
   const isLater = start > now;
-  const send = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
+  const send = useAction(async (form) => {
     if (isCritical && !asked) return setAsked(true);
-    const form = new FormData(event.currentTarget);
     const by = String(form.get("by") ?? "");
     if (by) saveName(by);
-    const comment = String(form.get("comment"));
-    try {
-      await change("POST", PATH, {
-        matchers,
-        for: length,
-        comment,
-        ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
-        ...(by ? { created_by: by } : {}),
-      });
-      resources.refresh("/api/v1/");
-      onClose();
-      onCreated?.();
-    } catch (error) {
-      setProblem(error as Error);
-    }
-  };
+    await change("POST", PATH, {
+      matchers,
+      for: `${seconds}s`,
+      comment: String(form.get("comment")),
+      ...(isLater ? { starts_at: new Date(start).toISOString() } : {}),
+      ...(by ? { created_by: by } : {}),
+    });
+    resources.refresh("/api/v1/");
+    onClose();
+    onCreated?.();
+  });
   return (
-    <form className="aside" onSubmit={send} aria-label="Silence">
+    <form className="aside silence" ref={reveal} tabIndex={-1} onSubmit={send.start} aria-label="Silence">
       <h2>Silence</h2>
       {choices && <Choose choices={choices} matchers={matchers} onChange={setMatchers} />}
       <Matchers matchers={matchers} onChange={setMatchers} />
@@ -215,9 +211,21 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
           />
         </label>
       )}
-      <p className="label">Duration</p>
-      <Pick label="Duration" choices={LENGTHS} value={length} onPick={setLength} />
-      <span className="note"> ends {since((isLater ? start : now) + (chosen?.hours ?? 0) * 3_600_000, now)}</span>
+      <label>
+        Duration
+        <input
+          value={length}
+          autoCapitalize="off"
+          aria-describedby="silence-end"
+          onChange={(event) => setLength(event.target.value)}
+        />
+      </label>
+      <Pick label="Common durations" choices={LENGTHS} value={length} onPick={setLength} />
+      <p id="silence-end" className={seconds ? "note" : "note warn"}>
+        {seconds
+          ? `Ends ${since((isLater ? start : now) + seconds * 1000, now)}`
+          : "Enter a duration with its unit, such as 45m, 1h30m or 3d."}
+      </p>
       <label>
         Reason
         <input name="comment" required />
@@ -232,16 +240,16 @@ export function SilenceForm({ matchers: initial, choices, alerts, onClose, onCre
       <p className="note section">
         Matching alerts stay muted even if they become critical. All others are still sent.
       </p>
-      <ProblemText problem={problem} />
+      <ProblemText problem={send.problem} />
       {asked && (
         <p className="problem" role="alert">
           This silence mutes a critical alert that is firing. Press the button again to confirm.
         </p>
       )}
       <p className="actions">
-        <button className="first" type="submit" disabled={matchers.length === 0}>
-          {asked ? "Silence the critical alert" : `Silence for ${chosen?.text}`}
-        </button>
+        <ActionButton action={send} className="first" type="submit" disabled={matchers.length === 0 || !seconds}>
+          {asked ? "Silence the critical alert" : `Silence for ${exact(seconds)}`}
+        </ActionButton>
         <button className="plain" type="button" onClick={onClose}>
           Cancel
         </button>

@@ -1,5 +1,5 @@
 // Silences, and how to end them.
-import { useState } from "react";
+import { ActionButton, useAction } from "../../components/action";
 import { Block, ProblemText } from "../../components/block";
 import { Moment } from "../../components/moment";
 import { change } from "../../data/client";
@@ -11,11 +11,10 @@ import { UNKNOWN } from "../../text/units";
 
 function Row({ silence, now }: { silence: Silence; now: number }) {
   const { maySomewhere } = useRights();
-  const [problem, setProblem] = useState<Error>();
-  const end = () =>
-    change("DELETE", `/api/v1/silences/${encodeURIComponent(silence.id)}`)
-      .then(() => resources.refresh("/api/v1/"))
-      .catch(setProblem);
+  const end = useAction(async () => {
+    await change("DELETE", `/api/v1/silences/${encodeURIComponent(silence.id)}`);
+    resources.refresh("/api/v1/");
+  });
   return (
     <tr>
       <td>{silence.state}</td>
@@ -36,11 +35,11 @@ function Row({ silence, now }: { silence: Silence; now: number }) {
       <td className="wrap">{silence.comment ?? ""}</td>
       <td className="num">
         {silence.state !== "expired" && maySomewhere("alert") && (
-          <button type="button" className="plain" onClick={end}>
+          <ActionButton action={end} type="button" className="plain">
             End silence
-          </button>
+          </ActionButton>
         )}
-        <ProblemText problem={problem} />
+        <ProblemText problem={end.problem} />
       </td>
     </tr>
   );

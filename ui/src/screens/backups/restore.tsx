@@ -70,6 +70,11 @@ export function Restore({ page }: { page: Backups }) {
         </h2>
         <p className="second">Plan a restore of the whole cluster to the latest state that is stored. {EFFECT}</p>
         {command && <Command text={command} />}
+        {page.backups.some((backup) => backup.encryption) && (
+          <p className="second">
+            Encrypted backups need your secret key. First run <code>export AGE_KEY_FILE=/path/to/key</code>.
+          </p>
+        )}
         {commands && periods.length > 0 && <PointInTime commands={commands} periods={periods} now={now} />}
       </div>
     </section>

@@ -34,12 +34,7 @@ const nameOf = (run: Run, now: number) => `${run.type ?? "mixed"}, ${since(parse
 /** Chooses the run that another one is compared with; the address holds the choice. */
 export function Against({ run, earlier, chosen }: { run: Run; earlier: readonly Run[]; chosen: string | null }) {
   const now = useNow(MINUTE);
-  // The server compares only those.
-  const listed = useBenchmarks().data?.benchmarks ?? [];
-  const others = earlier.filter(
-    (each) =>
-      each.id !== run.id && each.result && each.type === run.type && listed.some((known) => known.id === each.id),
-  );
+  const others = earlier.filter((each) => each.id !== run.id && each.result && each.type === run.type);
   if (others.length === 0) return null;
   return (
     <select

@@ -1,6 +1,7 @@
 // What happened in an incident, and what people wrote about it.
-import { type FormEvent, useRef, useState } from "react";
+import { useRef, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
+import { ActionButton, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Fold } from "../../components/fold";
 import { Moment } from "../../components/moment";
@@ -31,34 +32,22 @@ function Words({ entry }: { entry: IncidentFact }) {
 function NoteForm({ story }: { story: IncidentStory }) {
   const { may, namesAuthor } = useRights();
   const field = useRef<HTMLInputElement>(null);
-  const [isSending, setSending] = useState(false);
-  const [problem, setProblem] = useState<Error>();
+  const action = useAction(async (form) => {
+    const [text, by] = [String(form.get("text") ?? ""), String(form.get("by") ?? "")];
+    if (by) saveName(by);
+    const path = `/api/v1/incidents/${encodeURIComponent(story.id)}`;
+    await change("POST", `${path}/notes`, { text, ...(by ? { by } : {}) }).finally(() => field.current?.focus());
+    resources.refresh(path);
+    if (field.current) field.current.value = "";
+  });
   if (!may("alert", story.cluster)) return <ReadOnly action="alert" cluster={story.cluster} />;
   // An acknowledgement may have asked for the name since this form was shown.
   const fillName = (form: HTMLFormElement | null) => {
     const by = form?.elements.namedItem("by");
     if (by instanceof HTMLInputElement && !by.value) by.value = savedName();
   };
-  const send = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const [text, by] = [String(form.get("text") ?? ""), String(form.get("by") ?? "")];
-    if (by) saveName(by);
-    setSending(true);
-    setProblem(undefined);
-    try {
-      const path = `/api/v1/incidents/${encodeURIComponent(story.id)}`;
-      await change("POST", `${path}/notes`, { text, ...(by ? { by } : {}) });
-      resources.refresh(path);
-      if (field.current) field.current.value = "";
-    } catch (error) {
-      setProblem(error as Error);
-    }
-    setSending(false);
-    field.current?.focus();
-  };
   return (
-    <form className="note-form" onSubmit={send}>
+    <form className="note-form" onSubmit={action.start}>
       <input
         ref={field}
         onFocus={(event) => fillName(event.target.form)}
@@ -79,10 +68,10 @@ function NoteForm({ story }: { story: IncidentStory }) {
           placeholder="Your name"
         />
       )}
-      <button type="submit" disabled={isSending}>
+      <ActionButton action={action} type="submit">
         Add
-      </button>
-      <ProblemText problem={problem} />
+      </ActionButton>
+      <ProblemText problem={action.problem} />
     </form>
   );
 }

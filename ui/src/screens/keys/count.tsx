@@ -1,5 +1,6 @@
 // The count of the keys: its progress, why there is none, and the button that starts one.
 import { useEffect, useState } from "react";
+import { ActionButton, useAction } from "../../components/action";
 import { ProblemText } from "../../components/block";
 import { Progress } from "../../components/level";
 import { Prose } from "../../components/prose";
@@ -16,17 +17,13 @@ export function Count({ history }: { history: PrefixHistory }) {
   const { cluster, measured_at } = history;
   const { may, why } = useRights();
   const { text, share, isRunning } = countState(history, useNow());
-  const [isSending, setSending] = useState(false);
   const [refusal, setRefusal] = useState<{ problem: Error; after: string | null }>();
   useEffect(() => {
     if (!isRunning) return;
     const timer = setInterval(() => resources.refresh(COUNT_PATH), 1000);
     return () => clearInterval(timer);
   }, [isRunning]);
-  const start = async () => {
-    // A disabled button would lose the focus.
-    if (isSending || isRunning) return;
-    setSending(true);
+  const start = useAction(async () => {
     setRefusal(undefined);
     try {
       await change("POST", query("/api/v1/kv/prefixes/count", { cluster }));
@@ -34,15 +31,14 @@ export function Count({ history }: { history: PrefixHistory }) {
       setRefusal({ problem: new Error(sentence((error as Error).message)), after: measured_at });
     }
     resources.refresh(COUNT_PATH);
-    setSending(false);
-  };
+  });
   const isRefused = refusal?.after === measured_at && !isRunning;
   return (
     <div className="key-count">
       {may("operate", cluster) && (
-        <button type="button" aria-disabled={isSending || isRunning} onClick={start}>
+        <ActionButton action={start} type="button" aria-disabled={isRunning}>
           Count now
-        </button>
+        </ActionButton>
       )}
       {share !== null && <Progress part={share} />}
       {isRefused ? (

@@ -1,6 +1,7 @@
 // Planned work before it starts: which members, for how long, whether it is safe now, and what is not sent meanwhile.
-import { type FormEvent, useMemo, useState } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 import { savedName, saveName } from "../../components/acknowledge";
+import { ActionButton, useAction } from "../../components/action";
 import { Loading, ProblemText } from "../../components/block";
 import { Name } from "../../components/name";
 import { Pick } from "../../components/pick";
@@ -142,7 +143,8 @@ function Effect({ plan, end }: { plan: MaintenancePlan; end: string }) {
 
 const HOUR = 3_600_000;
 
-export function ChooseMaintenance({ cluster }: { cluster: string }) {
+/** `children` are shown above the form. */
+export function ChooseMaintenance({ cluster, children }: { cluster: string; children: ReactNode }) {
   usePageTitle(`Maintenance · ${cluster}`);
   const rights = useRights();
   const may = rights.may("alert", cluster);
@@ -151,7 +153,6 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
   const [length, setLength] = useState("1h");
   const [start, setStart] = useState("now");
   const [times, setTimes] = useState({ start: now + HOUR, end: now + 2 * HOUR });
-  const [problem, setProblem] = useState<Error>();
   const isLater = start === "later";
   const begins = isLater ? times.start : now;
   const ends =
@@ -166,14 +167,14 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
     ...(length === "" ? { until: Number.isNaN(times.end) ? "" : new Date(times.end).toISOString() } : { for: length }),
   };
   const { plan, problem: refusal } = useMaintenancePlan(may && members.length > 0 ? wanted : null);
-  const send = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+  const send = useAction(async (form) => {
     const by = String(form.get("by") ?? "");
     if (by) saveName(by);
     const reason = String(form.get("reason") ?? "");
-    await startMaintenance({ ...wanted, ...(reason ? { reason } : {}), ...(by ? { by } : {}) }).catch(setProblem);
-  };
+    await startMaintenance({ ...wanted, ...(reason ? { reason } : {}), ...(by ? { by } : {}) });
+    // The form stays on the page, and must not offer the same maintenance again.
+    if (isLater) setStart("now");
+  });
   const time = (name: "start" | "end", text: string) => (
     <label>
       {text}
@@ -196,9 +197,10 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
           <ReadOnly action="alert" cluster={cluster} />
         </div>
       </div>
+      {children}
       {may && (
         <div className="split maintenance">
-          <form onSubmit={send} aria-label="Maintenance">
+          <form onSubmit={send.start} aria-label="Maintenance">
             <section className="section">
               <h2>Members</h2>
               {all.plan ? (
@@ -234,11 +236,11 @@ export function ChooseMaintenance({ cluster }: { cluster: string }) {
                 </label>
               )}
             </div>
-            <ProblemText problem={problem ?? refusal} />
+            <ProblemText problem={send.problem ?? refusal} />
             <p className="actions">
-              <button type="submit" className="first" disabled={!plan || members.length === 0}>
+              <ActionButton action={send} type="submit" className="first" disabled={!plan || members.length === 0}>
                 {isLater ? `Schedule maintenance until ${end}` : `Start maintenance until ${end}`}
-              </button>
+              </ActionButton>
             </p>
           </form>
           <div className="aside">{plan ? <Effect plan={plan} end={end} /> : !refusal && <Loading />}</div>

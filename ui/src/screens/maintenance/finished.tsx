@@ -83,6 +83,11 @@ export function FinishedMaintenance({ work }: { work: Maintenance }) {
   const now = useNow(MINUTE);
   const status = useStatus(work.cluster).data;
   usePageTitle(`Maintenance on ${work.cluster}`);
+  const start = parse(work.starts_at) ?? now;
+  if ((parse(work.ended_at) ?? start) < start) {
+    const note = `It was scheduled by ${work.by} for ${span(start, parse(work.until) ?? start, now)}.`;
+    return <HeadlineSection headline={work.headline} quorum={quorumOf(status)} note={note} />;
+  }
   return (
     <>
       <HeadlineSection

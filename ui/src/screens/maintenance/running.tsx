@@ -16,6 +16,18 @@ import { age, count } from "../../text/units";
 import { StillSent, Suppressed, WorkTable } from "./parts";
 
 const LONGER = 30 * MINUTE;
+const END = {
+  text: "End now",
+  title: "End the maintenance now?",
+  effect: "Suppression stops. Alerts that are still firing are sent immediately.",
+  confirm: "End maintenance",
+};
+const CANCEL = {
+  text: "Cancel the maintenance",
+  title: "Cancel the scheduled maintenance?",
+  effect: "It will not start, and no alerts will be suppressed.",
+  confirm: "Cancel the maintenance",
+};
 
 /** "Maintenance by ann since 14:05: “etcd 3.6.13”. 2 of 3 members are done." */
 function noteOf(work: Maintenance, now: number): string {
@@ -43,10 +55,7 @@ function Time({ work, now }: { work: Maintenance; now: number }) {
       {may("alert", work.cluster) && (
         <p className="actions">
           <Question
-            text="End now"
-            title="End the maintenance now?"
-            effect="Suppression stops. Alerts that are still firing are sent immediately."
-            confirm="End maintenance"
+            {...(work.state === "planned" ? CANCEL : END)}
             onConfirm={async () => {
               await endMaintenance(id);
             }}
