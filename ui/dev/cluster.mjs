@@ -1,8 +1,9 @@
 // Starts etcd members and a monitor on loopback, for the dev server and the browser tests.
 // Usage: node dev/cluster.mjs [MEMBERS]: prints the monitor's URL, and stops everything on Ctrl-C.
 import { spawn } from "node:child_process";
-import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createReceiver } from "node:http";
+import { get } from "node:https";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,6 +50,17 @@ export class Program {
     if (this.child.exitCode === null && this.child.signalCode === null) this.child.kill(signal);
     await this.ended;
   }
+}
+
+/** Starts a server that prints its URL first. */
+export async function startServer(command, args, log) {
+  const program = new Program(command, args, log);
+  const url = () => /https?:\/\/127\.0\.0\.1:\d+/.exec(readFileSync(log, "utf8"))?.[0] ?? "";
+  await waitFor(async () => url() !== "", `${command} prints its URL`).catch(async (error) => {
+    await program.stop();
+    throw new Error(`${error.message}\n${readFileSync(log, "utf8")}`);
+  });
+  return { program, url: url() };
 }
 
 export class EtcdCluster {
@@ -140,8 +152,9 @@ export class Monitor {
     monitor.folder = mkdtempSync(join(tmpdir(), "etcd-monitor-ui-"));
     monitor.binary = binary;
     [monitor.port] = await freePorts(1);
-    monitor.url = `http://127.0.0.1:${monitor.port}`;
     const { api = {}, ...rest } = more;
+    monitor.certificate = api.tls?.cert_file;
+    monitor.url = `${api.tls ? "https" : "http"}://127.0.0.1:${monitor.port}`;
     writeFileSync(
       join(monitor.folder, "config.yaml"),
       JSON.stringify({
@@ -161,7 +174,16 @@ export class Monitor {
       [`--config=${join(this.folder, "config.yaml")}`],
       join(this.folder, "monitor.log"),
     );
-    await waitFor(async () => (await fetch(`${this.url}/health?ready`)).ok, "the monitor is ready");
+    await waitFor(() => this.isReady(), "the monitor is ready");
+  }
+  async isReady() {
+    const url = `${this.url}/health?ready`;
+    if (!this.certificate) return (await fetch(url)).ok;
+    // fetch() cannot be told to trust a certificate.
+    return new Promise((resolve, reject) => {
+      const ca = readFileSync(this.certificate);
+      get(url, { ca }, (answer) => resolve(answer.resume().statusCode === 200)).on("error", reject);
+    });
   }
   async stop() {
     await this.program.stop();
