@@ -54,7 +54,7 @@ function Preview({ effect, firing }: { effect: Effect; firing: number | undefine
             </td>
           </tr>
           <tr>
-            <td className="wrap">Would have muted in the last 7 days</td>
+            <td>Would have muted in 7 days</td>
             <td className="num">
               <b>{preview?.notifications_7d ?? UNKNOWN}</b>{" "}
               {preview?.notifications_7d === 1 ? "notification" : "notifications"}
