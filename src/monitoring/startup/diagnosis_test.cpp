@@ -452,6 +452,15 @@ TEST(LastStarts, ReplaceTheAdviceOfSingleLines) {
   EXPECT_EQ(solved.problems.at(0).standing, etcdlog::Standing::kSolved);
 }
 
+TEST(LastStarts, ShowAMemberThatNeverBecomesReady) {
+  etcdlog::LogReader reader({TimeZone::utc(), *parse_rfc3339("2026-03-02")});
+  for (int i = 0; i < 4; ++i) reader.add(start_line(1) + "\n");
+  reader.end();
+  const auto explained = startup::explain(reader, 20);
+  ASSERT_EQ(explained.start.size(), 1U);
+  EXPECT_THAT(explained.start[0].headline, HasSubstr("keeps being ended while it starts"));
+}
+
 }  // namespace
 
 }  // namespace etcdmon::startup

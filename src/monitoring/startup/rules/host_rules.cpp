@@ -382,10 +382,14 @@ MaybeFinding ended_while_starting(const Situation& /*situation*/, const Subject&
       });
   const bool has_timeout =
       std::ranges::any_of(unfinished, is_timed_out) || probe != report.events.rend();
+  const bool is_loop = count - (subject.is_running() ? 1 : 0) >= 3;
   auto finding =
       has_timeout
           ? finding_for(subject, "ended-while-starting",
                         fmt::format("{} is ended before it has finished starting.", subject.name()))
+      : is_loop
+          ? finding_for(subject, "restarted-repeatedly",
+                        fmt::format("{} keeps being ended while it starts.", subject.name()))
           : finding_for(subject, kUnknownCause,
                         fmt::format("{} was ended, and the cause is not known.", subject.name()));
   const auto ended = std::find_if(unfinished.rbegin(), unfinished.rend(), [&](const Start& each) {
