@@ -5,10 +5,12 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "alert/rule_input.hpp"
+#include "base/key_prefix.hpp"
 
 namespace etcdmon::prefixes {
 
@@ -16,6 +18,11 @@ namespace etcdmon::prefixes {
 /// same prefix.
 class GrowthFindings {
  public:
+  /// A benchmark is planned work, stops below the quota and deletes its keys. So the first path
+  /// segment of `benchmark_prefix`, which scheduled benchmarks also use, has no findings.
+  explicit GrowthFindings(std::string_view benchmark_prefix)
+      : own_keys_(path_prefix(benchmark_prefix, "", 1)) {}
+
   std::vector<alert::Finding> set_daily(const std::string& cluster,
                                         std::vector<alert::Finding> findings) {
     clusters_[cluster].daily = std::move(findings);
@@ -36,14 +43,19 @@ class GrowthFindings {
 
   std::vector<alert::Finding> joined(const std::string& cluster) const {
     auto found = clusters_.at(cluster);
-    if (!found.rapid) return std::move(found.daily);
-    std::erase_if(found.daily, [&found](const alert::Finding& finding) {
-      return finding.subject == found.rapid->subject;
+    if (found.rapid) {
+      std::erase_if(found.daily, [&found](const alert::Finding& finding) {
+        return finding.subject == found.rapid->subject;
+      });
+      found.daily.push_back(*std::move(found.rapid));
+    }
+    std::erase_if(found.daily, [this](const alert::Finding& finding) {
+      return finding.subject.starts_with(own_keys_);
     });
-    found.daily.push_back(*std::move(found.rapid));
     return std::move(found.daily);
   }
 
+  std::string own_keys_;
   std::map<std::string, Found> clusters_{};
 };
 

@@ -16,6 +16,7 @@
 #include "app/daemon/reports.hpp"
 #include "app/state_database.hpp"
 #include "async/task_scope.hpp"
+#include "bench/spec.hpp"
 #include "insight/forecast/cluster_past.hpp"
 #include "prefixes/clients/expired_keys.hpp"
 #include "prefixes/growth_findings.hpp"
@@ -234,7 +235,7 @@ Insight::Insight(const Parts& parts)
     : objectives_(std::make_unique<Objectives>(parts)),
       reports_(std::make_unique<Reports>(parts, *objectives_)),
       anomalies_(std::make_unique<Anomalies>(parts)),
-      growth_(std::make_unique<prefixes::GrowthFindings>()),
+      growth_(std::make_unique<prefixes::GrowthFindings>(bench::RunSpec{}.prefix)),
       key_counter_(make_key_counter(parts, *growth_)),
       write_sampler_(make_write_sampler(parts, *key_counter_, *growth_)),
       forecasts_(std::make_unique<Forecasts>(parts)) {}
