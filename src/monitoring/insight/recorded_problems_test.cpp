@@ -104,6 +104,17 @@ std::vector<EventLogEntry> record_once(model::ClusterView& view, alert::ProblemR
   return events;
 }
 
+TEST(RecordedProblems, RememberThatTheyWerePlanned) {
+  auto record = alert::problem_of("MemberUnreachable", "m1", Severity::kWarning, kLogBegins + 5s);
+  record.until = kLogBegins + 18s;
+  record.is_planned = true;
+  const std::vector events{logged(5, "member_down", "m1"), logged(18, "member_up", "m1"),
+                           insight::to_log_entry(record, "prod")};
+  const auto found = recorded_problems(events, nullptr);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_TRUE(found[0].is_planned);
+}
+
 TEST(RecordedProblems, AreSeveralIfOneAlertSpansSeveralFaults) {
   const model::Diagnosis disk{
       .kind = model::CauseKind::kDisk, .certainty = model::Certainty::kLikely, .members = {"m1"}};

@@ -68,7 +68,8 @@ Problem worst_of_incident(const Problem& ended, const model::ClusterView& cluste
   const auto order = [](const Problem& one) { return std::pair(rank_of(one), one.since); };
   const auto* worst = &ended;
   for (const auto& record : *cluster.problems) {
-    if (record.incident == ended.incident && record.until && order(record) < order(*worst))
+    if (record.incident == ended.incident && record.until && !record.is_planned &&
+        order(record) < order(*worst))
       worst = &record;
   }
   return *worst;

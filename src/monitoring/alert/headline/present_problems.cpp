@@ -13,6 +13,7 @@
 #include "alert/headline/cause_problem.hpp"
 #include "alert/headline/failed_requests.hpp"
 #include "alert/maintenance/expected_alerts.hpp"
+#include "model/equal_hashes.hpp"
 #include "model/peer_finding.hpp"
 #include "model/recorded_cause.hpp"
 #include "model/service.hpp"
@@ -107,6 +108,9 @@ void add_state(std::string_view subject, const ClusterView& cluster, Problem& pr
         problem.kind = kElection;
         problem.severity = Severity::kWarning;
       }
+      return;
+    case kCorruptAlarm:
+      problem.is_repaired = model::is_corruption_repaired(cluster.observation, cluster.assessment);
       return;
     case kCertificateExpired:
       if (const auto* const expired = certificate_of(subject, cluster))
@@ -254,6 +258,14 @@ bool is_planned(const ClusterView& cluster, std::string_view rule, std::string_v
          is_expected(*cluster.maintenance, rule, subject, cluster.assessment.at.wall);
 }
 
+// Its alert may still fire after the end of the maintenance.
+bool has_ended_as_planned(const Problem& problem, const ClusterView& cluster) {
+  return problem.until && cluster.problems &&
+         std::ranges::any_of(*cluster.problems, [&problem](const Problem& record) {
+           return record.is_planned && record.alert_id == problem.alert_id;
+         });
+}
+
 // Marks the verdicts that they report.
 void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
                 std::vector<Problem>& problems) {
@@ -265,9 +277,10 @@ void add_alerts(const ClusterView& cluster, std::vector<bool>& reported,
     if (!counts || alert->severity == Severity::kInfo || is_proposal(alert->rule)) continue;
     // Thousands of them may fire, and the first one says enough.
     if (last_of_user != nullptr && last_of_user->rule == alert->rule) continue;
-    if (is_planned(cluster, alert->rule, alert->subject)) continue;
     last_of_user = find_rule(alert->rule) == nullptr ? alert.get() : nullptr;
-    problems.push_back(problem_of(*alert, &cluster));
+    auto& problem = problems.emplace_back(problem_of(*alert, &cluster));
+    problem.is_planned =
+        is_planned(cluster, alert->rule, alert->subject) || has_ended_as_planned(problem, cluster);
     if (const auto verdict = verdict_of(*alert, cluster); verdict < reported.size())
       reported[verdict] = true;
   }
@@ -280,14 +293,13 @@ void add_verdicts(const ClusterView& cluster, const std::vector<bool>& reported,
   for (std::size_t i = 0; i < reported.size(); ++i) {
     const auto& verdict = cluster.assessment.verdicts[i];
     const auto rule = rule_of(verdict);
-    if (reported[i] || !counts_against_health(verdict) ||
-        is_planned(cluster, rule, verdict.subject))
-      continue;
+    if (reported[i] || !counts_against_health(verdict)) continue;
     auto& problem = problems.emplace_back(problem_of(rule, verdict.subject, verdict.severity,
                                                      now.wall - (now.steady - verdict.since)));
     problem.alert_id = fingerprint(cluster.cluster, rule, verdict.subject);
     problem.summary = verdict.summary;
     problem.fires = false;
+    problem.is_planned = is_planned(cluster, rule, verdict.subject);
     add_state(verdict.subject, cluster, problem);
     problem.otherwise = effect_of_others(cluster);
   }
@@ -326,6 +338,7 @@ std::vector<Problem> reported_problems(const ClusterView& cluster) {
 
 Problems problems_of(const ClusterView& cluster, const model::Diagnosis& cause) {
   auto problems = reported_problems(cluster);
+  std::erase_if(problems, [](const Problem& problem) { return problem.is_planned; });
   add_risk(cluster, problems);
   if (cause.is_known() && cluster.assessment.healthy == true)
     problems.emplace_back(problem_of(cause)).since = start_of(cause, cluster);

@@ -8,10 +8,11 @@
 namespace etcdmon::alert {
 
 /// The problems of firing alerts, and of verdicts whose alerts are still pending. Info alerts are
-/// not problems, since they also fire on healthy clusters. Neither is a proposed repair, or what a
-/// maintenance causes.
+/// not problems, since they also fire on healthy clusters. Neither is a proposed repair. What a
+/// maintenance causes has `is_planned`.
 std::vector<Problem> reported_problems(const model::ClusterView& cluster);
-/// The reported problems and the one that `cause` implies, ranked. diagnose() returns `cause`.
+/// The reported problems that are not planned, and the one that `cause` implies, ranked. diagnose()
+/// returns `cause`.
 Problems problems_of(const model::ClusterView& cluster, const model::Diagnosis& cause);
 
 /// The problem that a pending or firing alert reports. It has `until` if the view shows that it has

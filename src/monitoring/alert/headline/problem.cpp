@@ -98,6 +98,10 @@ Texts texts_of(const Problem& problem) {
     if (problem.kind == kMemberDown) texts.text = "{number} cannot join the cluster.";
     texts.impact = "{members} {are} running, but cannot join the cluster.";
   }
+  if (problem.is_repaired) {
+    texts.text = "The CORRUPT alarm is still active.";
+    texts.impact = "All writes have failed since {since}. The members have the same data.";
+  }
   if (!problem.is_unproven) return texts;
   if (problem.kind == kMemberNotServing) {
     texts.impact = "Requests to {members} have been slow or failing since {since}.";

@@ -17,6 +17,8 @@ constexpr std::chrono::seconds kShortestWithoutAlert{5};
 
 void continue_record(Problem& record, Problem problem) {
   problem.since = record.since;
+  // A problem that began before a maintenance, or that outlasts it, was not planned.
+  problem.is_planned = record.is_planned && (problem.is_planned || problem.until);
   if (record.fires) {
     problem.summary = std::move(record.summary);
     problem.severity = record.severity;
@@ -61,12 +63,14 @@ std::vector<Problem> ProblemRecorder::note(const model::ClusterView& view) {
   std::erase_if(open_, [&](const Problem& record) {
     if (!record.until || now - *record.until < kRecordContinues) return false;
     ended_.insert(record.alert_id);
-    if (record.fires || *record.until - *record.since >= kShortestWithoutAlert)
+    if (record.fires || record.is_planned || *record.until - *record.since >= kShortestWithoutAlert)
       complete.push_back(record);
     return true;
   });
   for (const auto& record : complete) logged_[record.alert_id] = record;
   std::erase_if(logged_, [&view](const auto& last) {
+    if (last.second.is_planned)
+      return std::ranges::count(*view.alerts, last.first, &model::Alert::id) == 0;
     const auto& id = last.second.incident;
     return id.empty() || std::ranges::count(*view.alerts, id, &model::Alert::incident) == 0;
   });

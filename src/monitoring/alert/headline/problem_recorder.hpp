@@ -21,7 +21,8 @@ class ProblemRecorder {
   /// Call it with each view, once that has its alerts and its maintenance. Returns the records
   /// that are complete, for the event log.
   std::vector<Problem> note(const model::ClusterView& view);
-  /// For ClusterView::problems. Also has the logged records of incidents that are still open.
+  /// For ClusterView::problems. Also has the logged records of incidents that are still open, and
+  /// those of planned work whose alerts still fire.
   std::shared_ptr<const std::vector<Problem>> current() const;
 
  private:

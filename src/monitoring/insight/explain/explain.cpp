@@ -168,9 +168,26 @@ std::string nothing_found(const RecordedPast& past, const Explanation& explanati
                      searched.count());
 }
 
+// A member that is stopped as planned is a change, not a problem that needs a cause.
+RecordedPast without_planned_work(RecordedPast past) {
+  std::erase_if(past.causes, [&past](const RecordedCause& record) {
+    const auto is_planned = [&](const std::string& alert_id) {
+      return std::ranges::any_of(past.problems, [&](const alert::Problem& problem) {
+        return problem.is_planned && problem.alert_id == alert_id &&
+               record.overlaps(problem.since.value_or(past.at),
+                               problem.until.value_or(WallTime::max()));
+      });
+    };
+    return !record.alerts.empty() && std::ranges::all_of(record.alerts, is_planned);
+  });
+  std::erase_if(past.problems, [](const alert::Problem& problem) { return problem.is_planned; });
+  return past;
+}
+
 }  // namespace
 
-Explanation explain(const RecordedPast& past) {
+Explanation explain(const RecordedPast& recorded) {
+  const auto past = without_planned_work(recorded);
   Explanation out;
   const auto& begins = past.first_value;
   out.searched_from =

@@ -34,6 +34,7 @@ struct RecordedPast {
   std::vector<model::RecordedCause> causes{};  ///< the oldest first
   std::vector<alert::Problem> problems{};      ///< see recorded_problems()
   std::vector<FailedRequests> failures{};
+  bool has_seconds = false;  ///< `at` was typed with seconds, so 03:12:00 is not a whole minute
 };
 
 /// Read from the history before and after the time in question.
@@ -73,6 +74,7 @@ struct ExplainedProblem {
   std::vector<std::string> alerts{};       ///< ids of those that report it
   alert::SideObservations observations{};  ///< if the cause is not known
   std::string past_text{};                 ///< "m2 was down for 40 s."; empty: it lasts
+  std::size_t rank = 0;                    ///< in its list: 1 is the worst, or the newest of those
 };
 
 struct Explanation {
@@ -87,6 +89,6 @@ struct Explanation {
 
 /// Pure. It shows the problems and causes that were recorded, and neither chooses nor concludes
 /// one.
-Explanation explain(const RecordedPast& past);
+Explanation explain(const RecordedPast& recorded);
 
 }  // namespace etcdmon::insight

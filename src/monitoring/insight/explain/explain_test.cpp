@@ -279,6 +279,39 @@ TEST(Explain, IncludesAllOfTheMinuteThatWasTyped) {
   EXPECT_EQ(explain(quiet.past()).summary, "No problem was recorded at this time.");
 }
 
+TEST(Explain, DoesNotLeadWithWhatFollowedTheProblemAtTheTypedTime) {
+  for (const bool has_seconds : {false, true}) {
+    QuietPast quiet;
+    quiet.past().has_seconds = has_seconds;
+    quiet.problem("Partition", "", "A link is cut.", minutes(2), seconds(has_seconds ? -50 : -10));
+    quiet.problem("KeysDeleted", "", "900 keys were deleted.", seconds(-30)).severity =
+        model::Severity::kCritical;
+    EXPECT_THAT(explain(quiet.past()).summary, testing::StartsWith("A link is cut."))
+        << has_seconds;
+  }
+}
+
+TEST(Explain, RanksEarlierProblemsByImpactAndThenByTime) {
+  QuietPast quiet;
+  quiet.problem("QuorumLost", "", "prod is down.", minutes(20), minutes(19));
+  quiet.restart(minutes(9)).restart(minutes(6));
+  std::vector<std::size_t> ranks;
+  for (const auto& problem : explain(quiet.past()).earlier) ranks.push_back(problem.rank);
+  EXPECT_THAT(ranks, testing::ElementsAre(1, 3, 2));
+}
+
+TEST(Explain, ListsARestartDuringAMaintenanceOnlyAsAChange) {
+  QuietPast quiet;
+  quiet.restart(minutes(9)).restart(minutes(4)).add(minutes(4), "member_down", "m3", "m3 is down.");
+  quiet.past().problems.back().is_planned = true;
+  const auto found = explain(quiet.past());
+  ASSERT_EQ(found.earlier.size(), 1U);
+  EXPECT_EQ(found.earlier[0].since, kAsked - minutes(9));
+  ASSERT_EQ(found.occurrences.size(), 2U);
+  EXPECT_EQ(found.occurrences[0].until, found.earlier[0].until);
+  EXPECT_FALSE(found.occurrences[1].is_of_problem);
+}
+
 TEST(Explain, ListsTheWorstProblemFirstAndEachProblemOnce) {
   QuietPast quiet;
   quiet.problem("BackupAge", "", "The backup is old.", std::chrono::hours(50));

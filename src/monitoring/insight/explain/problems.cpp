@@ -1,6 +1,7 @@
 // Finds the problems at the time in question, each with its recorded cause.
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -20,9 +21,17 @@ using alert::Problem;
 constexpr std::size_t kMostProblems = 20;
 
 // A typed time includes all of its last unit: 03:12 also means a problem that began at 03:12:40.
-WallTime moment_meant(WallTime at, const std::vector<Problem>& problems) {
-  const bool is_minute = at == std::chrono::floor<std::chrono::minutes>(at);
-  const auto end = at + std::chrono::seconds(is_minute ? 60 : 1);
+// The moment does not move past the end of a problem, since that may be the one in question.
+WallTime moment_meant(const RecordedPast& past, const std::vector<Problem>& problems) {
+  const bool is_minute =
+      !past.has_seconds && past.at == std::chrono::floor<std::chrono::minutes>(past.at);
+  auto end = past.at + std::chrono::seconds(is_minute ? 60 : 1);
+  for (const auto& problem : problems) {
+    if (problem.fires && problem.since <= past.at && problem.until > past.at &&
+        !alert::is_loss(problem))
+      end = std::min(end, *problem.until);
+  }
+  auto at = past.at;
   for (const auto& problem : problems) {
     if (problem.since > at && problem.since < end) at = *problem.since;
   }
@@ -88,6 +97,7 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
                         .since = problem.since.value_or(past.at),
                         .until = alert::is_loss(problem) ? problem.since : problem.until});
       same = std::prev(listed.end());
+      same->rank = listed.size();
       if (problem.until) same->past_text = alert::describe_past(problem);
     }
     if (!problem.alert_id.empty()) same->alerts.push_back(problem.alert_id);
@@ -109,11 +119,14 @@ std::vector<ExplainedProblem> with_causes(const std::vector<Problem>& problems,
 
 void add_problems(const RecordedPast& past, Explanation& explanation) {
   auto all = all_problems(past);
-  const auto at = moment_meant(past.at, all);
+  const auto at = moment_meant(past, all);
   auto [present, ended] = alert::problems_at(std::move(all), at);
   std::erase_if(ended, [at](const Problem& problem) { return problem.until < at - kSearched; });
+  std::ranges::stable_sort(ended, std::greater(), &Problem::since);
+  std::vector<Problem> worst;
+  for (const auto i : alert::worst_first(ended)) worst.push_back(ended[i]);
   explanation.problems = with_causes(present, past, at);
-  explanation.earlier = with_causes(ended, past, std::nullopt);
+  explanation.earlier = with_causes(worst, past, std::nullopt);
   std::ranges::stable_sort(explanation.earlier, {}, &ExplainedProblem::since);
 }
 

@@ -35,7 +35,7 @@ class ExplanationPage {
       out_ += fmt::format("\nThe history begins at {}.\n", times_.of(*begins));
     if (!page_.missing.empty())
       out_ += "\n" + prose("Only events were searched: ", page_.missing + ".", 2);
-    if (is_cut_) out_ += "\nAdd --all for the older entries.\n";
+    if (is_cut_) out_ += "\nAdd --all for the other entries.\n";
     return std::move(out_);
   }
 
@@ -65,28 +65,41 @@ class ExplanationPage {
       out_ += prose("  Effect: ", problem.effects[i], 4);
   }
 
-  // Of too many rows, the newest ones are shown.
-  void add_section(std::string_view title, Rows rows, std::size_t most) {
-    if (!is_all() && rows.size() > most) {
-      rows.erase(rows.begin(), rows.end() - static_cast<std::ptrdiff_t>(most));
-      is_cut_ = true;
-    }
+  void add_section(std::string_view title, const Rows& rows) {
     if (!rows.empty()) out_ += fmt::format("\n{}\n{}", title, timed_lines(rows));
   }
 
+  // Of too many changes, the newest ones are shown.
   void add_changes() {
     Rows rows;
     for (const auto& finding : page_.findings) {
       if (finding.at && finding.of_problem != true && (is_all() || finding.is_minor != true))
         rows.emplace_back(times_.of(*finding.at, finding.is_to_the_minute == true), finding.text);
     }
-    add_section("What changed", std::move(rows), kMostChanges);
+    if (!is_all() && rows.size() > kMostChanges) {
+      rows.erase(rows.begin(), rows.end() - static_cast<std::ptrdiff_t>(kMostChanges));
+      is_cut_ = true;
+    }
+    add_section("What changed", rows);
+  }
+
+  // Of too many problems, the worst ones are shown. They stay in the order of time.
+  std::vector<const openapi::ExplainedProblem*> shown_earlier() {
+    std::vector<const openapi::ExplainedProblem*> shown;
+    for (const auto& problem : page_.earlier) {
+      if (is_shown(problem) && problem.since) shown.push_back(&problem);
+    }
+    while (!is_all() && shown.size() > kMostEarlier) {
+      shown.erase(std::ranges::max_element(shown, {}, [](const auto* one) { return one->rank; }));
+      is_cut_ = true;
+    }
+    return shown;
   }
 
   void add_earlier() {
     Rows rows;
-    for (const auto& problem : page_.earlier) {
-      if (!is_shown(problem) || !problem.since) continue;
+    for (const auto* const shown : shown_earlier()) {
+      const auto& problem = *shown;
       const bool has_past = !problem.past_text.empty() && !is_all();
       auto period = times_.of(*problem.since);
       if (!has_past && problem.until > problem.since) period += " to " + times_.of(*problem.until);
@@ -94,7 +107,7 @@ class ExplanationPage {
       if (const auto& cause = problem.cause; cause && is_all())
         rows.emplace_back("", fmt::format("{}: {}", cause_label(cause.certainty), cause.text));
     }
-    add_section("Earlier", std::move(rows), kMostEarlier);
+    add_section("Earlier", rows);
   }
 
   const openapi::Explanation& page_;

@@ -44,11 +44,27 @@ TEST(ExplanationText, HasEverythingOnRequest) {
   for (int i = 0; i < 5; ++i)
     page["findings"].push_back({{"at", "2026-03-02T14:30:30Z"}, {"text", "more"}});
   EXPECT_THAT(explanation_text(page, Detail::kBrief),
-              testing::EndsWith("Add --all for the older entries.\n"));
+              testing::EndsWith("Add --all for the other entries.\n"));
   const auto text = explanation_text(page, Detail::kAll);
   for (const auto* const part : {"Since 14:30:20: Writes fail.", "a backup was made",
                                  "m4 was added", "14:28:54 to 14:30:05  m3 is down."})
     EXPECT_THAT(text, testing::HasSubstr(part));
+}
+
+TEST(ExplanationText, KeepsTheWorstEarlierProblems) {
+  auto page = explained_full_database();
+  page["earlier"] = nlohmann::json::parse(R"([
+    {"past_text": "Quorum was lost.", "since": "2026-03-02T14:10:00Z", "rank": 1},
+    {"past_text": "m1 was down.", "since": "2026-03-02T14:21:00Z", "rank": 4},
+    {"past_text": "m2 was down.", "since": "2026-03-02T14:22:00Z", "rank": 3},
+    {"past_text": "m3 was down.", "since": "2026-03-02T14:23:00Z", "rank": 2}])");
+  EXPECT_THAT(explanation_text(page, Detail::kBrief), testing::EndsWith(R"(Earlier
+  14:10:00  Quorum was lost.
+  14:22:00  m2 was down.
+  14:23:00  m3 was down.
+
+Add --all for the other entries.
+)"));
 }
 
 TEST(ExplanationText, WithoutAProblemHasTheTimeThatWasAskedFor) {

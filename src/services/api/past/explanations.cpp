@@ -27,6 +27,12 @@ constexpr std::chrono::minutes kShownAround{30};
 // After a rise of reads.
 constexpr std::chrono::minutes kReaderShownFor{2};
 
+// True for "03:12:00", and false for "03:12" and "03:12+01:00".
+bool has_seconds(std::string_view time) {
+  const auto minutes = time.find(':');
+  return minutes != std::string_view::npos && minutes + 3 < time.size() && time[minutes + 3] == ':';
+}
+
 // The address of this API that shows the event.
 std::string link_to(const std::string& cluster, const insight::Occurrence& occurrence) {
   const auto in = "cluster=" + net::percent_encoded(cluster);
@@ -115,6 +121,7 @@ void write_problems(JsonWriter& json, std::string_view name,
     rest::write_time(json, "since", problem.since);
     rest::write_time(json, "until", problem.until);
     json.member_or_null("past_text", problem.past_text).member("is_folded", leaders[i] != i);
+    json.member("rank", problem.rank);
     json.key("effects").begin_array();
     for (std::size_t other = 0; other < problems.size(); ++other) {
       const auto kind = alert::ref_of(problems[other].rule, {}).kind;
@@ -205,9 +212,11 @@ void Explanations::add_to(HttpRouter& router) {
 Task<net::Response> Explanations::answer(const net::Request& request, RequestedCluster requested) {
   const auto& cluster = requested.name;
   const auto now = clock_.now().wall;
-  const auto at = parse_moment(request.parameter("at").value_or("0s"), now);
+  const std::string typed(request.parameter("at").value_or("0s"));
+  const auto at = parse_moment(typed, now);
   if (!at) co_return refusal(request, with_context(at.error(), "at"));
   auto past = co_await past_.read(cluster, *at);
+  past.has_seconds = has_seconds(typed);
   const auto from = *at - insight::kSearched;
   past.problems = co_await past_.problems(cluster, from, *at + insight::kReadAfter);
   const auto outages = starts_of_outages(past.problems);
