@@ -131,7 +131,7 @@ class Repairs(RepairCase):
         done = self.wait_for_state("done", 120)
         self.assertRegex(done["backup"], "^No backup was taken before the history was deleted: .+")
 
-    def test_keys_that_fill_a_database_are_named_and_no_member_is_defragmented(self) -> None:
+    def test_keys_that_fill_a_database_are_named_and_no_repair_is_tried(self) -> None:
         self.start_cluster(f"--quota-backend-bytes={24 * MIB}")
 
         def add(first: int, keys: int) -> None:
@@ -148,18 +148,33 @@ class Repairs(RepairCase):
         checked = subprocess.run([MONITOR, "check", f"--endpoints={self.cluster.urls}"], capture_output=True, text=True, timeout=60)
         self.assertIn("Next: /registry/events/payments/ has about 2", checked.stdout)
         self.start_repairing({"mode": "auto", "only_monitor": True})
+        self.wait("the reason", lambda: "live keys do not fit" in (self.repairs()["clusters"][0]["waiting_for"] or ""))
+        self.assertEqual([step for each in self.repairs()["repairs"] for step in each["steps"]], [])
+        self.assertIn("/registry/events/payments/ has about 2", self.command("repair", "plan").stdout)
+        self.wait("the next step", lambda: "/registry/events/payments/" in self.api("cluster/status")["next"]["text"])
+        self.cluster.ctl("del", "--prefix", "/registry/events/")
+        self.wait_for_state("done", 120)
+        self.assertEqual(self.put("small", 100), 200)
+
+    def test_a_recovery_fails_if_keys_turn_out_not_to_fit(self) -> None:
+        self.start_cluster(f"--quota-backend-bytes={16 * MIB}")
+        # The monitor estimates the size of a prefix from its first keys.
+        for key in range(20):
+            self.put(f"/app/data/a{key}", 1)
+        for key in range(200):
+            if self.put(f"/app/data/b{key}", 100_000) != 200:
+                break
+        self.start_repairing({"mode": "auto", "only_monitor": True})
         failed = self.wait_for_state("failed", 120)
         self.assertEqual({step["action"] for step in failed["steps"]}, {"compact"})
-        self.assertIn("/registry/events/payments/ has about 2", failed["result"])
+        self.assertIn("The data does not fit", failed["result"])
         self.wait("the alert", lambda: bool(self.alert("RepairFailed")))
         alert = self.alert("RepairFailed")
         self.assertEqual((alert["cluster"], alert["severity"], alert["state"]), ("prod", "critical", "firing"))
         self.assertEqual(self.command("alerts", "ack", alert["id"], "--by=ann").returncode, 0)
-        self.wait("the next step", lambda: "/registry/events/payments/" in self.api(
-            "cluster/status")["next"]["text"])
         self.assertIn("recover_space until", self.command("repair", "list").stdout)
-        self.cluster.ctl("del", "--prefix", "/registry/events/")
-        self.assertEqual(self.command("repair", "resume", "--reason=events were deleted").returncode, 0)
+        self.cluster.ctl("del", "--prefix", "/app/")
+        self.assertEqual(self.command("repair", "resume", "--reason=keys were deleted").returncode, 0)
         self.wait_for_state("done", 120)
         self.assertEqual(self.put("small", 100), 200)
 

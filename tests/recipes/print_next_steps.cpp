@@ -27,12 +27,9 @@ std::vector<alert::AdviceFacts> with_faults(const alert::AdviceFacts& healthy) {
   all[1].members.back().may_be_lost = true;
   all[2].members.back().name = to_hex(healthy.members.back().id);
   all[3].members.back().has_other_data = true;
-  all[4].members.back().has_room = false;
-  all[4].is_compacted = true;
-  all[5].members.front().has_room = true;
-  all[5].members.back().has_room = false;
-  all[5].is_compacted = true;
-  for (auto& member : all[6].members) member.has_room = true;
+  all[4].space = {.compacts = false};
+  all[5].space = {.compacts = false, .skipped = {healthy.members.front().id}};
+  all[6].space = {.remedy = alert::SpacePlan::Remedy::kDisarm};
   return all;
 }
 

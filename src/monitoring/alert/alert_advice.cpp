@@ -25,24 +25,27 @@ bool has_few_old_revisions(const model::MemberView& member) {
   return keys && revision && compacted && *revision - *compacted <= kMostForEachKey * *keys;
 }
 
-// Which steps that free space have been done.
-void add_space(const RuleInput& input, AdviceFacts& facts) {
+SpaceFacts space_facts(const RuleInput& input, const AdviceFacts& facts) {
   using enum model::Metric;
-  // etcd raises its alarm if a write would exceed the quota, and one has up to 1.5 MiB by default.
-  constexpr double kLargestWrite = 1.5 * 1024 * 1024;
+  SpaceFacts space{.has_alarm = input.assessment.has_verdict(model::Check::kAlarmNospace),
+                   .live_bytes = facts.filling.live_bytes};
   for (std::size_t i = 0; i < std::min(input.members.size(), input.seen.members.size()); ++i) {
-    const auto& values = input.members[i].values;
-    const auto compacted = values.get(kCompactRevision).value_or(0);
-    facts.is_compacted |= compacted > 0 && compacted >= values.get(kRevision).value_or(1e19);
-    const auto member =
-        std::ranges::find(facts.members, input.seen.members[i].entry.id, &AdvisedMember::id);
-    const auto size = values.get(kDbSize);
-    const auto quota = values.get(kDbQuota);
-    if (member == facts.members.end() || !size || !quota) continue;
-    const double free = *size - values.get(kDbSizeInUse).value_or(*size);
-    member->has_room = *quota - *size > std::max(kLargestWrite, *quota / 10);
-    member->is_fragmented = free > std::max(*size / 2, *quota / 10);
+    const auto* const member =
+        facts.find_member(&AdvisedMember::id, input.seen.members[i].entry.id);
+    if (member == nullptr || !member->runs) continue;
+    const auto number = [&values = input.members[i].values](model::Metric metric) {
+      const auto value = values.get(metric);
+      return value ? std::optional(static_cast<std::int64_t>(*value)) : std::nullopt;
+    };
+    space.files.push_back({.member = member->id,
+                           .is_learner = !member->voter,
+                           .size = number(kDbSize),
+                           .in_use = number(kDbSizeInUse),
+                           .quota = number(kDbQuota).value_or(0)});
+    space.compaction = std::max(
+        space.compaction, compaction_at(number(kCompactRevision).value_or(0), number(kRevision)));
   }
+  return space;
 }
 
 // An alert continues for a while after its problem, but its step has been done or is not needed.
@@ -57,7 +60,7 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
   const Symptoms symptoms{input.seen, input.assessment, input.members, input.circumstances};
   auto facts = advice_facts(input.seen, input.assessment);
   facts.filling = filling;
-  add_space(input, facts);
+  facts.space = plan_space(space_facts(input, facts));
   facts.has_few_old_revisions = std::ranges::any_of(input.members, &has_few_old_revisions);
   if (const auto* const known = input.circumstances) {
     facts.filling.last_writes = known->retained_writes.sentence;

@@ -230,6 +230,9 @@ void Collector::follow_up() {
   if (in_doubt != pulses_.in_doubt || !membership_.has_members() || !health_checks_.last_start)
     check_health_soon();
   pulses_.in_doubt = in_doubt;
+  if (context_.options.monitoring.hash_check_interval.count() > 0 &&
+      hashes_.take_due_for_alarm(watches_.list()))
+    scope_.spawn("hash check", check_hashes());
 
   bool leader_view_changed = false;
   for (const auto& watch : watches) leader_view_changed |= watch->take_leader_view_changed();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "etcd/client.hpp"
+
 namespace etcdmon::collect {
 
 using std::chrono::seconds;
@@ -13,8 +15,19 @@ constexpr std::uint64_t kLargestDatabase = std::uint64_t{2} << 30U;
 // Long enough for two pulses and their answers.
 constexpr seconds kNextPulse{3};
 
+bool names_corrupt_alarm(const model::StatusSample& status) {
+  return !status.errors.empty() &&
+         std::ranges::count(etcd::alarms_from_status(status.errors), model::AlarmType::kCorrupt,
+                            &model::AlarmEntry::type) > 0;
+}
+
 bool may_be_hashed(const model::StatusSample& status) {
-  return !status.leader.none() && status.errors.empty() && status.db_size <= kLargestDatabase;
+  return !status.leader.none() && (status.errors.empty() || names_corrupt_alarm(status)) &&
+         status.db_size <= kLargestDatabase;
+}
+
+bool is_hashed_voter(const WatchPtr& watch) {
+  return !watch->id().none() && !watch->facts().entry.learner;
 }
 
 // A refusal for lack of permission proves nothing about the member's health.
@@ -27,11 +40,34 @@ bool is_healthy(const WatchPtr& watch) {
 
 }  // namespace
 
+bool HashCheck::take_due_for_alarm(const std::vector<WatchPtr>& watches) {
+  const auto has_alarm = [](const WatchPtr& watch) {
+    return watch->facts().status && names_corrupt_alarm(*watch->facts().status);
+  };
+  if (std::ranges::none_of(watches, has_alarm)) {
+    compared_during_alarm_.clear();
+    return false;
+  }
+  std::vector<Process> voters;
+  std::optional<std::int64_t> revision;
+  for (const auto& watch : watches) {
+    if (!is_hashed_voter(watch)) continue;
+    const auto& facts = watch->facts();
+    if (!has_alarm(watch) || !is_healthy(watch) || !may_be_hashed(*facts.status)) return false;
+    // A new member is still catching up.
+    if (revision && revision != facts.status->revision) return false;
+    revision = facts.status->revision;
+    voters.push_back(
+        {watch->id(), facts.metrics ? facts.metrics->process_start_time : std::nullopt});
+  }
+  if (running_ || voters == compared_during_alarm_) return false;
+  compared_during_alarm_ = std::move(voters);
+  return true;
+}
+
 Task<> HashCheck::run(std::vector<WatchPtr> watches) {
   running_ = true;
-  std::erase_if(watches, [](const WatchPtr& watch) {
-    return watch->id().none() || watch->facts().entry.learner;
-  });
+  std::erase_if(watches, [](const WatchPtr& watch) { return !is_hashed_voter(watch); });
   if (watches.size() >= 2) co_await compare(std::move(watches));
   running_ = false;
 }
@@ -49,7 +85,11 @@ Task<> HashCheck::compare(std::vector<WatchPtr> voters) {
     const auto& last = samples.back();
     if (last.leader != first.leader || last.version != first.version) co_return;
   }
-  const auto revision = std::ranges::min(samples, {}, &model::StatusSample::revision).revision;
+  // CORRUPT stops all writes. etcd rejects the latest revision by number if it is compacted.
+  const std::int64_t revision =
+      names_corrupt_alarm(samples.front())
+          ? 0
+          : std::ranges::min(samples, {}, &model::StatusSample::revision).revision;
   std::ranges::stable_partition(voters, [leader = samples.front().leader](const WatchPtr& watch) {
     return watch->id() != leader;
   });

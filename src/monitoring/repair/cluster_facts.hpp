@@ -41,8 +41,10 @@ struct ClusterFacts {
   /// it last lacked disk space or an approval.
   Duration paused{};
   std::int64_t compactable = 0;  ///< see HistoryAge::compactable()
-  /// A sentence about the keys that fill the database, if freeing space does not help; else empty.
+  /// A sentence about the live keys, if they take up most of a nearly full database; else empty.
   std::string filled_by{};
+  std::int64_t live_bytes = 0;  ///< see alert::SpaceFacts
+  std::int64_t compacted = 0;   ///< the revision of the last compaction; 0: none, or unknown
   std::vector<FasterMember> faster_members{};
   /// After a start of the monitor: more members may be found to be faster.
   bool compares_members = false;

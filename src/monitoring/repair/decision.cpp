@@ -22,6 +22,7 @@ using namespace std::chrono_literals;
 using etcd::ClusterState;
 using etcd::MemberState;
 using model::AlarmType;
+using Remedy = alert::SpacePlan::Remedy;
 
 // A plan that cannot continue for so long ends: by then the cluster needs an operator.
 constexpr auto kMaxPause = 1h;
@@ -38,6 +39,8 @@ constexpr auto kWithoutRisk = 30s;
 constexpr std::ptrdiff_t kMaxLeaderMoves = 3;
 // The steps may be the reason why the monitor is stopped again and again.
 constexpr std::ptrdiff_t kMaxInterruptions = 3;
+
+constexpr auto* kWouldNotHelp = "It would not help: the live keys do not fit in the quota.";
 
 Decision wait(Obstacle obstacle) {
   return {.why = std::move(obstacle.text), .reason = obstacle.reason};
@@ -80,22 +83,28 @@ std::int64_t size_of_data(const ClusterState& state) {
   return size;
 }
 
-bool has_to_be_defragmented(const RemediationSettings& settings, const Plan& plan,
-                            const ClusterState& state, const MemberState& member) {
-  // A member that joins during a recovery gets a copy of a full file.
-  const bool is_planned = plan.kind == Kind::kRecoverSpace ||
-                          std::ranges::find(plan.members, member.id) != plan.members.end();
-  if (member.learner && &member != find_full_learner(state)) return false;
-  if (!is_planned || !member.up || is_defragmented(plan, member)) return false;
-  // An operator or an earlier repair may have defragmented it.
-  if (plan.kind == Kind::kRecoverSpace)
-    return !has_succeeded(plan, Step::Kind::kCompact) ||
-           member.db_size - size_of_data(state) > member.db_size / 100;
-  return is_worth_defragmenting(with_margin(settings).defragment, member);
+alert::SpacePlan space_plan_after(const Plan& plan, const ClusterFacts& facts) {
+  return space_plan_of(facts, has_succeeded(plan, Step::Kind::kCompact));
 }
 
-bool is_compacted_next(const Plan& plan) {
-  return plan.kind == Kind::kRecoverSpace && !has_succeeded(plan, Step::Kind::kCompact);
+bool has_to_be_defragmented(const RemediationSettings& settings, const Plan& plan,
+                            const ClusterFacts& facts, const MemberState& member) {
+  if (!member.up || is_defragmented(plan, member)) return false;
+  // Not only the members of the plan: one that joins during a recovery gets a copy of a full file.
+  if (plan.kind == Kind::kRecoverSpace) {
+    const auto space = space_plan_after(plan, facts);
+    return space.remedy != Remedy::kDisarm && !space.skips(member.id);
+  }
+  // An operator or an earlier repair may have defragmented it.
+  return std::ranges::find(plan.members, member.id) != plan.members.end() &&
+         is_worth_defragmenting(with_margin(settings).defragment, member);
+}
+
+// The step also brings the sizes up to date, if the history is compacted already.
+bool is_compacted_next(const Plan& plan, const ClusterFacts& facts) {
+  if (plan.kind != Kind::kRecoverSpace) return false;
+  const auto space = space_plan_after(plan, facts);
+  return space.remedy != Remedy::kDisarm && (space.compacts || space.has_outdated_sizes);
 }
 
 std::optional<Obstacle> find_first_without_room(const RemediationSettings& settings,
@@ -103,7 +112,7 @@ std::optional<Obstacle> find_first_without_room(const RemediationSettings& setti
                                                 bool is_compacted_first) {
   if (!defragments(plan.kind)) return std::nullopt;
   for (const auto& member : facts.state.members) {
-    if (!has_to_be_defragmented(settings, plan, facts.state, member)) continue;
+    if (!has_to_be_defragmented(settings, plan, facts, member)) continue;
     if (auto missing = find_missing_room(facts, member, is_compacted_first)) return missing;
   }
   return std::nullopt;
@@ -153,7 +162,9 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
   if (settings.mode == Mode::kOff) return end(kCancelled, "Repairs were turned off.");
   if (!ends_nospace(plan.kind) && facts.state.has_alarm(AlarmType::kNospace))
     return end(kCancelled, "A NOSPACE alarm was raised, which requires a different repair.");
-  auto [blockers, risks] = find_objections(settings, memory, facts, plan);
+  auto objections = find_objections(settings, memory, facts, plan);
+  if (objections.is_blocked_by(Wait::kTooMuchData)) return end(kCancelled, kWouldNotHelp);
+  auto& [blockers, risks] = objections;
   if (!blockers.empty()) return wait(std::move(blockers.front()));
   const auto needed = needed_repairs(with_margin(settings), facts);
   const bool is_needed = std::ranges::any_of(
@@ -180,13 +191,13 @@ Decision review_proposal(const RemediationSettings& settings, const Memory& memo
 
 // nullopt: all members of the plan are done.
 std::optional<Decision> next_defragmentation(const RemediationSettings& settings, const Plan& plan,
-                                             const ClusterState& state) {
+                                             const ClusterFacts& facts) {
   const MemberState* leader = nullptr;
   const MemberState* done = nullptr;
   const MemberState* other = nullptr;
-  for (const auto& member : state.members) {
+  for (const auto& member : facts.state.members) {
     if (member.learner || !member.up) continue;
-    const bool open = has_to_be_defragmented(settings, plan, state, member);
+    const bool open = has_to_be_defragmented(settings, plan, facts, member);
     if (open && !member.leader)
       return begin(
           {.kind = Step::Kind::kDefragment, .member = member.id, .name = name_or_id(member)});
@@ -272,7 +283,7 @@ Decision next_of_disarming(const Plan& plan, const ClusterState& state) {
   return begin({.kind = Step::Kind::kDisarm});
 }
 
-// Why a database stays full even if all members are defragmented. Empty: there will be space.
+// Why a database stays full even if all members are defragmented.
 std::string find_full_data(ClusterState state) {
   const auto size = size_of_data(state);
   for (auto& member : state.members) member.db_size = size;
@@ -287,16 +298,19 @@ Decision next_of_recovery(const RemediationSettings& settings, const Plan& plan,
     return end(kDone, "The NOSPACE alarm is disarmed, and etcd accepts writes.");
   if (has_succeeded(plan, Step::Kind::kDisarm))
     return end(kFailed, "etcd raised the NOSPACE alarm again.");
-  if (!has_succeeded(plan, Step::Kind::kCompact))
+  if (is_compacted_next(plan, facts))
     return begin({.kind = Step::Kind::kCompact, .revision = state.leader()->revision});
-  // A defragmentation that frees nothing would only keep a member from answering.
-  const auto full_data = find_full_data(state);
-  if (const auto* const learner = find_full_learner(state); learner != nullptr && full_data.empty())
-    return begin(
-        {.kind = Step::Kind::kPromote, .member = learner->id, .name = name_or_id(*learner)});
-  if (full_data.empty())
-    if (auto next = next_defragmentation(settings, plan, state)) return *std::move(next);
-  if (const auto full = full_data.empty() ? etcd::find_full_member(state) : full_data;
+  const auto space = space_plan_after(plan, facts);
+  if (space.remedy == Remedy::kReclaim) {
+    if (!space.promoted.empty()) {
+      const auto& learner = *state.find(space.promoted.front());
+      return begin(
+          {.kind = Step::Kind::kPromote, .member = learner.id, .name = name_or_id(learner)});
+    }
+    if (auto next = next_defragmentation(settings, plan, facts)) return *std::move(next);
+  }
+  if (const auto full =
+          space.remedy == Remedy::kLessData ? find_full_data(state) : etcd::find_full_member(state);
       !full.empty())
     return end(kFailed,
                fmt::format("The data does not fit in the quota: {}. {}{}Delete keys, or raise "
@@ -324,7 +338,7 @@ Decision next_step_of(const RemediationSettings& settings, const Plan& plan,
     return end(Plan::State::kCancelled,
                "A NOSPACE alarm was raised, which requires a different repair.");
   if (plan.kind == Kind::kCompact) return next_of_compaction(plan, facts);
-  return next_defragmentation(settings, plan, facts.state)
+  return next_defragmentation(settings, plan, facts)
       .value_or(end(Plan::State::kDone, "All members were defragmented."));
 }
 
@@ -373,6 +387,7 @@ std::string find_reason_to_yield(const Plan& plan, const ClusterFacts& facts,
                ? "The request has expired."
                : fmt::format("The repair could not run: {}.", objections.blockers.front().text);
   if (plan.has_open_step() && objections.blockers.size() > 1) return {};
+  if (objections.is_blocked_by(Wait::kTooMuchData)) return kWouldNotHelp;
   // The maintenance waits for the end of this repair.
   if (objections.is_blocked_by(Wait::kMaintenance)) return "Maintenance has started.";
   // What blocks this repair may not block the recovery.
@@ -445,7 +460,7 @@ void apply(const Step& step, ClusterState& state) {
 
 std::optional<Obstacle> find_member_without_room(const RemediationSettings& settings,
                                                  const Plan& plan, const ClusterFacts& facts) {
-  return find_first_without_room(settings, plan, facts, is_compacted_next(plan));
+  return find_first_without_room(settings, plan, facts, is_compacted_next(plan, facts));
 }
 
 Objections find_objections_now(const RemediationSettings& settings, const Memory& memory,

@@ -50,6 +50,7 @@ ClusterFacts FactCollector::facts(const model::ClusterView& view, const Memory& 
   ClusterFacts facts{
       .state = state_of(view),
       .down = find_down_members(view),
+      .compacted = compacted_revision(view).value_or(0),
       .faster_members = slow_leader_.faster_members(),
       .compares_members = !slow_leader_.is_complete(now.steady),
       .disks = disks_,

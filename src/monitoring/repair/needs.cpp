@@ -24,11 +24,16 @@ using etcd::MemberState;
 // The share of the file that a defragmentation near the quota has to free.
 constexpr std::int64_t kWorthwhilePercent = 10;
 
-std::optional<Plan> disarm(const ClusterState& state) {
+// If a recovery is not allowed, it is enough that the next write fits.
+bool may_only_disarm(const RemediationSettings& settings, const ClusterState& state) {
   const bool quota_is_unknown = std::ranges::any_of(state.members, [](const MemberState& member) {
     return member.up && member.db_size_quota == 0;
   });
-  if (quota_is_unknown || !etcd::find_full_member(state).empty()) return std::nullopt;
+  return !settings.allows(Kind::kRecoverSpace) && !quota_is_unknown &&
+         etcd::find_full_member(state).empty();
+}
+
+Plan disarm(const ClusterState& state) {
   const bool all_respond =
       std::ranges::find(state.members, false, &MemberState::up) == state.members.end();
   return Plan{
@@ -44,19 +49,26 @@ void add_unknown_room(Plan& plan, const ClusterFacts& facts) {
   if (!text.empty()) plan.reason += " " + text;
 }
 
-Plan recover_space(const ClusterFacts& facts) {
+Plan recover_space(const ClusterFacts& facts, alert::SpacePlan::Remedy remedy) {
+  using enum alert::SpacePlan::Remedy;
   // `disarm` may not be allowed although it would be enough.
   Plan plan{.kind = Kind::kRecoverSpace,
-            .reason = disarm(facts.state)
+            .reason = remedy == kDisarm
                           ? "etcd rejects writes until the NOSPACE alarm is disarmed."
                           : "The database has reached its quota, and etcd rejects writes until the "
                             "NOSPACE alarm is disarmed."};
+  if (remedy == kDisarm) return plan;
   for (const auto& member : facts.state.members)
     if (!member.learner || &member == find_full_learner(facts.state))
       plan.members.push_back(member.id);
-  if (!facts.filled_by.empty())
+  if (remedy == kLessData) {
     plan.reason +=
-        fmt::format(" Compacting and defragmenting will not free much space: {}", facts.filled_by);
+        fmt::format(" {} Delete unneeded keys, or raise --quota-backend-bytes.", facts.filled_by);
+    return plan;
+  }
+  if (!facts.filled_by.empty() && !space_plan_of(facts).has_free_file)
+    plan.reason += fmt::format(
+        " {} If the repair does not free enough space, delete unneeded keys.", facts.filled_by);
   add_unknown_room(plan, facts);
   return plan;
 }
@@ -124,6 +136,23 @@ std::int64_t free_percent(const MemberState& member) {
   return member.db_size <= 0 ? 0 : 100 * (member.db_size - member.db_size_in_use) / member.db_size;
 }
 
+alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted) {
+  alert::SpaceFacts space{.has_alarm = true, .live_bytes = facts.live_bytes};
+  std::int64_t revision = 0;
+  for (const auto& member : facts.state.members) {
+    if (!member.up) continue;
+    revision = std::max(revision, member.revision);
+    space.files.push_back({.member = member.id,
+                           .is_learner = member.learner,
+                           .size = member.db_size,
+                           .in_use = member.db_size_in_use,
+                           .quota = member.db_size_quota});
+  }
+  space.compaction = has_compacted ? alert::Compaction::kMeasured
+                                   : alert::compaction_at(facts.compacted, revision);
+  return alert::plan_space(space);
+}
+
 RemediationSettings with_margin(RemediationSettings settings) {
   auto& defragment = settings.defragment;
   defragment.min_free_percent = defragment.min_free_percent * 3 / 4;
@@ -164,8 +193,10 @@ std::vector<Plan> needed_repairs(const RemediationSettings& settings, const Clus
   const auto& state = facts.state;
   // While etcd refuses writes, other repairs wait.
   if (state.has_alarm(model::AlarmType::kNospace)) {
-    add(disarm(state));
-    add(recover_space(facts));
+    const auto remedy = space_plan_of(facts).remedy;
+    if (remedy == alert::SpacePlan::Remedy::kDisarm || may_only_disarm(settings, state))
+      add(disarm(state));
+    add(recover_space(facts, remedy));
     return plans;
   }
   add(move_leader(settings.move_leader, facts));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "alert/advice/space_plan.hpp"
 #include "repair/cluster_facts.hpp"
 #include "repair/plan.hpp"
 #include "repair/settings.hpp"
@@ -12,6 +13,10 @@ namespace etcdmon::repair {
 
 /// The repairs that would help and that `settings.repairs` allows, the most urgent first.
 std::vector<Plan> needed_repairs(const RemediationSettings& settings, const ClusterFacts& facts);
+
+/// What is left to do about a full database: the same plan as in the next step of its alert.
+/// `has_compacted`: the repair has done that, which also brings the sizes up to date.
+alert::SpacePlan space_plan_of(const ClusterFacts& facts, bool has_compacted = false);
 
 /// Free space and the speed of disks change all the time, so a repair that was found necessary
 /// stays so for longer. Otherwise, proposals would come and go.

@@ -1,8 +1,11 @@
 #include "repair/preview.hpp"
 
+#include <array>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "repair/decision.hpp"
 #include "repair/testing/plans.hpp"
 
 namespace etcdmon::repair {
@@ -67,6 +70,50 @@ TEST(Preview, SaysOnlyOfFullDatabasesThatTheyAreFull) {
                 testing::StartsWith(recover_space));
     EXPECT_THAT(preview_of(Kind::kDisarm, settings, {.state = state}).reason,
                 testing::StartsWith(disarm));
+  }
+}
+
+TEST(Preview, OfAFullDatabaseHasTheStepsOfItsAlert) {
+  const auto with_files = [](std::array<std::int64_t, 3> sizes, std::int64_t in_use) {
+    auto state = test::full();
+    for (std::size_t i = 0; i < sizes.size(); ++i) {
+      state.members[i].db_size = sizes.at(i) * test::kMiB;
+      state.members[i].db_size_in_use = in_use * test::kMiB;
+    }
+    return state;
+  };
+  const struct {
+    const char* name;
+    ClusterFacts facts;
+    std::vector<std::string> steps;
+    const char* waits_for = "";
+  } table[] = {
+      {"LiveKeys",
+       {.state = with_files({2'048, 2'048, 2'048}, 2'048), .live_bytes = 2'000 * test::kMiB},
+       {},
+       "the live keys do not fit in the quota"},
+      {"OnlyTheAlarmIsLeft", {.state = with_files({1, 1, 1}, 1)}, {"disarm the NOSPACE alarm"}},
+      {"OneLargeFile",
+       {.state = with_files({1, 1, 2'048}, 1), .live_bytes = test::kMiB, .compacted = 400},
+       {"defragment m3", "disarm the NOSPACE alarm"}},
+  };
+  for (const auto& [name, facts, steps, waits_for] : table) {
+    const auto found = preview_of(Kind::kRecoverSpace, test::settings(Mode::kApprove), facts);
+    EXPECT_TRUE(found.is_needed) << name;
+    EXPECT_EQ(found.steps, steps) << name;
+    EXPECT_EQ(found.waits_for, waits_for) << name;
+  }
+}
+
+TEST(Recovery, IsCancelledIfLiveKeysAreFoundBeforeItsFirstStep) {
+  ClusterFacts facts{.state = test::full(), .live_bytes = 2'000 * test::kMiB};
+  for (auto& member : facts.state.members) member.db_size_in_use = member.db_size;
+  for (const auto state : {Plan::State::kProposed, Plan::State::kRunning}) {
+    Memory memory{.current = test::running(Kind::kRecoverSpace)};
+    memory.current->state = state;
+    const auto decision = decide(test::settings(Mode::kApprove), memory, facts, test::now());
+    EXPECT_EQ(decision.end, Plan::State::kCancelled);
+    EXPECT_THAT(decision.why, HasSubstr("It would not help"));
   }
 }
 

@@ -171,7 +171,9 @@ ClusterFacts RepairLoop::find_facts(const model::ClusterView& view) const {
   auto facts = collector_.facts(view, memory(), settings_, clock_.now());
   facts.obstacles = find_obstacles();
   facts.paused = paused();
-  facts.filled_by = cluster_.filled_by();
+  auto filling = cluster_.filling();
+  facts.filled_by = std::move(filling.text);
+  facts.live_bytes = filling.live_bytes;
   return facts;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "alert/advice/facts.hpp"
 #include "async/task.hpp"
 #include "base/result.hpp"
 #include "etcd/cluster_state.hpp"
@@ -48,8 +49,8 @@ class RepairedCluster {
   virtual Task<std::string> back_up(std::int64_t revision) = 0;
   /// Ends backups and verifications of the cluster, since a full database must not wait for them.
   virtual void end_other_work() = 0;
-  /// See ClusterFacts::filled_by.
-  virtual std::string filled_by() const = 0;
+  /// The live keys that fill the database, if any.
+  virtual alert::Filling filling() const = 0;
   /// Closes the connections that these calls have opened.
   virtual Task<> disconnect() = 0;
 

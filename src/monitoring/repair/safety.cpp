@@ -8,6 +8,7 @@
 #include "etcd/defragmentation.hpp"
 #include "model/etcd_release.hpp"
 #include "repair/disk_room.hpp"
+#include "repair/needs.hpp"
 
 namespace etcdmon::repair {
 
@@ -140,6 +141,11 @@ Objections find_objections(const RemediationSettings& settings, const Memory& me
     found.push_back(
         {is_corrupt ? Wait::kFault : Wait::kNotReady, "a member has an alarm other than NOSPACE"});
   add_member_obstacles(plan, state, found);
+  // After its first step, a recovery measures the data itself.
+  if (plan.kind == Kind::kRecoverSpace && plan.steps.empty() && facts.live_bytes > 0 &&
+      state.has_alarm(AlarmType::kNospace) &&
+      space_plan_of(facts).remedy == alert::SpacePlan::Remedy::kLessData)
+    found.push_back({Wait::kTooMuchData, "the live keys do not fit in the quota"});
   if (const auto* const learner = find_learner_to_promote(state);
       learner != nullptr && plan.kind == Kind::kRecoverSpace && !settings.allows(Kind::kPromote))
     found.push_back(

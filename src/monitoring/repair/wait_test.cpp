@@ -134,6 +134,12 @@ void fill_a_disk(Site& s) {
   };
 }
 
+void fill_with_keys(Site& s) {
+  s.need(Kind::kRecoverSpace);
+  s.add_verdict(Check::kAlarmNospace, MemberId{2});
+  s.monitor.live_keys = {.prefix = "/a/", .text = "/a/ has 2 GB.", .live_bytes = 2'000 * kMiB};
+}
+
 const WaitCase kWaitCases[] = {
     {Wait::kStopped, [](Site& s) { s.monitor.stopped = "ann has stopped all repairs"; }},
     {Wait::kNoLock, [](Site& s) { s.monitor.obstacles = {{Wait::kNoLock, "no PostgreSQL"}}; }},
@@ -159,6 +165,7 @@ const WaitCase kWaitCases[] = {
          view.observation.members[0].status->errors.emplace_back("memberID:1 alarm:FUTURE ");
        };
      }},
+    {Wait::kTooMuchData, &fill_with_keys, Kind::kRecoverSpace, "AlarmNospace"},
     {Wait::kSilenced, [](Site& s) { s.mute(Wait::kSilenced, 3min); }},
     {Wait::kMaintenance, [](Site& s) { s.maintain(3min); }, Kind::kDefragment},
     {Wait::kMuteTime, [](Site& s) { s.mute(Wait::kMuteTime, 3min); }, Kind::kDefragment},

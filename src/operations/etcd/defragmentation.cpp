@@ -9,6 +9,7 @@
 #include "etcd/kv.hpp"
 #include "etcd/maintenance.hpp"
 #include "etcd/member_connections.hpp"
+#include "model/quota.hpp"
 #include "wire/rpc.pb.h"
 
 namespace etcdmon::etcd {
@@ -21,9 +22,6 @@ using std::chrono::steady_clock;
 constexpr std::uint64_t kFarBehind = 5'000;
 constexpr std::chrono::seconds kRecoveryTimeout{60};
 constexpr std::chrono::milliseconds kRecoveryPoll{500};
-// A write that does not fit raises the NOSPACE alarm, so the database may still be smaller than its
-// quota by the size of the largest write.
-constexpr std::int64_t kLargestWrite = 3LL << 19U;
 
 Task<> read_from(MemberConnections& connections, const MemberState& member,
                  std::chrono::seconds patience, std::string& blocked) {
@@ -128,7 +126,7 @@ Task<Result<Defragmentation>> defragment(MemberConnections& connections, Connect
 std::string find_full_member(const ClusterState& state) {
   for (const auto& member : state.members) {
     const auto quota = member.db_size_quota;
-    if (member.up && quota > 0 && member.db_size + kLargestWrite >= quota)
+    if (member.up && model::reaches_quota(member.db_size, quota))
       return fmt::format("the database of {} uses {} of its quota of {} bytes", member.title(),
                          member.db_size, quota);
   }

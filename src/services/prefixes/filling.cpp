@@ -170,7 +170,8 @@ std::optional<alert::Filling> describe_filling(const LargestPrefix& found, std::
       .text = fmt::format(
           "{} has about {} of the {} in use, in {} keys{}{}.", printable_line(found.prefix),
           human_bytes(static_cast<std::uint64_t>(bytes)), human_bytes(in_use), found.keys,
-          found.writer.empty() ? "" : ", mostly written by ", printable_line(found.writer))};
+          found.writer.empty() ? "" : ", mostly written by ", printable_line(found.writer)),
+      .live_bytes = static_cast<std::int64_t>(total)};
 }
 
 Task<std::optional<alert::Filling>> find_filling(etcd::ClusterConnection& connection,

@@ -270,6 +270,7 @@ const std::vector<StepCase> kSteps = {
      [](AdvisedCluster& cluster) {
        cluster.facts.filling = {"/registry/events/payments/",
                                 "/registry/events/payments/ has about 61 MB of the 63 MB in use."};
+       cluster.facts.space.remedy = SpacePlan::Remedy::kLessData;
      },
      "/registry/events/payments/ has about 61 MB of the 63 MB in use. Compacting and defragmenting "
      "would free little space: delete unneeded keys under /registry/events/payments/, or raise "
@@ -554,7 +555,7 @@ TEST(Advice, NamesTheWrittenKeysOnlyIfNoCauseDoes) {
   AdvisedCluster cluster;
   cluster.facts.filling.last_writes = "Most of the recent writes went to /a.";
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::Not(HasSubstr("/a.")));
-  for (auto& member : cluster.facts.members) member.is_fragmented = true;
+  cluster.facts.space.has_free_file = true;
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::EndsWith("went to /a."));
 }
 

@@ -31,7 +31,9 @@ TEST(Basis, OfAFullDatabaseIsItsRemedyAndItsCulprit) {
   cluster.facts.filling = {.last_writes = "Most are jobs.", .last_written = "/jobs/"};
   EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"old revisions /jobs/"});
   cluster.facts.filling = {.prefix = "/reports/", .text = "/reports/ has about 30 MB."};
+  cluster.facts.space.remedy = SpacePlan::Remedy::kLessData;
   EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{"keys /reports/"});
+  cluster.facts.space = {};
   cluster.facts.filling = {.repair = {.text = "The monitor is repairing it.", .command = "list"}};
   EXPECT_EQ(basis_for(cluster, "AlarmNospace"), Basis{});
 }

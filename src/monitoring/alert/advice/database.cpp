@@ -19,36 +19,31 @@ namespace {
 constexpr std::string_view kSpaceTouches =
     "old revisions; each member in turn is unavailable while it is defragmented";
 
-// Only the alarm is left: space was freed, or the quota was raised.
-bool all_have_room(const AdviceFacts& facts) {
-  const auto is_full = [](const AdvisedMember& member) { return member.runs && !member.has_room; };
-  return std::ranges::any_of(facts.members, &AdvisedMember::has_room) &&
-         std::ranges::none_of(facts.members, is_full);
+using Remedy = SpacePlan::Remedy;
+
+Members promoted_learners(const AdviceFacts& facts) {
+  return members_that(facts, [&facts](const AdvisedMember& member) {
+    return std::ranges::count(facts.space.promoted, member.id) > 0;
+  });
 }
 
-// Free pages show that a compaction has been done, unless etcd reports that there never was one.
-bool needs_compaction(const AdviceFacts& facts) {
-  const auto has_been_freed = [](const AdvisedMember& member) {
-    return member.state.responds() && member.is_fragmented;
-  };
-  return !facts.is_compacted &&
-         (facts.never_compacted || std::ranges::none_of(facts.members, has_been_freed));
+OwnCommand promote_command(const AdviceCase& about, const AdvisedMember& learner) {
+  return for_cluster(about, "ctl member promote " + to_hex(learner.id));
 }
 
-// A member that has been defragmented since the compaction is left out. `ctl` takes the leader
-// last.
+// `ctl` takes the leader last.
 OwnCommand defrag_command(const AdviceCase& about) {
   const auto& facts = about.facts;
   std::vector<std::string> remaining;
-  bool is_any_done = false;
+  bool skips_voter = false;
   for (const auto& member : facts.members) {
-    if (!member.voter || !member.state.responds()) continue;
-    const bool is_done = member.has_room && !member.is_fragmented;
-    if (!is_done) remaining.push_back(member.url);
-    is_any_done |= is_done;
+    if (!member.state.responds()) continue;
+    if (facts.space.skips(member.id))
+      skips_voter |= member.voter;
+    else if (member.voter || std::ranges::count(facts.space.promoted, member.id) > 0)
+      remaining.push_back(member.url);
   }
-  if (needs_compaction(facts) || remaining.empty() || !is_any_done)
-    return for_cluster(about, "ctl defrag --cluster");
+  if (remaining.empty() || !skips_voter) return for_cluster(about, "ctl defrag --cluster");
   return {"ctl defrag", endpoints_flag(remaining)};
 }
 
@@ -86,8 +81,8 @@ constexpr std::string_view kSaves = "nothing in etcd; writes files to the curren
 // `step`, followed by how to keep the database from filling up again.
 Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
   // Once most of the database is free space, no cause names the keys that have filled it.
-  if (std::ranges::any_of(facts.members, &AdvisedMember::is_fragmented) &&
-      facts.filling.prefix.empty() && !facts.filling.last_writes.empty())
+  if (facts.space.has_free_file && facts.filling.prefix.empty() &&
+      !facts.filling.last_writes.empty())
     step.text += " " + facts.filling.last_writes;
   // A pod ends by a write, but a binding by a deletion, which a full database still accepts.
   if (facts.run_by->is_kubernetes && is_full) {
@@ -97,17 +92,24 @@ Advice with_prevention(Advice step, const AdviceFacts& facts, bool is_full) {
   } else if (facts.never_compacted && !facts.run_by->is_kubernetes &&
              !facts.run_by->sets_auto_compaction) {
     step.then = "To prevent it, set `--auto-compaction-retention=1h` on every member.";
-  } else if (step.touches == kSpaceTouches) {
+  } else if (step.touches.starts_with(kSpaceTouches)) {
     step.then = is_full ? "If it soon fills up again, delete keys or raise `--quota-backend-bytes`."
                         : "Then find out which client is writing so much.";
   }
   return step;
 }
 
+// Live keys take up most of the database, but what else it has may be enough to free.
+std::string name_live_keys(const AdviceFacts& facts) {
+  if (facts.filling.prefix.empty() || facts.space.has_free_file) return {};
+  return fmt::format(" If that does not free enough space, delete unneeded keys under {}.",
+                     printable_line(facts.filling.prefix));
+}
+
 // A sentence to begin with, if nothing is known about the keys: the monitor may not read them.
 std::string warn_of_live_keys(const AdviceFacts& facts) {
   if (!facts.has_few_old_revisions || !facts.filling.last_writes.empty() ||
-      std::ranges::any_of(facts.members, &AdvisedMember::is_fragmented))
+      !facts.filling.prefix.empty() || facts.space.has_free_file || !facts.space.promoted.empty())
     return {};
   return "The database has few old revisions, so live keys may be filling it. In that case, these "
          "commands free little space: first delete unneeded keys, or raise `--quota-backend-bytes` "
@@ -133,29 +135,44 @@ Advice disarm_alarm(const AdviceCase& about, std::string text) {
                   "the alarms of the cluster");
 }
 
-// The steps that are left of a compaction and a defragmentation.
+// Empty without learners. Otherwise it begins with a space.
+std::string explain_promotion(const AdviceCase& about, const Members& learners) {
+  if (learners.empty()) return {};
+  return fmt::format(
+      " etcd cannot defragment a learner, so this also promotes {} to a voter. To keep a learner, "
+      "stop it and run `etcdutl defrag --data-dir={}` on its host instead.",
+      names_of(learners), shell_word(about.access.data_dir));
+}
+
+// The commands of the space plan.
 Advice reclaim_space(const AdviceCase& about, bool disarms) {
-  about.set_basis({"old revisions " + about.facts.filling.last_written});
-  const bool compacts = needs_compaction(about.facts);
+  const auto& facts = about.facts;
+  about.set_basis({"old revisions " + facts.filling.last_written});
+  const bool compacts = facts.space.compacts;
+  const auto learners = promoted_learners(facts);
   std::vector<OwnCommand> commands;
   if (compacts && about.revision > 0) commands.push_back(compact_command(about));
+  for (const auto* const learner : learners) commands.push_back(promote_command(about, *learner));
   commands.push_back(defrag_command(about));
   if (disarms) commands.push_back(for_cluster(about, "ctl alarm disarm"));
-  auto text = fmt::format("{}{} one member at a time{}.", warn_of_live_keys(about.facts),
+  auto text = fmt::format("{}{} one member at a time{}.{}{}", warn_of_live_keys(facts),
                           !compacts ? "Defragment"
                           : disarms ? "Discard the old revisions, defragment"
                                     : "Discard the old revisions, and defragment",
-                          disarms ? ", and disarm the alarm" : "");
-  return own_step(about, std::move(text), commands, kSpaceTouches);
+                          disarms ? ", and disarm the alarm" : "",
+                          explain_promotion(about, learners), name_live_keys(facts));
+  auto step = own_step(about, std::move(text), commands, kSpaceTouches);
+  if (!learners.empty()) step.touches += fmt::format("; {} becomes a voter", names_of(learners));
+  return step;
 }
 
 Advice empty_database(const AdviceCase& about) {
   const auto& facts = about.facts;
-  if (all_have_room(facts))
+  if (facts.space.remedy == Remedy::kDisarm)
     return disarm_alarm(about,
                         "Disarm the alarm: the database is below its quota again, but etcd refuses "
                         "writes until then.");
-  if (!facts.filling.prefix.empty())
+  if (facts.space.remedy == Remedy::kLessData)
     return delete_keys(about,
                        " Then compact, defragment and disarm the alarm, as the runbook says.");
   auto step = reclaim_space(about, true);
@@ -166,6 +183,7 @@ Advice empty_database(const AdviceCase& about) {
 
 Advice recover_space_by_hand(const AdviceCase& about) {
   if (about.facts.has_quorum == false) return start_missing_voters(about);
+  if (about.facts.is_corruption_repaired) return find_corrupt_member(about);
   if (about.facts.corrupt) {
     return compare_hashes(about,
                           "Do not disarm: CORRUPT is active too, and disarming clears both alarms. "
@@ -180,10 +198,11 @@ Advice free_space_and_disarm(const AdviceCase& about) {
   const auto& facts = about.facts;
   auto repair = facts.filling.repair;
   // A repair does not delete keys.
-  if (!repair.command.empty() && (facts.filling.prefix.empty() || all_have_room(facts)))
+  if (!repair.command.empty() && facts.space.remedy != Remedy::kLessData)
     return with_prevention(std::move(repair), facts, true);
   auto advice = recover_space_by_hand(about);
-  if (!repair.text.empty()) advice.text.insert(advice.instruction_at, repair.text + ' ');
+  if (!repair.text.empty() && repair.command.empty())
+    advice.text.insert(advice.instruction_at, repair.text + ' ');
   return advice;
 }
 
@@ -193,7 +212,7 @@ Advice free_space(const AdviceCase& about) {
     advice.text += " Defragment only when all members are healthy.";
     return advice;
   }
-  if (!about.facts.filling.prefix.empty())
+  if (about.facts.space.remedy == Remedy::kLessData)
     return delete_keys(about, " Find out which client is writing so much.");
   return with_prevention(reclaim_space(about, false), about.facts, false);
 }
@@ -206,11 +225,13 @@ std::optional<Advice> raise_quota(const AdviceCase& about, const model::Diagnosi
   auto text = fmt::format("Set `--quota-backend-bytes` to the same value on {}, and restart it.",
                           cause.member);
   if (about.rule != "AlarmNospace") return Advice{.text = std::move(text)};
-  if (all_have_room(about.facts)) return std::nullopt;
+  if (about.facts.space.remedy == Remedy::kDisarm) return std::nullopt;
   return disarm_alarm(about, text + " Then disarm the alarm with this command.");
 }
 
 Advice find_corrupt_member(const AdviceCase& about) {
+  if (about.facts.is_corruption_repaired)
+    return disarm_alarm(about, "Disarm the alarm: all members have the same hash.");
   const bool has_left =
       !about.member.none() && !about.facts.members.empty() && member_in(about) == nullptr;
   if (has_left) {
@@ -218,9 +239,12 @@ Advice find_corrupt_member(const AdviceCase& about) {
                          compare_hashes(about, "Compare the hashes of the remaining members."),
                          "If they are equal", "ctl alarm disarm");
   }
-  return compare_hashes(about,
-                        "Do not disarm the alarm yet. Find the member whose hash differs from the "
-                        "others, and replace it as the runbook says.");
+  auto step = compare_hashes(about,
+                             "Do not disarm the alarm yet. Find the member whose hash differs from "
+                             "the others, and replace it as the runbook says.");
+  if (!about.member.none()) return step;
+  // The alarm does not name the damaged member, which may have been replaced already.
+  return with_fallback(about, std::move(step), "If all hashes are equal", "ctl alarm disarm");
 }
 
 Advice compact_once(const AdviceCase& about) {
@@ -238,13 +262,20 @@ Advice compact_once(const AdviceCase& about) {
 Advice defragment_member(const AdviceCase& about) {
   const auto* const member = member_in(about);
   if (member == nullptr || !may_defragment(about.facts)) return free_space(about);
+  const OwnCommand defragment{"ctl defrag", endpoints_flag({member->url})};
+  if (!member->voter) {
+    return own_step(
+        about, fmt::format("Defragment {}.{}", member->name, explain_promotion(about, {member})),
+        {promote_command(about, *member), defragment},
+        fmt::format("{} only; it becomes a voter", member->name));
+  }
   return own_step(
       about,
       fmt::format("Defragment {} during off-peak hours{}. It cannot serve clients during that "
                   "time, and its disk needs free space for a copy of the data.",
                   member->name,
                   member->leader ? ", after the other members because it is the leader" : ""),
-      {{"ctl defrag", endpoints_flag({member->url})}}, member->name + " only");
+      {defragment}, member->name + " only");
 }
 
 std::optional<Advice> copy_stopped_members(const AdviceCase& about) {

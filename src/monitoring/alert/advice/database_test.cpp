@@ -1,3 +1,5 @@
+#include <array>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -5,6 +7,20 @@
 
 namespace etcdmon::alert {
 namespace {
+
+// The databases of s1, s2 and s3 with a NOSPACE alarm. Sizes are in MB, and the quota is 100.
+SpacePlan plan_for(std::array<std::int64_t, 3> sizes, std::int64_t in_use, Compaction compaction,
+                   std::int64_t live = 0) {
+  constexpr std::int64_t kMegabyte = 1'000'000;
+  SpaceFacts facts{.has_alarm = true, .compaction = compaction, .live_bytes = live * kMegabyte};
+  for (const auto size : sizes) {
+    facts.files.push_back({.member = MemberId{0xa1U + facts.files.size()},
+                           .size = size * kMegabyte,
+                           .in_use = std::min(size, in_use) * kMegabyte,
+                           .quota = 100 * kMegabyte});
+  }
+  return plan_space(facts);
+}
 
 TEST(AutoCompaction, IsNotAdvisedForTheDemoWhichSetsIt) {
   for (const auto* rule : {"AlarmNospace", "QuotaSteps", "CompactionStalled"}) {
@@ -30,8 +46,8 @@ TEST(Compaction, IsNotPromisedToHelpIfLiveKeysMayFillTheDatabase) {
 TEST(Compaction, IsSkippedForFreePagesOnlyIfThereHasBeenOne) {
   for (const bool never_compacted : {true, false}) {
     AdvisedCluster cluster;
-    cluster["s2"].is_fragmented = true;
-    cluster.facts.never_compacted = never_compacted;
+    cluster.facts.space =
+        plan_for({100, 100, 100}, 10, never_compacted ? Compaction::kNone : Compaction::kEarlier);
     const auto command = cluster.advice("AlarmNospace", "s1").command;
     EXPECT_EQ(command.find(" compaction ") != std::string::npos, never_compacted) << command;
   }
@@ -48,18 +64,50 @@ TEST(FullDatabase, GetsOnlyTheStepsThatAreLeft) {
     }
     return steps + command.substr(command.rfind(' ') + 1);
   };
+  auto& space = cluster.facts.space;
+  space = plan_for({100, 100, 100}, 100, Compaction::kEarlier);
   EXPECT_EQ(left(), "compact all disarm");
-  cluster.facts.is_compacted = true;
+  space = plan_for({100, 100, 100}, 100, Compaction::kComplete);
   EXPECT_EQ(left(), "all disarm");
-  cluster["s2"].has_room = true;
+  space = plan_for({100, 70, 100}, 100, Compaction::kComplete);
   EXPECT_EQ(left(), "s1 s3 disarm");
-  cluster["s1"].has_room = cluster["s3"].has_room = true;
+  space = plan_for({70, 70, 70}, 70, Compaction::kComplete);
   EXPECT_EQ(left(), "disarm");
   // After the quota was raised, the same keys are still there.
   cluster.facts.filling = {.prefix = "/blobs/", .text = "/blobs/ has about 16 MB."};
+  space = plan_for({70, 70, 70}, 70, Compaction::kComplete, 65);
   EXPECT_EQ(left(), "disarm");
   cluster.facts.corrupt = true;
   EXPECT_THAT(cluster.advice("AlarmNospace", "s1").text, testing::StartsWith("Do not disarm"));
+}
+
+TEST(FullDatabase, NeedsFewerKeysOnlyIfTheLiveOnesDoNotFit) {
+  using enum Compaction;
+  const struct {
+    const char* name;
+    SpacePlan plan;
+    const char* text;
+  } table[] = {
+      {"LiveKeys", plan_for({100, 100, 100}, 100, kEarlier, 95), "They fill it. Compacting and"},
+      {"OldRevisionsToo", plan_for({100, 100, 100}, 100, kEarlier, 65),
+       "disarm the alarm. If that does not free enough space, delete unneeded keys under /app/."},
+      {"NothingLeftToCompact", plan_for({100, 100, 100}, 100, kComplete, 65), "They fill it."},
+      {"MostOfANearlyEmptyDatabase", plan_for({1, 1, 100}, 1, kComplete, 1),
+       "Defragment one member at a time, and disarm the alarm."},
+  };
+  for (const auto& [name, plan, text] : table) {
+    AdvisedCluster cluster;
+    cluster.facts.filling = {.prefix = "/app/", .text = "They fill it."};
+    cluster.facts.space = plan;
+    EXPECT_THAT(cluster.advice("AlarmNospace", "s3").text, testing::HasSubstr(text)) << name;
+  }
+}
+
+TEST(CorruptAlarm, WithoutAMemberSaysWhenToDisarmIt) {
+  const auto step = AdvisedCluster().advice("AlarmCorrupt");
+  EXPECT_THAT(step.text, testing::StartsWith("Do not disarm the alarm yet."));
+  EXPECT_THAT(step.then, testing::StartsWith("If all hashes are equal"));
+  EXPECT_THAT(step.then_command, testing::EndsWith("alarm disarm"));
 }
 
 TEST(TwoClusters, AreBothSavedBeforeAnythingIsMoved) {

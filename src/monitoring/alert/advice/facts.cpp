@@ -10,6 +10,7 @@
 #include "alert/rule.hpp"
 #include "base/connection_fix.hpp"
 #include "base/printable_text.hpp"
+#include "model/equal_hashes.hpp"
 #include "model/wrong_port.hpp"
 
 namespace etcdmon::alert {
@@ -186,6 +187,7 @@ AdviceFacts advice_facts(const model::Observation& seen, const model::Assessment
   facts.corrupt = std::ranges::any_of(assessment.verdicts, [](const model::Verdict& verdict) {
     return verdict.check == model::Check::kAlarmCorrupt;
   });
+  facts.is_corruption_repaired = model::is_corruption_repaired(seen, assessment);
   for (const auto& verdict : assessment.verdicts) {
     if (verdict.check == model::Check::kDataRolledBack &&
         verdict.severity == model::Severity::kCritical)

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "alert/advice/space_plan.hpp"
 #include "alert/cause/circumstances.hpp"
 #include "alert/cause/observations.hpp"
 #include "distribution/distribution.hpp"
@@ -65,13 +66,11 @@ struct AdvisedMember {
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back
   /// Why new connections to it fail, if they do.
   Cause new_connection = Cause::kNone;
-  bool has_room = false;       ///< its database is known to be clearly below its present quota
-  bool is_fragmented = false;  ///< a defragmentation would free most of a large database
 
   bool operator==(const AdvisedMember&) const = default;
 };
 
-/// The keys that fill a database in which neither a compaction nor a defragmentation frees much.
+/// The live keys that take up most of a nearly full database.
 struct Filling {
   std::string prefix{};  ///< "/registry/events/payments/"; empty: unknown, or there is none
   std::string text{};    ///< a sentence with its size, and who writes it
@@ -80,6 +79,7 @@ struct Filling {
   std::string last_written{};  ///< the group of keys that this sentence names
   /// What the monitor does when the database is full. A command replaces the manual steps.
   model::Advice repair{};
+  std::int64_t live_bytes = 0;  ///< see SpaceFacts
 
   bool operator==(const Filling&) const = default;
 };
@@ -91,7 +91,8 @@ struct AdviceFacts {
   int voters = 0;
   int quorum_size = 0;
   std::optional<bool> has_quorum;
-  bool corrupt = false;  ///< the alarm CORRUPT is active
+  bool corrupt = false;                 ///< the alarm CORRUPT is active
+  bool is_corruption_repaired = false;  ///< since that alarm, all voters had the same hash
   std::vector<std::pair<MemberId, MemberId>> cut_links;
   std::vector<std::string> tls_faults;  ///< endpoints at which TLS fails
   /// Endpoints at which etcd may be stopped, starting or hung.
@@ -106,6 +107,7 @@ struct AdviceFacts {
   /// The same for each of several clusters with different ids, including this one.
   std::vector<AdvisedMember> clusters{};
   Filling filling{};
+  SpacePlan space{};
   /// How to get the data back, if the cluster has lost it. No text: the backups are unknown.
   std::optional<model::Advice> recovery{};
   /// The rule that reports the loss while data is at risk (see Verdict); otherwise empty.
@@ -118,7 +120,6 @@ struct AdviceFacts {
   /// While RequestsRejected is found: the reason, and the member that rejects most.
   std::optional<std::pair<model::RejectionReason, MemberId>> rejection{};
   bool never_compacted = false;
-  bool is_compacted = false;           ///< up to the present revision
   bool has_few_old_revisions = false;  ///< about one for each key, or fewer
   const distribution::Distribution* run_by = &distribution::unknown();  ///< never null
 

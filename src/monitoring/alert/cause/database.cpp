@@ -8,6 +8,7 @@
 #include "alert/rules/prefix_growth.hpp"
 #include "base/printable_text.hpp"
 #include "base/units.hpp"
+#include "model/quota.hpp"
 
 namespace etcdmon::alert {
 
@@ -16,7 +17,7 @@ namespace {
 namespace culprits = model::culprits;
 
 constexpr auto* kLiveKeysFill = "Live keys are filling the database.";
-constexpr double kLargestValue = 1.5 * 1024 * 1024;  // by default
+constexpr auto kLargestValue = static_cast<double>(model::kLargestWrite);
 
 // The alarm stays until someone disarms it, also after the quota was raised or space was freed.
 bool is_alarm_outdated(const Measurements& cluster) {

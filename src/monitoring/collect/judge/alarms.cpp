@@ -7,6 +7,7 @@
 #include "collect/judge/checks.hpp"
 #include "distribution/distribution.hpp"
 #include "etcd/client.hpp"
+#include "model/equal_hashes.hpp"
 
 namespace etcdmon::collect {
 
@@ -123,12 +124,16 @@ void report_alarms(const CheckContext& context, VerdictCollector& verdicts) {
            describe_space(context, alarm.member).value_or(raised) + describe_what_works(context),
            {}});
     } else {
+      const auto since =
+          context.memory.pending.observe(Check::kAlarmCorrupt, subject, 0, context.input.now).since;
+      const bool may_be_repaired = has_left(context, alarm.member) ||
+                                   model::have_equal_hashes(context.input.observation, since);
       verdicts.add(
           {Check::kAlarmCorrupt,
            Severity::kCritical,
            alarm.member,
            subject,
-           has_left(context, alarm.member)
+           may_be_repaired
                ? fmt::format(
                      "The cluster {} refuses all writes until its CORRUPT alarm is disarmed.",
                      cluster)

@@ -55,6 +55,7 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
   /// False: a step of this monitor runs.
   bool is_idle() const { return is_idle_; }
 
+  alert::Filling live_keys{};
   AtMoment at_moment = [](Moment) { return true; };
   /// Called every few seconds while a step of this monitor runs.
   std::function<void()> meanwhile = [] {};
@@ -78,7 +79,7 @@ class SimulatedMonitor final : public RepairedCluster, public SharedLock {
   Task<Result<void>> run_step(Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
   void end_other_work() override { other.clear(); }
-  std::string filled_by() const override { return {}; }
+  alert::Filling filling() const override { return live_keys; }
   Task<> disconnect() override { co_return; }
   void save(std::string record) override;
   Task<Result<void>> saved() override;

@@ -44,7 +44,7 @@ class SimulatedWeek final : public RepairedCluster {
   Task<Result<void>> run_step(Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
   void end_other_work() override {}
-  std::string filled_by() const override { return {}; }
+  alert::Filling filling() const override { return {}; }
   Task<> disconnect() override { co_return; }
   void save(std::string record) override { saved_ = std::move(record); }
   Task<Result<void>> saved() override { co_return Result<void>{}; }

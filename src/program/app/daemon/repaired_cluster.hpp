@@ -63,7 +63,7 @@ class Repairs::Cluster final : public repair::RepairedCluster {
   Task<Result<void>> run_step(repair::Step step, etcd::ClusterState state) override;
   Task<std::string> back_up(std::int64_t revision) override;
   void end_other_work() override;
-  std::string filled_by() const override { return filling_.text; }
+  alert::Filling filling() const override { return filling_; }
   Task<> disconnect() override;
   void save(std::string record) override;
   Task<Result<void>> saved() override;

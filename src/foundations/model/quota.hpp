@@ -1,0 +1,17 @@
+// model/quota.hpp: when etcd considers a database full.
+#pragma once
+
+#include <cstdint>
+
+namespace etcdmon::model {
+
+/// etcd's default for `--max-request-bytes`.
+inline constexpr std::int64_t kLargestWrite = 3LL << 19U;
+
+/// A write that does not fit raises the NOSPACE alarm, so a full database may still be smaller than
+/// its quota by the size of the largest write. A `quota` of 0 is unknown, and proves nothing.
+constexpr bool reaches_quota(std::int64_t bytes, std::int64_t quota) {
+  return quota > 0 && bytes + kLargestWrite >= quota;
+}
+
+}  // namespace etcdmon::model
