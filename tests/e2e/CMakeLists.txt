@@ -201,6 +201,9 @@ endforeach()
 set_tests_properties(Fleet.MergesNightly Fleet.BadDaysNightly Fleet.RepairsNightly Fleet.WithoutDatabaseNightly Fleet.IsolationNightly PROPERTIES LABELS nightly TIMEOUT 1800)
 
 # Two repairs of real clusters, side by side; `make nightly` runs all of them on all versions of etcd.
+add_test(NAME FollowedSteps COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/followed_steps_test.py $<TARGET_FILE:etcd-monitor>)
+set_tests_properties(FollowedSteps PROPERTIES LABELS e2e TIMEOUT 240 COST 40)
+
 foreach(part approves_a_defragmentation killed_monitor_continues)
   add_test(NAME Repairs.${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/repairs_test.py
            $<TARGET_FILE:etcd-monitor> --newest -k ${part})
