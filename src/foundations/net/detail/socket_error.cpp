@@ -16,6 +16,9 @@ Cause cause_of(std::error_code error) {
   using std::errc;
   if (error == errc::connection_refused) return Cause::kRefused;
   if (os::is_unreachable(error)) return Cause::kUnreachable;
+  // A firewall or a routing rule forbids this address. Other addresses may work.
+  if (error == errc::permission_denied || error == errc::operation_not_permitted)
+    return Cause::kUnreachable;
   if (error == errc::timed_out) return Cause::kTimeout;
   if (error == errc::connection_reset || error == errc::connection_aborted ||
       error == errc::broken_pipe || error == errc::not_connected)
