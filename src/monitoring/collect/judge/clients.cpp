@@ -64,8 +64,30 @@ constexpr double kMany = 20;
 // Other clients may remain, such as a network plugin or `top-keys`.
 constexpr double kHardlyAny = 0.05;
 
-void remember_watches(double count, SteadyTime now, WatchMemory& watches) {
-  const bool is_gone = watches.usual >= kMany && count <= kHardlyAny * watches.usual;
+// Whether the newest metrics show that clients write. The revision does not, since it also grows
+// when leases expire.
+bool remember_puts(const JudgeInput& input, WatchMemory& watches) {
+  std::optional<double> bytes;
+  SteadyTime newest;
+  for (const auto& subject : input.subjects) {
+    const auto& page = subject.facts->metrics;
+    if (!subject.listed || !page || !page->put_bytes) continue;
+    bytes = std::max(bytes, page->put_bytes);
+    newest = std::max(newest, page->at);
+  }
+  if (watches.put_bytes && bytes > watches.put_bytes) watches.put_at = newest;
+  watches.put_bytes = bytes;
+  // The puts of the write probe cannot be told from those of clients.
+  return bytes && watches.put_at && newest - *watches.put_at < kLeasesRenewedWithin &&
+         !input.options.write_probe;
+}
+
+void remember_watches(double count, bool has_puts, SteadyTime now, WatchMemory& watches) {
+  // If clients still watch and write, the watches that ended may have been those of another client.
+  // A single put does not end a loss that was reported.
+  const bool has_working_client = count > 0 && has_puts && watches.summary.empty();
+  const bool is_gone =
+      watches.usual >= kMany && count <= kHardlyAny * watches.usual && !has_working_client;
   const bool is_accepted = watches.gone_since && now - *watches.gone_since >= kAcceptedAfter;
   if (is_gone && !is_accepted) {
     watches.gone_since = watches.gone_since.value_or(now);
@@ -194,8 +216,9 @@ void report_watches(const CheckContext& context, VerdictCollector& verdicts) {
   auto& watches = context.memory.watches;
   const auto now = context.input.now;
   const bool works = context.quorum.has_quorum == true && !context.electing();
+  const bool has_puts = remember_puts(context.input, watches);
   if (const auto count = works ? count_watches(context) : std::nullopt)
-    remember_watches(*count, now, watches);
+    remember_watches(*count, has_puts, now, watches);
   // Clients need some time to return after etcd itself has failed.
   if (!works && watches.summary.empty()) watches.gone_since.reset();
   if (!watches.gone_since || now - *watches.gone_since < kWatchesGoneFor) return;

@@ -219,6 +219,8 @@ struct WatchMemory {
   SteadyTime usual_at;                   ///< when there were last so many
   std::optional<SteadyTime> gone_since;  ///< since then there are none, or hardly any
   std::string summary{};                 ///< of the verdict; empty: there is none
+  std::optional<double> put_bytes{};     ///< the highest counter of any member
+  std::optional<SteadyTime> put_at{};    ///< of the page on which it last grew
 };
 
 using MemberLabels = std::map<MemberId, std::string>;

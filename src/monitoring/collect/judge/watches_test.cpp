@@ -51,6 +51,35 @@ const std::vector<WatchCase> kWatchCases = {
 INSTANTIATE_TEST_SUITE_P(Table, Watches, testing::ValuesIn(kWatchCases),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
+TEST(WatchesLost, IsNotReportedWhileClientsWatchAndWrite) {
+  const struct {
+    const char* name;
+    double remaining;
+    double bytes_per_put;
+    bool has_write_probe;
+    bool is_reported;
+  } table[] = {{"another client has closed its watches", 10, 400, false, false},
+               {"the leases are no longer renewed", 10, 0, false, true},
+               {"a client writes, but an API server would watch", 0, 400, false, true},
+               {"the puts may be the monitor's own", 10, 400, true, true}};
+  for (const auto& row : table) {
+    TestCluster cluster(1);
+    cluster.options.write_probe = row.has_write_probe;
+    const auto run = [&cluster](double watchers, double bytes_per_put) {
+      cluster["a"].watchers = watchers;
+      for (int renewals = 0; renewals < 18; ++renewals) {
+        cluster["a"].put_bytes = cluster["a"].put_bytes.value_or(0) + bytes_per_put;
+        cluster.run(10);
+      }
+    };
+    run(310, 400);
+    run(row.remaining, row.bytes_per_put);
+    EXPECT_EQ(cluster.has(Check::kWatchesLost), row.is_reported) << row.name;
+    run(row.remaining, 400);
+    EXPECT_EQ(cluster.has(Check::kWatchesLost), row.is_reported) << row.name << ", later";
+  }
+}
+
 TEST(WatchesLost, EndsWhenClientsReturn) {
   TestCluster cluster(1);
   cluster["a"].watchers = 60;
