@@ -107,16 +107,10 @@ class NotifyingMonitor final : private Clock {
 
 TEST(Sequences, HaveNoNewWrongAnswer) {
   // These numbers may only fall.
-  const std::map<std::string, int> wrong_answers{
-      {"seed171065-part1", 0},
-      {"seed171065-part2", 0},
-      {"seed171065-part3", 0},
-      {"seed171065-part4", 0},
-      {"seed8081-part1", 0},
-      // Of two slow disks, one is still named alone 26 s after their repair.
-      {"seed8081-part2", 1},
-      {"seed8081-part3", 0},
-      {"seed8081-part4", 0}};
+  const std::map<std::string, int> wrong_answers{{"seed171065-part1", 0}, {"seed171065-part2", 0},
+                                                 {"seed171065-part3", 0}, {"seed171065-part4", 0},
+                                                 {"seed8081-part1", 0},   {"seed8081-part2", 0},
+                                                 {"seed8081-part3", 0},   {"seed8081-part4", 0}};
   std::size_t replayed = 0;
   for (const auto& file : std::filesystem::directory_iterator(stories_folder() / "sequences")) {
     const auto name = file.path().stem().string();

@@ -138,10 +138,31 @@ CauseRecorder::Entry& CauseRecorder::found(const model::Diagnosis& diagnosis, No
   return *entry;
 }
 
+// The values of disks that are slow together waver, and fade one after the other. So fewer of them
+// are a new cause only after as long as all were found, or when those values have left the window.
+const model::Diagnosis* CauseRecorder::whole_of(const model::Diagnosis& part,
+                                                SteadyTime now) const {
+  if (part.kind != CauseKind::kDisk || part.blocks) return nullptr;
+  for (const auto& entry : entries_) {
+    const auto& known = entry.record.diagnosis;
+    const auto longest = std::min<Duration>(entry.whole_at - entry.first_found, kReturnsWithin);
+    if (entry.is_recorded && known.members.size() > part.members.size() &&
+        (!known.blocks || known.culprit == part.culprit) && known.key().agrees_with(part.key()) &&
+        now - entry.whole_at < longest)
+      return &known;
+  }
+  return nullptr;
+}
+
 void CauseRecorder::found_cause(model::Diagnosis diagnosis, const model::Alert* alert,
                                 const model::ClusterView& view) {
   if (!diagnosis.is_known()) return;
-  auto& entry = found(diagnosis, view.assessment.at);
+  const auto now = view.assessment.at;
+  const auto* const whole = whole_of(diagnosis, now.steady);
+  const bool is_part = whole != nullptr;
+  if (is_part) diagnosis = *whole;
+  auto& entry = found(diagnosis, now);
+  if (!is_part) entry.whole_at = now.steady;
   auto& record = entry.record;
   // The figures of a database that was half full do not describe the full one.
   const bool is_critical_now = alert != nullptr && alert->severity == model::Severity::kCritical &&

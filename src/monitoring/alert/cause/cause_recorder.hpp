@@ -46,6 +46,7 @@ class CauseRecorder {
   struct Entry {
     model::RecordedCause record{};
     SteadyTime first_found{};
+    SteadyTime whole_at{};  ///< when it was last found on all of its members
     WallTime last_found{};
     SteadyTime ends_at{};    ///< unless it is found again
     double peak = 0;         ///< of an observation, whose record has the text of its peak
@@ -57,6 +58,8 @@ class CauseRecorder {
 
   /// A cause with other members, or another culprit, is a new record.
   Entry& found(const model::Diagnosis& diagnosis, Now now, model::RisenLoad load = {});
+  /// The diagnosis of the recorded cause of which `part` names only some disks; nullptr: none.
+  const model::Diagnosis* whole_of(const model::Diagnosis& part, SteadyTime now) const;
   void found_cause(model::Diagnosis diagnosis, const model::Alert* alert,
                    const model::ClusterView& view);
   void found_writes(const LeadingWrites& writes, Now now);

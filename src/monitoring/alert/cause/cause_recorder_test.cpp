@@ -104,6 +104,24 @@ TEST_F(CauseRecorderTest, IgnoresAMomentAndBridgesAGap) {
   EXPECT_FALSE(only_record().until);
 }
 
+TEST_F(CauseRecorderTest, KeepsTwoSlowDisksWhileTheirValuesWaver) {
+  auto both = disk();
+  both.text = "The disks of m1 and m2 are slow.";
+  both.members = {"m1", "m2"};
+  auto one = disk(model::Certainty::kCertain);
+  one.members = {"m1"};
+  // For how long both were found, and for how long one of them then counts as the same cause.
+  for (const auto& [found, continues] : {std::pair(15s, 14s), {40s, 39s}, {300s, 59s}}) {
+    recorder_ = {};
+    run(0s, found, both);
+    EXPECT_THAT(run(found + 1s, found + continues, one), IsEmpty());
+    ASSERT_EQ(recorder_.current()->size(), 1U);
+    EXPECT_EQ(only_record().diagnosis.text, both.text);
+    EXPECT_THAT(run(found + continues + 1s, found + continues + 11s, one),
+                ElementsAre(testing::HasSubstr("cause_found: The disk of m1 is slow.")));
+  }
+}
+
 TEST_F(CauseRecorderTest, RecordsTheCauseOfAnAlertWhenItFires) {
   set_alert(model::AlertState::kPending);
   EXPECT_THAT(run(0s, 2s), IsEmpty());
