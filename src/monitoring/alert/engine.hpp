@@ -146,8 +146,8 @@ class Engine {
   void resolve(AlertRecord& record, std::string summary, Now now, Events& events);
   void resolve_missing(Slot& slot, Now now, const RuleInput& input, Events& events);
   void resolve_unknown_rules(Now now, Events& events);
-  void renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news, Now now,
-                     Events& events);
+  void renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news,
+                     const RuleInput& input, Events& events);
   void renew_advice(const RuleInput& input, Events& events);
   void index();
   void touch(AlertRecord& record);

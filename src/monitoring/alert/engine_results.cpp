@@ -7,6 +7,7 @@
 #include "alert/cause/diagnosis.hpp"
 #include "alert/engine.hpp"
 #include "alert/headline/problem.hpp"
+#include "alert/rules/leader_changes.hpp"
 
 namespace etcdmon::alert {
 
@@ -21,6 +22,15 @@ constexpr std::chrono::seconds kIdentifiedAfter{15};
 
 // Many faults raise the alerts of these kinds, so the next one may begin before they resolve.
 constexpr auto kOfManyFaults = kinds::kSlowRequests | kinds::kEarlySign | kinds::kPartition;
+
+// Whether its problem is over for now, so that another fault may be what brings it back. An alert
+// about elections counts them for much longer than they are a problem.
+bool is_paused(const Alert& alert, const RuleInput& input) {
+  const auto kind = ref_of(alert.rule, {}).kind;
+  if (kind == ProblemKind::kElections)
+    return unplanned_changes(input, input.seen.at.steady - kElectionsLast).empty();
+  return alert.evidence == model::Evidence::kEnding && kOfManyFaults.has(kind);
+}
 
 // An alert that fires keeps its cause while the diagnosis finds none. True: it has another one now.
 bool renew_cause(Alert& alert, model::Diagnosis found) {
@@ -55,12 +65,13 @@ bool identify_fault(AlertRecord& record, const model::Diagnosis& found, Now now)
 }  // namespace
 
 // `has_news`: the facts of diagnoses have changed.
-void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news, Now now,
-                           Events& events) {
+void Engine::renew_problem(AlertRecord& record, RuleDiagnoses& diagnoses, bool has_news,
+                           const RuleInput& input, Events& events) {
   using enum model::Evidence;
+  const auto now = input.seen.at;
   auto& alert = record.alert;
   auto& pause = record.paused_until;
-  if (alert.evidence == kEnding && kOfManyFaults.has(ref_of(alert.rule, {}).kind)) pause = now;
+  if (is_paused(alert, input)) pause = now;
   // After a restart, a rule may only lack its data.
   if (alert.evidence == kHidden || record.remembered) pause.reset();
   const bool is_due =
@@ -84,7 +95,7 @@ void Engine::renew_advice(const RuleInput& input, Events& events) {
     for (const auto& slot : std::span(slots_).first(built_in_)) {
       for (auto* const record : slot.records) {
         auto& alert = record->alert;
-        renew_problem(*record, diagnoses, changed, input.seen.at, events);
+        renew_problem(*record, diagnoses, changed, input, events);
         const bool is_current =
             !changed && alert.evidence != model::Evidence::kEnding && !alert.next->text.empty();
         if (record->has_own_next || is_current) continue;

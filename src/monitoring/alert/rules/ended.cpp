@@ -148,7 +148,11 @@ std::string describe_changes_of(const RuleInput& input, const model::Alert& aler
                                 const std::string& lasted) {
   constexpr std::chrono::seconds kRounding{1};
   const auto began = input.seen.at.steady - (input.seen.at.wall - alert.pending_since);
-  const auto changes = unplanned_changes(input, began - kRounding);
+  auto changes = unplanned_changes(input, SteadyTime::min());
+  // It may also have counted changes from before its start.
+  const auto count = std::max(std::ssize(unplanned_changes(input, began - kRounding)),
+                              static_cast<std::ptrdiff_t>(alert.value.value_or(0)));
+  if (count < std::ssize(changes)) changes.erase(changes.begin(), changes.end() - count);
   // The monitor may have restarted since.
   return changes.size() < 2 ? "too often for " + lasted : describe_changes(changes);
 }
