@@ -209,7 +209,7 @@ constexpr auto kMemberClaims = std::to_array<Claim>({
     Claim{"{s3} of {shop} [is|are] down or cut off from the other members", &is_down_or_isolated,
           kSomeFail}
         .reporting(kLost),
-    {"{s3} of {shop} is not responding", kIsDown, kAtRisk},
+    {"{s3} of {shop} [is|are] not responding", kIsDown, kAtRisk},
     {"{s3} of {shop} is not responding to this monitor", kIsDown, kSomeFail},
     Claim{"It is not known yet whether the other members can reach it", kIsDown}.recalling(
         &has_just_changed),

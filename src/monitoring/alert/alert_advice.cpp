@@ -79,6 +79,11 @@ AdviceFacts diagnosed_facts(const RuleInput& input, const Filling& filling) {
     member.flaps_because = diagnose(symptoms, name_of(model::Check::kMemberFlapping), member.name);
     member.flaps_because.evidence.clear();
   }
+  for (std::size_t i = 0; i < input.seen.members.size(); ++i) {
+    const auto member =
+        std::ranges::find(facts.members, input.seen.members[i].entry.id, &AdvisedMember::id);
+    if (member != facts.members.end()) member->waits_for_leader = waits_for_leader(symptoms, i);
+  }
   facts.stated = stated_causes(symptoms);
   facts.observations = observe(symptoms);
   return facts;
@@ -127,7 +132,8 @@ model::Advice AlertAdvice::of(const model::Verdict& verdict, const RuleInput& in
                  .since = input.seen.at.wall - (input.seen.at.steady - verdict.since)});
 }
 
-model::Lead AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& input) const {
+model::Lead AlertAdvice::of(const model::Diagnosis& cause, WallTime since,
+                            const RuleInput& input) const {
   const auto* const member = input.assessment.find_member(cause.member);
   const auto rule = rule_for_cause(cause);
   auto facts = diagnosed_facts(input, filling_);
@@ -139,7 +145,7 @@ model::Lead AlertAdvice::of(const model::Diagnosis& cause, const RuleInput& inpu
                   .subject = cause.member,
                   .member = member == nullptr ? MemberId{} : member->id,
                   .revision = common_revision(input.seen),
-                  .since = start_of_diagnosed_problem(input.assessment)})};
+                  .since = std::min(since, start_of_diagnosed_problem(input.assessment))})};
 }
 
 }  // namespace etcdmon::alert

@@ -35,8 +35,9 @@ class AlertAdvice {
   model::Advice of(const model::Alert& alert, Basis& basis) const;
   /// Needs no update.
   model::Advice of(const model::Verdict& verdict, const RuleInput& input) const;
-  /// For a known cause whose problem no alert reports. Needs no update.
-  model::Lead of(const model::Diagnosis& cause, const RuleInput& input) const;
+  /// For a known cause whose problem no alert reports, and which was first found at `since`. Needs
+  /// no update.
+  model::Lead of(const model::Diagnosis& cause, WallTime since, const RuleInput& input) const;
 
  private:
   EtcdAccess access_;

@@ -46,12 +46,18 @@ std::string list_silent_clients(const AdvisedMember& member) {
                      listening_port(member));
 }
 
-Advice check_disk(const AdvisedMember& member) {
-  return look_on(
-      member.host,
-      fmt::format("Check the disk of {}: stop or move other programs that use it.{}", member.name,
-                  member.leader ? " It is the leader, so it delays all writes." : ""),
-      std::string(kDiskCommand));
+// A disk that is saturated by etcd's own writes looks the same as a slow one.
+Advice check_disk(const AdviceCase& about, const AdvisedMember& member) {
+  auto writes = about.facts.observations;
+  std::erase_if(writes, [](const auto& one) { return one.load != model::RisenLoad::kWrites; });
+  writes = observations_for(std::move(writes), member.name, about.since);
+  if (writes.size() > 1) writes.resize(1);
+  return look_on(member.host,
+                 fmt::format("Check the disk of {}: {}stop or move other programs that use it.{}{}",
+                             member.name, writes.empty() ? "" : "reduce the writes to etcd, or ",
+                             member.leader ? " It is the leader, so it delays all writes." : "",
+                             meanwhile(writes)),
+                 std::string(kDiskCommand));
 }
 
 Advice check_resource(const AdviceCase& about, const model::Diagnosis& cause,
@@ -59,7 +65,7 @@ Advice check_resource(const AdviceCase& about, const model::Diagnosis& cause,
   const auto process = distribution::process_name(*about.facts.run_by);
   switch (cause.kind) {
     case CauseKind::kDisk:
-      if (!about.facts.cause.blocks) return check_disk(member);
+      if (!about.facts.cause.blocks) return check_disk(about, member);
       return look_on(member.host,
                      fmt::format("Check the volume of {}: a thread in state D is waiting for it. "
                                  "Do not restart any other member.",
@@ -112,20 +118,32 @@ SideObservations observations_of(const AdviceCase& about) {
   return observations_for(about.facts.observations, about.subject, about.since);
 }
 
+Advice without_known_cause(const AdviceCase& about, Advice step) {
+  return after_cause("The cause is not known." + meanwhile(about), std::move(step));
+}
+
 // If clients are busier than usual, the command finds them. Otherwise it explains the member's log.
-Advice look_for_cause(const AdviceCase& about) {
+Advice look_for_load(const AdviceCase& about) {
   using model::RisenLoad;
   const auto shown = observations_of(about);
   const auto traffic = std::ranges::find_if(
       shown, [](const SideObservation& one) { return one.load != RisenLoad::kOther; });
-  auto step =
-      traffic == shown.end()
-          ? look_in_log(about)
-          : find_busiest_client(about.facts,
-                                traffic->load == RisenLoad::kSentBytes ? ClientLoad::kLargeReads
-                                                                       : ClientLoad::kRequests,
-                                member_named(about.facts, traffic->member));
-  return after_cause("The cause is not known." + meanwhile(shown), std::move(step));
+  if (traffic == shown.end()) return look_in_log(about);
+  return find_busiest_client(
+      about.facts,
+      traffic->load == RisenLoad::kSentBytes ? ClientLoad::kLargeReads : ClientLoad::kRequests,
+      member_named(about.facts, traffic->member));
+}
+
+// The case of the member at which requests are held up.
+AdviceCase at_slow_member(AdviceCase about) {
+  const auto* const member = member_in(about);
+  const auto* const leader = about.facts.find_member(&AdvisedMember::leader, true);
+  if (member != nullptr && member->waits_for_leader && leader != nullptr) {
+    about.member = leader->id;
+    about.subject = leader->name;
+  }
+  return about;
 }
 
 Basis basis_of(const model::Diagnosis& cause) {
@@ -136,7 +154,7 @@ Basis basis_of(const model::Diagnosis& cause) {
 
 Advice step_for_cause(const AdviceCase& about, const model::Diagnosis& cause) {
   about.set_basis(basis_of(cause));
-  if (!cause.is_known()) return look_for_cause(about);
+  if (!cause.is_known()) return without_known_cause(about, look_in_log(about));
   if (is_symptom(cause.kind) || cause.kind == CauseKind::kMemberDown)
     return after_cause(cause.text, look_in_log(about));
   const auto* member = member_named(about.facts, cause.member);
@@ -192,7 +210,14 @@ std::optional<Advice> end_stated_cause(const AdviceCase& about) {
 }
 
 Advice find_why_slow(const AdviceCase& about) {
-  return step_for_cause(about, about.facts.cause);
+  const auto& cause = about.facts.cause;
+  about.set_basis(basis_of(cause));
+  if (!cause.is_confident()) {
+    if (auto step = bring_back_voters(about)) return *std::move(step);
+  }
+  const auto slow = at_slow_member(about);
+  return cause.is_known() ? step_for_cause(slow, cause)
+                          : without_known_cause(slow, look_for_load(slow));
 }
 
 Advice find_why_member_fails(const AdviceCase& about) {
@@ -205,7 +230,7 @@ Advice find_why_member_fails(const AdviceCase& about) {
 
 Advice look_at_disk(const AdviceCase& about) {
   const auto* const member = member_to_inspect(about);
-  return member == nullptr ? test_peer_ports(about) : check_disk(*member);
+  return member == nullptr ? test_peer_ports(about) : check_disk(about, *member);
 }
 
 Advice find_frozen_watcher(const AdviceCase& about) {

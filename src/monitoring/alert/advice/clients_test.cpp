@@ -38,6 +38,13 @@ TEST(Advice, FindsTheBusiestClientWithWhatTheHostHas) {
   }
 }
 
+TEST(Advice, ForAMemberThatFailsIsNotToFindAClientOfAnother) {
+  AdvisedCluster cluster;
+  cluster.facts.observations = {{.text = "Busy.", .member = "s1", .load = RisenLoad::kReads}};
+  EXPECT_THAT(cluster.advice("MemberFlapping", "s2").text,
+              testing::HasSubstr("Meanwhile, busy. Check the log of s2."));
+}
+
 TEST(Advice, LooksForTheBusiestClientOnAMemberThatRuns) {
   AdvisedCluster cluster;
   EXPECT_EQ(find_busiest_client(cluster.facts, ClientLoad::kRequests).host, "10.0.0.1");

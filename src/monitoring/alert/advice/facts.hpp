@@ -61,6 +61,7 @@ struct AdvisedMember {
   bool is_undecided = false;       ///< only the monitor is known to have lost it
   bool advertises_url = true;      ///< false: `url` is a published port, or the host of a peer URL
   bool has_other_data = false;     ///< its hash or its revision differs
+  bool waits_for_leader = false;   ///< see alert::waits_for_leader()
   /// Why it keeps dropping out, if it does; without the evidence.
   model::Diagnosis flaps_because{};
   bool may_be_lost = false;  ///< its host has not answered for an hour: it may never come back

@@ -309,6 +309,22 @@ std::optional<Advice> end_outage(const AdviceCase& about) {
   return start_missing_voters(about);
 }
 
+std::optional<Advice> bring_back_voters(const AdviceCase& about) {
+  auto down = missing_voters_of(about.facts);
+  std::erase_if(down,
+                [](const AdvisedMember* voter) { return voter->state != model::State::kDown; });
+  if (down.empty()) return std::nullopt;
+  // A silent host may only have lost its network.
+  const bool have_stopped = std::ranges::all_of(
+      down, [](const AdvisedMember* voter) { return voter->cause == Cause::kRefused; });
+  auto found =
+      fmt::format("{} of {} {} {}.", names_of(down), about.facts.cluster,
+                  down.size() == 1 ? "is" : "are", have_stopped ? "down" : "not responding");
+  // The step for a member that hangs states the observations itself.
+  if (std::ranges::none_of(down, hangs)) found += meanwhile(about);
+  return after_cause(found, start_missing_voters(about));
+}
+
 Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member) {
   if (member.new_connection == Cause::kTls) {
     return look_on(about.access.monitor_host,

@@ -53,6 +53,8 @@ std::string listening_port(const AdvisedMember& member);
 // members.cpp: members that are down, were never started, or cannot reach each other.
 /// The step that restores quorum, if the case is about one member while other voters are missing.
 std::optional<model::Advice> end_outage(const AdviceCase& about);
+/// The step for the voters that are down, for a case that does not name them. nullopt: none is.
+std::optional<model::Advice> bring_back_voters(const AdviceCase& about);
 model::Advice start_member(const AdviceCase& about, const AdvisedMember& member);
 model::Advice look_at_hung_member(const AdviceCase& about, const AdvisedMember& member);
 model::Advice find_why_connections_fail(const AdviceCase& about, const AdvisedMember& member);
@@ -95,7 +97,8 @@ std::string meanwhile(const AdviceCase& about);
 std::optional<model::Advice> end_cause(const AdviceCase& about);
 /// The same for AdviceFacts::stated.
 std::optional<model::Advice> end_stated_cause(const AdviceCase& about);
-/// The step for AdviceFacts::cause. Without one, it states the observations.
+/// The step for AdviceFacts::cause. Unless that is confirmed, a voter that is down comes first.
+/// Without either, it states the observations.
 model::Advice find_why_slow(const AdviceCase& about);
 model::Advice find_why_member_fails(const AdviceCase& about);
 model::Advice look_at_disk(const AdviceCase& about);

@@ -82,6 +82,10 @@ Diagnosis diagnose_requests(const Symptoms& symptoms) {
   return {};
 }
 
+bool waits_for_leader(const Symptoms& symptoms, std::size_t member) {
+  return Measurements(symptoms).waits_for_leader(member);
+}
+
 Diagnosis diagnose(const Symptoms& symptoms) {
   auto cause = diagnose_requests(symptoms);
   auto stated = stated_causes(symptoms);

@@ -1,6 +1,7 @@
 // alert/cause/diagnosis.hpp: the one place that decides what causes a problem of a cluster.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,10 @@ inline Symptoms symptoms_of(const model::ClusterView& view) {
 
 /// Why requests are slow or hang. Unknown if they are not, or if the values do not explain it.
 model::Diagnosis diagnose_requests(const Symptoms& symptoms);
+
+/// A follower asks the leader before each linearizable read. So if the reads of all followers are
+/// about as slow as this one's, and its own work is fast, they say nothing about this member.
+bool waits_for_leader(const Symptoms& symptoms, std::size_t member);
 
 /// What etcd's own metrics state about one member: it receives a snapshot, its memory grows before
 /// each exit, or it is reaching a smaller quota than the others have.

@@ -94,6 +94,28 @@ bool Measurements::reads_slowly(std::size_t i) const {
          (is_slow(read) || is_slow(facts(i).pulse) || is_slow(facts(i).scrape));
 }
 
+bool Measurements::waits_for_leader(std::size_t i) const {
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  const auto read_time = [this](std::size_t member) {
+    return Milliseconds(view(member).read_probe_median_1m_ms.value_or(0)) - judged(member).distance;
+  };
+  if (i >= size() || !assessment().leader.leader || judged(i).leader || read_time(i) < kSlowRead)
+    return false;
+  const auto& syncs = recent(i).syncs;
+  if (slow_answer(i) || usual_pulse(i) >= kSlowPulse || (syncs && syncs->p90 >= kSlowSync) ||
+      judged(i).has_lossy_link)
+    return false;
+  bool has_other_follower = false;
+  for (std::size_t other = 0; other < size(); ++other) {
+    const auto& member = judged(other);
+    if (other == i || member.leader || !member.voter || !member.state.responds()) continue;
+    if (read_time(other) < kSlowRead || kAnswerStandsOut * read_time(other) <= read_time(i))
+      return false;
+    has_other_follower = true;
+  }
+  return has_other_follower;
+}
+
 std::optional<double> Measurements::slow_answer(std::size_t i) const {
   const auto& time = view(i).metrics_time_1m;
   const std::chrono::duration<double> travel = kTripsOfPage * judged(i).distance;

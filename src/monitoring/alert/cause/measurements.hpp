@@ -16,6 +16,10 @@ namespace etcdmon::alert {
 inline constexpr double kAnswerStandsOut = 3;
 /// Seconds of a round trip. Within a data centre, one takes far less.
 inline constexpr double kSlowLink = 0.03;
+/// Seconds in which nine of ten syncs end, beyond which they are slow.
+inline constexpr double kSlowSync = 0.05;
+/// Seconds of the median Status call.
+inline constexpr double kSlowPulse = 0.05;
 /// With fewer pages, a single slow answer or a short burst of requests decides a value.
 inline constexpr std::uint64_t kPagesForConfidence = 4;
 
@@ -67,6 +71,8 @@ class Measurements {
 
   /// Whether the monitor's linearizable reads through the member are slow or fail now.
   bool reads_slowly(std::size_t i) const;
+  /// See alert::waits_for_leader().
+  bool waits_for_leader(std::size_t i) const;
   /// Seconds until it has sent its metrics, if that is slow. It needs CPU for them, but no disk.
   std::optional<double> slow_answer(std::size_t i) const;
   /// The monitor itself may be slow, which only several pages of the other members can show.

@@ -17,8 +17,7 @@ using model::CauseKind;
 using model::Certainty;
 using model::Metric;
 
-// Seconds in which nine of ten syncs or commits end, beyond which they are slow.
-constexpr double kSlowSync = 0.05;
+// As kSlowSync, for commits.
 constexpr double kSlowCommit = 0.1;
 // Only some syncs of a member without CPU are delayed.
 constexpr double kDelayedSync = 0.02;
@@ -33,8 +32,6 @@ constexpr double kManyMoreCommits = 50;
 constexpr double kLittleCpu = 1.5;
 // Seconds. Smaller delays also occur on a host that is only busy.
 constexpr double kClearDelay = 0.2;
-// Seconds of the median Status call.
-constexpr double kSlowPulse = 0.05;
 
 // Seconds. Longer than an election timeout, and than most clients wait.
 constexpr double kPausedSync = 2;

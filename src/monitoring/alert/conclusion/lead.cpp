@@ -57,7 +57,8 @@ bool can_lead_incident(const model::Alert& alert) {
 std::optional<Lead> choose_lead(const ClusterView& view, const RankedView& ranked,
                                 const Engine& engine, const RuleInput& input) {
   const auto& problem = ranked.named;
-  if (problem && problem->cause) return engine.advice().of(ranked.diagnosis, input);
+  if (problem && problem->cause)
+    return engine.advice().of(ranked.diagnosis, *problem->since, input);
   // A proposed repair is not a problem, but it is the next step if nothing else is wrong.
   for (const auto& alert : *view.alerts) {
     if (!problem && is_proposal(alert->rule)) return lead_of(*alert);

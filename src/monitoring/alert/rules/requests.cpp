@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "alert/cause/diagnosis.hpp"
 #include "alert/rules/declare.hpp"
 #include "alert/rules/distance.hpp"
 #include "model/texts.hpp"
@@ -125,6 +126,15 @@ void slowest_requests(const RuleInput& input, RuleMemory& /*memory*/,
   }
 }
 
+// `measured`: "median read latency is 0.4 s (limit 0.1 s)"
+std::string summary_of_slowness(const Breach& breach, const std::string& measured) {
+  const auto& input = breach.input;
+  if (!waits_for_leader({input.seen, input.assessment, input.members}, breach.member))
+    return fmt::format("{} is slow: {}.", full_name(breach), measured);
+  return fmt::format("Requests to {} are slow on all followers: on {}, {}.", breach.cluster(),
+                     subject_of(input.seen.members[breach.member]), measured);
+}
+
 void say_slow_requests(const Breach& breach, Finding& out) {
   const auto& member = breach.view();
   const auto family =
@@ -138,8 +148,8 @@ void say_slow_requests(const Breach& breach, Finding& out) {
   const auto stated = is_probed ? stated_value(breach, probed, " over the last 10 min")
                                 : stated_value(breach, std::max(now(Metric::kServerReadP99),
                                                                 now(Metric::kServerWriteP99)));
-  out.summary = fmt::format("{} is slow: p99 request latency is {}.", full_name(breach),
-                            seconds_above(stated, breach.limit));
+  out.summary =
+      summary_of_slowness(breach, "p99 request latency is " + seconds_above(stated, breach.limit));
   out.detail = family.empty() ? "Measured by this monitor's own reads. etcd measures the requests "
                                 "of all clients if it runs with --metrics=extensive."
                               : fmt::format("Measured by etcd: {}.", family);
@@ -158,8 +168,8 @@ void median_read(const RuleInput& input, RuleMemory& /*memory*/, std::vector<Rea
 
 void say_slow_reads(const Breach& breach, Finding& out) {
   const auto& input = breach.input;
-  out.summary = fmt::format("{} is slow: median read latency is {}.", full_name(breach),
-                            seconds_above({breach.value}, breach.limit));
+  out.summary = summary_of_slowness(
+      breach, "median read latency is " + seconds_above({breach.value}, breach.limit));
   out.detail = "Measured by this monitor's own linearizable reads, over one minute.";
   if (const auto distance = input.assessment.members[breach.member].distance; distance >= 10ms)
     out.detail +=
