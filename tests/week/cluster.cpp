@@ -39,10 +39,11 @@ std::shared_ptr<const model::Durations> last_minute(bool is_slow) {
 
 Cluster::Cluster(const std::string& name)
     : sim_(name, voters_of(name)),
-      engine_(name),
+      evaluator_{.state = evaluation::State(name)},
       leader_(voters_of(name).front()),
       observed_at_(kBegin.steady + kJudgedAfter),
       changed_at_(observed_at_) {
+  sim_.stop_judging();
   // Its wall clock begins 500,000 hours after 1970.
   const WallTime usual(std::chrono::hours(500'000) + kBegin.steady.time_since_epoch());
   sim_.step_wall_clock(std::chrono::duration_cast<std::chrono::seconds>(kMonday - usual));
@@ -383,7 +384,7 @@ model::Forecasts Cluster::forecast() const {
                                           .based_on = time->based_on}};
 }
 
-std::vector<model::AlertEvent> Cluster::observe(SteadyTime at) {
+evaluation::Input Cluster::observe(SteadyTime at) {
   const auto interval =
       std::chrono::duration_cast<std::chrono::milliseconds>(at - std::exchange(observed_at_, at));
   if (std::exchange(is_changed_, false)) changed_at_ = at;
@@ -397,14 +398,21 @@ std::vector<model::AlertEvent> Cluster::observe(SteadyTime at) {
   }
   compare_hashes(at);
   sim_.advance(interval);
-  static const alert::Thresholds kThresholds;
-  const auto views = sim_.member_views();
-  const auto forecasts = forecast();
-  return engine_.step(sim_.observation.at, {.seen = sim_.observation,
-                                            .assessment = sim_.assessment,
-                                            .members = views,
-                                            .thresholds = kThresholds,
-                                            .forecasts = &forecasts});
+  evaluation::Input input{.monitoring = sim_.options,
+                          .seen = sim_.observation,
+                          .views = sim_.member_views(),
+                          .reports = std::make_shared<const evaluation::Reports>(
+                              evaluation::Reports{.forecasts = forecast()})};
+  input.monitoring.pulse_interval = std::max(input.monitoring.pulse_interval, interval);
+  return input;
+}
+
+std::vector<model::AlertEvent> Cluster::evaluate(evaluation::Input input,
+                                                 notify::AlertNotifier& notifier) {
+  evaluator_.notifier = &notifier;
+  auto output = evaluator_.step(std::move(input));
+  sim_.set_judgement(output.view->assessment, output.wants.metrics_soon);
+  return std::move(output.events.alerts);
 }
 
 SteadyTime Cluster::next_observation() const {
@@ -416,7 +424,7 @@ SteadyTime Cluster::next_observation() const {
                             : quiet < 5min  ? Duration(10s)
                             : quiet < 30min ? Duration(30s)
                                             : Duration(5min);
-  auto due = std::min(next_hashes_, engine_.next_due().value_or(SteadyTime::max()));
+  auto due = std::min(next_hashes_, evaluator_.state.engine.next_due().value_or(SteadyTime::max()));
   const auto left = certificate_expires_at_ - sim_.observation.at.wall;
   if (certificate_expires_at_ != WallTime::max() && left > Duration(0))
     due = std::min(due, observed_at_ + left);
@@ -424,17 +432,12 @@ SteadyTime Cluster::next_observation() const {
 }
 
 void Cluster::restore(alert::EngineState alerts, Now now) {
-  std::vector<model::Alert> firing;
-  for (const auto& [id, record] : alerts) {
-    if (record.alert.state == model::AlertState::kFiring) firing.push_back(record.alert);
-  }
-  auto state = collect::make_judge_state(firing, now);
-  collect::restore_leader_changes(*state, sim_.assessment.leader.history, now);
-  sim_.restore(std::move(state));
+  evaluator_ = {.state = evaluation::State(name())};
+  evaluator_.state.started = now.steady;
+  evaluator_.state.restore_alerts(std::move(alerts), now);
+  collect::restore_leader_changes(*evaluator_.state.judged, sim_.assessment.leader.history, now);
   for (auto& facts : sim_.observation.members)
     facts.hash_history = std::vector<model::HashSample>();
-  engine_ = alert::Engine(name());
-  engine_.restore(std::move(alerts), now.steady + 90s);
   note_change();
 }
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "alert/engine.hpp"
+#include "app/evaluator.hpp"
 #include "collect/scrape/size_trend.hpp"
 #include "collect/testing/test_cluster.hpp"
 #include "series/forecast/past_values.hpp"
@@ -125,15 +125,13 @@ class Cluster {
   WallTime certificate_expires_at() const { return certificate_expires_at_; }
   std::vector<std::string> members() const;
 
-  /// Observes the cluster at `at`, and evaluates the rules.
-  std::vector<model::AlertEvent> observe(SteadyTime at);
-  /// Changes of the cluster that the last observation found.
-  std::vector<model::Event> take_changes() { return sim_.take_events(); }
+  /// Runs the cluster until `at`, and returns what the monitor collects then.
+  evaluation::Input observe(SteadyTime at);
+  /// Runs the monitor's evaluator, which may send notifications through `notifier`.
+  std::vector<model::AlertEvent> evaluate(evaluation::Input input, notify::AlertNotifier& notifier);
   /// Short after a change, long in quiet hours.
   SteadyTime next_observation() const;
   const std::string& name() const { return sim_.observation.cluster; }
-  const model::Assessment& assessment() const { return sim_.assessment; }
-  const alert::EngineState& alerts() const { return engine_.state(); }
   /// As after a restart of the monitor, which saved these alerts.
   void restore(alert::EngineState alerts, Now now);
 
@@ -173,7 +171,7 @@ class Cluster {
   model::Forecasts forecast() const;
 
   collect::test::TestCluster sim_;
-  alert::Engine engine_;
+  app::Evaluator evaluator_;
   std::map<std::string, Host> hosts_;                   ///< by member
   std::set<std::pair<std::string, std::string>> cuts_;  ///< each in both orders
   SteadyTime next_hashes_ = SteadyTime::max();

@@ -55,11 +55,11 @@ void Simulation::run(Duration duration) {
     now.steady = next;
     for (auto* cluster : clusters()) {
       if (cluster->next_observation() > next && next < end) continue;
-      const auto events = cluster->observe(next);
+      auto input = cluster->observe(next);
+      // Notifications are compared with the truth as soon as they are sent.
       truth_.observe(*cluster, now.wall);
+      const auto events = cluster->evaluate(std::move(input), *notifier_);
       history_.insert(history_.begin(), events.rbegin(), events.rend());
-      notifier_->handle_judgement(cluster->name(), cluster->assessment(), cluster->take_changes());
-      notifier_->handle_step(cluster->name(), events, cluster->alerts());
     }
     notifier_->route();
     send_digest();

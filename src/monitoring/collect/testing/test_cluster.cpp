@@ -436,7 +436,7 @@ std::vector<model::MemberView> TestCluster::member_views() const {
     if (facts.status && is_new(facts.status->received)) apply_status(*facts.status, view.values);
     view.scrapes = facts.answers;
   }
-  model::copy_states(assessment, views);
+  if (judges_) model::copy_states(assessment, views);
   return views;
 }
 
@@ -460,11 +460,16 @@ void TestCluster::stall(std::chrono::seconds duration) {
 void TestCluster::judge_now(std::chrono::milliseconds after) {
   const SteadyTime at = now_ + after;
   observation.at = Now{at, WallTime(at.time_since_epoch() + wall_offset_)};
+  if (!judges_) return;
   auto result = judge(std::move(state_), observation, options);
   state_ = std::move(result.state);
-  assessment = std::move(result.assessment);
-  metrics_needed_ = result.needs_metrics_soon;
   events_.insert(events_.end(), result.events.begin(), result.events.end());
+  set_judgement(result.assessment, result.needs_metrics_soon);
+}
+
+void TestCluster::set_judgement(const model::Assessment& judged, bool needs_metrics_soon) {
+  assessment = judged;
+  metrics_needed_ = needs_metrics_soon;
   check_invariants();
 }
 

@@ -107,6 +107,9 @@ class TestCluster {
   void judge_again();
   /// Suspends the monitor.
   void stall(std::chrono::seconds duration);
+  /// From now on, the caller judges each observation. It reports the results with set_judgement().
+  void stop_judging() { judges_ = false; }
+  void set_judgement(const model::Assessment& judged, bool needs_metrics_soon);
   /// Continues from this state, as after a restart of the monitor.
   void restore(JudgeStatePtr state) { state_ = std::move(state); }
   void step_wall_clock(std::chrono::seconds by) { wall_offset_ += by; }
@@ -160,6 +163,7 @@ class TestCluster {
   std::map<std::pair<MemberId, MemberId>, SteadyTime> probes_due_;
   SteadyTime traffic_counted_at_{1'000s};
   bool metrics_needed_ = false;
+  bool judges_ = true;
   JudgeStatePtr state_;
   std::vector<model::Event> events_;
   SteadyTime now_{1'000s};
