@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
+#include "alert/headline/incident_summary.hpp"
 #include "base/testing/folders.hpp"
 #include "insight/incident/recorded_cause.hpp"
 #include "insight/incident/times.hpp"
@@ -76,7 +76,7 @@ class NotifyingMonitor final : private Clock {
       firing.push_back(alert);
       newest = std::max(newest, timeline_.seconds_of(alert->pending_since));
     }
-    const auto headline = alert::headline_of(incident, firing, &monitor_.view());
+    const auto headline = alert::summary_of(incident, firing, &monitor_.view()).headline;
     const auto text = fmt::format(
         "{} since [{:.1f}], newest alert [{:.1f}]: {} {} {} | {}", incident.id,
         timeline_.seconds_of(insight::times_of(incident, now_.wall).began), newest, incident.title,

@@ -55,6 +55,8 @@ struct Alert {
   Evidence evidence = Evidence::kFound;
   /// When its problem was last seen, if it is not seen now. The alert resolves later.
   std::optional<WallTime> cleared_at{};
+  /// Its problem ended while the monitor was not running, so its length is a lower bound.
+  bool is_end_unobserved = false;
   /// Of an outage that returned before its alert resolved: how long writes worked in between.
   Duration paused{0};
   std::optional<WallTime> returned_at{};  ///< of such an outage: when it last returned

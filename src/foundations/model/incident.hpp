@@ -79,6 +79,8 @@ struct Incident {
   std::vector<IncidentNote> notes{};           ///< the oldest first
   std::optional<IncidentAnalysis> analysis{};  ///< nullopt: not analysed yet
   std::int64_t expired_leases = 0;             ///< because the cluster was slow or unavailable
+  /// As in Alert, for the problem of `effect` or for an outage.
+  bool is_end_unobserved = false;
 
   bool operator==(const Incident&) const = default;
 };

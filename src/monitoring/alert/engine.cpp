@@ -99,7 +99,9 @@ bool has_ended(const ActiveRule& active, const AlertRecord* known, const Reading
 // problem that comes and goes counts as one.
 void note_return(Alert& alert, WallTime since) {
   const auto cleared = std::exchange(alert.cleared_at, std::nullopt);
-  if (!cleared || !stops_writes(alert.rule) || since <= *cleared) return;
+  if (!cleared) return;
+  if (!stops_writes(alert.rule)) alert.is_end_unobserved = false;
+  if (!stops_writes(alert.rule) || since <= *cleared) return;
   alert.paused += since - *cleared;
   alert.returned_at = since;
 }
@@ -497,6 +499,7 @@ void Engine::hold(const Slot& slot, AlertRecord& record, Severity severity, Now 
       events.push_back({AlertEvent::What::kPending, record.alert, now.wall});
     }
     record.last_true = now.steady;
+    record.unobserved_since.reset();
     note_return(record.alert, now.wall);
   }
   for (std::size_t s = 0; s < kSeverities; ++s) {

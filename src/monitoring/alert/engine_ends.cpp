@@ -41,8 +41,11 @@ bool can_judge_at_once(const Rule& rule, const RuleInput& input) {
 
 // The rule does not find the problem in this step.
 void note_cleared(AlertRecord& record, Now now) {
-  auto& cleared = record.alert.cleared_at;
-  if (!cleared) cleared = now.wall - (now.steady - record.last_true + record.end_delay);
+  auto& alert = record.alert;
+  if (alert.cleared_at) return;
+  alert.cleared_at = record.unobserved_since.value_or(
+      now.wall - (now.steady - record.last_true + record.end_delay));
+  if (record.unobserved_since) alert.is_end_unobserved = true;
 }
 
 // How long a rule has to find its problem again after a doubt. A member that is busy for a moment
@@ -78,6 +81,7 @@ void note_missing(AlertRecord& record, const Rule& rule, bool is_in_doubt,
   if (is_in_doubt && continues_elsewhere(record.alert, rule, assessment)) {
     record.last_true = now.steady;
     record.alert.cleared_at.reset();
+    record.unobserved_since.reset();
   } else {
     note_cleared(record, now);
   }
@@ -209,7 +213,7 @@ void Engine::resolve_missing(Slot& slot, Now now, const RuleInput& input, Events
     }
     if (firing && has_pending_cause(alert)) return false;
     if (firing) {
-      const Ending ending{lasted(alert), !unread};
+      const Ending ending{lasted(alert), !unread, alert.is_end_unobserved};
       resolve(*record,
               slot.active.user ? ended_user_text(alert, ending, slot.active.user->has_summary())
                                : ended_text(input, alert, ending),

@@ -4,6 +4,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/headline/incident_summary.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
@@ -56,7 +57,7 @@ TEST(EndOfAnOutage, CountsOnlyTheTimeWithoutWrites) {
   EXPECT_EQ(headline_of(*watched.resolved, nullptr).impact,
             "Applications could not write for 40 s.");
   ASSERT_EQ(watched.book.all().size(), 1U);
-  EXPECT_EQ(headline_of(*watched.book.all()[0], {}, nullptr, {}).impact,
+  EXPECT_EQ(summary_of(*watched.book.all()[0], {}, nullptr, {}).headline.impact,
             "Applications could not write for 40 s.");
 }
 
@@ -129,7 +130,7 @@ TEST(EndOfALostMember, SaysThatItWasDownOnlyIfThatWasProven) {
       ASSERT_TRUE(watched.resolved);
       EXPECT_THAT(watched.resolved->summary, testing::HasSubstr(row.summary));
       EXPECT_EQ(headline_of(*watched.resolved, nullptr).text, row.text);
-      const auto headline = headline_of(*watched.book.all().at(0), {}, nullptr, {});
+      const auto headline = summary_of(*watched.book.all().at(0), {}, nullptr, {}).headline;
       EXPECT_EQ(headline.text, row.text);
       EXPECT_THAT(headline.impact, testing::StartsWith(row.impact));
     }

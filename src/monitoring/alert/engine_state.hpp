@@ -35,10 +35,12 @@ struct AlertRecord {
   std::array<Duration, kSilentStates.size()> time_by_state{};
   model::CauseKey first_cause{};      ///< the first confirmed one of its problem, after corrections
   std::optional<Now> paused_until{};  ///< unless the problem that has returned was identified
-  Basis basis{};                      ///< of the next step of `alert`
-  bool remembered = false;            ///< restored after a restart and not found since
-  bool has_own_next = false;          ///< the last Finding had a next step
-  model::AlertPtr shown;  ///< `alert` as it was last published; null: it has changed since
+  /// When the monitor stopped, unless the problem was seen after its restart.
+  std::optional<WallTime> unobserved_since{};
+  Basis basis{};              ///< of the next step of `alert`
+  bool remembered = false;    ///< restored after a restart and not found since
+  bool has_own_next = false;  ///< the last Finding had a next step
+  model::AlertPtr shown;      ///< `alert` as it was last published; null: it has changed since
 };
 using EngineState = std::map<std::string, AlertRecord>;  ///< by alert id
 using IncidentIds = std::map<std::string, std::string>;  ///< by alert id

@@ -44,6 +44,7 @@ Problem problem_in(const EventLogEntry& event) {
   problem.summary = text("summary", event.type == "alert_resolved" ? "" : event.text);
   problem.fires = field("fired") != false;
   problem.is_planned = field("planned") == true;
+  problem.is_end_unobserved = field("is_end_unobserved") == true;
   if (field("threshold").is_number()) problem.limit = field("threshold").get<double>();
   for (const auto state : {model::State::kUnknown, model::State::kOutOfReach}) {
     if (text("member_state") == name_of(state)) alert::add_past_state(state, problem);
@@ -176,6 +177,7 @@ EventLogEntry to_log_entry(const Problem& record, const std::string& cluster) {
                         {"fired", record.fires}};
   if (record.is_planned) detail["planned"] = true;
   if (record.limit) detail["threshold"] = *record.limit;
+  if (record.is_end_unobserved) detail["is_end_unobserved"] = true;
   if (record.is_unproven) detail["member_state"] = name_of(model::State::kUnknown);
   if (record.kind == alert::HeadlineKind::kMonitorCutOff)
     detail["member_state"] = name_of(model::State::kOutOfReach);
@@ -184,9 +186,10 @@ EventLogEntry to_log_entry(const Problem& record, const std::string& cluster) {
           .type = std::string(kProblemEnded),
           .cluster = cluster,
           .subject = record.rule,
-          .text = fmt::format("This {} ended after {}: {}",
+          .text = fmt::format("This {} ended after {}{}: {}",
                               record.is_planned ? "effect of a maintenance" : "problem",
-                              human_duration(lasted), record.summary),
+                              record.is_end_unobserved ? "at least " : "", human_duration(lasted),
+                              record.summary),
           .detail = detail.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 

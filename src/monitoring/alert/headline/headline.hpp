@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
 #include <string_view>
 
 #include "base/clock.hpp"
@@ -15,13 +14,6 @@ namespace etcdmon::alert {
 
 /// The headline of an alert in any state. `cluster` is nullptr if its view is not known.
 model::Headline headline_of(const model::Alert& alert, const model::ClusterView* cluster);
-
-/// The headline of an incident, also after its end. `firing` has its firing alerts, and `others`
-/// the incidents during which requests failed.
-model::Headline headline_of(const model::Incident& incident,
-                            std::span<const model::AlertPtr> firing,
-                            const model::ClusterView* cluster,
-                            std::span<const model::Incident* const> others = {});
 
 /// What applications can no longer do while an alert of this rule fires. kNone for rules of users,
 /// whose effect is not known.

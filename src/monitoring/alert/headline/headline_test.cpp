@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "alert/engine.hpp"
+#include "alert/headline/incident_summary.hpp"
 #include "alert/headline/names.hpp"
 #include "alert/testing/cluster_state.hpp"
 #include "alert/testing/concluded.hpp"
@@ -485,7 +486,7 @@ TEST(IncidentHeadline, SaysAfterTheEndWhatApplicationsNoticed) {
     for (const auto& [rule, subject] : alerts)
       end_effect(rule, cluster.scene.now.wall - 10min + lasted, incident.effect);
     incident.ended_at = cluster.scene.now.wall + 1h;
-    const auto found = headline_of(incident, {}, nullptr);
+    const auto found = summary_of(incident, {}, nullptr).headline;
     EXPECT_EQ(found.text, text);
     EXPECT_EQ(found.impact, impact);
     EXPECT_EQ(name_of(found.level), name_of(level));
@@ -498,7 +499,8 @@ TEST(IncidentHeadline, IsThatOfItsOwnAlerts) {
   cluster.loses_quorum();
   const std::vector firing{std::make_shared<const model::Alert>(
       cluster.alert_of("etcdGRPCRequestsSlow", kWarning, "infra1"))};
-  EXPECT_EQ(headline_of(model::Incident{}, firing, &cluster.view).text, "Requests are slow.");
+  EXPECT_EQ(summary_of(model::Incident{}, firing, &cluster.view).headline.text,
+            "Requests are slow.");
 }
 
 TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
@@ -519,7 +521,7 @@ TEST(Headline, SlowRequestsDoNotHideFailedOnes) {
       add_effect(*firing.back(), incident.effect);
     }
     EXPECT_EQ(incident.effect.rule, shown);
-    EXPECT_EQ(headline_of(incident, firing, nullptr).text,
+    EXPECT_EQ(summary_of(incident, firing, nullptr).headline.text,
               headline_of(cluster.alert_of(shown, kWarning, "a"), nullptr).text);
   }
 }
@@ -531,7 +533,8 @@ TEST(IncidentHeadline, AnOutageEndsWithTheLastOfItsProblems) {
   for (const auto* member : {"infra1", "infra2"})
     add_effect(cluster.alert_of("AlarmNospace", kCritical, member, 9min), incident.effect);
   for (const auto ago : {2min, 5min}) end_effect("AlarmNospace", now - ago, incident.effect);
-  EXPECT_EQ(headline_of(incident, {}, nullptr).impact, "Applications could not write for 7 min.");
+  EXPECT_EQ(summary_of(incident, {}, nullptr).headline.impact,
+            "Applications could not write for 7 min.");
 }
 
 TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
@@ -542,7 +545,7 @@ TEST(IncidentHeadline, DoesNotCountTheTimeBetweenTwoOutages) {
     add_effect(cluster.alert_of("AlarmNospace", kCritical, "infra1", began), incident.effect);
     end_effect("AlarmNospace", now - began + 90s, incident.effect);
   }
-  const auto ended = headline_of(incident, {}, nullptr);
+  const auto ended = summary_of(incident, {}, nullptr).headline;
   EXPECT_EQ(ended.impact, "Applications could not write for 3 min.");
   EXPECT_EQ(ended.since, now - 9min);
   EXPECT_EQ(ended.until, now - 90s);
@@ -557,7 +560,7 @@ TEST(IncidentHeadline, SaysWhetherAnotherIncidentAffectedApplications) {
   };
   const auto member_down = incident("MemberUnreachable", 10min, 20min, "prod");
   const auto impact_beside = [&](const model::Incident& other) {
-    return headline_of(member_down, {}, nullptr, std::vector{&member_down, &other}).impact;
+    return summary_of(member_down, {}, nullptr, std::vector{&member_down, &other}).headline.impact;
   };
   EXPECT_EQ(impact_beside(incident("QuorumLost", 19min, 21min, "prod")),
             "Another problem affected applications.");
@@ -570,7 +573,7 @@ TEST(IncidentHeadline, OfRelease020UsesTheTitle) {
       .title = "s3 of prod is down. The cluster still works, and can lose one more member.",
       .started_at = WallTime(1h),
       .ended_at = WallTime(2h)};
-  const auto found = headline_of(incident, {}, nullptr);
+  const auto found = summary_of(incident, {}, nullptr).headline;
   EXPECT_EQ(found.text, "s3 of prod is down.");
   EXPECT_EQ(found.impact, "It lasted 1 h.");
 }

@@ -351,6 +351,7 @@ Problem problem_of(const model::Alert& alert, const ClusterView* cluster) {
   problem.incident = alert.incident;
   problem.limit = alert.threshold;
   problem.paused = alert.paused;
+  problem.is_end_unobserved = alert.is_end_unobserved;
   problem.summary = alert.summary;
   if (alert.value > 100 &&
       chart_of(alert.rule).value_or(Chart{}).whole == model::Metric::kDbQuota &&

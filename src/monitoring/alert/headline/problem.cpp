@@ -115,6 +115,10 @@ Texts texts_of(const Problem& problem) {
   return texts;
 }
 
+std::string length_of(const Problem& problem, Duration lasted) {
+  return (problem.is_end_unobserved ? "at least " : "") + exact_duration(lasted);
+}
+
 // `lasted`: how long the problem lasted, for texts in the past tense.
 std::string fill(std::string_view text, const Problem& problem, std::string_view members,
                  Duration lasted) {
@@ -127,7 +131,7 @@ std::string fill(std::string_view text, const Problem& problem, std::string_view
                      fmt::arg("have", one ? "has" : "have"), fmt::arg("it", one ? "it" : "them"),
                      fmt::arg("keep", one ? "keeps" : "keep"), fmt::arg("limit", limit),
                      fmt::arg("since", "{since}"), fmt::arg("until", "{until}"),
-                     fmt::arg("lasted", exact_duration(lasted)));
+                     fmt::arg("lasted", length_of(problem, lasted)));
 }
 
 // Names are shortened until the text has at most `room` characters.
@@ -363,8 +367,8 @@ Headline describe_end(const Problem& problem, WallTime ended) {
                              exact_duration(problem.without_writes));
   if (!out.impact.empty()) return out;
   out.impact = problem.paused < kShortest
-                   ? fmt::format("It lasted {}.", exact_duration(lasted))
-                   : fmt::format("It came and went for {}.", exact_duration(ended - since));
+                   ? fmt::format("It lasted {}.", length_of(problem, lasted))
+                   : fmt::format("It came and went for {}.", length_of(problem, ended - since));
   return out;
 }
 

@@ -60,8 +60,9 @@ struct Problem {
   std::string_view method{};   ///< that has most of the failed requests; empty: none
   /// As in Verdict. Without a view of the cluster, it is assumed for DataLost.
   bool is_data_at_risk = false;
-  bool is_repaired = false;  ///< of a CORRUPT alarm: the members have the same data again
-  bool is_planned = false;   ///< a maintenance causes it, so it is only recorded
+  bool is_repaired = false;        ///< of a CORRUPT alarm: the members have the same data again
+  bool is_planned = false;         ///< a maintenance causes it, so it is only recorded
+  bool is_end_unobserved = false;  ///< as in Alert: it lasted at least until `until`
 };
 
 /// The problems of a cluster at one moment. Both lists begin with the worst.

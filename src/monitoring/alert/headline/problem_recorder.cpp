@@ -24,6 +24,7 @@ void continue_record(Problem& record, Problem problem) {
     problem.severity = record.severity;
   }
   if (!problem.confirmed_cause) problem.confirmed_cause = std::move(record.confirmed_cause);
+  if (problem.is_end_unobserved) record.until.reset();
   if (problem.until) problem.until = record.until.value_or(std::max(*problem.until, *record.since));
   record = std::move(problem);
 }

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
+#include "alert/headline/incident_summary.hpp"
 #include "alert/incident/incident_book.hpp"
 #include "alert/testing/concluded.hpp"
 
@@ -35,7 +35,8 @@ TEST(ExpiredLeases, CountForTheStallBeforeThem) {
     book.put(alert, began);
     book.resolve(alert, ended);
     book.add_expired_leases(row.cluster, 30, ended.wall + row.after_end);
-    EXPECT_EQ(headline_of(*book.all().at(0), {}, nullptr, {}).impact, row.impact) << row.rule;
+    EXPECT_EQ(summary_of(*book.all().at(0), {}, nullptr, {}).headline.impact, row.impact)
+        << row.rule;
   }
 }
 

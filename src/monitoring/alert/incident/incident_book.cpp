@@ -254,6 +254,7 @@ void IncidentBook::count_outage(const model::Alert& alert, Part& part, model::In
   if (outages->ongoing_since) outages->add({*outages->ongoing_since, since});
   const auto& until = part.problem.until;
   if (until) outages->add({since, *until});
+  if (alert.is_end_unobserved) incident.is_end_unobserved = true;
   part.stops_writes_since = until ? std::nullopt : std::optional(since);
   outages->ongoing_since.reset();
   for (const auto& id : incident.alerts) {
@@ -348,6 +349,7 @@ void IncidentBook::resolve(const model::Alert& alert, Now now) {
   count_outage(alert, part, incident);
   auto& effect = incident.effect;
   end_effect(alert.rule, alert.cleared_at.value_or(now.wall), effect);
+  if (effect.rule == alert.rule && alert.is_end_unobserved) incident.is_end_unobserved = true;
   if (effect.rule == alert.rule && effect.subject == alert.subject) effect.paused += alert.paused;
   if (effect.subject == alert.subject && kind_of(alert.rule, {}) == HeadlineKind::kMemberDown)
     effect.member_state = alert.member_state;

@@ -8,6 +8,7 @@
 
 #include "alert/engine.hpp"
 #include "alert/headline/headline.hpp"
+#include "alert/headline/incident_summary.hpp"
 #include "alert/rule.hpp"
 #include "alert/testing/concluded.hpp"
 #include "alert/testing/scene.hpp"
@@ -332,7 +333,7 @@ TEST(IncidentBook, HasTheDurationOfTheResolvedAlert) {
     EXPECT_THAT(last.summary, testing::EndsWith("It refused them for 1 min 30 s."));
     const auto* const impact = "Applications could not write for 1 min 30 s.";
     EXPECT_EQ(headline_of(last, nullptr).impact, impact);
-    EXPECT_EQ(headline_of(*book.all().at(0), {}, nullptr).impact, impact);
+    EXPECT_EQ(summary_of(*book.all().at(0), {}, nullptr).headline.impact, impact);
   }
 }
 
@@ -344,7 +345,7 @@ TEST(IncidentBook, AnOutageKeepsItsHeadlineWhileItsAftermathFires) {
   const std::vector firing{std::make_shared<const model::Alert>(
       alert_of("shop", "PrefixGrowth", "p", Severity::kWarning))};
   const auto& incident = *book.all().at(0);
-  EXPECT_EQ(headline_of(incident, firing, nullptr).text, "The database was full.");
+  EXPECT_EQ(summary_of(incident, firing, nullptr).headline.text, "The database was full.");
   EXPECT_EQ(incident.severity, Severity::kCritical);
 }
 

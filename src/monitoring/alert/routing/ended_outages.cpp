@@ -12,6 +12,7 @@ namespace {
 constexpr std::chrono::seconds kOutageIsOver{5};
 
 // A quorum has also returned if an alarm still makes writes fail, which hides the end of its alert.
+// That alert must keep firing, since its resolved notification says that the cluster is available.
 bool has_ended(const model::NotifiedAlert& alert, const AlertContext& context) {
   const bool is_behind_alarm = context.evidence == model::Evidence::kHidden &&
                                ref_of(alert.rule, {}).kind == ProblemKind::kNoQuorum;

@@ -130,6 +130,30 @@ TEST(NotificationRouter, AnAcknowledgementDoesNotPassToAnotherProblem) {
   EXPECT_THAT(scene.router.acknowledgements(), IsEmpty());
 }
 
+TEST(NotificationRouter, ShowsAnAlertAsAcknowledgedExactlyIfItsRemindersHaveStopped) {
+  const struct {
+    const char* acknowledged;
+    const char* later;
+    bool is_covered;
+  } rows[] = {{"QuorumLost", "MemberUnreachable", true},
+              {"QuorumLost", "BackupAge", false},
+              {"MemberUnreachable", "QuorumLost", false},
+              {"AlarmNospace", "QuorumLost", false}};
+  for (const auto& row : rows) {
+    SCOPED_TRACE(fmt::format("{}, then {}", row.acknowledged, row.later));
+    RouterScene scene;
+    const auto first = scene.fire(row.acknowledged, "a", Severity::kCritical);
+    scene.step();
+    ASSERT_TRUE(scene.router.acknowledge({first, "ann", "", scene.now.wall, {}}, scene.now));
+    (void)scene.run(1min);
+    const auto later = scene.fire(row.later, "a", Severity::kCritical);
+    (void)scene.run(1min);
+    EXPECT_NE(scene.router.acknowledgement_for(first, scene.now.wall), nullptr);
+    EXPECT_EQ(scene.router.acknowledgement_for(later, scene.now.wall) != nullptr, row.is_covered);
+    EXPECT_NE(scene.router.next_messages(later, scene.now).reminder.has_value(), row.is_covered);
+  }
+}
+
 TEST(NotificationRouter, SavesAnAcknowledgementThatIsPassedOn) {
   RouterScene scene;
   const auto first = scene.fire("QuotaSteps", "a");

@@ -69,7 +69,8 @@ std::string describe_total(const model::Alert& ended, const model::Incident& inc
   const auto own = ended.cleared_at.value_or(now.wall) - ended.pending_since - ended.paused;
   const auto total = outages->total(now.wall);
   if (outages->ended.size() < 2 || human_duration(total) == human_duration(own)) return {};
-  return fmt::format(" The outages of this incident total {}.", human_duration(total));
+  return fmt::format(" The outages of this incident total {}{}.",
+                     incident.is_end_unobserved ? "at least " : "", human_duration(total));
 }
 
 // A problem of the cluster ends with the last of its members' alerts. A channel may know only an
@@ -176,6 +177,7 @@ void NotificationRouter::update(const model::Alert& alert, Now now) {
   firing.alert.paused = alert.paused;
   firing.alert.returned_at = alert.returned_at;
   firing.alert.member_state = alert.member_state;
+  firing.alert.is_end_unobserved = alert.is_end_unobserved;
   const bool has_same_end =
       std::exchange(firing.alert.cleared_at, alert.cleared_at) == alert.cleared_at;
   const bool turned = std::exchange(firing.alert.evidence, alert.evidence) != alert.evidence;
@@ -333,7 +335,7 @@ void NotificationRouter::note_removed_member(const std::string& cluster, MemberI
       auto& alert = entry.alert;
       if (!alert.resolved || !alert.ends_at || !concerns_it(alert)) continue;
       alert.summary =
-          left_text(alert.rule, alert.subject, cluster, *alert.ends_at - alert.starts_at);
+          left_text(alert.rule, alert.subject, cluster, {*alert.ends_at - alert.starts_at});
       changed_groups_.insert(key);
     }
   }

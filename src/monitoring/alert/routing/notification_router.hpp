@@ -100,6 +100,9 @@ class NotificationRouter {
   const std::map<std::string, Acknowledgement>& acknowledgements() const {
     return acknowledgements_.all();
   }
+  /// The one that stops the reminders of this alert: its own, or one that covers its incident.
+  /// nullptr: there is none. Valid until the next change.
+  const Acknowledgement* acknowledgement_for(const std::string& alert_id, WallTime now) const;
   /// Messages about a group that channels show as firing.
   struct OpenIncident {
     std::string dedup_key;

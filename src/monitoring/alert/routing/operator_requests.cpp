@@ -31,6 +31,21 @@ bool is_later_outage(const model::Alert* alert, const model::Alert& acknowledged
          !is_same_problem(problem, ref_of(acknowledged.rule, acknowledged.subject));
 }
 
+// An acknowledgement covers the alerts of the same incident that do not make it worse. `firing` is
+// `other` as the engine has it, or nullptr.
+bool is_covered_by(const Acknowledgement& acknowledgement, const model::Alert& acknowledged,
+                   const model::Incident& incident, const model::NotifiedAlert& other,
+                   const model::Alert* firing) {
+  if (other.resolved || is_later_outage(firing, acknowledged, acknowledgement)) return false;
+  if (other.id == acknowledged.id) return true;
+  const auto impact =
+      acknowledgement.impact.value_or(impact_of(acknowledged.rule, acknowledged.subject));
+  return other.incident == incident.key && other.impact <= impact &&
+         (acknowledged.evidence != model::Evidence::kHidden ||
+          is_same_problem(ref_of(acknowledged.rule, acknowledged.subject),
+                          notified_problem_of(other)));
+}
+
 }  // namespace
 
 void NotificationRouter::schedule_matching(const Silence& silence, Now now) {
@@ -124,7 +139,29 @@ void NotificationRouter::pass_on_acknowledgement(const model::Alert& ended, Now 
   }
 }
 
-// An acknowledgement covers the alerts of the same incident that do not make it worse.
+const Acknowledgement* NotificationRouter::acknowledgement_for(const std::string& alert_id,
+                                                               WallTime now) const {
+  const auto active_for = [&](const std::string& id) {
+    const auto found = acknowledgements().find(id);
+    return found != acknowledgements().end() && found->second.active(now) ? &found->second
+                                                                          : nullptr;
+  };
+  if (const auto* const own = active_for(alert_id)) return own;
+  const auto firing = firing_.find(alert_id);
+  const auto* const record = incidents_.of(alert_id);
+  if (firing == firing_.end() || firing->second.groups.empty() || record == nullptr) return nullptr;
+  const auto& entry = groups_.at(*firing->second.groups.begin()).entries.at(alert_id);
+  for (const auto& id : record->incident.alerts) {
+    const auto* const acknowledgement = active_for(id);
+    const auto* const acknowledged = find_firing(id);
+    if (acknowledgement != nullptr && acknowledged != nullptr && incidents_.of(id) == record &&
+        is_covered_by(*acknowledgement, *acknowledged, record->incident, entry.alert,
+                      &firing->second.alert))
+      return acknowledgement;
+  }
+  return nullptr;
+}
+
 void NotificationRouter::add_acknowledgements(const NotificationGroup& group, Now now,
                                               Contexts& contexts) const {
   for (const auto& [id, acknowledgement] : acknowledgements()) {
@@ -133,14 +170,9 @@ void NotificationRouter::add_acknowledgements(const NotificationGroup& group, No
     if (!acknowledgement.active(now.wall) || acknowledged == firing_.end() || record == nullptr)
       continue;
     const auto& alert = acknowledged->second.alert;
-    const auto impact = acknowledgement.impact.value_or(impact_of(alert.rule, alert.subject));
     for (const auto& [other, entry] : group.entries) {
-      const bool is_covered =
-          entry.alert.incident == record->incident.key && entry.alert.impact <= impact &&
-          (alert.evidence != model::Evidence::kHidden ||
-           is_same_problem(ref_of(alert.rule, alert.subject), notified_problem_of(entry.alert)));
-      if ((other != id && !is_covered) || entry.alert.resolved) continue;
-      if (is_later_outage(find_firing(other), alert, acknowledgement)) continue;
+      if (!is_covered_by(acknowledgement, alert, record->incident, entry.alert, find_firing(other)))
+        continue;
       auto& context = contexts.at(other);
       context.acknowledged_at = std::max(context.acknowledged_at, acknowledgement.at);
       if (!context.acknowledged_by || other == id) {

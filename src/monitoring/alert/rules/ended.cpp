@@ -32,11 +32,16 @@ std::string duration_text(Duration lasted) {
   return human_duration(lasted);
 }
 
+std::string duration_text(const Ending& ending) {
+  const bool is_lower_bound = ending.is_unobserved || !ending.has_values;
+  return (is_lower_bound ? "at least " : "") + duration_text(ending.lasted);
+}
+
 // Of a member that has left. Empty unless the rule reports that it was lost.
-std::string duration_of_loss(std::string_view rule, Duration lasted) {
+std::string duration_of_loss(std::string_view rule, const Ending& ending) {
   const auto* const known = find_rule(rule);
   if (known == nullptr || !kinds::kLostMember.has(known->problem)) return {};
-  return fmt::format(" This problem lasted {}.", duration_text(lasted));
+  return fmt::format(" This problem lasted {}.", duration_text(ending));
 }
 
 // Index of the member that an alert concerns; nullopt: it concerns none, or one that has left.
@@ -239,7 +244,7 @@ bool refutes_end(const model::Assessment& assessment, const model::NotifiedAlert
 }
 
 std::string ended_text(const RuleInput& input, const model::Alert& alert, const Ending& ending) {
-  const auto duration = duration_text(ending.lasted);
+  const auto duration = duration_text(ending);
   const auto member = member_of(input, alert);
   const auto* const rule = find_rule(alert.rule);
   if (rule == nullptr)
@@ -255,9 +260,9 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
     const auto name = member_in(subject);
     const bool has_successor = std::ranges::any_of(
         input.seen.members, [&name](const auto& facts) { return facts.entry.name == name; });
-    if (!has_successor) return left_text(alert.rule, subject, alert.cluster, ending.lasted);
+    if (!has_successor) return left_text(alert.rule, subject, alert.cluster, ending);
     return fmt::format("{} of {} has been replaced by a new member.{}", name, alert.cluster,
-                       duration_of_loss(alert.rule, ending.lasted));
+                       duration_of_loss(alert.rule, ending));
   }
   if (rule->ended.describe_subject != nullptr) subject = rule->ended.describe_subject(subject);
   if (alert.member_state != model::State::kDown) {
@@ -266,7 +271,7 @@ std::string ended_text(const RuleInput& input, const model::Alert& alert, const 
   }
   if (!ending.has_values) {
     return fmt::format(
-        "{} may be ongoing on {}{}: there has been no data for 10 minutes. It lasted at least {}.",
+        "{} may be ongoing on {}{}: there has been no data for 10 minutes. It lasted {}.",
         alert.rule, subject.empty() ? "" : subject + " of ", alert.cluster, duration);
   }
   return fmt::format(fmt::runtime(rule->ended.text), fmt::arg("subject", subject),
@@ -292,13 +297,13 @@ std::string ending_text(std::string_view rule, std::string_view subject) {
 }
 
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
-                      Duration lasted) {
+                      const Ending& ending) {
   return fmt::format("{} is no longer a member of {}.{}", member_in(subject), cluster,
-                     duration_of_loss(rule, lasted));
+                     duration_of_loss(rule, ending));
 }
 
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary) {
-  const auto duration = duration_text(ending.lasted);
+  const auto duration = duration_text(ending);
   // A template may expand to nothing.
   if (has_summary && !alert.summary.empty())
     return fmt::format("Resolved after {}: {}", duration, alert.summary);

@@ -15,6 +15,7 @@ struct Ending {
   Duration lasted{0};
   /// False: the alert ends because its rule has had no new values of the member for long.
   bool has_values = true;
+  bool is_unobserved = false;  ///< as Alert::is_end_unobserved
 };
 
 /// A rule also stops finding a problem because something worse hides it, or because no member
@@ -37,7 +38,7 @@ std::string with_duration(std::string ended, std::string_view rule, Duration las
 /// "infra3 is no longer a member of prod. This problem lasted 3 min 40 s." It has a duration only
 /// if the member was lost: nobody can tell when its other problems ended once it has stopped.
 std::string left_text(std::string_view rule, std::string_view subject, std::string_view cluster,
-                      Duration lasted);
+                      const Ending& ending);
 /// Of a user's rule: "Resolved after 3 min 40 s: " and the rule's own summary. Without one, the
 /// summary is the value that is over: "MemberGone no longer fires for s3 of shop. It did for 35 s."
 std::string ended_user_text(const model::Alert& alert, const Ending& ending, bool has_summary);

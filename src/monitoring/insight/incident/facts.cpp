@@ -75,6 +75,7 @@ struct FactLine {
   std::vector<std::string> members{};  ///< of its alerts; its text is that of the first
   std::string past{};  ///< replaces the text if the fact has ended; empty: it has no other text
   bool has_restart = false;
+  bool is_end_unobserved = false;  ///< it lasted at least until `fact.until`
 
   bool has_topic_of(const FactLine& other) const { return is_same_problem(topic, other.topic); }
   WallTime last() const {
@@ -93,6 +94,7 @@ struct FactLine {
     fact.kind = std::min(fact.kind, other.fact.kind);
     fact.severity = std::max(fact.severity, other.fact.severity);
     if (other.last() <= last()) return;
+    is_end_unobserved = other.is_end_unobserved;
     end_at(other.fact.end == FactEnd::kOngoing ? std::nullopt : std::optional(other.last()));
   }
 };
@@ -160,6 +162,7 @@ FactLine line_of_problem(const alert::Problem& problem, const model::Incident& i
   // The alert about a loss fires for some time, but the loss took a moment.
   if (alert::is_loss(problem)) return line;
   line.end_at(problem.until ? problem.until : incident.ended_at);
+  line.is_end_unobserved = problem.is_end_unobserved;
   line.past = alert::past_text_of(problem);
   if (problem.kind == alert::HeadlineKind::kMemberNotServing) line.members.clear();
   return line;
@@ -172,6 +175,7 @@ FactLines split_by_outages(const FactLine& line, const model::Outages& outages) 
     if (since >= line.last() || until.value_or(WallTime::max()) <= line.fact.since) return;
     auto& part = parts.emplace_back(line);
     part.fact.since = std::max(since, line.fact.since);
+    if (!until || *until + kNoticedWithin < line.last()) part.is_end_unobserved = false;
     if (until && *until < line.last()) part.end_at(until);
   };
   for (const auto& outage : outages.ended) add(outage.since, outage.until);
@@ -200,6 +204,7 @@ FactLines lines_of_problems(const model::Incident& incident,
                                                 effect.rule.empty() ? began : effect.since));
     saved.summary = incident.title;
     saved.until = effect.until;
+    saved.is_end_unobserved = incident.is_end_unobserved;
   }
   // Of several alerts about one problem, that of the headline says most.
   std::ranges::stable_partition(
@@ -295,7 +300,12 @@ void add_source(FactLines& known, FactLines source) {
       auto& fact = other.fact;
       fact.kind = std::min(fact.kind, line.fact.kind);
       fact.severity = std::max(fact.severity, line.fact.severity);
-      if (fact.end == FactEnd::kUnknown && line.fact.until) other.end_at(line.fact.until);
+      // The event that ends it may be that of the monitor's restart, or of a later problem.
+      const bool ends_too_late = line.is_end_unobserved && other.last() >= line.last();
+      if (ends_too_late || (fact.end == FactEnd::kUnknown && line.fact.until)) {
+        other.end_at(line.fact.until);
+        other.is_end_unobserved = line.is_end_unobserved;
+      }
       // Only the alert names the requests that failed.
       if (line.fact.kind == FactKind::kImpact && line.topic.kind == kinds::kFailingRequests &&
           !fact.until)
@@ -350,6 +360,16 @@ std::string text_of(const FactLine& line) {
   return line.has_restart ? text + " It was restarted." : text;
 }
 
+IncidentFact fact_of(const FactLine& line, std::string text) {
+  auto fact = line.fact;
+  fact.text = std::move(text);
+  if (line.is_end_unobserved && fact.until) {
+    fact.end = FactEnd::kUnknown;
+    fact.until.reset();
+  }
+  return fact;
+}
+
 // `lines` is sorted.
 std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
   std::vector<IncidentFact> facts;
@@ -357,7 +377,7 @@ std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
     const auto is_same = [&line](const FactLine& other) { return other.has_topic_of(line); };
     const auto count = std::ranges::count_if(lines, is_same);
     if (count < kRepeated) {
-      facts.emplace_back(line.fact).text = text_of(line);
+      facts.push_back(fact_of(line, text_of(line)));
       continue;
     }
     if (&line != &*std::ranges::find_if(lines, is_same)) continue;
@@ -365,10 +385,10 @@ std::vector<IncidentFact> fold_repetitions(const FactLines& lines) {
     for (const auto& other : lines) {
       if (is_same(other)) all.extend_to(other);
     }
-    facts.emplace_back(all.fact).text =
-        line.topic.kind == kinds::kElections
-            ? fmt::format("The leader changed {} times.", count)
-            : fmt::format("{} ({} times in this period)", text_of(all), count);
+    auto text = line.topic.kind == kinds::kElections
+                    ? fmt::format("The leader changed {} times.", count)
+                    : fmt::format("{} ({} times in this period)", text_of(all), count);
+    facts.push_back(fact_of(all, std::move(text)));
   }
   return facts;
 }

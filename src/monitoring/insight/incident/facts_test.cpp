@@ -160,6 +160,18 @@ TEST(IncidentFacts, DoNotCountTheTimeBetweenTwoOutages) {
               ElementsAre("0..20 impact: Quorum was lost.", "45..ongoing impact: prod is down."));
 }
 
+TEST(IncidentFacts, HaveNoEndIfTheMonitorWasNotRunningThen) {
+  Story story("QuorumLost");
+  story.event(0s, "member_down", "m3", "m3 is down.")
+      .event(900s, "member_up", "m3", "m3 is responding again.")
+      .alert(1s, 60s, "QuorumLost", "", "prod is down.")
+      .alert(0s, 60s, "MemberUnreachable", "m3", "m3 of prod is down.");
+  for (auto& problem : story.records.problems) problem.is_end_unobserved = true;
+  story.incident.outages = {.ended = {{kFirstSign + 1s, kFirstSign + 60s}}};
+  EXPECT_THAT(story.lines(), ElementsAre("0..unknown problem: m3 did not respond.",
+                                         "1..unknown impact: Quorum was lost."));
+}
+
 TEST(IncidentFacts, OfADeletionAndARepairHaveNoBookkeeping) {
   Story story("KeysDeleted");
   story.alert(0s, 600s, "KeysDeleted", "", "900 keys were deleted.")

@@ -21,6 +21,8 @@ namespace {
 constexpr std::chrono::seconds kUpdateValuesEvery{10};
 // The key of a record of the kind kMonitor.
 constexpr std::string_view kStateLostAt = "pages_forgotten_at";
+// A faster restart of the monitor does not change the length of a problem noticeably.
+constexpr std::chrono::seconds kShortestGap{5};
 // In one step; about two milliseconds.
 constexpr std::size_t kMostValuesAtOnce = 250;
 
@@ -120,6 +122,9 @@ alert::EngineState AlertNotifier::load_alerts(const Saved& saved, const std::str
                             : Duration::zero();
     alert::AlertRecord restored{
         .alert = alert, .pending_since = now.steady - waited, .last_found = now.steady - unseen};
+    if (alert.state == model::AlertState::kFiring && saved.running_until &&
+        now.wall - seen >= kShortestGap)
+      restored.unobserved_since = std::max(seen, alert.returned_at.value_or(seen));
     // The wait for a higher severity starts again.
     for (std::size_t s = 0; s <= static_cast<std::size_t>(restored.alert.severity); ++s)
       restored.held_since[s] = restored.pending_since;

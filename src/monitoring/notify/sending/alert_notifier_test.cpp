@@ -6,7 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "alert/headline/headline.hpp"
+#include "alert/headline/incident_summary.hpp"
+#include "alert/testing/scene.hpp"
 #include "async/task_scope.hpp"
 #include "async/testing/run.hpp"
 #include "notify/sending/alert_records.hpp"
@@ -238,6 +239,63 @@ TEST_F(AlertNotifierTest, ThePauseOfTheMonitorIsNoEvidenceForAPendingAlert) {
   }
 }
 
+TEST(AlertNotifier, AnOutageThatEndsWhileTheMonitorIsStoppedHasOnlyAMinimumLength) {
+  const struct {
+    std::chrono::seconds stopped;
+    std::chrono::seconds lasts_after_restart;
+    std::string length;
+  } rows[] = {{600s, 0s, "for at least 1 min 30 s."},
+              {600s, 30s, "for 12 min."},
+              {1s, 0s, "for 1 min 31 s."}};
+  for (const auto& row : rows) {
+    SCOPED_TRACE(row.length);
+    const auto store = store::StateStore::open({.path = ":memory:"}).value();
+    const auto save = [&store](store::Change change) {
+      for (const auto& render : change.render) change.put.push_back(render());
+      change.render.clear();
+      ASSERT_TRUE(store->save(change));
+    };
+    auto scene = alert::Scene::of(3);
+    StoppedClock clock;
+    std::string last_summary;
+    const auto run = [&](AlertNotifier& notifier, alert::Engine& engine,
+                         std::chrono::seconds time) {
+      for (; time > 0s; --time) {
+        scene.advance(1s);
+        clock.time = scene.now;
+        const auto events = engine.step(scene.now, scene.input());
+        for (const auto& event : events) last_summary = event.alert.summary;
+        notifier.handle_step("prod", events, engine.state());
+      }
+    };
+    const auto* const rule = alert::find_rule("AlarmNospace");
+    const std::vector<alert::ActiveRule> rules{{rule, rule->tuning}};
+    scene.verdict(model::Check::kAlarmNospace, model::Severity::kCritical);
+    AlertNotifier first(save, clock, {});
+    alert::Engine before("prod", rules);
+    run(first, before, 90s);
+    save(store::to_change({.running_until = scene.now.wall}));
+
+    scene.advance(row.stopped);
+    clock.time = scene.now;
+    const auto saved = AlertNotifier::Saved::read(*store).value();
+    AlertNotifier second(save, clock, {});
+    alert::Engine after("prod", rules);
+    after.restore(second.load_alerts(saved, "prod"), scene.now.steady + 90s);
+    ASSERT_TRUE(second.restore(saved, scene.now.wall));
+    run(second, after, row.lasts_after_restart);
+    scene.assessment.verdicts.clear();
+    run(second, after, 5min);
+
+    EXPECT_THAT(last_summary, testing::EndsWith("It refused them " + row.length));
+    const auto incidents = store->load(store::Kind::kIncident).value();
+    ASSERT_EQ(incidents.size(), 1U);
+    const auto incident = parse_incident(incidents[0]).value().incident;
+    EXPECT_EQ(alert::summary_of(incident, {}, nullptr).headline.impact,
+              "Applications could not write " + row.length);
+  }
+}
+
 // One character for each second. '.': the problem is not found; 'p': its alert is pending;
 // 'F': it fires.
 void play_second(const char* rule, char now, const StoppedClock& clock, alert::EngineState& state,
@@ -306,7 +364,7 @@ TEST(AlertNotifier, AnIncidentCountsOutagesThatEndBeforeTheirAlertFires) {
     }
     const auto incidents = notifier.router().incidents().all();
     ASSERT_EQ(incidents.size(), 1U) << row.name;
-    EXPECT_THAT(alert::headline_of(*incidents[0], {}, nullptr).impact,
+    EXPECT_THAT(alert::summary_of(*incidents[0], {}, nullptr).headline.impact,
                 testing::HasSubstr(row.impact))
         << row.name;
   }

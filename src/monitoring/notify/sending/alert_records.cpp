@@ -307,6 +307,7 @@ struct AlertingFormat {
       if (!saved.contains("outages")) incident.outages = outages_by_effect(incident);
     });
     field.only_if(incident.expired_leases > 0, "expired_leases", incident.expired_leases);
+    field.sparse("is_end_unobserved", incident.is_end_unobserved);
     field.sparse("notes", incident.notes);
     field.sparse("analysis", incident.analysis);
   }

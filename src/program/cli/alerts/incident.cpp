@@ -29,8 +29,9 @@ Result<Exit> list_incidents(const MonitorClient& monitor, const IncidentListOpti
     // The impact of a notice would be that of another problem.
     auto headline = each.headline;
     if (each.severity == "info" && !each.ended_at) headline.impact.clear();
-    // Incidents that releases up to 0.3.0 stored have only `started_at`.
-    rows.push_back({each.id, relative_time(each.began_at ? each.began_at : each.started_at),
+    // The row is dated like its headline, and not from the first sign of the incident.
+    rows.push_back({each.id,
+                    relative_time(each.problem_began_at ? each.problem_began_at : each.began_at),
                     relative_time(each.ended_at), each.cluster, headline_text(headline)});
   }
   return print_table(options, answer.document(), rows, "no matching incidents");

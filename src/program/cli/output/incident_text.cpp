@@ -93,7 +93,10 @@ class IncidentPage {
     add("alert sent", story_.notified_after_seconds, notified_channels());
     add("acknowledged", story_.acknowledged_after_seconds, story_.acknowledgement.by);
     if (story_.impact_after_seconds) add("impact began", story_.impact_after_seconds);
-    if (story_.recovered_after_seconds) add("problem ended", story_.recovered_after_seconds);
+    if (story_.recovered_after_seconds) {
+      add("problem ended", story_.recovered_after_seconds,
+          story_.is_end_unobserved == true ? "or later, while the monitor was stopped" : "");
+    }
     add("all alerts resolved", story_.resolved_after_seconds);
     const auto& left = story_.budget_left_seconds;
     const auto& budget = story_.budget_seconds;

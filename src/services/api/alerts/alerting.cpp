@@ -66,11 +66,10 @@ class HandlingWriter {
 
   void write(JsonWriter& out, const std::string& alert_id) const {
     out.member_or_null("muted_by", alerts_.muted_by(alert_id, now_)).key("acknowledgement");
-    const auto found = alerts_.acknowledgements().find(alert_id);
-    if (found == alerts_.acknowledgements().end() || !found->second.active(now_))
-      out.null();
+    if (const auto* const acknowledgement = alerts_.acknowledgement_for(alert_id, now_))
+      write_acknowledgement(out, *acknowledgement);
     else
-      write_acknowledgement(out, found->second);
+      out.null();
     out.member("notified", notified(alert_id));
   }
 

@@ -50,6 +50,18 @@ TEST_F(AlertingTest, ChecksThePermissionOnTheCluster) {
   EXPECT_EQ(ask("POST", "/api/v1/alerts/0b/ack", R"({"by": "me"})").status, 403);
 }
 
+TEST_F(AlertingTest, AnAcknowledgementAlsoShowsOnTheLaterAlertsThatItCovers) {
+  acknowledge();
+  auto later = alert::RouterScene::alert("QuorumAtRisk", "");
+  later.pending_since = kNoon;
+  service.alerts.handle({model::AlertEvent::What::kFiring, later, kNoon}, clock.now());
+  auto view = test::example_view();
+  view.alerts = std::vector{std::make_shared<const model::Alert>(later)};
+  views.newest[0] = test::shared(std::move(view));
+  auto page = json::parse(ask("GET", "/api/v1/alerts?cluster=prod").body);
+  EXPECT_EQ(page["alerts"][0]["acknowledgement"]["by"], "ops");
+}
+
 TEST_F(AlertingTest, RowsSayWhatWasDoneAboutTheAlert) {
   auto view = test::example_view();
   std::vector<std::shared_ptr<const model::Alert>> alerts;

@@ -5,7 +5,6 @@
 #include <iterator>
 #include <utility>
 
-#include "alert/headline/headline.hpp"
 #include "api/rest/alerts.hpp"
 #include "api/rest/common.hpp"
 #include "base/ascii_case.hpp"
@@ -63,13 +62,37 @@ void write_seconds(JsonWriter& out, std::string_view name, std::optional<Duratio
   out.member(name, time ? std::optional(rest::seconds(*time)) : std::nullopt);
 }
 
+// An open incident is acknowledged while an acknowledgement covers each of its present problems.
+std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& incident,
+                                                         const alert::NotificationRouter& alerts,
+                                                         WallTime now) {
+  if (incident.ended_at) {
+    const auto first = std::ranges::find(incident.notes, true, &model::IncidentNote::acknowledges);
+    if (first == incident.notes.end()) return std::nullopt;
+    return alert::Acknowledgement{
+        .alert_id = {}, .by = first->by, .comment = first->text, .at = first->at, .until = {}};
+  }
+  std::optional<alert::Acknowledgement> newest;
+  for (const auto& id : incident.alerts) {
+    const auto* const alert = alerts.find_firing(id);
+    if (alert == nullptr || alerts.incidents().open_incident_of(id) != incident.id) continue;
+    if (const auto* const covering = alerts.acknowledgement_for(id, now)) {
+      if (!newest || covering->at > newest->at) newest = *covering;
+    } else if (alert->evidence == model::Evidence::kFound &&
+               alert->severity > model::Severity::kInfo) {
+      return std::nullopt;
+    }
+  }
+  return newest;
+}
+
 std::string_view incident_of(const model::AlertPtr& alert) {
   return alert->incident;
 }
 
 }  // namespace
 
-IncidentHeadlines::IncidentHeadlines(const ViewSource& views,
+IncidentSummaries::IncidentSummaries(const ViewSource& views,
                                      const std::vector<const Incident*>& all)
     : views_(views) {
   for (const auto* const incident : all) {
@@ -78,7 +101,7 @@ IncidentHeadlines::IncidentHeadlines(const ViewSource& views,
   }
 }
 
-IncidentHeadlines::Cluster& IncidentHeadlines::cluster_of(const Incident& incident) {
+IncidentSummaries::Cluster& IncidentSummaries::cluster_of(const Incident& incident) {
   auto [known, is_new] = clusters_.try_emplace(incident.cluster);
   auto& cluster = known->second;
   if (!is_new) return cluster;
@@ -92,13 +115,13 @@ IncidentHeadlines::Cluster& IncidentHeadlines::cluster_of(const Incident& incide
   return cluster;
 }
 
-model::Headline IncidentHeadlines::of(const Incident& incident) {
+alert::IncidentSummary IncidentSummaries::of(const Incident& incident) {
   if (incident.ended_at)
-    return alert::headline_of(incident, {}, nullptr, with_failed_requests_[incident.cluster]);
-  return alert::headline_of(incident, firing(incident), cluster_of(incident).view.get());
+    return alert::summary_of(incident, {}, nullptr, with_failed_requests_[incident.cluster]);
+  return alert::summary_of(incident, firing(incident), cluster_of(incident).view.get());
 }
 
-std::optional<model::Lead> IncidentHeadlines::lead_of(const Incident& incident) {
+std::optional<model::Lead> IncidentSummaries::lead_of(const Incident& incident) {
   if (incident.ended_at) return std::nullopt;
   if (const auto& view = cluster_of(incident).view) {
     const auto& leads = view->conclusion.incidents;
@@ -112,37 +135,22 @@ std::optional<model::Lead> IncidentHeadlines::lead_of(const Incident& incident) 
   return std::nullopt;
 }
 
-std::span<const model::AlertPtr> IncidentHeadlines::firing(const Incident& incident) {
+std::span<const model::AlertPtr> IncidentSummaries::firing(const Incident& incident) {
   return std::ranges::equal_range(cluster_of(incident).firing, std::string_view(incident.id), {},
                                   incident_of);
 }
 
-std::optional<alert::Acknowledgement> acknowledgement_of(const Incident& incident,
-                                                         const model::Headline& headline,
-                                                         const alert::NotificationRouter& alerts,
-                                                         WallTime now) {
-  if (incident.ended_at) {
-    const auto first = std::ranges::find(incident.notes, true, &model::IncidentNote::acknowledges);
-    if (first == incident.notes.end()) return std::nullopt;
-    return alert::Acknowledgement{
-        .alert_id = {}, .by = first->by, .comment = first->text, .at = first->at, .until = {}};
-  }
-  const auto& known = alerts.acknowledgements();
-  for (const auto& id : incident.alerts) {
-    const auto found = known.find(id);
-    if (found == known.end() || !found->second.active(now)) continue;
-    const bool covers = found->second.impact.value_or(headline.level) >= headline.level;
-    if (covers && alerts.incidents().open_incident_of(id) == incident.id) return found->second;
-  }
-  return std::nullopt;
-}
-
-void write_incident(JsonWriter& out, const Incident& incident, const model::Headline& headline,
-                    const alert::NotificationRouter& alerts, WallTime now) {
+void write_incident(JsonWriter& out, const Incident& incident,
+                    const alert::IncidentSummary& summary, const alert::NotificationRouter& alerts,
+                    WallTime now) {
   out.member("id", incident.id).member("cluster", incident.cluster);
   out.member("key", incident.key).member("cause", incident.cause).member("title", incident.title);
   out.member("severity", name_of(incident.severity));
-  rest::write_headline(out, headline);
+  rest::write_headline(out, summary.headline);
+  rest::write_time(out, "problem_began_at", summary.problem.since);
+  rest::write_time(out, "problem_ended_at", summary.problem.until);
+  out.member("has_active_problem", summary.has_active_problem);
+  out.member("is_end_unobserved", incident.is_end_unobserved || summary.problem.is_end_unobserved);
   const auto times = insight::times_of(incident, now);
   rest::write_time(out, "began_at", times.began);
   rest::write_time(out, "started_at", incident.started_at);
@@ -151,7 +159,7 @@ void write_incident(JsonWriter& out, const Incident& incident, const model::Head
   write_seconds(out, "impact_after_seconds", times.impact_began);
   write_seconds(out, "recovered_after_seconds", times.recovered);
   write_seconds(out, "resolved_after_seconds", times.resolved);
-  write_acknowledgement(out, acknowledgement_of(incident, headline, alerts, now));
+  write_acknowledgement(out, acknowledgement_of(incident, alerts, now));
   write_cause(out, incident);
   const auto unavailable = times.without_writes;
   out.member("unavailable_seconds",

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "alert/headline/incident_summary.hpp"
 #include "alert/routing/notification_router.hpp"
 #include "api/http/json_writer.hpp"
 #include "api/view_source.hpp"
@@ -18,15 +19,15 @@
 
 namespace etcdmon::api {
 
-/// Headlines of several incidents. Each cluster's alerts are grouped only once.
+/// Summaries of several incidents. Each cluster's alerts are grouped only once.
 ///
 /// Lifetime: for one response; the incidents outlive it.
-class IncidentHeadlines {
+class IncidentSummaries {
  public:
   /// `all`: also those of other clusters.
-  IncidentHeadlines(const ViewSource& views, const std::vector<const model::Incident*>& all);
+  IncidentSummaries(const ViewSource& views, const std::vector<const model::Incident*>& all);
 
-  model::Headline of(const model::Incident& incident);
+  alert::IncidentSummary of(const model::Incident& incident);
   /// nullopt: it has ended, or there is nothing to do.
   std::optional<model::Lead> lead_of(const model::Incident& incident);
   /// Its alerts that fire, the most severe first.
@@ -46,16 +47,9 @@ class IncidentHeadlines {
   std::map<std::string, Cluster, std::less<>> clusters_;
 };
 
-/// The acknowledgement that covers an open incident, or the first one of an incident that has
-/// ended. `headline` is that of the incident.
-std::optional<alert::Acknowledgement> acknowledgement_of(const model::Incident& incident,
-                                                         const model::Headline& headline,
-                                                         const alert::NotificationRouter& alerts,
-                                                         WallTime now);
-
 /// The members that a list and a page of one incident share.
 void write_incident(JsonWriter& out, const model::Incident& incident,
-                    const model::Headline& headline, const alert::NotificationRouter& alerts,
+                    const alert::IncidentSummary& summary, const alert::NotificationRouter& alerts,
                     WallTime now);
 
 /// When the first channel received a message, and which channels did.

@@ -68,6 +68,22 @@ bool was_open_in(const TimeRange& range, const Incident& incident) {
          (!range.from || !incident.ended_at || *incident.ended_at >= *range.from);
 }
 
+struct ListedIncident {
+  const Incident* incident;
+  alert::IncidentSummary summary;
+  std::optional<std::size_t> rank{};
+};
+
+// The list itself is ordered by time, so that its cursor stays valid. The open ones come first.
+void rank_open_incidents(std::vector<ListedIncident>& listed) {
+  std::vector<const alert::IncidentSummary*> open;
+  for (const auto& each : listed) {
+    if (!each.incident->ended_at) open.push_back(&each.summary);
+  }
+  std::size_t rank = 0;
+  for (const auto position : alert::most_urgent_first(open)) listed[position].rank = rank++;
+}
+
 Response page_response(const Request& request, const std::shared_ptr<const std::string>& text) {
   auto response = response_with_etag(request, *text);
   if (response.status != 304) response.shared_body = text;
@@ -151,12 +167,8 @@ Incidents::Page Incidents::render(const Filter& filter, const Caller& caller) co
   page.visible = caller.visible(page.clusters);
   page.open_clusters.assign(open_clusters.begin(), open_clusters.end());
   page.views = versions_of(page.open_clusters);
-  IncidentHeadlines headlines(sources_.views, incidents);
-  const auto now = sources_.clock.now().wall;
-  JsonWriter out;
-  out.begin_object().key("incidents").begin_array();
-  std::size_t written = 0;
-  std::string last;
+  IncidentSummaries summaries(sources_.views, incidents);
+  std::vector<ListedIncident> listed;
   bool is_full = false;
   bool is_after = filter.after.empty();
   for (const auto* incident : incidents) {
@@ -166,16 +178,22 @@ Incidents::Page Incidents::render(const Filter& filter, const Caller& caller) co
                         (!filter.is_open || *filter.is_open == !incident->ended_at) &&
                         was_open_in(filter.range, *incident);
     if (!wanted || !std::ranges::binary_search(page.visible, incident->cluster)) continue;
-    const auto headline = headlines.of(*incident);
-    if (!filter.words.empty() && !mentions(*incident, headline, filter.words)) continue;
-    if (is_full = written == filter.limit; is_full) break;
-    ++written;
-    last = incident->id;
-    out.begin_object();
-    write_incident(out, *incident, headline, router, now);
-    out.member("alerts", incident->alerts).end_object();
+    auto summary = summaries.of(*incident);
+    if (!filter.words.empty() && !mentions(*incident, summary.headline, filter.words)) continue;
+    if (is_full = listed.size() == filter.limit; is_full) break;
+    listed.push_back({incident, std::move(summary)});
   }
-  out.end_array().member_or_null("next_cursor", is_full ? last : "").end_object();
+  rank_open_incidents(listed);
+  const auto now = sources_.clock.now().wall;
+  JsonWriter out;
+  out.begin_object().key("incidents").begin_array();
+  for (const auto& [incident, summary, rank] : listed) {
+    out.begin_object();
+    write_incident(out, *incident, summary, router, now);
+    out.member("rank", rank).member("alerts", incident->alerts).end_object();
+  }
+  const auto last = is_full && !listed.empty() ? listed.back().incident->id : std::string();
+  out.end_array().member_or_null("next_cursor", last).end_object();
   page.text = std::make_shared<const std::string>(out.take() + "\n");
   return page;
 }
@@ -245,14 +263,14 @@ Task<Response> Incidents::show(const Request& request, const Caller& caller, std
     incident = *newest;
   const auto now = sources_.clock.now().wall;
   const auto all = incidents_of(sources_.alerts).all();
-  IncidentHeadlines headlines(sources_.views, all);
+  IncidentSummaries summaries(sources_.views, all);
   const insight::Neighbours neighbours(*incident, all);
   logs->events_of_others = neighbours.take_their_events(logs->events);
   JsonWriter out;
   out.begin_object();
-  write_incident(out, *incident, headlines.of(*incident), sources_.alerts.notification_router(),
+  write_incident(out, *incident, summaries.of(*incident), sources_.alerts.notification_router(),
                  now);
-  const auto lead = headlines.lead_of(*incident);
+  const auto lead = summaries.lead_of(*incident);
   rest::write_next(out, lead ? &*lead : nullptr,
                    incident->analysis && incident->analysis->cause.is_known());
   write_notified(out, *incident, logs->attempts, now);

@@ -207,6 +207,56 @@ TEST_F(IncidentsTest, HaveTheSameTimesInTheListAndOnTheirPage) {
   }
 }
 
+TEST_F(IncidentsTest, AreDatedByTheProblemOfTheirHeadline) {
+  using namespace std::chrono_literals;
+  auto incident = service.slow_disk;
+  const auto began = incident.started_at;
+  incident.effect = {.rule = "QuorumLost", .since = began + 5min, .until = began + 7min};
+  incident.is_end_unobserved = true;
+  service.alerts.restore({.incidents = {{.incident = incident}}}, clock.now());
+  auto list = json::parse(ask("GET", "/api/v1/incidents?cluster=test").bytes());
+  EXPECT_THAT(test::Contract().differences(list, "Incidents"), testing::IsEmpty());
+  auto& shown = list["incidents"][0];
+  EXPECT_THAT(shown["began_at"].get<std::string>(), HasSubstr("T06:53:20"));
+  EXPECT_THAT(shown["problem_began_at"].get<std::string>(), HasSubstr("T06:58:20"));
+  EXPECT_THAT(shown["problem_ended_at"].get<std::string>(), HasSubstr("T07:00:20"));
+  EXPECT_EQ(shown["is_end_unobserved"], true);
+  EXPECT_EQ(shown["headline"]["impact"], "Applications could not write for at least 2 min.");
+  EXPECT_EQ(shown["has_active_problem"], false);
+}
+
+TEST_F(IncidentsTest, AreRankedWhileTheyAreOpen) {
+  auto outage = service.slow_disk;
+  outage.id = "0d-1";
+  outage.ended_at.reset();
+  outage.effect = {.rule = "QuorumLost", .since = outage.started_at};
+  service.alerts.restore({.incidents = {{.incident = outage}}}, clock.now());
+  const auto list = json::parse(ask("GET", "/api/v1/incidents").bytes());
+  std::vector<std::string> ranks;
+  for (const auto& each : list["incidents"])
+    ranks.push_back(each["id"].get<std::string>() + " " + each["rank"].dump());
+  EXPECT_THAT(ranks, testing::ElementsAre("0a-1760000000 1", "0d-1 0", "0c-1750000000 null"));
+}
+
+TEST_F(IncidentsTest, AreNotAcknowledgedOnceAnotherOutageHasJoined) {
+  using namespace std::chrono_literals;
+  const auto fire = [this](const char* rule, WallTime since) {
+    auto alert = alert::RouterScene::alert(rule, "", model::Severity::kCritical);
+    alert.firing_since = alert.pending_since = since;
+    service.alerts.handle({model::AlertEvent::What::kFiring, alert, since}, clock.now());
+    return service.alerts.incidents().open_incident_of(alert.id);
+  };
+  service.alerts.resolve_missing({}, clock.now());
+  const auto id = fire("AlarmNospace", test::kNoon);
+  const auto acknowledgement = [&] {
+    return json::parse(ask("GET", "/api/v1/incidents/" + id).body)["acknowledgement"];
+  };
+  ASSERT_EQ(ask("POST", "/api/v1/incidents/" + id + "/ack", R"({"by": "ann"})").status, 200);
+  EXPECT_EQ(acknowledgement()["by"], "ann");
+  ASSERT_EQ(fire("QuorumLost", test::kNoon + 1min), id);
+  EXPECT_EQ(acknowledgement(), nullptr);
+}
+
 TEST_F(IncidentsTest, RejectNotesThatCannotBeSaved) {
   const struct {
     std::string body;
